@@ -17,7 +17,7 @@ import { runClusterMember } from './node/cluster-member.ts';
 import { type FormatCommand, parseCommandLine, type StartCommand, type WaitCommand } from './node/command-line.ts';
 import { FormatError } from './node/format.ts';
 import { formatNode } from './node/format-command.ts';
-import { collectYoungGenerationAlone } from './node/garbage-collection.ts';
+import { tuneGarbageCollection } from './node/garbage-collection.ts';
 import { createLogger, STDOUT } from './node/logger.ts';
 import { ownMachine } from './node/machine.ts';
 import { StartError } from './node/node-options.ts';
@@ -96,7 +96,7 @@ async function startBroker(command: StartCommand): Promise<void> {
     console.error(banner(node));
     void warnOfUnknownHosts(node.advertised, logger);
   }
-  collectYoungGenerationAlone();
+  tuneGarbageCollection();
 }
 
 /** Clients would connect, be sent there, and hang: nothing else about Kafka is asked so often. */

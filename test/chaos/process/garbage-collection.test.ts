@@ -1,0 +1,50 @@
+// That the V8 of this Node still does what src/node/garbage-collection.ts counts on. Collections are counted, not timed.
+import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, onTestFinished, test } from 'vitest';
+import { createTopic, waitForEnd } from '../../../bench/log-data.ts';
+import { buildBatch } from '../../../src/wire/records/records.ts';
+import { startOttla } from '../../support/brokers.ts';
+import { repositoryPath, runOrThrow } from '../../support/processes.ts';
+import { RawConnection } from '../../support/raw-client.ts';
+
+/** In what `--trace-gc` prints, but for those that `gc()` asked for. */
+const fullCollections = (printed: string): number =>
+  printed.split('\n').filter((line) => line.includes('Mark-Compact') && !line.includes('testing')).length;
+
+test('compressed batches do not have the whole heap collected again and again', { timeout: 120_000 }, async () => {
+  const batchCount = 10_000;
+  const broker = await startOttla({ nodeArguments: ['--trace-gc'] });
+  onTestFinished(() => broker.remove());
+  await createTopic(broker, 't', {});
+  await waitForEnd(broker, 't');
+  const value = Buffer.alloc(100_000, randomBytes(4000));
+  const records = buildBatch({ nowMs: Date.now(), compressionType: 'lz4', records: [{ key: null, value }] });
+  const body = { acks: 1, timeoutMs: 60_000, topicData: [{ name: 't', partitionData: [{ index: 0, records }] }] };
+  const connection = await RawConnection.open({ host: '127.0.0.1', port: broker.port });
+  for (let count = 0; count < batchCount; count++) await connection.send({ api: 'Produce', version: 9, body }, 60_000);
+  connection.close();
+  expect(await waitForEnd(broker, 't')).toBe(batchCount);
+  await broker.stop();
+  expect(broker.output()).toContain('Scavenge');
+  expect(fullCollections(broker.output())).toBeLessThan(30);
+});
+
+test('objects that grow old and die do not fill the room that is meant for buffers', { timeout: 60_000 }, async () => {
+  // Ten megabytes that stay, as a broker has them, and 32 that come and go.
+  const program = `
+    import { setImmediate } from 'node:timers/promises';
+    import { tuneGarbageCollection } from '${pathToFileURL(join(repositoryPath, 'dist/src/node/garbage-collection.js'))}';
+    const kept = Array.from({ length: 150_000 }, (_, index) => ({ index }));
+    tuneGarbageCollection();
+    for (let turn = 0; turn < 4000; turn++) {
+      if (turn < 5) gc();
+      kept[turn % 400] = new Array(1000);
+      await setImmediate();
+    }`;
+  // Without helpers, whose share of the cores is by chance.
+  const flags = ['--trace-gc', '--expose-gc', '--single-threaded-gc', '--max-semi-space-size=1'];
+  const printed = await runOrThrow(process.execPath, [...flags, '--input-type=module', '--eval', program]);
+  expect(fullCollections(printed)).toBeGreaterThan(0);
+});
