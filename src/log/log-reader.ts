@@ -3,9 +3,13 @@ import type { Offset } from '../base/flavor.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import { readRecords } from '../wire/records/records.ts';
 import { scanBatches } from './batch-scanner.ts';
+import type { LogEnvironment } from './log-environment.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { ReadOptions } from './log-types.ts';
 import type { OpenFiles } from './open-files.ts';
+import { ReadRun } from './read-run.ts';
+
+export type ReadEnvironment = Pick<LogEnvironment, 'files' | 'clock'>;
 
 export interface FileRead {
   records: Buffer;
@@ -20,7 +24,7 @@ const EMPTY = Buffer.alloc(0);
  * when the segment has none. Throws what the file system throws, and when the file holds no batches.
  */
 export async function readSegment(
-  files: OpenFiles,
+  { files, clock }: ReadEnvironment,
   segment: LogSegment,
   fetchOffset: Offset,
   bytesMax: number,
@@ -28,11 +32,11 @@ export async function readSegment(
   indexIntervalBytes: number,
 ): Promise<FileRead | null> {
   const limit = segment.writtenSize;
-  segment.lastRead ??= { nextOffset: -1, endPosition: 0 };
-  const { lastRead } = segment;
+  segment.readRun ??= new ReadRun();
+  const { readRun } = segment;
   let at = segment.positionBefore(fetchOffset);
   // What may lie between the indexed batch and the wanted one comes on top.
-  let wanted = bytesMax + (fetchOffset === lastRead.nextOffset ? 0 : indexIntervalBytes);
+  let wanted = bytesMax + (fetchOffset === readRun.nextOffset ? 0 : indexIntervalBytes);
   if (wanted < READ_SIZE_MIN) wanted = READ_SIZE_MIN;
   let found = false;
   for (;;) {
@@ -42,7 +46,7 @@ export async function readSegment(
     const handle = files.acquire(segment.file);
     let count: number;
     try {
-      count = await handle.read(buffer, 0, length, at);
+      count = await readRun.read(handle, buffer, at, clock);
     } finally {
       files.release(segment.file);
     }
@@ -69,8 +73,8 @@ export async function readSegment(
     }
     const read = collect(buffer, start, count, fetchOffset, bytesMax, minOneBatch, endOffset);
     if (read.records.length > 0) {
-      lastRead.nextOffset = read.nextOffset;
-      lastRead.endPosition = at + start + read.records.length;
+      readRun.nextOffset = read.nextOffset;
+      readRun.endPosition = at + start + read.records.length;
     }
     return read;
   }

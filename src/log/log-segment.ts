@@ -12,6 +12,7 @@ import type { LogConfig } from './log-config.ts';
 import { DELETED_SUFFIX, SEGMENT_SUFFIXES, SegmentPlace } from './log-files.ts';
 import { OffsetIndex } from './offset-index.ts';
 import { LogFile, type OpenFiles } from './open-files.ts';
+import type { ReadRun } from './read-run.ts';
 import { CorruptIndexError } from './storage-error.ts';
 import { TimeIndex } from './time-index.ts';
 import { TransactionIndex } from './transaction-index.ts';
@@ -22,12 +23,6 @@ export const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
 /** A batch that ends at `lastOffset` is in no segment that begins at `logEndOffset`: it begins one itself, behind the gap. */
 export function isBehindWideGap(logEndOffset: Offset, lastOffset: Offset): boolean {
   return lastOffset - logEndOffset > RELATIVE_OFFSET_MAX;
-}
-
-/** Where a read from the file stopped: a consumer that catches up goes on there. */
-interface LastRead {
-  nextOffset: Offset;
-  endPosition: FilePosition;
 }
 
 export interface LogSegmentOptions {
@@ -54,7 +49,7 @@ export class LogSegment {
   size: number;
   writtenSize: number;
   /** Null before the first read from the file, and again when the file was cut: reads that were under way then know another one. */
-  lastRead: LastRead | null = null;
+  readRun: ReadRun | null = null;
   readonly #place: SegmentPlace;
   readonly #fileSystem: FileSystem;
   readonly #files: OpenFiles;
@@ -288,7 +283,7 @@ export class LogSegment {
   positionBefore(offset: Offset): FilePosition {
     // Who reads a log from one segment to the next needs no index, and none is loaded for it.
     if (offset <= this.baseOffset) return 0;
-    if (offset === this.lastRead?.nextOffset) return this.lastRead.endPosition;
+    if (offset === this.readRun?.nextOffset) return this.readRun.endPosition;
     this.checkedIndexes();
     return this.offsetIndex.lookup(offset);
   }
@@ -361,7 +356,7 @@ export class LogSegment {
     }
     this.size = cut;
     this.writtenSize = cut;
-    this.lastRead = null;
+    this.readRun = null;
     this.#maxTimestampMs = maxTimestampMs;
     this.#offsetOfMaxTimestamp = offsetOfMaxTimestamp;
     this.#bytesSinceLastIndexEntry = 0;

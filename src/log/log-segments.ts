@@ -1,18 +1,17 @@
 /** The segments of one log in the order of their offsets; at least one, of which the last is active. */
 import { assert } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
-import { type FileRead, findTimestamp, readSegment } from './log-reader.ts';
+import { type FileRead, findTimestamp, type ReadEnvironment, readSegment } from './log-reader.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { InactiveSegment, ReadOptions, TimestampOffset } from './log-types.ts';
-import type { OpenFiles } from './open-files.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
 
 export class LogSegments {
-  readonly #files: OpenFiles;
+  readonly #environment: ReadEnvironment;
   #segments: LogSegment[];
 
-  constructor(files: OpenFiles, segments: readonly LogSegment[]) {
-    this.#files = files;
+  constructor(environment: ReadEnvironment, segments: readonly LogSegment[]) {
+    this.#environment = environment;
     this.#segments = [...segments];
   }
 
@@ -120,7 +119,7 @@ export class LogSegments {
     // A list of now: what is removed under the read fails there, and the log begins again.
     const segments = this.#segments.slice(this.#floorIndex(fetchOffset));
     for (const segment of segments) {
-      const found = await readSegment(this.#files, segment, fetchOffset, bytesMax, options, indexIntervalBytes);
+      const found = await readSegment(this.#environment, segment, fetchOffset, bytesMax, options, indexIntervalBytes);
       if (found !== null) return found;
     }
     return null;
@@ -130,7 +129,7 @@ export class LogSegments {
   findTimestamp(timestampMs: number, startOffset: Offset): TimestampOffset | null {
     for (const segment of this.#segments) {
       if (segment.maxTimestampMs < timestampMs) continue;
-      const found = findTimestamp(this.#files, segment, timestampMs, startOffset);
+      const found = findTimestamp(this.#environment.files, segment, timestampMs, startOffset);
       if (found !== null) return found;
     }
     return null;

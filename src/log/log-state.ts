@@ -60,7 +60,7 @@ export class LogState {
     this.environment = environment;
     this.leaderEpochs = loaded.leaderEpochs;
     this.producerState = loaded.producerState;
-    this.segments = new LogSegments(environment.files, loaded.segments);
+    this.segments = new LogSegments(environment, loaded.segments);
     this.directory = directory;
     this.config = config;
     this.logStartOffset = loaded.logStartOffset;

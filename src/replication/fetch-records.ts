@@ -142,6 +142,8 @@ class FetchRead {
   readonly #request: FetchRequest;
   readonly #recordProgress: boolean;
   #index = 0;
+  /** One in the page cache may be read within the turn, and takes as long as hundreds of partitions without news. */
+  #hasReadFile = false;
   /** Those that gave records, in the order of the results that have some. */
   readonly #readPartitions: Partition[] = [];
 
@@ -198,7 +200,7 @@ class FetchRead {
   #readNext(): Promise<void> | null {
     const index = this.#index++;
     const fetch = this.#request.partitions[index]!;
-    const looks = index % PARTITIONS_PER_LOOK === PARTITIONS_PER_LOOK - 1;
+    const looks = this.#hasReadFile || index % PARTITIONS_PER_LOOK === PARTITIONS_PER_LOOK - 1;
     return looks && this.#turns.isSpent() ? this.#readInNextTurn(fetch) : this.#readPartition(fetch);
   }
 
@@ -267,6 +269,7 @@ class FetchRead {
     if (fetch.partitionMaxBytes < 0 || request.maxBytes < 0) return this.#fail(fetch, 'INVALID_REQUEST');
     const read = partition.read(fetchOffset, maxBytes, { minOneBatch, endOffset, buffers: this.#buffers });
     if (read instanceof Promise) {
+      this.#hasReadFile = true;
       return read.then((result) => {
         // Meanwhile another leader may have had this log cut, and its own records written there: a follower would keep them behind others.
         const error = partition.checkLeadership(fetch.currentLeaderEpoch, request.leaderOnly);
