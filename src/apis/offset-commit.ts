@@ -70,7 +70,7 @@ export function offsetCommitHandler(
             });
           }
         }
-        if (partitions.length > 0) topics.push({ ...asked, partitions });
+        if (partitions.length > 0) topics.push({ name: asked.name, topicId: asked.topicId, partitions });
       }
 
       if (topics.length > 0) {

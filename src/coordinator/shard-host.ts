@@ -391,12 +391,13 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
       const lost = this.#flush();
       if (lost !== null) return lost;
     }
+    const { producerId, producerEpoch } = producer ?? NO_PRODUCER;
     for (let i = 0; i < encoded.length; i++) {
       if (!fits && this.#batch.length > 0 && this.#batchSize + sizes[i]! > sizeMax) {
         const lost = this.#flush();
         if (lost !== null) return lost;
       }
-      const origin = { offset: this.#nextOffset, ...(producer ?? NO_PRODUCER) };
+      const origin = { offset: this.#nextOffset, producerId, producerEpoch };
       this.#batch.push(encoded[i]!);
       this.#batchSize += sizes[i]!;
       try {
@@ -438,7 +439,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
         compressionType: this.#options.compression,
         // The sequence is not checked; Kafka's coordinators write 0 into each of these.
         ...(this.#batchProducer === null ? {} : { ...this.#batchProducer, baseSequence: 0, transactional: true }),
-        records: records.map((record) => ({ ...record, timestamp: nowMs })),
+        records,
         nowMs,
       }),
       this.leaderEpoch,

@@ -59,9 +59,9 @@ export function decodeFrom<S extends MessageSchema>(schema: S, version: number, 
   return codecOf(schema, version).decode(reader) as ValueOf<S>;
 }
 
-/** Decodes a buffer that holds one message and nothing else. Throws WireError. */
-export function decode<S extends MessageSchema>(schema: S, version: number, buffer: Buffer): ValueOf<S> {
-  const reader = new Reader(buffer);
+/** Decodes a buffer that holds one message from `position` on, and nothing behind it. Throws WireError. */
+export function decode<S extends MessageSchema>(schema: S, version: number, buffer: Buffer, position = 0): ValueOf<S> {
+  const reader = new Reader(buffer, position);
   const value = decodeFrom(schema, version, reader);
   if (reader.remaining !== 0) throw new WireError(`${reader.remaining} bytes too many behind ${schema.name}`);
   return value;

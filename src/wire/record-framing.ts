@@ -62,7 +62,7 @@ export function decodeMetadataRecord(bytes: Buffer): MetadataRecord {
   if (schema === undefined || range === undefined || version < range.min || version > range.max) {
     return { type: 'unknown', apiKey, version, bytes };
   }
-  const value = decode(schema, version, bytes.subarray(reader.position));
+  const value = decode(schema, version, bytes, reader.position);
   // The schema found by its key decides both the name and the shape of the value.
   return { type: schema.name, version, value } as KnownMetadataRecord;
 }
@@ -92,7 +92,7 @@ export function readCoordinatorKeyType(key: Buffer): number {
 export function decodeCoordinatorKey<S extends MessageSchema>(schema: S, key: Buffer): ValueOf<S> {
   const type = readCoordinatorKeyType(key);
   if (type !== schema.apiKey) throw new WireError(`coordinator key of type ${type}, ${schema.name} wanted`);
-  return decode(schema, 0, key.subarray(2));
+  return decode(schema, 0, key, 2);
 }
 
 export function decodeCoordinatorValue<S extends MessageSchema>(
@@ -100,5 +100,5 @@ export function decodeCoordinatorValue<S extends MessageSchema>(
   value: Buffer,
 ): { readonly version: number; readonly value: ValueOf<S> } {
   const version = new Reader(value).int16();
-  return { version, value: decode(schema, version, value.subarray(2)) };
+  return { version, value: decode(schema, version, value, 2) };
 }

@@ -192,16 +192,17 @@ export class GroupOffsets {
     committed: CommittedOffset | undefined,
     requireStable: boolean,
   ): FetchedOffset {
-    const nothing = {
+    const nothing: FetchedOffset = {
       partition: key.partition,
       committedOffset: NOTHING_COMMITTED,
       committedLeaderEpoch: -1,
       metadata: '',
+      error: 'NONE',
     };
     if (requireStable && this.#offsets.hasPending(key.groupId, key.topic, key.partition)) {
       return { ...nothing, error: 'UNSTABLE_OFFSET_COMMIT' };
     }
-    if (committed === undefined) return { ...nothing, error: 'NONE' };
+    if (committed === undefined) return nothing;
     return {
       partition: key.partition,
       committedOffset: committed.committedOffset,

@@ -70,9 +70,10 @@ export function newOffsetCommitRecord(key: {
   readonly partition: number;
   readonly value: OffsetCommitValue;
 }): OffsetCommitRecord {
+  const { groupId, topic, partition, value } = key;
   const valueVersion =
-    key.value.expireTimestamp === -1 ? OFFSET_COMMIT_VALUE_VERSION : OFFSET_COMMIT_VALUE_VERSION_WITH_EXPIRY;
-  return { kind: 'offsetCommit', ...key, valueVersion };
+    value.expireTimestamp === -1 ? OFFSET_COMMIT_VALUE_VERSION : OFFSET_COMMIT_VALUE_VERSION_WITH_EXPIRY;
+  return { kind: 'offsetCommit', groupId, topic, partition, value, valueVersion };
 }
 
 export function newOffsetCommitTombstone(key: {

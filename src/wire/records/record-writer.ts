@@ -124,7 +124,7 @@ export class RecordWriter {
       return;
     }
     this.#varint(bytes.length);
-    bytes.copy(this.#buffer, this.#position);
+    this.#buffer.set(bytes, this.#position);
     this.#position += bytes.length;
   }
 
