@@ -87,9 +87,12 @@ export function partitionChange(situation: PartitionSituation, target: Partition
   const losesReplica = partition.replicas.some((replica) => !draft.replicas.includes(replica));
   const bumpsLeaderEpoch =
     leaderChanges || losesReplica || (shrinks && allows.leaderEpochBumpOnIsrShrink(metadataVersion));
-  const changes = {
+  // Begins with fields of its own: V8 gives each object that begins with a spread, and goes on, a shape that no other has.
+  const record = {
+    partitionId,
+    topicId,
+    leader: bumpsLeaderEpoch ? leader : NO_LEADER_CHANGE,
     ...(isrChanges ? { isr: draft.isr } : {}),
-    ...(bumpsLeaderEpoch ? { leader } : {}),
     ...(recoveryState === partition.leaderRecoveryState
       ? {}
       : { leaderRecoveryState: leaderRecoveryStateNumber(recoveryState) }),
@@ -97,14 +100,12 @@ export function partitionChange(situation: PartitionSituation, target: Partition
     ...lastKnownLeader(situation, draft, leader),
     ...assignmentChanges(situation, draft, target),
   };
-  if (Object.keys(changes).length === 0) return null;
-  return newControlRecord(partitionChangeRecord, partitionRecordVersion(metadataVersion), {
-    partitionId,
-    topicId,
-    leader: NO_LEADER_CHANGE,
-    ...changes,
-  });
+  if (!bumpsLeaderEpoch && Object.keys(record).length === FIELDS_OF_NO_CHANGE) return null;
+  return newControlRecord(partitionChangeRecord, partitionRecordVersion(metadataVersion), record);
 }
+
+/** Partition, topic and leader. */
+const FIELDS_OF_NO_CHANGE = 3;
 
 /** With the reassignment completed, if it can be. */
 function draftOf(partition: PartitionImage, target: PartitionTarget): Draft {
