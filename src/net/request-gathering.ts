@@ -29,7 +29,7 @@ const REQUESTS_PER_MS_MIN = 2;
 /** A turn with as many has been worth its wake-up. */
 const TURN_REQUESTS = 16;
 /** So many come in it at the rate that many small producers reach on two cores. */
-const SLEEP_MS = 2;
+const SLEEP_MS = 1;
 
 export class RequestGathering {
   readonly #options: RequestGatheringOptions;
