@@ -5,7 +5,6 @@
 // A turn is late for two reasons: the loop had much to do, or the machine gave the processor to others (clients on the same cores, a
 // host with other guests). The thread's own processor time from one tick to the next tells them apart: it is what a turn took.
 import { existsSync, openSync, readSync, renameSync, writeFileSync } from 'node:fs';
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { isMainThread } from 'node:worker_threads';
 
 const RESOLUTION_MS = 10;
@@ -32,43 +31,30 @@ function percentile(values: number[], share: number): number {
 }
 
 if (path !== undefined && isMainThread) {
-  const delays = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   const threadMs = threadTimer();
+  // Not by `monitorEventLoopDelay`, which takes the time of a rest for a delay.
+  let delays: number[] = [];
   let turns: number[] = [];
-  let lastMs = threadMs();
-  let ticks: NodeJS.Timeout | null = null;
+  let last = { wallMs: 0, threadMs: 0 };
+  let ticks: NodeJS.Timeout | undefined;
+  const look = () => ({ wallMs: performance.now(), threadMs: threadMs() });
   const start = (): void => {
-    delays.enable();
-    lastMs = threadMs();
-    ticks ??= setInterval(() => {
-      const nowMs = threadMs();
-      turns.push(nowMs - lastMs);
-      lastMs = nowMs;
+    last = look();
+    ticks = setInterval(() => {
+      const now = look();
+      delays.push(Math.max(0, now.wallMs - last.wallMs - RESOLUTION_MS));
+      turns.push(now.threadMs - last.threadMs);
+      last = now;
     }, RESOLUTION_MS).unref();
   };
-  const rest = (): void => {
-    delays.disable();
-    if (ticks !== null) clearInterval(ticks);
-    ticks = null;
-  };
   start();
-  // From one tick of the timer to the next: its own interval is in there.
-  const delayMs = (nanoseconds: number): number => Math.max(0, nanoseconds / 1e6 - RESOLUTION_MS);
   process.on('SIGUSR2', () => {
-    const taken = {
-      p999Ms: delayMs(delays.percentile(99.9)),
-      maxMs: delayMs(delays.max),
-      turnP999Ms: percentile(turns, 0.999),
-      turnMaxMs: percentile(turns, 1),
-      count: delays.count,
-    };
-    if (existsSync(`${path}.anew`)) {
-      delays.reset();
-      turns = [];
-    }
-    if (existsSync(`${path}.paused`)) rest();
-    else start();
+    clearInterval(ticks);
+    const taken = { p999Ms: percentile(delays, 0.999), turnP999Ms: percentile(turns, 0.999), count: delays.length };
+    if (existsSync(`${path}.anew`)) [delays, turns] = [[], []];
+    const goesOn = !existsSync(`${path}.paused`);
     writeFileSync(`${path}.written`, JSON.stringify(taken));
     renameSync(`${path}.written`, path);
+    if (goesOn) start();
   });
 }
