@@ -3,11 +3,12 @@
  * is in it. One partition for each topic, one member for each group; no checks, no indexes, no state that outlives it. The clients are told
  * of versions only in which everything lies where it can be found with a few reads. Prints its port; ends when it is told.
  */
-import { createWriteStream, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FrameDecoder } from '../src/net/frame-decoder.ts';
+import { tuneGarbageCollection } from '../src/node/garbage-collection.ts';
 import { decodeFrom, encodeInto } from '../src/wire/codec.ts';
 import { Reader } from '../src/wire/reader.ts';
 import type { MessageSchema } from '../src/wire/schema.ts';
@@ -47,8 +48,6 @@ process.on('SIGTERM', () => process.exit(0));
 
 class Topic {
   readonly name: string;
-  readonly #path: string;
-  readonly #stream;
   readonly #descriptor: number;
   /** Of each batch, ascending. */
   readonly #offsets: number[] = [];
@@ -60,9 +59,7 @@ class Topic {
 
   constructor(name: string) {
     this.name = name;
-    this.#path = join(folder, name);
-    this.#descriptor = openSync(this.#path, 'w+');
-    this.#stream = createWriteStream(this.#path, { flags: 'r+' });
+    this.#descriptor = openSync(join(folder, name), 'w+');
   }
 
   append(batch: Buffer): number {
@@ -73,7 +70,7 @@ class Topic {
     this.#offsets.push(offset);
     this.#positions.push(this.#endPosition);
     this.#endPosition += batch.length;
-    this.#stream.write(batch);
+    writeSync(this.#descriptor, batch);
     this.#recent.push(batch);
     if (this.#recent.length > 2 * RECENT_BATCHES) this.#recent = this.#recent.slice(-RECENT_BATCHES);
     const waiting = this.#waiting;
@@ -321,6 +318,7 @@ const server = createServer({ noDelay: true }, (socket) => {
   });
 });
 server.listen(0, '127.0.0.1', () => {
+  tuneGarbageCollection();
   const address = server.address();
   console.log(typeof address === 'object' && address !== null ? address.port : 0);
 });
