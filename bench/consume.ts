@@ -1,22 +1,19 @@
 // kafka-consumer-perf-test against both servers: a log from its start, and its tail while a producer writes.
-import { type BenchOptions, type BenchRow, type BenchSize, median } from './bench.ts';
+import type { BenchOptions, BenchRow, BenchSize } from './bench.ts';
+import type { Contender } from './floor.ts';
 import { produceRecords } from './produce.ts';
-import {
-  alternateWithFloor,
-  cpuSecondsOf,
-  floorRateRows,
-  floorRows,
-  ROUNDS,
-  rowOf,
-  runTool,
-  startContender,
-} from './side-by-side.ts';
+import { cpuSecondsOf, floorRateRows, floorRows, ROUNDS, rowOf, runTool, withContenders } from './side-by-side.ts';
 
 const RECORD_BYTES = 1024;
 const GIGABYTE = 1e9;
-const WARM_UP_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 2, full: 2 };
+/** From the start, six hundred megabytes are but six hundred requests; at the tail, half a run has thousands. */
+const WARM_UP_RUNS: Readonly<Record<BenchSize, { start: number; tail: number }>> = {
+  smoke: { start: 1, tail: 0 },
+  quick: { start: 2, tail: 1 },
+  full: { start: 2, tail: 1 },
+};
 /** Of a warm broker, from the start: one takes half a second of processor time, and the next may take a third more or less. */
-const MEASURED_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, full: 3 };
+const START_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 5, full: 9 };
 const workload = { recordBytes: RECORD_BYTES, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 /** For the log that is read from its start: large, or a consumer that comes and goes costs more than what it reads, and soon there. */
 const filling = { ...workload, batchBytes: 131_072 } as const;
@@ -35,45 +32,44 @@ async function consumeRecords(bootstrap: string, topic: string, records: number)
   return fetchRate;
 }
 
+/** Records per second, and the server's processor seconds for a gigabyte of them. */
+async function measured(
+  server: Contender,
+  records: number,
+  consume: (server: Contender, records: number) => Promise<number>,
+) {
+  const { result, seconds } = await cpuSecondsOf(server.pid, () => consume(server, records));
+  return { rate: result, cpu: (seconds * GIGABYTE) / (records * RECORD_BYTES) };
+}
+
 export async function benchConsume({ size }: BenchOptions): Promise<BenchRow[]> {
   const inLog = Math.round(LOG_BYTES[size] / RECORD_BYTES);
   const atTail = Math.round(TAIL_BYTES[size] / RECORD_BYTES);
-  const perGigabyte = (seconds: number, records: number): number => (seconds * GIGABYTE) / (records * RECORD_BYTES);
-  const samples = await alternateWithFloor(ROUNDS[size], async (kind) => {
-    const broker = await startContender(kind);
-    try {
-      await produceRecords(broker.bootstrap, 'consumed', filling, { records: inLog });
-      // The third run is that of a warm broker, as where it is produced to: six hundred megabytes are but six hundred requests.
-      for (let run = 0; run < WARM_UP_RUNS[size]; run++) await consumeRecords(broker.bootstrap, 'consumed', inLog);
-      const starts: { result: number; seconds: number }[] = [];
-      for (let run = 0; run < MEASURED_RUNS[size]; run++) {
-        starts.push(await cpuSecondsOf(broker.pid, () => consumeRecords(broker.bootstrap, 'consumed', inLog)));
-      }
-      const tail = await cpuSecondsOf(broker.pid, () =>
-        Promise.all([
-          consumeRecords(broker.bootstrap, 'followed', atTail),
-          produceRecords(broker.bootstrap, 'followed', workload, { records: atTail }),
-        ]),
-      );
-      return {
-        start: median(starts.map(({ result }) => result)),
-        startCpu: perGigabyte(median(starts.map(({ seconds }) => seconds)), inLog),
-        tail: tail.result[0],
-        tailCpu: perGigabyte(tail.seconds, atTail),
-      };
-    } finally {
-      await broker.remove();
-    }
+  let tailCount = 0;
+  const fromStart = ({ bootstrap }: Contender): Promise<number> => consumeRecords(bootstrap, 'consumed', inLog);
+  const follow = async ({ bootstrap }: Contender, records: number): Promise<number> => {
+    const topic = `followed-${++tailCount}`;
+    const consumed = consumeRecords(bootstrap, topic, records);
+    return (await Promise.all([consumed, produceRecords(bootstrap, topic, workload, { records })]))[0];
+  };
+  const { start, tail } = await withContenders({}, async (inTurn) => {
+    await inTurn(1, async ({ bootstrap }) => ({
+      filling: await produceRecords(bootstrap, 'consumed', filling, { records: inLog }),
+    }));
+    await inTurn(WARM_UP_RUNS[size].start, async (server) => ({ warmUp: await fromStart(server) }));
+    const start = await inTurn(START_RUNS[size], (server) => measured(server, inLog, fromStart));
+    await inTurn(WARM_UP_RUNS[size].tail, async (server) => ({ warmUp: await follow(server, Math.ceil(atTail / 2)) }));
+    return { start, tail: await inTurn(ROUNDS[size], (server) => measured(server, atTail, follow)) };
   });
   const startCpu = 'consume 1 KiB from the start: broker CPU';
   const tailCpu = 'producer and consumer at the tail: broker CPU';
   return [
-    rowOf(samples, 'start', { name: 'consume 1 KiB from the start', unit: 'records/s', targetAtLeast: 1 }),
-    ...floorRateRows(samples, 'start', 'consume 1 KiB from the start'),
-    rowOf(samples, 'startCpu', { name: startCpu, unit: 's/GB', target: 1 }),
-    ...floorRows(samples, 'startCpu', startCpu),
-    rowOf(samples, 'tail', { name: 'consume 1 KiB at the tail of a producer', unit: 'records/s', targetAtLeast: 1 }),
-    rowOf(samples, 'tailCpu', { name: tailCpu, unit: 's/GB', target: 1 }),
-    ...floorRows(samples, 'tailCpu', tailCpu),
+    rowOf(start, 'rate', { name: 'consume 1 KiB from the start', unit: 'records/s', targetAtLeast: 1 }),
+    ...floorRateRows(start, 'rate', 'consume 1 KiB from the start'),
+    rowOf(start, 'cpu', { name: startCpu, unit: 's/GB', target: 1 }),
+    ...floorRows(start, 'cpu', startCpu),
+    rowOf(tail, 'rate', { name: 'consume 1 KiB at the tail of a producer', unit: 'records/s', targetAtLeast: 1 }),
+    rowOf(tail, 'cpu', { name: tailCpu, unit: 's/GB', target: 1 }),
+    ...floorRows(tail, 'cpu', tailCpu),
   ];
 }

@@ -14,6 +14,8 @@ const COUNTS: Readonly<Record<BenchSize, Record<'unloaded' | 'besideLoad', { war
 };
 /** Brokers that are started for it: of single ones the p50 differed by a third. */
 const UNLOADED_ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, full: 3 };
+/** After so many, Apache Kafka has compiled all of a record's way. */
+const LONG_WARM_UP: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 20_000, full: 50_000 };
 const OFFICIAL_RECORDS: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 1500, full: 20_000 };
 const LOAD_RECORDS_PER_SECOND = 50_000;
 const LOAD_SECONDS_MAX = 600;
@@ -73,8 +75,17 @@ export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> 
     const broker = await startServer(kind);
     try {
       const average = await officialAverage(broker, OFFICIAL_RECORDS[size]);
+      const [warmP50, warmP99] = await quantiles(broker, 'warm', { ...unloaded, warmUp: LONG_WARM_UP[size] });
       const [p50, p99, p999, traffic] = await quantilesBesideLoad(broker, besideLoad);
-      return { average: average * 1000, loadedP50: p50!, loadedP99: p99!, loadedP999: p999!, traffic: traffic! };
+      return {
+        average: average * 1000,
+        warmP50: warmP50!,
+        warmP99: warmP99!,
+        loadedP50: p50!,
+        loadedP99: p99!,
+        loadedP999: p999!,
+        traffic: traffic!,
+      };
     } finally {
       await broker.remove();
     }
@@ -84,6 +95,8 @@ export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> 
     rowOf(lone, 'p50', { name: 'end to end, unloaded: p50', unit, target: 0.6 }),
     rowOf(lone, 'p99', { name: 'end to end, unloaded: p99', unit, target: 0.6 }),
     rowOf(lone, 'p999', { name: 'end to end, unloaded: p99.9', unit }),
+    rowOf(samples, 'warmP50', { name: 'end to end, unloaded, after a long warm-up: p50', unit }),
+    rowOf(samples, 'warmP99', { name: 'end to end, unloaded, after a long warm-up: p99', unit }),
     rowOf(samples, 'average', { name: 'kafka-e2e-latency, unloaded: average', unit }),
     rowOf(samples, 'loadedP50', { name: 'end to end beside a load: p50', unit }),
     rowOf(samples, 'loadedP99', { name: 'end to end beside a load: p99', unit }),

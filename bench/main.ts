@@ -164,6 +164,8 @@ async function runAll(options: BenchOptions): Promise<boolean> {
   const total = ran.reduce((sum, { seconds }) => sum + seconds, 0);
   console.log(`\n${ran.length} benches in ${Math.floor(total / 60)} min ${total % 60} s`);
   printGoals(results);
+  const earlier = results.filter((result) => !ran.includes(result)).map(({ bench }) => bench);
+  if (earlier.length > 0) console.log(`\nof earlier runs: ${earlier.join(', ')}`);
   if (failed.length > 0) console.log(`\nfailed: ${failed.join(', ')}`);
   return failed.length === 0;
 }

@@ -14,13 +14,14 @@ import {
 import { type BenchRow, type BenchSize, median } from './bench.ts';
 import { type Contender, startFloor } from './floor.ts';
 import { profileArguments } from './profile.ts';
-import { newProbe, watched } from './watch.ts';
+import { newProbe, restProbe, untilIdle, watched } from './watch.ts';
 
 export { cpuSeconds, cpuSecondsOf, residentMegabytes } from './watch.ts';
 
 export type ServerKind = RunningBroker['kind'];
 
 const SERVER_KINDS: readonly ServerKind[] = ['apache', 'ottla'];
+const CONTENDER_KINDS: readonly ContenderKind[] = [...SERVER_KINDS, 'floor'];
 let isAlone = false;
 const CLIENT_TIMEOUT_MS = 600_000;
 const shippedJvmOptions = [
@@ -96,14 +97,32 @@ export async function startTool(mainClass: string, args: readonly string[]): Pro
   return startProcess('java', javaArguments(await toolchain(), clientJvmOptions, mainClass, args));
 }
 
-/** The same for a client program of ours in test/compat/java/programs, with more options for its virtual machine. */
-export async function runProgram(
+/** The same for a client program of ours in test/compat/java/programs. */
+export async function runProgram(program: string, args: readonly string[]): Promise<string> {
+  const options = programArguments(await toolchain(), clientJvmOptions, program, args);
+  return runClient(program, args, options, CLIENT_TIMEOUT_MS);
+}
+
+/** One of ours that stays, and answers each line of its input with a line. `ask` rejects when it has ended. */
+export async function startProgram(
   program: string,
   args: readonly string[],
-  jvmOptions: readonly string[] = [],
-): Promise<string> {
+  jvmOptions: readonly string[],
+): Promise<{ ask(line: string): Promise<string>; stop(): Promise<void> }> {
   const options = programArguments(await toolchain(), [...clientJvmOptions, ...jvmOptions], program, args);
-  return runClient(program, args, options, CLIENT_TIMEOUT_MS);
+  let answer: (line: string) => void = () => undefined;
+  const running = startProcess('java', options, { stdin: true, onStdoutLine: (line) => answer(line) });
+  setTimeout(() => void running.stop(), 2 * CLIENT_TIMEOUT_MS).unref();
+  raw.push(`$ ${[program, ...args].join(' ')}`);
+  return {
+    ask: (line) =>
+      new Promise((resolve, reject) => {
+        answer = resolve;
+        void running.exited.then(() => reject(new Error(`${program} has ended: ${running.output()}`)));
+        running.child.stdin?.write(`${line}\n`);
+      }),
+    stop: () => running.stop(),
+  };
 }
 
 /** How often each server is measured: `all --quick` has twenty minutes for everything. */
@@ -133,13 +152,51 @@ export async function alternate<Figure extends string>(
   return take(rounds, kinds, (kind) => measure(kind));
 }
 
-/** The same with the floor as a third; only its processor time counts, which is steady, so it runs half as often. */
+/** The same with the floor as a third. */
 export async function alternateWithFloor<Figure extends string>(
   rounds: number,
   measure: (kind: ContenderKind) => Promise<Sample<Figure>>,
 ): Promise<Samples<Figure>> {
-  return take(rounds, [...SERVER_KINDS, 'floor'], measure);
+  return take(rounds, CONTENDER_KINDS, measure);
 }
+
+/** Runs `measure` against each of the servers in turn, `rounds` times. */
+export type InTurn = <Figure extends string>(
+  rounds: number,
+  measure: (server: Contender) => Promise<Sample<Figure>>,
+) => Promise<Samples<Figure>>;
+
+/**
+ * Both servers and the floor, all there for as long as `use` takes, so that their short runs can follow each other: the speed of a shared
+ * machine drifts by a third within a minute. Those whose turn it is not are idle, and that time is no part of the event loop's figures.
+ */
+export async function withContenders<Result>(
+  properties: Readonly<Record<string, string>>,
+  use: (inTurn: InTurn) => Promise<Result>,
+): Promise<Result> {
+  const servers = new Map<ContenderKind, Contender>();
+  const inTurn: InTurn = (rounds, measure) =>
+    take(rounds, CONTENDER_KINDS, async (kind) => {
+      const server = servers.get(kind)!;
+      await restProbe(server.pid, false);
+      const sample = await measure(server);
+      await restProbe(server.pid, true);
+      await untilIdle(server.pid);
+      return sample;
+    });
+  try {
+    for (const kind of CONTENDER_KINDS.filter(takesPart)) {
+      const server = await startContender(kind, properties);
+      servers.set(kind, server);
+      await restProbe(server.pid, true);
+    }
+    return await use(inTurn);
+  } finally {
+    for (const server of servers.values()) await server.remove();
+  }
+}
+
+const takesPart = (kind: ContenderKind): boolean => !isAlone || kind === 'ottla';
 
 async function take<Figure extends string, Kind extends ContenderKind>(
   rounds: number,
@@ -148,8 +205,7 @@ async function take<Figure extends string, Kind extends ContenderKind>(
 ): Promise<Samples<Figure>> {
   const samples: Record<ContenderKind, Sample<Figure>[]> = { apache: [], ottla: [], floor: [] };
   for (let round = 0; round < rounds; round++) {
-    for (const kind of kinds) {
-      if ((isAlone && kind !== 'ottla') || (kind === 'floor' && round % 2 === 1)) continue;
+    for (const kind of kinds.filter(takesPart)) {
       const sample = await measure(kind);
       // What it wrote and deleted is not to keep the disk busy under the next one.
       await runOrThrow('sync', []);
@@ -177,7 +233,7 @@ export function medianOf<Figure extends string>(samples: Samples<Figure>, kind: 
   return median(samples[kind].map((sample) => sample[figure]));
 }
 
-/** What the clients reach with a server that does next to nothing: no broker in Node lets them be faster. */
+/** What the clients reach with a server that does next to nothing. */
 export function floorRateRows<Figure extends string>(
   samples: Samples<Figure>,
   figure: Figure,

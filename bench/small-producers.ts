@@ -1,11 +1,14 @@
 // 200 producers, each with a connection of its own and one record a request.
 import type { BenchOptions, BenchRow } from './bench.ts';
-import { alternate, cpuSeconds, ROUNDS, rowOf, runProgram, startServer } from './side-by-side.ts';
+import { cpuSecondsOf, floorRateRows, rowOf, startProgram, withContenders } from './side-by-side.ts';
 
 const PRODUCERS = 200;
-/** How often the program sends everything. */
-const TIMES = 2;
-const RECORDS = { smoke: 5, quick: 250, full: 2000 };
+/** `records`: of each producer in each run. */
+const SIZES = {
+  smoke: { records: 5, warmUpRuns: 0, runs: 1 },
+  quick: { records: 125, warmUpRuns: 2, runs: 5 },
+  full: { records: 1000, warmUpRuns: 2, runs: 5 },
+};
 /**
  * Callers wait for what is compiled. In the background the compiler is one of two hundred threads that want a core, and is not done for
  * minutes where many producers are answered at once.
@@ -13,21 +16,24 @@ const RECORDS = { smoke: 5, quick: 250, full: 2000 };
 const COMPILED_FIRST = ['-XX:-BackgroundCompilation'];
 
 export async function benchSmallProducers({ size }: BenchOptions): Promise<BenchRow[]> {
-  const records = RECORDS[size];
-  const samples = await alternate(ROUNDS[size], async (kind) => {
-    const broker = await startServer(kind, { 'num.partitions': '12' });
+  const { records, warmUpRuns, runs } = SIZES[size];
+  const samples = await withContenders({ 'num.partitions': '12' }, async (inTurn) => {
+    // One virtual machine for all: it compiles for longer than the runs take.
+    const args = ['small', String(PRODUCERS), String(records)];
+    const program = await startProgram('SmallProducersProgram', args, COMPILED_FIRST);
     try {
-      const before = cpuSeconds(broker.pid);
-      const args = [broker.bootstrap, 'small', String(PRODUCERS), String(records)];
-      const rate = await runProgram('SmallProducersProgram', args, COMPILED_FIRST);
-      const seconds = cpuSeconds(broker.pid) - before;
-      return { rate: Number(rate), cpu: (seconds * 1e6) / (PRODUCERS * records * TIMES) };
+      await inTurn(warmUpRuns, async ({ bootstrap }) => ({ warmUp: Number(await program.ask(bootstrap)) }));
+      return await inTurn(runs, async ({ bootstrap, pid }) => {
+        const { result, seconds } = await cpuSecondsOf(pid, () => program.ask(bootstrap));
+        return { rate: Number(result), cpu: (seconds * 1e6) / (PRODUCERS * records) };
+      });
     } finally {
-      await broker.remove();
+      await program.stop();
     }
   });
   return [
     rowOf(samples, 'rate', { name: '200 one-record producers', unit: 'records/s', targetAtLeast: 1.5 }),
+    ...floorRateRows(samples, 'rate', '200 one-record producers'),
     rowOf(samples, 'cpu', { name: '200 one-record producers: broker CPU per record', unit: 'µs' }),
   ];
 }

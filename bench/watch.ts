@@ -14,6 +14,8 @@ import { isProfiling } from './profile.ts';
 /** Of the clock that /proc counts processor time in. */
 const CLOCK_TICKS_PER_SECOND = 100;
 const PROBE_TIMEOUT_MS = 5000;
+const IDLE_LOOK_MS = 150;
+const IDLE_LOOKS_MAX = 30;
 const EVENT_LOOP_TARGET_MS = 50;
 
 /** User and system time of the process so far. */
@@ -109,15 +111,28 @@ export async function cpuSecondsOf<Result>(
   pid: number,
   work: () => Promise<Result>,
 ): Promise<{ readonly result: Result; readonly seconds: number }> {
-  const probe = probeOf.get(pid);
-  probe?.rest(true);
-  if (probe !== undefined) await noteProcess('ottla', pid, probe);
+  await restProbe(pid, true);
   const before = cpuSeconds(pid);
   const result = await work();
   const seconds = Math.max(cpuSeconds(pid) - before, 1 / CLOCK_TICKS_PER_SECOND);
-  probe?.rest(false);
-  await probe?.take(pid);
+  await restProbe(pid, false);
   return { result, seconds };
+}
+
+/** The probe of this process, where it has one, rests from now on, or works again. */
+export async function restProbe(pid: number, isResting: boolean): Promise<void> {
+  const probe = probeOf.get(pid);
+  probe?.rest(isResting);
+  await probe?.take(pid);
+}
+
+/** Until the process takes a tenth of a core at most, or for some seconds: a virtual machine goes on compiling when its clients are gone. */
+export async function untilIdle(pid: number): Promise<void> {
+  for (let look = 0; look < IDLE_LOOKS_MAX; look++) {
+    const before = cpuSeconds(pid);
+    await sleep(IDLE_LOOK_MS);
+    if ((cpuSeconds(pid) - before) * 1000 <= IDLE_LOOK_MS / 10) return;
+  }
 }
 
 function isAlive(pid: number): boolean {

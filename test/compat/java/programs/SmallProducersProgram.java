@@ -1,6 +1,8 @@
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Scanner;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -9,29 +11,34 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Many producers with one record a request: bootstrap, topic, producers, records of each. Each producer sends its next record when the
- * last one is acknowledged. All of it happens twice, the first time for the virtual machines to compile it. Prints records per second of
- * the second time.
+ * Many producers with one record a request: topic, producers, records of each. Each producer sends its next record when the last one is
+ * acknowledged. Each line of the input is a bootstrap address, and is answered with the records per second of one run there. The producers
+ * of an address stay for its next run.
  */
 public final class SmallProducersProgram {
     public static void main(String[] args) throws Exception {
-        String bootstrap = args[0];
-        String topic = args[1];
-        int count = Integer.parseInt(args[2]);
-        int records = Integer.parseInt(args[3]);
+        String topic = args[0];
+        int count = Integer.parseInt(args[1]);
+        int records = Integer.parseInt(args[2]);
+        Map<String, List<KafkaProducer<byte[], byte[]>>> producers = new HashMap<>();
+        Scanner input = new Scanner(System.in);
+        while (input.hasNextLine()) {
+            String bootstrap = input.nextLine();
+            if (!producers.containsKey(bootstrap)) producers.put(bootstrap, connect(bootstrap, topic, count));
+            System.out.println(Math.round(count * (double) records / sendAll(producers.get(bootstrap), topic, records)));
+        }
+    }
+
+    private static List<KafkaProducer<byte[], byte[]>> connect(String bootstrap, String topic, int count) throws Exception {
         List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap, "acks", "all", "linger.ms", "0", "client.id", "small-" + i,
-                    "buffer.memory", "1048576"),
+                Map.of("bootstrap.servers", bootstrap, "acks", "all", "linger.ms", "0", "buffer.memory", "1048576"),
                 new ByteArraySerializer(), new ByteArraySerializer());
             producer.send(new ProducerRecord<>(topic, new byte[100])).get();
             producers.add(producer);
         }
-        sendAll(producers, topic, records);
-        double seconds = sendAll(producers, topic, records);
-        for (KafkaProducer<byte[], byte[]> producer : producers) producer.close();
-        System.out.printf("%.1f%n", count * (double) records / seconds);
+        return producers;
     }
 
     /** Gives the seconds that it took. */
