@@ -18,6 +18,8 @@ export function tuneGarbageCollection(): void {
   const { PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
   // This thread waits for the last of its helpers, and one that gets no core makes a pause of 2 ms one of 30 to 190.
   v8.setFlagsFromString('--no-parallel-scavenge');
+  // Before the code cache is written (scripts/load.cjs): V8 rejects one that was made under another value.
+  process.prependOnceListener('exit', () => v8.setFlagsFromString('--heap-growing-percent=0'));
 
   let growingPercent = 0;
   let leastOldBytes = Number.POSITIVE_INFINITY;

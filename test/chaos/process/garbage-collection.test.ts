@@ -9,6 +9,8 @@ import { startOttla } from '../../support/brokers.ts';
 import { repositoryPath, runOrThrow } from '../../support/processes.ts';
 import { RawConnection } from '../../support/raw-client.ts';
 
+const moduleUrl = pathToFileURL(join(repositoryPath, 'dist/src/node/garbage-collection.js'));
+
 /** In what `--trace-gc` prints, but for those that `gc()` asked for. */
 const fullCollections = (printed: string): number =>
   printed.split('\n').filter((line) => line.includes('Mark-Compact') && !line.includes('testing')).length;
@@ -35,7 +37,7 @@ test('objects that grow old and die do not fill the room that is meant for buffe
   // Ten megabytes that stay, as a broker has them, and 32 that come and go.
   const program = `
     import { setImmediate } from 'node:timers/promises';
-    import { tuneGarbageCollection } from '${pathToFileURL(join(repositoryPath, 'dist/src/node/garbage-collection.js'))}';
+    import { tuneGarbageCollection } from '${moduleUrl}';
     const kept = Array.from({ length: 150_000 }, (_, index) => ({ index }));
     tuneGarbageCollection();
     for (let turn = 0; turn < 4000; turn++) {
@@ -47,4 +49,20 @@ test('objects that grow old and die do not fill the room that is meant for buffe
   const flags = ['--trace-gc', '--expose-gc', '--single-threaded-gc', '--max-semi-space-size=1'];
   const printed = await runOrThrow(process.execPath, [...flags, '--input-type=module', '--eval', program]);
   expect(fullCollections(printed)).toBeGreaterThan(0);
+});
+
+test('the code cache that a process leaves at its end fits the next one', { timeout: 60_000 }, async () => {
+  // The listener is there first, as that of scripts/load.cjs.
+  const program = `
+    import { setImmediate } from 'node:timers/promises';
+    import { cachedDataVersionTag } from 'node:v8';
+    import { tuneGarbageCollection } from '${moduleUrl}';
+    const atStart = cachedDataVersionTag();
+    process.once('exit', () => console.log(cachedDataVersionTag() === atStart ? 'fits' : 'is rejected'));
+    tuneGarbageCollection();
+    for (let turn = 0; turn < 5; turn++) {
+      gc();
+      await setImmediate();
+    }`;
+  expect(await runOrThrow(process.execPath, ['--expose-gc', '--input-type=module', '--eval', program])).toBe('fits\n');
 });
