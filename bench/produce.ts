@@ -1,5 +1,7 @@
 // kafka-producer-perf-test against both servers: records per second from a cold and from a warm broker, its processor time and memory.
 import type { BenchOptions, BenchRow, BenchSize } from './bench.ts';
+import type { Contender } from './floor.ts';
+import { createTopic, waitForEnd } from './log-data.ts';
 import {
   alternate,
   alternateWithFloor,
@@ -104,6 +106,15 @@ interface Measuring {
 const isPlain = ({ acks, batchBytes, compression, partitions }: Workload): boolean =>
   acks === plain.acks && batchBytes === plain.batchBytes && compression === 'none' && partitions === 1;
 
+/**
+ * Apache Kafka names the leaders of a new topic before all of them serve. Where it refuses a producer's first batch and takes the second,
+ * the first is out of order until the producer gives it up.
+ */
+async function createServedTopic(broker: Contender, partitions: number): Promise<void> {
+  await createTopic(broker, 'produced', {}, partitions);
+  for (let partition = 0; partition < partitions; partition++) await waitForEnd(broker, 'produced', partition);
+}
+
 async function measureWorkload(
   workload: Workload,
   { rounds, runs, bytes, residentAfterBytes = 0, properties }: Measuring,
@@ -113,6 +124,7 @@ async function measureWorkload(
   const measure = async (kind: ContenderKind) => {
     const broker = await startContender(kind, { 'num.partitions': String(workload.partitions), ...properties });
     try {
+      if (workload.partitions > 1) await createServedTopic(broker, workload.partitions);
       const rates: number[] = [];
       let warmCpuSeconds = 0;
       // A bare program has next to nothing to warm up.

@@ -206,7 +206,9 @@ async function take<Figure extends string, Kind extends ContenderKind>(
   const samples: Record<ContenderKind, Sample<Figure>[]> = { apache: [], ottla: [], floor: [] };
   for (let round = 0; round < rounds; round++) {
     for (const kind of kinds.filter(takesPart)) {
-      const sample = await measure(kind);
+      const sample = await measure(kind).catch((cause: unknown) => {
+        throw new Error(`round ${round + 1} against ${kind} failed`, { cause });
+      });
       // What it wrote and deleted is not to keep the disk busy under the next one.
       await runOrThrow('sync', []);
       samples[kind].push(sample);
