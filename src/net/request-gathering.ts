@@ -1,9 +1,13 @@
 /**
- * Lets the requests of many clients gather while all cores have work. A broker that is woken for each of them takes a core from a client
- * each time, finds the caches full of that client's data, and serves one or two requests: twice the processor time for each. So
- * after a turn with few requests it sleeps a moment, and serves in the next what has come meanwhile.
+ * Lets requests gather while all cores have work. A broker that is woken for each of them takes a core from a client each time, finds the
+ * caches full of that client's data, and serves one or two requests: twice the processor time for each. So after a turn with few requests
+ * it sleeps a moment, and serves in the next what has come meanwhile. That pays where more come without an answer:
  *
- * Nobody waits for it where a core is idle, where few clients ask, or where turns are full anyway.
+ *   a crowd    dozens of clients, thousands of requests a second
+ *   a stream   of a producer that sends ahead of its answers; the sleep is as long as two more requests take to come
+ *
+ * Nobody waits for it where a core is idle, where a few clients each wait for their answers, or where turns are full anyway. Beside a
+ * stream, the request of anybody else may meet a sleep.
  */
 import type { Clock } from '../base/clock.ts';
 import type { Dispatch } from './connection.ts';
@@ -23,30 +27,90 @@ export interface RequestGatheringOptions {
 }
 
 const LOOK_MS = 250;
-/** In the time between two looks. */
-const CLIENTS_MIN = 32;
-const REQUESTS_PER_MS_MIN = 2;
-/** A turn with as many has been worth its wake-up. */
+/** A turn with as many requests, or bytes, has been worth its wake-up. */
 const TURN_REQUESTS = 16;
+const TURN_BYTES = 60_000;
+/** In the time between two looks. */
+const CROWD_CLIENTS_MIN = 32;
+const CROWD_REQUESTS_PER_MS_MIN = 2;
 /** So many come in it at the rate that many small producers reach on two cores. */
-const SLEEP_MS = 1;
+const CROWD_SLEEP_MS = 1;
+/** Of one client in a row, in one turn: it has room for two more while the broker sleeps. Producers have five under way at most. */
+const STREAM_DEPTH_MIN = 3;
+const STREAM_REQUESTS_PER_MS_MIN = 0.5;
+const STREAM_SLEEP_MS_MAX = 0.5;
+const STREAM_SLEEP_REQUESTS = 2;
+/** By each request that comes right behind another. So sleeps that gather nothing soon end, as for who sends a burst now and then. */
+const SLEEPS_EARNED = 3;
+const SLEEPS_EARNED_MAX = 32;
+
+/** What came between two looks. */
+class Traffic {
+  #requests = 0;
+  /** No more than make a crowd. */
+  readonly #clients = new Map<object, { requests: number; depth: number }>();
+
+  /** `placeInRow`: 1 unless it came right behind others of this client. */
+  add(client: object, placeInRow: number): void {
+    this.#requests++;
+    const sent = this.#clients.get(client);
+    if (sent === undefined) {
+      if (this.#clients.size < CROWD_CLIENTS_MIN) this.#clients.set(client, { requests: 1, depth: 1 });
+      return;
+    }
+    sent.requests++;
+    sent.depth = Math.max(sent.depth, placeInRow);
+  }
+
+  plan(elapsedMs: number): Plan {
+    const requestsPerMs = this.#requests / elapsedMs;
+    if (this.#clients.size >= CROWD_CLIENTS_MIN && requestsPerMs >= CROWD_REQUESTS_PER_MS_MIN) return { kind: 'crowd' };
+    const streams = new Set<object>();
+    for (const [client, { requests, depth }] of this.#clients) {
+      if (depth >= STREAM_DEPTH_MIN && requests >= elapsedMs * STREAM_REQUESTS_PER_MS_MIN) streams.add(client);
+    }
+    if (streams.size === 0) return { kind: 'none' };
+    return { kind: 'streams', streams, sleepMs: Math.min(STREAM_SLEEP_REQUESTS / requestsPerMs, STREAM_SLEEP_MS_MAX) };
+  }
+}
+
+/** Until the next look. */
+type Plan =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'crowd' }
+  | { readonly kind: 'streams'; readonly streams: ReadonlySet<object>; readonly sleepMs: number };
 
 export class RequestGathering {
   readonly #options: RequestGatheringOptions;
-  readonly #clients = new Set<object>();
-  #requests = 0;
-  #requestsOfTurn = 0;
+  #traffic = new Traffic();
+  #plan: Plan = { kind: 'none' };
   #lookedMs = 0;
-  #gathers = false;
+  #sleepsEarned = 0;
+  #requestsOfTurn = 0;
+  #bytesOfTurn = 0;
+  /** Who sent the last request of this turn, and how many in a row. */
+  #lastClient: object | null = null;
+  #requestsInRow = 0;
+  /** Somebody in this turn sends no stream, and may have the next request ready as soon as this one is answered. */
+  #hasOtherClient = false;
+
   readonly #endTurn = (): void => {
-    const requests = this.#requestsOfTurn;
-    this.#requestsOfTurn = 0;
     this.#look();
     // Not here: answers of this turn leave at its end.
-    if (this.#gathers && requests < TURN_REQUESTS) this.#options.nextTurn(this.#sleep);
+    if (this.#isWorthSleeping()) this.#options.nextTurn(this.#sleep);
+    this.#requestsOfTurn = 0;
+    this.#bytesOfTurn = 0;
+    this.#lastClient = null;
+    this.#hasOtherClient = false;
   };
 
-  readonly #sleep = (): void => this.#options.machine.sleep(SLEEP_MS);
+  readonly #sleep = (): void => {
+    const plan = this.#plan;
+    if (plan.kind === 'crowd') this.#options.machine.sleep(CROWD_SLEEP_MS);
+    if (plan.kind !== 'streams' || this.#requestsOfTurn > 0) return;
+    this.#sleepsEarned--;
+    this.#options.machine.sleep(plan.sleepMs);
+  };
 
   constructor(options: RequestGatheringOptions) {
     this.#options = options;
@@ -55,16 +119,25 @@ export class RequestGathering {
   /** A `dispatch` that counts what it passes on. */
   before(dispatch: Dispatch): Dispatch {
     return (frame, peer) => {
-      this.#requested(peer);
+      this.#requested(peer, frame.length);
       return dispatch(frame, peer);
     };
   }
 
-  #requested(client: object): void {
+  #requested(client: object, bytes: number): void {
     if (this.#requestsOfTurn === 0) this.#options.nextTurn(this.#endTurn);
     this.#requestsOfTurn++;
-    this.#requests++;
-    if (this.#clients.size < CLIENTS_MIN) this.#clients.add(client);
+    this.#bytesOfTurn += bytes;
+    this.#requestsInRow = client === this.#lastClient ? this.#requestsInRow + 1 : 1;
+    if (this.#requestsInRow > 1) this.#sleepsEarned = Math.min(this.#sleepsEarned + SLEEPS_EARNED, SLEEPS_EARNED_MAX);
+    this.#lastClient = client;
+    this.#hasOtherClient ||= this.#plan.kind !== 'streams' || !this.#plan.streams.has(client);
+    this.#traffic.add(client, this.#requestsInRow);
+  }
+
+  #isWorthSleeping(): boolean {
+    if (this.#requestsOfTurn >= TURN_REQUESTS || this.#bytesOfTurn >= TURN_BYTES) return false;
+    return this.#plan.kind === 'crowd' || (!this.#hasOtherClient && this.#sleepsEarned > 0);
   }
 
   #look(): void {
@@ -72,10 +145,9 @@ export class RequestGathering {
     const nowMs = clock.monotonicMs();
     const elapsedMs = nowMs - this.#lookedMs;
     if (elapsedMs < LOOK_MS) return;
-    const isCrowded = this.#clients.size >= CLIENTS_MIN && this.#requests >= elapsedMs * REQUESTS_PER_MS_MIN;
-    this.#gathers = isCrowded && machine.isBusy();
+    const plan = this.#traffic.plan(elapsedMs);
+    this.#plan = plan.kind === 'none' || machine.isBusy() ? plan : { kind: 'none' };
     this.#lookedMs = nowMs;
-    this.#requests = 0;
-    this.#clients.clear();
+    this.#traffic = new Traffic();
   }
 }

@@ -2,45 +2,80 @@ import { expect, test } from 'vitest';
 import type { Peer } from '../../../src/net/connection.ts';
 import { RequestGathering } from '../../../src/net/request-gathering.ts';
 
-const TURNS = 2000;
-/** Turns of half a millisecond each, as a simulated event loop has them. */
-const TURN_MS = 0.5;
+const TURNS = 6000;
 
 interface Load {
-  readonly clients: number;
-  readonly requestsPerTurn: number;
+  /** The clients, by number, whose requests come in this turn of the event loop. */
+  readonly senders: (turn: number) => number[];
+  readonly turnMs?: number;
+  readonly requestBytes?: number;
   readonly isBusy?: boolean;
 }
 
-/** Gives how often the thread slept. */
-function sleepsUnder({ clients, requestsPerTurn, isBusy = true }: Load): number {
-  let nowMs = 0;
-  let sleeps = 0;
-  let atEnd: (() => void)[] = [];
+/** Gives each sleep of the thread. */
+function sleepsUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = true }: Load) {
+  let turn = 0;
+  const sleeps: { turn: number; ms: number }[] = [];
+  const atEnd: (() => void)[] = [];
   const gathering = new RequestGathering({
-    machine: { isBusy: () => isBusy, sleep: () => sleeps++ },
-    clock: { nowMs: () => nowMs, monotonicMs: () => nowMs },
+    machine: { isBusy: () => isBusy, sleep: (ms) => sleeps.push({ turn, ms }) },
+    clock: { nowMs: () => turn * turnMs, monotonicMs: () => turn * turnMs },
     nextTurn: (action) => atEnd.push(action),
   });
   const dispatch = gathering.before(() => null);
-  const peers = Array.from({ length: clients }, (_, i) => ({ connectionId: String(i) }) as Peer);
-  let next = 0;
-  for (let turn = 0; turn < TURNS; turn++) {
-    for (let i = 0; i < requestsPerTurn; i++) dispatch(Buffer.alloc(0), peers[next++ % clients]!);
-    const actions = atEnd;
-    atEnd = [];
-    for (const action of actions) action();
-    nowMs += TURN_MS;
+  const peers = Array.from({ length: 200 }, (_, i) => ({ connectionId: String(i) }) as Peer);
+  const request = Buffer.alloc(requestBytes);
+  for (; turn < TURNS; turn++) {
+    for (const sender of senders(turn)) dispatch(request, peers[sender]!);
+    for (const action of atEnd.splice(0)) action();
   }
   return sleeps;
 }
 
+const oneAfterAnother = (clients: number, perTurn: number) => (turn: number) =>
+  Array.from({ length: perTurn }, (_, i) => (turn * perTurn + i) % clients);
+
+/** One client, with a request in every other turn, and now and then `depth` at once. */
+const producer =
+  (depth: number, burstEach = 12) =>
+  (turn: number) =>
+    Array<number>(turn % burstEach === 0 ? depth : 1 - (turn % 2)).fill(0);
+
 test('requests of many clients gather while no core is idle', () => {
-  expect(sleepsUnder({ clients: 200, requestsPerTurn: 2 })).toBeGreaterThan(TURNS / 3);
+  expect(sleepsUnder({ senders: oneAfterAnother(200, 2) }).length).toBeGreaterThan(TURNS / 3);
 });
 
 test('nobody waits where a core is idle, where few ask, or where a turn is worth its wake-up', () => {
-  expect(sleepsUnder({ clients: 200, requestsPerTurn: 2, isBusy: false })).toBe(0);
-  expect(sleepsUnder({ clients: 10, requestsPerTurn: 2 })).toBe(0);
-  expect(sleepsUnder({ clients: 200, requestsPerTurn: 20 })).toBe(0);
+  expect(sleepsUnder({ senders: oneAfterAnother(200, 2), isBusy: false })).toEqual([]);
+  expect(sleepsUnder({ senders: oneAfterAnother(10, 2) })).toEqual([]);
+  expect(sleepsUnder({ senders: oneAfterAnother(200, 20) })).toEqual([]);
+  expect(sleepsUnder({ senders: oneAfterAnother(200, 2), requestBytes: 32_768 })).toEqual([]);
+});
+
+test('requests of a producer that sends ahead gather for as long as two take to come, and half a millisecond at most', () => {
+  const slow = sleepsUnder({ senders: producer(3) });
+  expect(slow.length).toBeGreaterThan(TURNS / 3);
+  expect(new Set(slow.map(({ ms }) => ms))).toEqual(new Set([0.5]));
+  expect(sleepsUnder({ senders: producer(3), turnMs: 0.05 })[0]?.ms).toBeCloseTo(0.15);
+});
+
+test.each<[string, Load]>([
+  ['waits for each answer', { senders: producer(1) }],
+  ['has only two requests under way', { senders: producer(2, 2) }],
+  ['leaves a core idle', { senders: producer(3), isBusy: false }],
+  ['sends seldom', { senders: producer(3), turnMs: 5 }],
+  ['sends large requests', { senders: producer(3), requestBytes: 131_072 }],
+  ['has the next request there already', { senders: () => [0, 0, 0] }],
+  ['is served together with a client that waits', { senders: (turn) => (turn % 2 === 0 ? [1, 0, 0, 0] : []) }],
+])('there is no sleep for a producer that %s', (_, load) => {
+  expect(sleepsUnder(load)).toEqual([]);
+});
+
+test('the sleeps soon end when a producer no longer sends ahead', () => {
+  const sleeps = sleepsUnder({ senders: (turn) => producer(turn < 1200 ? 3 : 1)(turn) });
+  expect(sleeps.at(-1)?.turn).toBeLessThan(1270);
+});
+
+test('who waits for its answers but for a rare burst meets few sleeps', () => {
+  expect(sleepsUnder({ senders: producer(3, 400) }).length).toBeLessThanOrEqual((TURNS / 400) * 6);
 });
