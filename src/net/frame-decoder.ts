@@ -11,6 +11,10 @@ const LENGTH_BYTES = 4;
 /** Room that a length alone may claim. */
 const FIRST_ROOM = 64 * 1024;
 const GROWTH = 4;
+/** Larger frames are copied as they come, so that no turn of the event loop has all of it to do. */
+const COPIED_AT_ONCE_MAX = 2 * 1024 * 1024;
+/** On average: each chunk takes a few hundred bytes beside its own, and a client may send byte by byte. */
+const KEPT_CHUNK_BYTES_MIN = 4096;
 
 /** The stream cannot be cut any further; the message says why in plain words. */
 export class FrameError extends Error {
@@ -70,8 +74,20 @@ export class FrameDecoder {
         this.#frameSize = -1;
         return frame;
       }
+      if (this.#waitsInChunks(size)) return null;
     }
     return this.#gather(size);
+  }
+
+  /** Large chunks stay as they are until their frame is whole, which is then copied once, into a buffer that need not grow. */
+  #waitsInChunks(size: number): boolean {
+    const unreadBytes = this.#unreadBytes;
+    return (
+      unreadBytes < size &&
+      size > FIRST_ROOM &&
+      size <= COPIED_AT_ONCE_MAX &&
+      unreadBytes >= (this.#chunks.length - 1) * KEPT_CHUNK_BYTES_MIN
+    );
   }
 
   #readLength(): boolean {

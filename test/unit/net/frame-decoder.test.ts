@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { FrameDecoder, FrameError } from '../../../src/net/frame-decoder.ts';
 import { framed } from './fakes.ts';
 
@@ -70,6 +70,23 @@ describe('frames', () => {
     const decoder = new FrameDecoder(MAX);
     decoder.push(chunk);
     expect(decoder.next()!.buffer).toBe(chunk.buffer);
+  });
+
+  it.each([
+    { chunkBytes: 65_536, buffers: [500_000] },
+    // These are not kept, since each takes more memory than it brings.
+    { chunkBytes: 64, buffers: [65_536, 262_384, 500_000] },
+  ])('in chunks of $chunkBytes bytes are gathered in buffers of $buffers', ({ chunkBytes, buffers }) => {
+    const stream = framed(Buffer.alloc(500_000));
+    const decoder = new FrameDecoder(MAX);
+    const allocate = vi.spyOn(Buffer, 'allocUnsafeSlow');
+    for (let position = 0; position < stream.length; position += chunkBytes) {
+      decoder.push(stream.subarray(position, position + chunkBytes));
+      decoder.next();
+    }
+    const sizes = allocate.mock.calls.flat();
+    allocate.mockRestore();
+    expect(sizes).toEqual(buffers);
   });
 
   it('that claim much get no more room than a few times what has arrived', () => {
