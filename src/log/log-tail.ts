@@ -3,7 +3,7 @@
  * the writer takes its buffers from here.
  *
  * Batches are copied side by side into blocks, so that they do not hold the request they came in, and leave in one piece,
- * both to the file and to a consumer; only large ones, which are most of it, are kept as they are. A block only grows, and its
+ * both to the file and to a consumer; only those that are larger than a block are kept as they are. A block only grows, and its
  * memory is used again only if nobody has a slice of it: one that was handed out never changes. What is not yet written is never
  * dropped.
  *
@@ -15,7 +15,6 @@ import type { FilePosition, Offset } from '../base/flavor.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import type { ReadOptions } from './log-types.ts';
 
-const COPIED_BATCH_SIZE_MAX = 65_536;
 /** Up to this size a reader gets a copy: an answer takes it over by copying anyhow, so that a slice would never come back. */
 const COPIED_READ_SIZE_MAX = 2048;
 const BLOCK_SIZE_MIN = 1024;
@@ -125,7 +124,7 @@ export class LogTail {
     nextOffset: Offset,
   ): TailBlock {
     const last = this.#blocks[this.#blocks.length - 1];
-    const copied = records.length <= COPIED_BATCH_SIZE_MAX;
+    const copied = records.length <= BLOCK_SIZE_MAX;
     if (
       copied &&
       last !== undefined &&

@@ -3,7 +3,7 @@ import { BufferPool } from '../../../src/base/buffer-pool.ts';
 import { LogTail, TailBudget } from '../../../src/log/log-tail.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 
-const BATCH_SIZE = 70_000; // larger than what is copied: each is a block of its own
+const BATCH_SIZE = 270_000; // larger than what is copied: each is a block of its own
 
 function fill(tail: LogTail, count: number): void {
   for (let offset = 0; offset < count; offset++) {
@@ -38,13 +38,13 @@ test('the oldest blocks of all logs make room, but none that is not written yet'
 });
 
 /** Batches that are copied into blocks, written as soon as they are appended. Gives the memory of each one's block. */
-function fillSmall(tail: LogTail, from: number, count: number): ArrayBufferLike[] {
+function fillSmall(tail: LogTail, from: number, count: number, valueBytes = 16_000): ArrayBufferLike[] {
   const memories: ArrayBufferLike[] = [];
   for (let offset = from; offset < from + count; offset++) {
     const records = buildBatch({
       nowMs: 0,
       baseOffset: offset,
-      records: [{ timestamp: 0, key: null, value: Buffer.alloc(16_000, offset % 251) }],
+      records: [{ timestamp: 0, key: null, value: Buffer.alloc(valueBytes, offset % 251) }],
     });
     memories.push(tail.append(0, offset * records.length, records, offset, offset + 1).buffer.buffer);
     tail.written(offset + 1);
@@ -56,6 +56,11 @@ test('the memory of blocks that nobody read is used again', () => {
   const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
   fillSmall(tail, 0, 200);
   expect(new Set(fillSmall(tail, 200, 2000)).size).toBeLessThan(16);
+});
+
+test('so it is with batches of 128 KiB', () => {
+  const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
+  expect(new Set(fillSmall(tail, 0, 200, 131_000)).size).toBeLessThan(16);
 });
 
 test('a slice that a reader has never changes, whatever is appended afterwards', () => {
@@ -113,7 +118,7 @@ test('a small read is a copy, and its block is free', () => {
   expect(memories.size).toBeLessThan(16);
 });
 
-test('a batch too large to be copied is not memory for others', () => {
+test('a batch of the size of a block does not become memory for others', () => {
   const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
   const large = Buffer.alloc(262_144, 7);
   tail.append(0, 0, large, 0, 1);
