@@ -116,7 +116,10 @@ async function ottlaServer(probes: Map<number, Probe>): Promise<ClusterServer> {
       probes.set(nodeId, probe);
       const nodeArguments = [...profileArguments(), ...probe.nodeArguments];
       const env = { ...process.env, ...probe.environment };
-      return startProcess(process.execPath, [...nodeArguments, mainPath, 'start', configPath], { env });
+      return startProcess(process.execPath, [...nodeArguments, mainPath, 'start', configPath], {
+        env,
+        ownSession: true,
+      });
     },
   };
 }
@@ -126,6 +129,6 @@ async function apacheServer(): Promise<ClusterServer> {
   return {
     kind: 'apache',
     format: (args) => runOrThrow('java', options('kafka.tools.StorageTool', args)),
-    launch: (configPath) => startProcess('java', options('kafka.Kafka', [configPath])),
+    launch: (configPath) => startProcess('java', options('kafka.Kafka', [configPath]), { ownSession: true }),
   };
 }
