@@ -20,7 +20,7 @@ interface Bench {
   readonly run: (options: BenchOptions) => Promise<BenchRow[]>;
   /** What is measured runs in this process. */
   readonly isInProcess?: boolean;
-  /** Too long to be part of `all`. */
+  /** `all --quick` has no time for it in its twenty minutes. */
   readonly isLong?: boolean;
 }
 
@@ -99,8 +99,9 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./groups.ts')).benchGroups(options),
   },
   offsets: {
-    title: 'offsets: a restart with a million committed offsets, beside Apache Kafka',
+    title: 'offsets: a restart with a million committed offsets, beside Apache Kafka (not part of all)',
     run: async (options) => (await import('./offsets.ts')).benchOffsets(options),
+    isLong: true,
   },
   transactions: {
     title: 'transactions: of 100 records each, by the official client, beside Apache Kafka',
@@ -120,8 +121,9 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./log.ts')).benchLog(options),
   },
   recovery: {
-    title: 'recovery: start after a crash without recovery points, beside Apache Kafka',
+    title: 'recovery: start after a crash without recovery points, beside Apache Kafka (not part of all)',
     run: async (options) => (await import('./recovery.ts')).benchRecovery(options),
+    isLong: true,
   },
   compaction: {
     title: "compaction: 100-byte records, each key ten times, beside Apache Kafka's cleaner",

@@ -4,16 +4,17 @@ import type { Contender } from './floor.ts';
 import { createTopic, waitForEnd } from './log-data.ts';
 import {
   alternate,
-  alternateWithFloor,
-  type ContenderKind,
   cpuSecondsOf,
   floorRateRows,
   floorRows,
+  medianOf,
   ROUNDS,
   residentMegabytes,
   rowOf,
   runTool,
-  startContender,
+  startServer,
+  together,
+  withContenders,
 } from './side-by-side.ts';
 
 interface Workload {
@@ -98,13 +99,21 @@ interface Measuring {
   readonly rounds: number;
   readonly runs: number;
   readonly bytes: number;
-  /** Ottla's memory is looked at when that much was produced, at least. */
-  readonly residentAfterBytes?: number;
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-const isPlain = ({ acks, batchBytes, compression, partitions }: Workload): boolean =>
-  acks === plain.acks && batchBytes === plain.batchBytes && compression === 'none' && partitions === 1;
+const nameOf = ({ recordBytes, acks, batchBytes, compression, partitions }: Workload): string =>
+  `${recordBytes} B, acks=${acks}, batch ${batchBytes >> 10} KiB, ${compression}, ${partitions} partition${partitions === 1 ? '' : 's'}`;
+
+/** Gives records per second. */
+function produceBytes({ bootstrap }: Contender, workload: Workload, bytes: number): Promise<number> {
+  return produceRecords(bootstrap, 'produced', workload, { records: Math.ceil(bytes / workload.recordBytes) });
+}
+
+async function warmRun(server: Contender, workload: Workload, bytes: number) {
+  const { result, seconds } = await cpuSecondsOf(server.pid, () => produceBytes(server, workload, bytes));
+  return { warm: result, cpu: (seconds * GIGABYTE) / bytes, memory: residentMegabytes(server.pid) };
+}
 
 /**
  * Apache Kafka names the leaders of a new topic before all of them serve. Where it refuses a producer's first batch and takes the second,
@@ -115,58 +124,28 @@ async function createServedTopic(broker: Contender, partitions: number): Promise
   for (let partition = 0; partition < partitions; partition++) await waitForEnd(broker, 'produced', partition);
 }
 
+/** Each server by itself, for all its runs. */
 async function measureWorkload(
   workload: Workload,
-  { rounds, runs, bytes, residentAfterBytes = 0, properties }: Measuring,
+  { rounds, runs, bytes, properties }: Measuring,
 ): Promise<BenchRow[]> {
-  const records = Math.round(bytes / workload.recordBytes);
-  const isJudged = isPlain(workload) && properties === undefined;
-  const measure = async (kind: ContenderKind) => {
-    const broker = await startContender(kind, { 'num.partitions': String(workload.partitions), ...properties });
+  const samples = await alternate(rounds, async (kind) => {
+    const broker = await startServer(kind, properties);
     try {
       if (workload.partitions > 1) await createServedTopic(broker, workload.partitions);
       const rates: number[] = [];
-      let warmCpuSeconds = 0;
-      // A bare program has next to nothing to warm up.
-      for (let run = kind === 'floor' ? Math.min(1, runs - 1) : 0; run < runs; run++) {
-        const produce = () => produceRecords(broker.bootstrap, 'produced', workload, { records });
-        if (run < runs - 1) {
-          rates.push(await produce());
-          continue;
-        }
-        const { result, seconds } = await cpuSecondsOf(broker.pid, produce);
-        rates.push(result);
-        warmCpuSeconds = seconds;
-      }
-      const missing = Math.ceil((residentAfterBytes - runs * bytes) / workload.recordBytes);
-      if (kind === 'ottla' && missing > 0) {
-        await produceRecords(broker.bootstrap, 'produced', workload, { records: missing });
-      }
-      return {
-        cold: rates[0]!,
-        warm: rates.at(-1)!,
-        cpu: (warmCpuSeconds * GIGABYTE) / (records * workload.recordBytes),
-        memory: residentMegabytes(broker.pid),
-      };
+      for (let run = 1; run < runs; run++) rates.push(await produceBytes(broker, workload, bytes));
+      const last = await warmRun(broker, workload, bytes);
+      return { cold: rates[0] ?? last.warm, ...last };
     } finally {
       await broker.remove();
     }
-  };
-  const samples = isJudged ? await alternateWithFloor(rounds, measure) : await alternate(rounds, measure);
-  const { recordBytes, acks, batchBytes, compression, partitions } = workload;
-  const name = `${recordBytes} B, acks=${acks}, batch ${batchBytes >> 10} KiB, ${compression}, ${partitions} partition${partitions === 1 ? '' : 's'}`;
-  const targetOf = (small: number, large: number): { targetAtLeast?: number } =>
-    isJudged ? { targetAtLeast: recordBytes === 100 ? small : large } : {};
+  });
+  const name = nameOf(workload);
   return [
-    rowOf(samples, 'cold', {
-      name: `${name}: cold`,
-      unit: 'records/s',
-      ...(isJudged && recordBytes === 100 ? { targetAtLeast: 1.5 } : {}),
-    }),
-    rowOf(samples, 'warm', { name: `${name}: warm`, unit: 'records/s', ...targetOf(1.1, 1.3) }),
-    ...floorRateRows(samples, 'warm', `${name}: warm`),
-    rowOf(samples, 'cpu', { name: `${name}: broker CPU`, unit: 's/GB', ...(isJudged ? { target: 0.6 } : {}) }),
-    ...floorRows(samples, 'cpu', `${name}: broker CPU`),
+    rowOf(samples, 'cold', { name: `${name}: cold`, unit: 'records/s' }),
+    rowOf(samples, 'warm', { name: `${name}: warm`, unit: 'records/s' }),
+    rowOf(samples, 'cpu', { name: `${name}: broker CPU`, unit: 's/GB' }),
     rowOf(samples, 'memory', { name: `${name}: resident after it`, unit: 'MB' }),
   ];
 }
@@ -174,19 +153,48 @@ async function measureWorkload(
 const RESIDENT_TARGET_MB = 200;
 /** Of one run: thousands of batches, so that a warm broker has compiled what it needs. */
 const BYTES: Readonly<Record<BenchSize, number>> = { smoke: 1e6, quick: 1e8, full: 4e8 };
+/** The third run and its neighbours. Of a server that gets faster the median is the third, unless the machine has disturbed that one. */
+const WARM_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, full: 3 };
 
-const isOfKibibytes = ({ recordBytes }: Workload): boolean => recordBytes === 1024;
+/** Both servers and the floor, run by run in turn. Ottla then goes on until it has had `residentAfterBytes`. */
+function judgedRound(workload: Workload, size: BenchSize, residentAfterBytes: number) {
+  const bytes = BYTES[size];
+  return withContenders({}, async (inTurn) => {
+    const cold = await inTurn(1, async (server) => ({ cold: await produceBytes(server, workload, bytes) }));
+    const warm = await inTurn(WARM_RUNS[size], (server) => warmRun(server, workload, bytes));
+    const missingBytes = residentAfterBytes - (1 + WARM_RUNS[size]) * bytes;
+    const fill = async (server: Contender) => {
+      if (missingBytes > 0) await produceBytes(server, workload, missingBytes);
+      return { memory: residentMegabytes(server.pid) };
+    };
+    return { cold, warm, filled: await inTurn(1, fill, ['ottla']) };
+  });
+}
 
 export async function benchProduce({ size }: BenchOptions): Promise<BenchRow[]> {
   const rows: BenchRow[] = [];
   for (const workload of judgedWorkloads) {
-    const residentAfterBytes = isOfKibibytes(workload) && size !== 'smoke' ? GIGABYTE : 0;
-    const options = { rounds: ROUNDS[size], runs: runsOf(size), bytes: BYTES[size], residentAfterBytes };
-    rows.push(...(await measureWorkload(workload, options)));
+    const isSmall = workload.recordBytes === 100;
+    const rounds = [];
+    for (let round = 0; round < ROUNDS[size]; round++) {
+      rounds.push(await judgedRound(workload, size, isSmall || size === 'smoke' ? 0 : GIGABYTE));
+    }
+    const cold = together(rounds.map((round) => round.cold));
+    const warm = together(rounds.map((round) => round.warm));
+    const name = nameOf(workload);
+    rows.push(
+      rowOf(cold, 'cold', { name: `${name}: cold`, unit: 'records/s', ...(isSmall ? { targetAtLeast: 1.5 } : {}) }),
+      rowOf(warm, 'warm', { name: `${name}: warm`, unit: 'records/s', targetAtLeast: isSmall ? 1.1 : 1.3 }),
+      ...floorRateRows(warm, 'warm', `${name}: warm`),
+      rowOf(warm, 'cpu', { name: `${name}: broker CPU`, unit: 's/GB', target: 0.6 }),
+      ...floorRows(warm, 'cpu', `${name}: broker CPU`),
+      rowOf(warm, 'memory', { name: `${name}: resident after it`, unit: 'MB' }),
+    );
+    if (isSmall) continue;
+    const value = medianOf(together(rounds.map((round) => round.filled)), 'ottla', 'memory');
+    rows.push({ name: 'resident memory after 1 GB of it', value, unit: 'MB', target: RESIDENT_TARGET_MB });
   }
-  // Of the last one, which goes on until it is so much.
-  const { value } = rows.findLast(({ name }) => name.endsWith('resident after it'))!;
-  return [...rows, { name: 'resident memory after 1 GB of it', value, unit: 'MB', target: RESIDENT_TARGET_MB }];
+  return rows;
 }
 
 /** Everything that a producer may be told to do, also what no line of goals.ts asks for. */
@@ -211,10 +219,5 @@ export async function benchFsync({ size }: BenchOptions): Promise<BenchRow[]> {
     };
     rows.push(...(await measureWorkload({ ...plain, recordBytes }, options)));
   }
-  return rows.map(({ name, value, unit, apache }) => ({
-    name: `fsync, ${name}`,
-    value,
-    unit,
-    ...(apache === undefined ? {} : { apache }),
-  }));
+  return rows.map((row) => ({ ...row, name: `fsync, ${row.name}` }));
 }

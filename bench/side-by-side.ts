@@ -66,7 +66,7 @@ export async function startServer(
 /** One of the two servers, or what stands for the floor. */
 export type ContenderKind = ServerKind | 'floor';
 
-export function startContender(kind: ContenderKind, properties?: Readonly<Record<string, string>>): Promise<Contender> {
+function startContender(kind: ContenderKind, properties?: Readonly<Record<string, string>>): Promise<Contender> {
   return kind === 'floor' ? startFloor() : startServer(kind, properties);
 }
 
@@ -152,18 +152,16 @@ export async function alternate<Figure extends string>(
   return take(rounds, kinds, (kind) => measure(kind));
 }
 
-/** The same with the floor as a third. */
-export async function alternateWithFloor<Figure extends string>(
-  rounds: number,
-  measure: (kind: ContenderKind) => Promise<Sample<Figure>>,
-): Promise<Samples<Figure>> {
-  return take(rounds, CONTENDER_KINDS, measure);
+export function together<Figure extends string>(parts: readonly Samples<Figure>[]): Samples<Figure> {
+  const of = (kind: ContenderKind) => parts.flatMap((part) => part[kind]);
+  return { apache: of('apache'), ottla: of('ottla'), floor: of('floor') };
 }
 
 /** Runs `measure` against each of the servers in turn, `rounds` times. */
 export type InTurn = <Figure extends string>(
   rounds: number,
   measure: (server: Contender) => Promise<Sample<Figure>>,
+  kinds?: readonly ContenderKind[],
 ) => Promise<Samples<Figure>>;
 
 /**
@@ -175,8 +173,8 @@ export async function withContenders<Result>(
   use: (inTurn: InTurn) => Promise<Result>,
 ): Promise<Result> {
   const servers = new Map<ContenderKind, Contender>();
-  const inTurn: InTurn = (rounds, measure) =>
-    take(rounds, CONTENDER_KINDS, async (kind) => {
+  const inTurn: InTurn = (rounds, measure, kinds = CONTENDER_KINDS) =>
+    take(rounds, kinds, async (kind) => {
       const server = servers.get(kind)!;
       await restProbe(server.pid, false);
       const sample = await measure(server);
