@@ -6,7 +6,6 @@ import { profileArguments } from './profile.ts';
 /** What the clients, and who measures them, have to know of a server. */
 export interface Contender {
   readonly bootstrap: string;
-  readonly port: number;
   readonly pid: number;
   remove(): Promise<void>;
 }
@@ -14,7 +13,7 @@ export interface Contender {
 /** bench/floor-broker.ts in a process of its own. */
 export async function startFloor(): Promise<Contender> {
   let answer: (port: number) => void = () => undefined;
-  const printedPort = new Promise<number>((resolve) => {
+  const port = new Promise<number>((resolve) => {
     answer = resolve;
   });
   const main = fileURLToPath(new URL('./floor-broker.js', import.meta.url));
@@ -22,6 +21,5 @@ export async function startFloor(): Promise<Contender> {
     ownSession: true,
     onStdoutLine: (line) => answer(Number(line)),
   });
-  const port = await printedPort;
-  return { bootstrap: `127.0.0.1:${port}`, port, pid: floor.pid, remove: async () => void (await floor.stop()) };
+  return { bootstrap: `127.0.0.1:${await port}`, pid: floor.pid, remove: async () => void (await floor.stop()) };
 }

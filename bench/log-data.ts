@@ -58,7 +58,7 @@ export async function request(
 }
 
 export async function createTopic(
-  broker: Pick<RunningBroker, 'port'>,
+  broker: RunningBroker,
   name: string,
   configs: Readonly<{ [name: string]: string }>,
   numPartitions = 1,
@@ -80,7 +80,7 @@ export async function createTopic(
 }
 
 /** Waits until the partition's leader tells its end, and gives it. */
-export async function waitForEnd(broker: Pick<RunningBroker, 'port'>, topic: string, partition = 0): Promise<number> {
+export async function waitForEnd(broker: RunningBroker, topic: string, partition = 0): Promise<number> {
   for (;;) {
     const answer = await request(broker, 'ListOffsets', 7, {
       replicaId: -1,

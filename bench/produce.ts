@@ -1,4 +1,5 @@
 // kafka-producer-perf-test against both servers: records per second from a cold and from a warm broker, its processor time and memory.
+import type { RunningBroker } from '../test/support/brokers.ts';
 import type { BenchOptions, BenchRow, BenchSize } from './bench.ts';
 import type { Contender } from './floor.ts';
 import { createTopic, waitForEnd } from './log-data.ts';
@@ -119,7 +120,7 @@ async function warmRun(server: Contender, workload: Workload, bytes: number) {
  * Apache Kafka names the leaders of a new topic before all of them serve. Where it refuses a producer's first batch and takes the second,
  * the first is out of order until the producer gives it up.
  */
-async function createServedTopic(broker: Contender, partitions: number): Promise<void> {
+async function createServedTopic(broker: RunningBroker, partitions: number): Promise<void> {
   await createTopic(broker, 'produced', {}, partitions);
   for (let partition = 0; partition < partitions; partition++) await waitForEnd(broker, 'produced', partition);
 }
