@@ -13,6 +13,7 @@ import { resolve } from 'node:path';
 import type { ClientQuotas } from './apis/client-quotas.ts';
 import { RequestMonitor } from './apis/request-monitor.ts';
 import type { Logger } from './base/logger.ts';
+import { together } from './base/together.ts';
 import { TurnBudget } from './base/turn-budget.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from './base/uuid.ts';
 import { DynamicBrokerConfig } from './config/dynamic-broker-config.ts';
@@ -392,7 +393,7 @@ export class Node {
       tailCacheBytesMax: TAIL_CACHE_BYTES_MAX,
       tailCacheBytesMaxPerLog: TAIL_CACHE_BYTES_MAX_PER_LOG,
       openFilesMax: OPEN_FILES_MAX,
-      endOfTurn: this.#platform.nextTurn,
+      endOfTurn: together(this.#platform.nextTurn),
       ...(hasThreads(this.#fileSystem)
         ? { recovery: recoveryThreads(() => this.#brokerConfig.current.number('num.recovery.threads.per.data.dir')) }
         : {}),
