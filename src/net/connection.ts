@@ -22,7 +22,7 @@ import type { Logger } from '../base/logger.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
 import type { RequestTimes } from '../metrics/request-metrics.ts';
 import { produceRequest } from '../wire/schema/produce.ts';
-import { FrameDecoder, FrameError } from './frame-decoder.ts';
+import { FrameDecoder, FrameError, LENGTH_BYTES } from './frame-decoder.ts';
 import type { ClientSocket } from './listening-socket.ts';
 import type { ServerMemory, SlowReader } from './server-memory.ts';
 
@@ -38,6 +38,9 @@ export type Reply =
 
 /** Must not throw. The part before its first wait is the part that happens in arrival order. */
 export type Dispatch = (frame: Buffer, peer: Peer) => Reply | Promise<Reply>;
+
+/** So many bytes of Produce have come. Calls `serve` now, or a moment later together with those of other connections. */
+export type Gather = (bytes: number, serve: () => void) => void;
 
 /** What handlers know of a connection (`ConnectionContext` of apis/handler.ts, which this folder may not import). */
 export interface Peer {
@@ -78,6 +81,7 @@ export interface ConnectionOptions {
   readonly peer: Peer;
   readonly frameSizeMax: number;
   readonly dispatch: Dispatch;
+  readonly gather?: Gather | undefined;
   readonly clock: Clock;
   readonly timer: Timer;
   /** Of all connections together. */
@@ -96,6 +100,7 @@ export class Connection implements SlowReader {
   readonly #socket: ClientSocket;
   readonly #decoder: FrameDecoder;
   readonly #dispatch: Dispatch;
+  readonly #gather: Gather | undefined;
   readonly #clock: Clock;
   readonly #timer: Timer;
   readonly #turns: TurnBudget;
@@ -134,6 +139,7 @@ export class Connection implements SlowReader {
     this.#socket = options.socket;
     this.#decoder = new FrameDecoder(options.frameSizeMax);
     this.#dispatch = options.dispatch;
+    this.#gather = options.gather;
     this.#clock = options.clock;
     this.#timer = options.timer;
     this.#turns = options.turns;
@@ -204,8 +210,12 @@ export class Connection implements SlowReader {
   #onData(chunk: Buffer): void {
     if (this.#closed || this.#draining) return;
     this.#lastActiveMs = this.#clock.monotonicMs();
+    const beginsProduce = this.#decoder.betweenFrames && isProduce(chunk, LENGTH_BYTES);
     this.#decoder.push(chunk);
-    if (!this.#yielding) this.#pump();
+    if (this.#yielding) return;
+    // One chunk at most waits so: with the next one, or the end, it is looked at at once.
+    if (beginsProduce && this.#gather !== undefined) this.#gather(chunk.length, () => this.#pump());
+    else this.#pump();
   }
 
   #onEnd(): void {
@@ -468,6 +478,8 @@ function failedReply(error: unknown): Reply {
   return { close: `a request failed: ${String(error)}` };
 }
 
-function isProduce(frame: Buffer): boolean {
-  return frame.length >= 2 && ((frame[0]! << 8) | frame[1]!) === produceRequest.apiKey;
+function isProduce(bytes: Buffer, frameStart = 0): boolean {
+  return (
+    bytes.length >= frameStart + 2 && ((bytes[frameStart]! << 8) | bytes[frameStart + 1]!) === produceRequest.apiKey
+  );
 }

@@ -7,7 +7,7 @@
  * Invariants: the length is checked before anything is kept for it; the gathering buffer never holds room for more than
  * FIRST_ROOM bytes, or GROWTH times what has really arrived, whatever the length says.
  */
-const LENGTH_BYTES = 4;
+export const LENGTH_BYTES = 4;
 /** Room that a length alone may claim. */
 const FIRST_ROOM = 64 * 1024;
 const GROWTH = 4;

@@ -1,16 +1,18 @@
 /**
  * Lets requests gather while all cores have work. A broker that is woken for each of them takes a core from a client each time, finds the
- * caches full of that client's data, and serves one or two requests: twice the processor time for each. So after a turn with few requests
- * it sleeps a moment, and serves in the next what has come meanwhile. That pays where more come without an answer:
+ * caches full of that client's data, and serves one or two requests: twice the processor time for each. So it sleeps a moment,
+ * and then serves what has come meanwhile. That pays where more come without an answer:
  *
- *   a crowd    dozens of clients, thousands of requests a second
+ *   a crowd    dozens of clients, thousands of requests a second. Producers are served in rounds, a quarter of the crowd in each, so that
+ *              the others keep the cores busy meanwhile: all are read, then all appended, then written, then answered
  *   a stream   of a producer that sends ahead of its answers; the sleep is as long as two more requests take to come
  *
  * Nobody waits for it where a core is idle, where a few clients each wait for their answers, or where turns are full anyway. Beside a
- * stream, the request of anybody else may meet a sleep.
+ * crowd or a stream, the request of anybody else may meet a sleep.
  */
 import type { Clock } from '../base/clock.ts';
-import type { Dispatch } from './connection.ts';
+import { together } from '../base/together.ts';
+import type { Dispatch, Gather } from './connection.ts';
 
 export interface Machine {
   /** Whether all cores had work since the last call. */
@@ -26,15 +28,18 @@ export interface RequestGatheringOptions {
   readonly nextTurn: (action: () => void) => void;
 }
 
+/** Between two looks at the traffic; sooner while nothing gathers, or a burst would be over before it is noticed. */
 const LOOK_MS = 250;
+const FIRST_LOOK_MS = 100;
 /** A turn with as many requests, or bytes, has been worth its wake-up. */
 const TURN_REQUESTS = 16;
 const TURN_BYTES = 60_000;
 /** In the time between two looks. */
 const CROWD_CLIENTS_MIN = 32;
 const CROWD_REQUESTS_PER_MS_MIN = 2;
-/** So many come in it at the rate that many small producers reach on two cores. */
-const CROWD_SLEEP_MS = 1;
+const CROWD_CLIENTS_COUNTED = 256;
+const CROWD_SHARE_OF_ROUND = 0.25;
+const CROWD_SLEEP_MS_MAX = 1;
 /** Of one client in a row, in one turn: it has room for two more while the broker sleeps. Producers have five under way at most. */
 const STREAM_DEPTH_MIN = 3;
 const STREAM_REQUESTS_PER_MS_MIN = 0.5;
@@ -47,7 +52,6 @@ const SLEEPS_EARNED_MAX = 32;
 /** What came between two looks. */
 class Traffic {
   #requests = 0;
-  /** No more than make a crowd. */
   readonly #clients = new Map<object, { requests: number; depth: number }>();
 
   /** `placeInRow`: 1 unless it came right behind others of this client. */
@@ -55,7 +59,7 @@ class Traffic {
     this.#requests++;
     const sent = this.#clients.get(client);
     if (sent === undefined) {
-      if (this.#clients.size < CROWD_CLIENTS_MIN) this.#clients.set(client, { requests: 1, depth: 1 });
+      if (this.#clients.size < CROWD_CLIENTS_COUNTED) this.#clients.set(client, { requests: 1, depth: 1 });
       return;
     }
     sent.requests++;
@@ -64,7 +68,9 @@ class Traffic {
 
   plan(elapsedMs: number): Plan {
     const requestsPerMs = this.#requests / elapsedMs;
-    if (this.#clients.size >= CROWD_CLIENTS_MIN && requestsPerMs >= CROWD_REQUESTS_PER_MS_MIN) return { kind: 'crowd' };
+    if (this.#clients.size >= CROWD_CLIENTS_MIN && requestsPerMs >= CROWD_REQUESTS_PER_MS_MIN) {
+      return { kind: 'crowd', roundMs: (this.#clients.size * CROWD_SHARE_OF_ROUND) / requestsPerMs };
+    }
     const streams = new Set<object>();
     for (const [client, { requests, depth }] of this.#clients) {
       if (depth >= STREAM_DEPTH_MIN && requests >= elapsedMs * STREAM_REQUESTS_PER_MS_MIN) streams.add(client);
@@ -77,7 +83,7 @@ class Traffic {
 /** Until the next look. */
 type Plan =
   | { readonly kind: 'none' }
-  | { readonly kind: 'crowd' }
+  | { readonly kind: 'crowd'; readonly roundMs: number }
   | { readonly kind: 'streams'; readonly streams: ReadonlySet<object>; readonly sleepMs: number };
 
 export class RequestGathering {
@@ -93,6 +99,9 @@ export class RequestGathering {
   #requestsInRow = 0;
   /** Somebody in this turn sends no stream, and may have the next request ready as soon as this one is answered. */
   #hasOtherClient = false;
+  #nextRoundMs = 0;
+  #bytesOfRound = 0;
+  readonly #inNextRound = together((serveAll) => this.#options.nextTurn(() => this.#awaitRound(serveAll)));
 
   readonly #endTurn = (): void => {
     this.#look();
@@ -106,7 +115,6 @@ export class RequestGathering {
 
   readonly #sleep = (): void => {
     const plan = this.#plan;
-    if (plan.kind === 'crowd') this.#options.machine.sleep(CROWD_SLEEP_MS);
     if (plan.kind !== 'streams' || this.#requestsOfTurn > 0) return;
     this.#sleepsEarned--;
     this.#options.machine.sleep(plan.sleepMs);
@@ -124,6 +132,25 @@ export class RequestGathering {
     };
   }
 
+  readonly gather: Gather = (bytes, serve) => {
+    if (this.#plan.kind !== 'crowd') return serve();
+    this.#bytesOfRound += bytes;
+    this.#inNextRound(serve);
+  };
+
+  #awaitRound(serveAll: () => void): void {
+    const { clock, machine, nextTurn } = this.#options;
+    const begin = (): void => {
+      this.#nextRoundMs = clock.monotonicMs() + (this.#plan.kind === 'crowd' ? this.#plan.roundMs : 0);
+      this.#bytesOfRound = 0;
+      serveAll();
+    };
+    const sleepMs = Math.min(this.#nextRoundMs - clock.monotonicMs(), CROWD_SLEEP_MS_MAX);
+    if (sleepMs > 0 && this.#bytesOfRound < TURN_BYTES) machine.sleep(sleepMs);
+    // What has come meanwhile is read first.
+    nextTurn(begin);
+  }
+
   #requested(client: object, bytes: number): void {
     if (this.#requestsOfTurn === 0) this.#options.nextTurn(this.#endTurn);
     this.#requestsOfTurn++;
@@ -137,14 +164,14 @@ export class RequestGathering {
 
   #isWorthSleeping(): boolean {
     if (this.#requestsOfTurn >= TURN_REQUESTS || this.#bytesOfTurn >= TURN_BYTES) return false;
-    return this.#plan.kind === 'crowd' || (!this.#hasOtherClient && this.#sleepsEarned > 0);
+    return !this.#hasOtherClient && this.#sleepsEarned > 0;
   }
 
   #look(): void {
     const { clock, machine } = this.#options;
     const nowMs = clock.monotonicMs();
     const elapsedMs = nowMs - this.#lookedMs;
-    if (elapsedMs < LOOK_MS) return;
+    if (elapsedMs < (this.#plan.kind === 'none' ? FIRST_LOOK_MS : LOOK_MS)) return;
     const plan = this.#traffic.plan(elapsedMs);
     this.#plan = plan.kind === 'none' || machine.isBusy() ? plan : { kind: 'none' };
     this.#lookedMs = nowMs;

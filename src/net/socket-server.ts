@@ -12,7 +12,7 @@ import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
 import { AcceptQueue, discard } from './accept-queue.ts';
-import { Connection, type Dispatch, type Peer } from './connection.ts';
+import { Connection, type Dispatch, type Gather, type Peer } from './connection.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from './listening-socket.ts';
 import type { ServerMemory } from './server-memory.ts';
@@ -46,6 +46,7 @@ export interface SocketServerOptions {
   /** How much the connections do in a turn of the event loop, all together. */
   readonly turns: TurnBudget;
   readonly dispatch: Dispatch;
+  readonly gather?: Gather | undefined;
   /** TCP when absent. */
   readonly listen?: Listen;
   /** Where memory of answers goes that the system has taken from a socket. */
@@ -291,6 +292,7 @@ export class SocketServer {
       peer,
       frameSizeMax: this.#options.frameSizeMax,
       dispatch: this.#options.dispatch,
+      gather: this.#options.gather,
       clock: this.#options.clock,
       timer: this.#options.timer,
       turns: this.#options.turns,

@@ -72,6 +72,7 @@ export class NodeSockets {
       listen: platform.listen,
       buffers: platform.readBuffers,
       dispatch: this.#gathering === null ? dispatch : this.#gathering.before(dispatch),
+      gather: this.#gathering?.gather,
       onDisconnected: ({ connectionId }) => onDisconnected(connectionId),
       clock: platform.clock,
       timer: platform.timer,

@@ -342,3 +342,45 @@ describe('memory of answers that is used again', () => {
     }
   });
 });
+
+describe('a Produce request that gathers with those of others', () => {
+  async function gathered() {
+    const handled: string[] = [];
+    const round: (() => void)[] = [];
+    const dispatch: Dispatch = (frame) => {
+      handled.push(textOf(frame));
+      return [framed(frame)];
+    };
+    const { port } = await startServer(dispatch, { gather: (_, serve) => round.push(serve) });
+    const client = await RawClient.connect(port);
+    client.send(request(PRODUCE, 'a'));
+    await until(() => round.length === 1);
+    return { port, client, handled, serve: round[0]! };
+  }
+
+  it('waits for its round, which other kinds of requests do not', async () => {
+    const { port, client, handled, serve } = await gathered();
+    const other = await RawClient.connect(port);
+    other.send(request(FETCH, 'b'));
+    await other.receive();
+    expect(handled).toEqual(['b']);
+    serve();
+    expect(textOf((await client.receive())!)).toBe('a');
+  });
+
+  it('is handled first, and once, when more comes behind it', async () => {
+    const { client, handled, serve } = await gathered();
+    client.send(request(PRODUCE, 'b'));
+    for (const text of ['a', 'b']) expect(textOf((await client.receive())!)).toBe(text);
+    serve();
+    expect(handled).toEqual(['a', 'b']);
+  });
+
+  it('is not lost when its client leaves', async () => {
+    const { client, handled, serve } = await gathered();
+    client.socket.end();
+    await client.closed();
+    serve();
+    expect(handled).toEqual(['a']);
+  });
+});

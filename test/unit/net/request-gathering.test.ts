@@ -12,8 +12,8 @@ interface Load {
   readonly isBusy?: boolean;
 }
 
-/** Gives each sleep of the thread. */
-function sleepsUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = true }: Load) {
+/** Gives each sleep of the thread, and the turns in which each request came and was served. */
+function runUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = true }: Load) {
   let turn = 0;
   const sleeps: { turn: number; ms: number }[] = [];
   const atEnd: (() => void)[] = [];
@@ -25,12 +25,22 @@ function sleepsUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = true 
   const dispatch = gathering.before(() => null);
   const peers = Array.from({ length: 200 }, (_, i) => ({ connectionId: String(i) }) as Peer);
   const request = Buffer.alloc(requestBytes);
-  for (; turn < TURNS; turn++) {
-    for (const sender of senders(turn)) dispatch(request, peers[sender]!);
+  const served: { came: number; turn: number }[] = [];
+  for (; turn < TURNS || atEnd.length > 0; turn++) {
+    const came = turn;
+    for (const sender of turn < TURNS ? senders(turn) : []) {
+      gathering.gather(request.length, () => {
+        served.push({ came, turn });
+        dispatch(request, peers[sender]!);
+      });
+    }
     for (const action of atEnd.splice(0)) action();
   }
-  return sleeps;
+  return { sleeps, served };
 }
+
+/** While the load lasts. */
+const sleepsUnder = (load: Load) => runUnder(load).sleeps.filter(({ turn }) => turn < TURNS);
 
 const oneAfterAnother = (clients: number, perTurn: number) => (turn: number) =>
   Array.from({ length: perTurn }, (_, i) => (turn * perTurn + i) % clients);
@@ -42,13 +52,27 @@ const producer =
     Array<number>(turn % burstEach === 0 ? depth : 1 - (turn % 2)).fill(0);
 
 test('requests of many clients gather while no core is idle', () => {
-  expect(sleepsUnder({ senders: oneAfterAnother(200, 2) }).length).toBeGreaterThan(TURNS / 3);
+  const { sleeps, served } = runUnder({ senders: oneAfterAnother(200, 2) });
+  expect(sleeps.length).toBeGreaterThan(TURNS / 3);
+  expect(new Set(sleeps.map(({ ms }) => ms))).toEqual(new Set([1]));
+  expect(served.map(({ came }) => came)).toEqual(Array.from({ length: 2 * TURNS }, (_, i) => i >> 1));
+  expect(new Set(served.map(({ came, turn }) => turn - came))).toEqual(new Set([0, 1]));
+});
+
+test('a small crowd waits only until a quarter of it can have come', () => {
+  // Ten requests take 0.5 ms to come, of which a turn has gone by.
+  expect(sleepsUnder({ senders: oneAfterAnother(40, 2), turnMs: 0.1 }).at(-1)?.ms).toBeCloseTo(0.4);
+});
+
+test('who stays when the crowd has left is soon served at once again', () => {
+  const { served } = runUnder({ senders: (turn) => oneAfterAnother(turn < 1000 ? 200 : 2, 2)(turn) });
+  expect(served.findLast(({ came, turn }) => turn > came)?.turn).toBeLessThan(2000);
 });
 
 test('nobody waits where a core is idle, where few ask, or where a turn is worth its wake-up', () => {
   expect(sleepsUnder({ senders: oneAfterAnother(200, 2), isBusy: false })).toEqual([]);
   expect(sleepsUnder({ senders: oneAfterAnother(10, 2) })).toEqual([]);
-  expect(sleepsUnder({ senders: oneAfterAnother(200, 20) })).toEqual([]);
+  expect(sleepsUnder({ senders: oneAfterAnother(200, 60) })).toEqual([]);
   expect(sleepsUnder({ senders: oneAfterAnother(200, 2), requestBytes: 32_768 })).toEqual([]);
 });
 
