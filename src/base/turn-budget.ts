@@ -17,6 +17,9 @@ export interface TurnBudgetOptions {
   readonly limitMs: number;
 }
 
+/** Callbacks that a full turn hands on to the next. One for each of thousands who wait would take longer than their work. */
+const CALLBACKS_KEPT_MAX = 256;
+
 export class TurnBudget {
   readonly #clock: Clock;
   readonly #nextTurn: (action: () => void) => void;
@@ -24,6 +27,8 @@ export class TurnBudget {
   /** Of the work of this turn; null before its first piece. */
   #endMs: number | null = null;
   readonly #waiting: (() => void)[] = [];
+  /** Calls of `#runOne` that are to come. */
+  #callbacks = 0;
   readonly #runOne = (): void => this.#run();
   readonly #endTurn = (): void => {
     this.#endMs = null;
@@ -46,7 +51,7 @@ export class TurnBudget {
 
   later(action: () => void): void {
     this.#waiting.push(action);
-    this.#nextTurn(this.#runOne);
+    this.#callBack();
   }
 
   /** For a loop that asked `isSpent`: when it may go on. */
@@ -54,11 +59,15 @@ export class TurnBudget {
     return new Promise((resolve) => this.later(resolve));
   }
 
+  #callBack(): void {
+    this.#callbacks++;
+    this.#nextTurn(this.#runOne);
+  }
+
   #run(): void {
-    if (this.isSpent()) {
-      this.#nextTurn(this.#runOne);
-      return;
-    }
-    this.#waiting.shift()?.();
+    this.#callbacks--;
+    const action = this.isSpent() ? undefined : this.#waiting.shift();
+    if (this.#callbacks < Math.min(this.#waiting.length, CALLBACKS_KEPT_MAX)) this.#callBack();
+    action?.();
   }
 }

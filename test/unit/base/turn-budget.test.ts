@@ -92,3 +92,22 @@ test('an asynchronous loop goes on when it is told', async () => {
   await loop;
   expect([...new Set(byTurn)]).toEqual([3, 6, 7]);
 });
+
+test('thousands who wait are all served in order, without a callback for each of them in each turn', () => {
+  const turns = new SteppedTurns();
+  const done: number[] = [];
+  let callbacks = 0;
+  const budget = new TurnBudget({
+    clock: { nowMs: () => 0, monotonicMs: () => done.length },
+    nextTurn: (action) => {
+      callbacks++;
+      turns.nextTurn(action);
+    },
+    limitMs: 100,
+  });
+  const all = Array.from({ length: 5000 }, (_, i) => i);
+  for (const i of all) budget.later(() => done.push(i));
+  while (turns.isDue) turns.run();
+  expect(done).toEqual(all);
+  expect(callbacks).toBeLessThan(4 * all.length);
+});
