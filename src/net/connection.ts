@@ -181,6 +181,8 @@ export class Connection implements SlowReader {
 
   /** Takes no new request; closes once the answers of those in hand have left. */
   drain(): void {
+    // What waits for its round is in hand: with acks=0 nobody would send it again.
+    this.#pump();
     this.#draining = true;
     this.#waiting = null;
     this.#yielding = false;

@@ -351,11 +351,11 @@ describe('a Produce request that gathers with those of others', () => {
       handled.push(textOf(frame));
       return [framed(frame)];
     };
-    const { port } = await startServer(dispatch, { gather: (_, serve) => round.push(serve) });
+    const { server, port } = await startServer(dispatch, { gather: (_, serve) => round.push(serve) });
     const client = await RawClient.connect(port);
     client.send(request(PRODUCE, 'a'));
     await until(() => round.length === 1);
-    return { port, client, handled, serve: round[0]! };
+    return { server, port, client, handled, serve: round[0]! };
   }
 
   it('waits for its round, which other kinds of requests do not', async () => {
@@ -374,6 +374,12 @@ describe('a Produce request that gathers with those of others', () => {
     for (const text of ['a', 'b']) expect(textOf((await client.receive())!)).toBe(text);
     serve();
     expect(handled).toEqual(['a', 'b']);
+  });
+
+  it('is not lost when the broker stops', async () => {
+    const { server, handled } = await gathered();
+    await server.stop(1000);
+    expect(handled).toEqual(['a']);
   });
 
   it('is not lost when its client leaves', async () => {
