@@ -2,8 +2,9 @@
 // them, its return, and a restart of the whole cluster.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BenchOptions, BenchRow } from './bench.ts';
+import { runCold } from './java-clients.ts';
 import { request } from './log-data.ts';
-import { alternate, KINDS_OF_THREE, rowOf, runProgram } from './side-by-side.ts';
+import { alternate, KINDS_OF_THREE, rowOf } from './side-by-side.ts';
 import { ThreeNodes } from './three-nodes.ts';
 import { cpuSeconds } from './watch.ts';
 
@@ -86,7 +87,7 @@ const processorTime = (nodes: ThreeNodes): number =>
 async function measure(nodes: ThreeNodes, count: number) {
   const [firstId] = nodes.nodeIds as [number];
   const beforeCreate = processorTime(nodes);
-  const printed = await runProgram('PartitionsProgram', [nodes.bootstrap, 'create', String(count)]);
+  const printed = await runCold('PartitionsProgram', [nodes.bootstrap, 'create', String(count)]);
   const create = Number(printed.trim().split(' ')[0]);
   const createCpu = processorTime(nodes) - beforeCreate;
 

@@ -22,9 +22,10 @@ import {
   type ServerKind,
   startServer,
 } from './side-by-side.ts';
+import { untilIdle } from './watch.ts';
 
-/** Few enough that no listen queue overflows. */
-const OPENED_AT_ONCE = 100;
+/** Few enough that no listen queue overflows, which costs a second each time: Apache Kafka's holds 50. */
+const OPENED_AT_ONCE = 50;
 const RECORD_BYTES = 900_000;
 const RECORDS = 8;
 const SLOW_READERS = 4;
@@ -166,8 +167,14 @@ async function measure(kind: ServerKind, connections: number, roundTrips: number
     const residentUnread = residentMegabytes(pid);
     const besideSlow = await latency(port, roundTrips);
 
+    const held = sockets.filter((socket) => !socket.destroyed).length;
+
+    // That all leave at once is work, too, and the event loop is watched until it is done.
+    for (const socket of sockets) socket.destroy();
+    await untilIdle(pid);
+
     return {
-      held: sockets.filter((socket) => !socket.destroyed).length,
+      held,
       residentAlone,
       residentIdle,
       perConnectionKb: ((residentIdle - residentAlone) * 1024) / connections,

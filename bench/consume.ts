@@ -1,8 +1,9 @@
 // kafka-consumer-perf-test against both servers: a log from its start, and its tail while a producer writes.
 import type { BenchOptions, BenchRow, BenchSize } from './bench.ts';
 import type { Contender } from './floor.ts';
+import { type RunClient, runCold, runWarm } from './java-clients.ts';
 import { produceRecords } from './produce.ts';
-import { cpuSecondsOf, floorRateRows, floorRows, ROUNDS, rowOf, runTool, withContenders } from './side-by-side.ts';
+import { cpuSecondsOf, floorRateRows, floorRows, ROUNDS, rowOf, withContenders } from './side-by-side.ts';
 
 const RECORD_BYTES = 1024;
 const GIGABYTE = 1e9;
@@ -21,8 +22,8 @@ const LOG_BYTES: Readonly<Record<BenchSize, number>> = { smoke: 1e6, quick: 6.4e
 const TAIL_BYTES: Readonly<Record<BenchSize, number>> = { smoke: 1e6, quick: 1.6e8, full: 1e9 };
 
 /** Records per second while records were fetched, without the time of joining a group. */
-async function consumeRecords(bootstrap: string, topic: string, records: number): Promise<number> {
-  const output = await runTool('org.apache.kafka.tools.ConsumerPerformance', [
+async function consumeRecords(bootstrap: string, topic: string, records: number, run: RunClient): Promise<number> {
+  const output = await run('org.apache.kafka.tools.ConsumerPerformance', [
     ...['--bootstrap-server', bootstrap, '--topic', topic, '--num-records', String(records), '--timeout', '60000'],
     '--hide-header',
   ]);
@@ -46,15 +47,17 @@ export async function benchConsume({ size }: BenchOptions): Promise<BenchRow[]> 
   const inLog = Math.round(LOG_BYTES[size] / RECORD_BYTES);
   const atTail = Math.round(TAIL_BYTES[size] / RECORD_BYTES);
   let tailCount = 0;
-  const fromStart = ({ bootstrap }: Contender): Promise<number> => consumeRecords(bootstrap, 'consumed', inLog);
+  const fromStart = ({ bootstrap }: Contender): Promise<number> =>
+    consumeRecords(bootstrap, 'consumed', inLog, runWarm);
   const follow = async ({ bootstrap }: Contender, records: number): Promise<number> => {
     const topic = `followed-${++tailCount}`;
-    const consumed = consumeRecords(bootstrap, topic, records);
+    // Both cold: a warm producer would be far ahead before the consumer has joined its group.
+    const consumed = consumeRecords(bootstrap, topic, records, runCold);
     return (await Promise.all([consumed, produceRecords(bootstrap, topic, workload, { records })]))[0];
   };
   const { start, tail } = await withContenders({}, async (inTurn) => {
     await inTurn(1, async ({ bootstrap }) => ({
-      filling: await produceRecords(bootstrap, 'consumed', filling, { records: inLog }),
+      filling: await produceRecords(bootstrap, 'consumed', filling, { records: inLog, run: runWarm }),
     }));
     await inTurn(WARM_UP_RUNS[size].start, async (server) => ({ warmUp: await fromStart(server) }));
     const start = await inTurn(START_RUNS[size], (server) => measured(server, inLog, fromStart));

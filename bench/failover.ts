@@ -1,7 +1,8 @@
 // How long three nodes cannot be used when one of them is killed: the leader of a partition, the active controller, a node that is
 // both. By the official Java clients, with the same timeouts on both servers.
 import type { BenchOptions, BenchRow } from './bench.ts';
-import { alternate, KINDS_OF_THREE, rowOf, runProgram } from './side-by-side.ts';
+import { runCold } from './java-clients.ts';
+import { alternate, KINDS_OF_THREE, rowOf } from './side-by-side.ts';
 import { ThreeNodes } from './three-nodes.ts';
 
 type Victim = 'controller' | 'leader' | 'both';
@@ -14,7 +15,7 @@ const properties = { 'broker.session.timeout.ms': '3000', 'broker.heartbeat.inte
 
 async function failoverMs(nodes: ThreeNodes, what: Victim): Promise<number> {
   await nodes.note();
-  const printed = await runProgram('FailoverProgram', [nodes.bootstrap, what, nodes.processList]);
+  const printed = await runCold('FailoverProgram', [nodes.bootstrap, what, nodes.processList]);
   const [milliseconds, victim] = printed.trim().split(' ').map(Number);
   if (milliseconds === undefined || victim === undefined) throw new Error(`not a time and a node: ${printed}`);
   await nodes.startAgain(victim);

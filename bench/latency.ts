@@ -2,11 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningBroker } from '../test/support/brokers.ts';
 import type { BenchOptions, BenchRow, BenchSize } from './bench.ts';
+import { runCold, runWarm } from './java-clients.ts';
 import { createTopic, waitForEnd } from './log-data.ts';
-import { PRODUCER_TOOL, producerArguments } from './produce.ts';
-import { alternate, ROUNDS, rowOf, runProgram, runTool, startServer, startTool } from './side-by-side.ts';
+import { produceRecords } from './produce.ts';
+import { alternate, ROUNDS, rehearse, rowOf, startServer } from './side-by-side.ts';
 
-/** Thousands to warm up: until then most of the time is that of a virtual machine, the clients', which has yet to compile them. */
 const COUNTS: Readonly<Record<BenchSize, Record<'unloaded' | 'besideLoad', { warmUp: number; records: number }>>> = {
   smoke: { unloaded: { warmUp: 50, records: 50 }, besideLoad: { warmUp: 17, records: 17 } },
   quick: { unloaded: { warmUp: 3000, records: 3000 }, besideLoad: { warmUp: 333, records: 500 } },
@@ -18,7 +18,7 @@ const UNLOADED_ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 
 const LONG_WARM_UP: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 20_000, full: 50_000 };
 const OFFICIAL_RECORDS: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 1500, full: 20_000 };
 const LOAD_RECORDS_PER_SECOND = 50_000;
-const LOAD_SECONDS_MAX = 600;
+const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 4, full: 30 };
 const POLL_MS = 50;
 const load = { recordBytes: 1000, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 
@@ -27,31 +27,48 @@ async function quantiles(
   topic: string,
   { records, warmUp }: { records: number; warmUp: number },
 ): Promise<number[]> {
-  const printed = await runProgram('LatencyProgram', [bootstrap, topic, String(warmUp), String(records)]);
+  const printed = await runWarm('LatencyProgram', [bootstrap, topic, String(warmUp), String(records)]);
   const figures = printed.trim().split(' ').map(Number);
   if (figures.length !== 3 || figures.some(Number.isNaN)) throw new Error(`not three quantiles: ${printed}`);
   return figures;
 }
 
 /** The same while a producer sends 50 MB/s, or what the server takes of it; that, in MB/s, is the last of the four figures. */
-async function quantilesBesideLoad(broker: RunningBroker, counts: { records: number; warmUp: number }) {
-  const options = { records: LOAD_RECORDS_PER_SECOND * LOAD_SECONDS_MAX, recordsPerSecond: LOAD_RECORDS_PER_SECOND };
+async function quantilesBesideLoad(
+  broker: RunningBroker,
+  counts: { records: number; warmUp: number },
+  loadSeconds: number,
+) {
+  const send = (seconds: number): Promise<number> =>
+    produceRecords(broker.bootstrap, 'traffic', load, {
+      records: seconds * LOAD_RECORDS_PER_SECOND,
+      recordsPerSecond: LOAD_RECORDS_PER_SECOND,
+      run: runWarm,
+    });
+  const endOffset = (): Promise<number> => waitForEnd(broker, 'traffic');
   await createTopic(broker, 'traffic', {});
-  const traffic = await startTool(PRODUCER_TOOL, producerArguments(broker.bootstrap, 'traffic', load, options));
-  try {
-    while ((await waitForEnd(broker, 'traffic')) === 0) await sleep(POLL_MS);
-    const [startMs, startOffset] = [performance.now(), await waitForEnd(broker, 'traffic')];
-    const measured = await quantiles(broker, 'loaded', counts);
-    const records = (await waitForEnd(broker, 'traffic')) - startOffset;
-    return [...measured, (records * load.recordBytes) / 1000 / (performance.now() - startMs)];
-  } finally {
-    await traffic.stop('SIGKILL');
+  await send(loadSeconds / 2);
+  // The tool cannot be told to stop, so it is asked for more until its load outlasts what is measured.
+  for (let seconds = loadSeconds; ; seconds *= 2) {
+    const before = await endOffset();
+    const measure = async () => {
+      while ((await endOffset()) === before) await sleep(POLL_MS);
+      const [startMs, first] = [performance.now(), await endOffset()];
+      const measured = await quantiles(broker, 'loaded', counts);
+      const last = await endOffset();
+      return {
+        last,
+        figures: [...measured, ((last - first) * load.recordBytes) / 1000 / (performance.now() - startMs)],
+      };
+    };
+    const [{ last, figures }] = await Promise.all([measure(), send(seconds)]);
+    if (last < (await endOffset())) return figures;
   }
 }
 
 /** The average that kafka-e2e-latency prints, in milliseconds. */
 async function officialAverage({ bootstrap }: RunningBroker, records: number): Promise<number> {
-  const printed = await runTool('org.apache.kafka.tools.EndToEndLatency', [
+  const printed = await runCold('org.apache.kafka.tools.EndToEndLatency', [
     ...['--bootstrap-server', bootstrap, '--topic', 'official', '--num-records', String(records)],
     ...['--producer-acks', 'all', '--record-size', '100'],
   ]);
@@ -62,6 +79,10 @@ async function officialAverage({ bootstrap }: RunningBroker, records: number): P
 
 export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> {
   const { unloaded, besideLoad } = COUNTS[size];
+  await rehearse(async (broker) => {
+    await quantiles(broker, 'long', { ...unloaded, warmUp: LONG_WARM_UP[size] / 2 });
+    await quantiles(broker, 'again', unloaded);
+  });
   const lone = await alternate(UNLOADED_ROUNDS[size], async (kind) => {
     const broker = await startServer(kind);
     try {
@@ -76,7 +97,7 @@ export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> 
     try {
       const average = await officialAverage(broker, OFFICIAL_RECORDS[size]);
       const [warmP50, warmP99] = await quantiles(broker, 'warm', { ...unloaded, warmUp: LONG_WARM_UP[size] });
-      const [p50, p99, p999, traffic] = await quantilesBesideLoad(broker, besideLoad);
+      const [p50, p99, p999, traffic] = await quantilesBesideLoad(broker, besideLoad, LOAD_SECONDS[size]);
       return {
         average: average * 1000,
         warmP50: warmP50!,

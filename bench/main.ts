@@ -1,5 +1,6 @@
-// npm run bench -- <name> | all [--quick | --smoke] [--alone] [--json <file>]: figures beside the project's targets, and as JSON.
+// npm run bench -- <name> | all [--quick | --smoke] [--alone] [--cold-clients] [--json <file>]: figures beside the project's targets, and as JSON.
 //   --alone: without Apache Kafka beside. The JSON is in bench/results when no other file is named.
+//   --cold-clients: a new virtual machine for each run of a Java client.
 // npm run bench -- compare [<folder>]: what is slower in a folder of such JSON files than in bench/baselines.
 // npm run bench -- report [<folder>]: writes them into docs/benchmarks.md, and makes them the baselines.
 // npm run profile -- <name>: see profile.ts.
@@ -9,10 +10,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BenchOptions, type BenchRow, printRows } from './bench.ts';
 import { printGoals } from './goals.ts';
+import { keepClientsCold, stopWarmClients } from './java-clients.ts';
 import { printProfiles, profileArguments, startProfiling } from './profile.ts';
+import { takeRaw } from './raw.ts';
 import { writeReport } from './report.ts';
 import { compare, describeMachine, type Result, readResults, resultsPath, writeResult } from './results.ts';
-import { leaveApacheKafkaOut, takeRaw } from './side-by-side.ts';
+import { leaveApacheKafkaOut } from './side-by-side.ts';
 import { takeWatchRows } from './watch.ts';
 
 interface Bench {
@@ -179,7 +182,7 @@ function profileThisProcess(args: readonly string[]): number {
 }
 
 function printUsage(): void {
-  console.log('npm run bench -- <name> | all [--quick | --smoke] [--alone] [--json <file>]');
+  console.log('npm run bench -- <name> | all [--quick | --smoke] [--alone] [--cold-clients] [--json <file>]');
   console.log('npm run bench -- compare [<folder of JSON files>]\nnpm run bench -- report [<folder of JSON files>]');
   console.log('npm run profile -- <name> [--quick | --smoke]\n');
   for (const [name, { title }] of Object.entries(benches)) console.log(`  ${name.padEnd(16)} ${title}`);
@@ -190,6 +193,7 @@ async function runCommand(words: readonly string[]): Promise<number> {
   const [command, ...args] = words.filter((word) => word !== '--profile');
   const size = args.includes('--quick') ? 'quick' : args.includes('--smoke') ? 'smoke' : 'full';
   if (isProfiled || args.includes('--alone')) leaveApacheKafkaOut();
+  if (args.includes('--cold-clients')) keepClientsCold();
   if (command === 'all') return (await runAll({ size })) ? 0 : 1;
   if (command === 'compare') return compare(args[0] ?? resultsPath) ? 0 : 1;
   if (command === 'report') {
@@ -217,4 +221,4 @@ async function runCommand(words: readonly string[]): Promise<number> {
 
 // Some machines have it for everybody. Each Node process then reads all certificates before anything else, which takes as long as a start.
 delete process.env['NODE_EXTRA_CA_CERTS'];
-process.exitCode = await runCommand(process.argv.slice(2));
+process.exitCode = await runCommand(process.argv.slice(2)).finally(stopWarmClients);

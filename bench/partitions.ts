@@ -3,8 +3,9 @@ import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningBroker } from '../test/support/brokers.ts';
 import type { BenchOptions, BenchRow } from './bench.ts';
+import { runCold } from './java-clients.ts';
 import { request } from './log-data.ts';
-import { alternate, cpuSeconds, ROUNDS, residentMegabytes, rowOf, runProgram, startServer } from './side-by-side.ts';
+import { alternate, cpuSeconds, ROUNDS, residentMegabytes, rowOf, startServer } from './side-by-side.ts';
 
 const MANY = 10_000;
 /** Ottla's own limits for the many, whatever Apache Kafka needs. */
@@ -34,7 +35,7 @@ async function measure(partitions: number, rounds: number): Promise<BenchRow[]> 
     const broker = await startServer(kind);
     try {
       const program = async (action: string): Promise<number[]> =>
-        (await runProgram('PartitionsProgram', [broker.bootstrap, action, String(partitions)]))
+        (await runCold('PartitionsProgram', [broker.bootstrap, action, String(partitions)]))
           .trim()
           .split(' ')
           .map(Number);

@@ -2,6 +2,7 @@
 import type { RunningBroker } from '../test/support/brokers.ts';
 import type { BenchOptions, BenchRow, BenchSize } from './bench.ts';
 import type { Contender } from './floor.ts';
+import { type RunClient, runCold, runWarm } from './java-clients.ts';
 import { createTopic, waitForEnd } from './log-data.ts';
 import {
   alternate,
@@ -10,13 +11,14 @@ import {
   floorRows,
   medianOf,
   ROUNDS,
+  rehearse,
   residentMegabytes,
   rowOf,
-  runTool,
   startServer,
   together,
   withContenders,
 } from './side-by-side.ts';
+import { untilIdle } from './watch.ts';
 
 interface Workload {
   readonly recordBytes: number;
@@ -28,7 +30,9 @@ interface Workload {
 
 /** A broker is warm in the third run. */
 const RUNS = 3;
-const runsOf = (size: BenchSize): number => (size === 'smoke' ? 1 : RUNS);
+const runsOf = (size: BenchSize): number => (size === 'smoke' ? 2 : RUNS);
+/** The second run makes a virtual machine compile again what the end of the first has refuted. */
+const REHEARSALS = 2;
 const GIGABYTE = 1e9;
 
 const plain = { acks: 'all', batchBytes: 16_384, compression: 'none', partitions: 1 } as const;
@@ -50,6 +54,8 @@ function allWorkloads(): Workload[] {
 interface ProducerLoad {
   readonly records: number;
   readonly recordsPerSecond?: number;
+  /** `runCold` unless it says otherwise. */
+  readonly run?: RunClient;
 }
 
 /** Gives records per second. */
@@ -63,9 +69,9 @@ export async function produceRecords(
 }
 
 /** Main class of kafka-producer-perf-test. */
-export const PRODUCER_TOOL = 'org.apache.kafka.tools.ProducerPerformance';
+const PRODUCER_TOOL = 'org.apache.kafka.tools.ProducerPerformance';
 
-export function producerArguments(
+function producerArguments(
   bootstrap: string,
   topic: string,
   { recordBytes, acks, batchBytes, compression }: Omit<Workload, 'partitions'>,
@@ -85,9 +91,9 @@ export async function runProducer(
   workload: Omit<Workload, 'partitions'>,
   load: ProducerLoad,
 ): Promise<{ readonly recordsPerSecond: number; readonly p99Ms: number }> {
-  const { records, recordsPerSecond = 0 } = load;
+  const { records, recordsPerSecond = 0, run = runCold } = load;
   const expectedMs = recordsPerSecond > 0 ? (records / recordsPerSecond) * 1000 : 0;
-  const output = await runTool(PRODUCER_TOOL, producerArguments(bootstrap, topic, workload, load), expectedMs);
+  const output = await run(PRODUCER_TOOL, producerArguments(bootstrap, topic, workload, load), expectedMs);
   const summary = output.trimEnd().split('\n').at(-1) ?? '';
   const rate = /records sent, ([\d.]+) records\/sec/.exec(summary)?.[1];
   const p99 = /(\d+) ms 99th/.exec(summary)?.[1];
@@ -107,12 +113,20 @@ const nameOf = ({ recordBytes, acks, batchBytes, compression, partitions }: Work
   `${recordBytes} B, acks=${acks}, batch ${batchBytes >> 10} KiB, ${compression}, ${partitions} partition${partitions === 1 ? '' : 's'}`;
 
 /** Gives records per second. */
-function produceBytes({ bootstrap }: Contender, workload: Workload, bytes: number): Promise<number> {
-  return produceRecords(bootstrap, 'produced', workload, { records: Math.ceil(bytes / workload.recordBytes) });
+function produceBytes({ bootstrap }: Contender, workload: Workload, bytes: number, run: RunClient): Promise<number> {
+  return produceRecords(bootstrap, 'produced', workload, { records: Math.ceil(bytes / workload.recordBytes), run });
+}
+
+/** Or the server that comes first would wait for the client's compiler. */
+function rehearseProducer(workload: Workload, bytes: number): Promise<void> {
+  return rehearse(async (broker) => {
+    await createServedTopic(broker, workload.partitions);
+    for (let run = 0; run < REHEARSALS; run++) await produceBytes(broker, workload, bytes, runWarm);
+  });
 }
 
 async function warmRun(server: Contender, workload: Workload, bytes: number) {
-  const { result, seconds } = await cpuSecondsOf(server.pid, () => produceBytes(server, workload, bytes));
+  const { result, seconds } = await cpuSecondsOf(server.pid, () => produceBytes(server, workload, bytes, runWarm));
   return { warm: result, cpu: (seconds * GIGABYTE) / bytes, memory: residentMegabytes(server.pid) };
 }
 
@@ -130,14 +144,15 @@ async function measureWorkload(
   workload: Workload,
   { rounds, runs, bytes, properties }: Measuring,
 ): Promise<BenchRow[]> {
+  await rehearseProducer(workload, bytes);
   const samples = await alternate(rounds, async (kind) => {
     const broker = await startServer(kind, properties);
     try {
       if (workload.partitions > 1) await createServedTopic(broker, workload.partitions);
-      const rates: number[] = [];
-      for (let run = 1; run < runs; run++) rates.push(await produceBytes(broker, workload, bytes));
-      const last = await warmRun(broker, workload, bytes);
-      return { cold: rates[0] ?? last.warm, ...last };
+      const cold = await produceBytes(broker, workload, bytes, runCold);
+      for (let run = 2; run < runs; run++) await produceBytes(broker, workload, bytes, runWarm);
+      await untilIdle(broker.pid);
+      return { cold, ...(await warmRun(broker, workload, bytes)) };
     } finally {
       await broker.remove();
     }
@@ -161,11 +176,11 @@ const WARM_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, ful
 function judgedRound(workload: Workload, size: BenchSize, residentAfterBytes: number) {
   const bytes = BYTES[size];
   return withContenders({}, async (inTurn) => {
-    const cold = await inTurn(1, async (server) => ({ cold: await produceBytes(server, workload, bytes) }));
+    const cold = await inTurn(1, async (server) => ({ cold: await produceBytes(server, workload, bytes, runCold) }));
     const warm = await inTurn(WARM_RUNS[size], (server) => warmRun(server, workload, bytes));
     const missingBytes = residentAfterBytes - (1 + WARM_RUNS[size]) * bytes;
     const fill = async (server: Contender) => {
-      if (missingBytes > 0) await produceBytes(server, workload, missingBytes);
+      if (missingBytes > 0) await produceBytes(server, workload, missingBytes, runWarm);
       return { memory: residentMegabytes(server.pid) };
     };
     return { cold, warm, filled: await inTurn(1, fill, ['ottla']) };
@@ -176,6 +191,7 @@ export async function benchProduce({ size }: BenchOptions): Promise<BenchRow[]> 
   const rows: BenchRow[] = [];
   for (const workload of judgedWorkloads) {
     const isSmall = workload.recordBytes === 100;
+    await rehearseProducer(workload, BYTES[size]);
     const rounds = [];
     for (let round = 0; round < ROUNDS[size]; round++) {
       rounds.push(await judgedRound(workload, size, isSmall || size === 'smoke' ? 0 : GIGABYTE));
@@ -214,7 +230,7 @@ export async function benchFsync({ size }: BenchOptions): Promise<BenchRow[]> {
     const bytes = { smoke: 1e5, quick: 1e7, full: 1e8 }[size];
     const options = {
       rounds: ROUNDS[size],
-      runs: { smoke: 1, quick: 2, full: RUNS }[size],
+      runs: size === 'full' ? RUNS : 2,
       bytes,
       properties: { 'log.flush.interval.messages': '1' },
     };

@@ -3,17 +3,13 @@
  * properties; Apache Kafka's virtual machine gets the options that its start script gives it.
  */
 import { type RunningBroker, startApacheKafka, startOttla } from '../test/support/brokers.ts';
-import { type RunningProcess, runOrThrow, startProcess } from '../test/support/processes.ts';
-import {
-  type JavaToolchain,
-  javaArguments,
-  prepareJava,
-  programArguments,
-  toolsOf,
-} from '../test/support/toolchain.ts';
+import { runOrThrow } from '../test/support/processes.ts';
+import { javaArguments } from '../test/support/toolchain.ts';
 import { type BenchRow, type BenchSize, median } from './bench.ts';
 import { type Contender, startFloor } from './floor.ts';
+import { runStorageTool, toolchain } from './java-clients.ts';
 import { profileArguments } from './profile.ts';
+import { noteRaw } from './raw.ts';
 import { newProbe, restProbe, untilIdle, watched } from './watch.ts';
 
 export { cpuSeconds, cpuSecondsOf, residentMegabytes } from './watch.ts';
@@ -23,19 +19,10 @@ export type ServerKind = RunningBroker['kind'];
 const SERVER_KINDS: readonly ServerKind[] = ['apache', 'ottla'];
 const CONTENDER_KINDS: readonly ContenderKind[] = [...SERVER_KINDS, 'floor'];
 let isAlone = false;
-const CLIENT_TIMEOUT_MS = 600_000;
 const shippedJvmOptions = [
   ...['-Xmx1G', '-Xms1G', '-server', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'],
   ...['-XX:InitiatingHeapOccupancyPercent=35', '-XX:+ExplicitGCInvokesConcurrent', '-XX:MaxInlineLevel=15'],
 ];
-const clientJvmOptions = ['-Xmx512m', '-Xms512m', '-server', '-XX:+UseG1GC'];
-
-let java: Promise<JavaToolchain> | undefined;
-
-function toolchain(): Promise<JavaToolchain> {
-  java ??= prepareJava().then(toolsOf);
-  return java;
-}
 
 /** Makes the arguments of `java` for a program of Apache Kafka's server, as its start script gives them. */
 export async function javaOfServer(): Promise<(mainClass: string, args: readonly string[]) => string[]> {
@@ -51,7 +38,8 @@ export async function startServer(
 ): Promise<RunningBroker> {
   const options = { startTimeoutMs, properties, ownSession: true };
   if (kind === 'apache') {
-    return watched(await startApacheKafka(await toolchain(), { ...options, jvmOptions: shippedJvmOptions }), null);
+    const apacheOptions = { ...options, jvmOptions: shippedJvmOptions, runStorageTool };
+    return watched(await startApacheKafka(await toolchain(), apacheOptions), null);
   }
   const probe = isProbed ? newProbe() : null;
   const nodeArguments = [...profileArguments(), ...(probe?.nodeArguments ?? [])];
@@ -70,59 +58,14 @@ function startContender(kind: ContenderKind, properties?: Readonly<Record<string
   return kind === 'floor' ? startFloor() : startServer(kind, properties);
 }
 
-/** What clients printed, each behind its command, and what the rounds measured. */
-let raw: string[] = [];
-
-/** Since the last call. */
-export function takeRaw(): readonly string[] {
-  const taken = raw;
-  raw = [];
-  return taken;
-}
-
-async function runClient(name: string, args: readonly string[], options: readonly string[], timeoutMs: number) {
-  const printed = await runOrThrow('java', options, { timeoutMs });
-  raw.push(`$ ${[name, ...args].join(' ')}`, ...printed.trimEnd().split('\n'));
-  return printed;
-}
-
-/** Runs one of Kafka's own tools, by its main class, to its end, which comes `expectedMs` later at the earliest; gives what it printed. */
-export async function runTool(mainClass: string, args: readonly string[], expectedMs = 0): Promise<string> {
-  const options = javaArguments(await toolchain(), clientJvmOptions, mainClass, args);
-  return runClient(mainClass, args, options, expectedMs + CLIENT_TIMEOUT_MS);
-}
-
-/** One of them that is left running, until it is stopped. */
-export async function startTool(mainClass: string, args: readonly string[]): Promise<RunningProcess> {
-  return startProcess('java', javaArguments(await toolchain(), clientJvmOptions, mainClass, args));
-}
-
-/** The same for a client program of ours in test/compat/java/programs. */
-export async function runProgram(program: string, args: readonly string[]): Promise<string> {
-  const options = programArguments(await toolchain(), clientJvmOptions, program, args);
-  return runClient(program, args, options, CLIENT_TIMEOUT_MS);
-}
-
-/** One of ours that stays, and answers each line of its input with a line. `ask` rejects when it has ended. */
-export async function startProgram(
-  program: string,
-  args: readonly string[],
-  jvmOptions: readonly string[],
-): Promise<{ ask(line: string): Promise<string>; stop(): Promise<void> }> {
-  const options = programArguments(await toolchain(), [...clientJvmOptions, ...jvmOptions], program, args);
-  let answer: (line: string) => void = () => undefined;
-  const running = startProcess('java', options, { stdin: true, onStdoutLine: (line) => answer(line) });
-  setTimeout(() => void running.stop(), 2 * CLIENT_TIMEOUT_MS).unref();
-  raw.push(`$ ${[program, ...args].join(' ')}`);
-  return {
-    ask: (line) =>
-      new Promise((resolve, reject) => {
-        answer = resolve;
-        void running.exited.then(() => reject(new Error(`${program} has ended: ${running.output()}`)));
-        running.child.stdin?.write(`${line}\n`);
-      }),
-    stop: () => running.stop(),
-  };
+/** Lets a warm client compile what `work` needs, against a broker of which nothing is measured. */
+export async function rehearse(work: (broker: RunningBroker) => Promise<unknown>): Promise<void> {
+  const broker = await startOttla();
+  try {
+    await work(broker);
+  } finally {
+    await broker.remove();
+  }
 }
 
 /** How often each server is measured: `all --quick` has twenty minutes for everything. */
@@ -210,7 +153,7 @@ async function take<Figure extends string, Kind extends ContenderKind>(
       // What it wrote and deleted is not to keep the disk busy under the next one.
       await runOrThrow('sync', []);
       samples[kind].push(sample);
-      raw.push(`${kind}, round ${round + 1}: ${JSON.stringify(sample)}`);
+      noteRaw(`${kind}, round ${round + 1}: ${JSON.stringify(sample)}`);
     }
   }
   return samples;

@@ -1,6 +1,7 @@
 // 200 producers, each with a connection of its own and one record a request.
 import type { BenchOptions, BenchRow } from './bench.ts';
-import { cpuSecondsOf, floorRateRows, rowOf, startProgram, withContenders } from './side-by-side.ts';
+import { startProgram } from './java-clients.ts';
+import { cpuSecondsOf, floorRateRows, rowOf, withContenders } from './side-by-side.ts';
 
 const PRODUCERS = 200;
 /** `records`: of each producer in each run. */

@@ -5,6 +5,7 @@
 import { BrokerCluster, type ClusterServer } from '../test/support/broker-cluster.ts';
 import { ottlaMainPath } from '../test/support/brokers.ts';
 import { runOrThrow, startProcess } from '../test/support/processes.ts';
+import { runStorageTool } from './java-clients.ts';
 import { isProfiling, profileArguments } from './profile.ts';
 import { javaOfServer, type ServerKind } from './side-by-side.ts';
 import { newProbe, noteProcess, type Probe } from './watch.ts';
@@ -128,7 +129,7 @@ async function apacheServer(): Promise<ClusterServer> {
   const options = await javaOfServer();
   return {
     kind: 'apache',
-    format: (args) => runOrThrow('java', options('kafka.tools.StorageTool', args)),
+    format: runStorageTool,
     launch: (configPath) => startProcess('java', options('kafka.Kafka', [configPath]), { ownSession: true }),
   };
 }

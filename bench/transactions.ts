@@ -1,6 +1,7 @@
 // A transactional producer of the official client: transactions of 100 records, one after the other.
 import type { BenchOptions, BenchRow } from './bench.ts';
-import { alternate, ROUNDS, rowOf, runProgram, startServer } from './side-by-side.ts';
+import { runCold } from './java-clients.ts';
+import { alternate, ROUNDS, rowOf, startServer } from './side-by-side.ts';
 
 const RECORDS = 100;
 
@@ -11,7 +12,7 @@ export async function benchTransactions({ size }: BenchOptions): Promise<BenchRo
     try {
       const warmUp = Math.ceil(transactions / 3);
       const args = [broker.bootstrap, 'transactions', String(warmUp), String(transactions), String(RECORDS)];
-      const printed = await runProgram('TransactionsProgram', args);
+      const printed = await runCold('TransactionsProgram', args);
       const [rate, p50, p99] = printed.trim().split(' ').map(Number);
       return { rate: rate!, p50: p50!, p99: p99! };
     } finally {

@@ -55,6 +55,8 @@ export interface BrokerOptions {
   readonly dataPath?: string;
   /** Of Apache Kafka's virtual machine, in the place of what suits a process that lives for seconds. */
   readonly jvmOptions?: readonly string[];
+  /** Formats Apache Kafka's directory, in the place of a process for it. */
+  readonly runStorageTool?: (args: readonly string[]) => Promise<unknown>;
   /** Of Ottla's process: options of Node, and variables of its environment on top of this process's. */
   readonly nodeArguments?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
@@ -201,7 +203,8 @@ export async function startApacheKafka(java: JavaToolchain, options: BrokerOptio
       }),
     async (propertiesPath) => {
       const args = formatArguments(propertiesPath, options.joins);
-      await runOrThrow('java', javaArguments(java, '256m', 'kafka.tools.StorageTool', args));
+      if (options.runStorageTool !== undefined) await options.runStorageTool(args);
+      else await runOrThrow('java', javaArguments(java, '256m', 'kafka.tools.StorageTool', args));
     },
     options,
   );

@@ -106,16 +106,23 @@ interface HostAnswer extends ToolResult {
 /** One JVM that runs one tool at a time, in the order of the calls. */
 export class ToolHost {
   readonly java: JavaToolchain;
+  readonly #jvmOptions: string | readonly string[];
   #process: RunningProcess | null = null;
   #answered: ((line: string) => void) | null = null;
   #previous: Promise<unknown> = Promise.resolve();
 
-  constructor(java: JavaToolchain) {
+  /** `jvmOptions`: a heap size or options, as `javaArguments` takes them. */
+  constructor(java: JavaToolchain, jvmOptions: string | readonly string[] = '384m') {
+    this.#jvmOptions = jvmOptions;
     this.java = java;
   }
 
   run(tool: ToolName, args: readonly string[], options: ToolOptions = {}): Promise<ToolResult> {
-    const result = this.#previous.then(() => this.#run(tool, args, options));
+    return this.runMain(toolClasses[tool], args, options);
+  }
+
+  runMain(mainClass: string, args: readonly string[], options: ToolOptions = {}): Promise<ToolResult> {
+    const result = this.#previous.then(() => this.#run(mainClass, args, options));
     this.#previous = result.catch(() => undefined);
     return result;
   }
@@ -125,10 +132,10 @@ export class ToolHost {
     this.#process = null;
   }
 
-  async #run(tool: ToolName, args: readonly string[], options: ToolOptions): Promise<ToolResult> {
+  async #run(mainClass: string, args: readonly string[], options: ToolOptions): Promise<ToolResult> {
     const timeoutMs = options.timeoutMs ?? TOOL_TIMEOUT_MS;
     const host = this.#process ?? this.#start();
-    const request = { main: toolClasses[tool], args, stdin: options.stdin ?? '', timeoutMs };
+    const request = { main: mainClass, args, stdin: options.stdin ?? '', timeoutMs };
     const line = await new Promise<string>((resolve, reject) => {
       const net = setTimeout(() => reject(new Error(`the tool host is silent:\n${host.output()}`)), timeoutMs + 20_000);
       this.#answered = (answer) => {
@@ -152,7 +159,7 @@ export class ToolHost {
   #start(): RunningProcess {
     const args = javaArguments(
       this.java,
-      '384m',
+      this.#jvmOptions,
       'ToolHost',
       [],
       `${this.java.hostClassPath}:${this.java.programClassPath}:`,
