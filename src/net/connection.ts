@@ -181,8 +181,9 @@ export class Connection implements SlowReader {
 
   /** Takes no new request; closes once the answers of those in hand have left. */
   drain(): void {
-    // What waits for its round is in hand: with acks=0 nobody would send it again.
-    this.#pump();
+    // A Produce that waits for its round or its turn is in hand: with acks=0 nobody would send it again.
+    this.#yielding = false;
+    this.#pump(true);
     this.#draining = true;
     this.#waiting = null;
     this.#yielding = false;
@@ -240,7 +241,7 @@ export class Connection implements SlowReader {
   }
 
   /** Dispatches every frame that may be dispatched now, then sees to the flow of bytes. */
-  #pump(): void {
+  #pump(isLastTurn = false): void {
     if (this.#closed || !this.#open) return;
     if (!this.#socketGone) this.#socket.cork();
     let requestsLeft = TURN_REQUESTS_MAX;
@@ -253,8 +254,8 @@ export class Connection implements SlowReader {
         }
         if (!this.#hasRoom() || this.#waiting === null || !this.#mayDispatch(this.#waiting)) break;
         const hadItsTurn =
-          requestsLeft === 0 || (requestsLeft < TURN_REQUESTS_MAX && this.#clock.monotonicMs() >= turnEndMs);
-        if (hadItsTurn || this.#turns.isSpent()) {
+          requestsLeft <= 0 || (requestsLeft < TURN_REQUESTS_MAX && this.#clock.monotonicMs() >= turnEndMs);
+        if ((hadItsTurn || this.#turns.isSpent()) && !(isLastTurn && isProduce(this.#waiting))) {
           this.#yield();
           break;
         }

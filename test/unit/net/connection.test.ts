@@ -344,7 +344,7 @@ describe('memory of answers that is used again', () => {
 });
 
 describe('a Produce request that gathers with those of others', () => {
-  async function gathered() {
+  async function gathered(texts = ['a']) {
     const handled: string[] = [];
     const round: (() => void)[] = [];
     const dispatch: Dispatch = (frame) => {
@@ -353,7 +353,7 @@ describe('a Produce request that gathers with those of others', () => {
     };
     const { server, port } = await startServer(dispatch, { gather: (_, serve) => round.push(serve) });
     const client = await RawClient.connect(port);
-    client.send(request(PRODUCE, 'a'));
+    client.send(Buffer.concat(texts.map((text) => request(PRODUCE, text))));
     await until(() => round.length === 1);
     return { server, port, client, handled, serve: round[0]! };
   }
@@ -380,6 +380,13 @@ describe('a Produce request that gathers with those of others', () => {
     const { server, handled } = await gathered();
     await server.stop(1000);
     expect(handled).toEqual(['a']);
+  });
+
+  it('is not lost at a stop either where more has come than a turn takes', async () => {
+    const texts = Array.from({ length: 100 }, (_, index) => String(index));
+    const { server, handled } = await gathered(texts);
+    await server.stop(1000);
+    expect(handled).toEqual(texts);
   });
 
   it('is not lost when its client leaves', async () => {
