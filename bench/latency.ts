@@ -5,7 +5,7 @@ import type { BenchOptions, BenchRow, BenchSize } from './bench.ts';
 import { runCold, runWarm } from './java-clients.ts';
 import { createTopic, waitForEnd } from './log-data.ts';
 import { produceRecords } from './produce.ts';
-import { alternate, ROUNDS, rehearse, rowOf, startServer } from './side-by-side.ts';
+import { alternate, ROUNDS, rehearse, rowOf, type Sample, startServer, together } from './side-by-side.ts';
 
 const COUNTS: Readonly<Record<BenchSize, Record<'unloaded' | 'besideLoad', { warmUp: number; records: number }>>> = {
   smoke: { unloaded: { warmUp: 50, records: 50 }, besideLoad: { warmUp: 17, records: 17 } },
@@ -15,7 +15,7 @@ const COUNTS: Readonly<Record<BenchSize, Record<'unloaded' | 'besideLoad', { war
 /** Brokers that are started for it: of single ones the p50 differed by a third. */
 const UNLOADED_ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, full: 3 };
 /** After so many, Apache Kafka has compiled all of a record's way. */
-const LONG_WARM_UP: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 20_000, full: 50_000 };
+const LONG_WARM_UP: Readonly<Record<BenchSize, number>> = { smoke: 150, quick: 20_000, full: 50_000 };
 const OFFICIAL_RECORDS: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 1500, full: 20_000 };
 const LOAD_RECORDS_PER_SECOND = 50_000;
 const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 4, full: 30 };
@@ -77,40 +77,47 @@ async function officialAverage({ bootstrap }: RunningBroker, records: number): P
   return Number(average);
 }
 
-export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> {
+async function measureUnloaded(broker: RunningBroker, size: BenchSize) {
+  const [p50, p99, p999] = await quantiles(broker, 'unloaded', COUNTS[size].unloaded);
+  return { p50: p50!, p99: p99!, p999: p999! };
+}
+
+async function measureAll(broker: RunningBroker, size: BenchSize) {
   const { unloaded, besideLoad } = COUNTS[size];
+  const first = await measureUnloaded(broker, size);
+  const average = 1000 * (await officialAverage(broker, OFFICIAL_RECORDS[size]));
+  const warmUp = LONG_WARM_UP[size] - unloaded.warmUp - unloaded.records;
+  const [warmP50, warmP99] = await quantiles(broker, 'warm', { records: unloaded.records, warmUp });
+  const [p50, p99, p999, traffic] = await quantilesBesideLoad(broker, besideLoad, LOAD_SECONDS[size]);
+  const loaded = { loadedP50: p50!, loadedP99: p99!, loadedP999: p999!, traffic: traffic! };
+  return { ...first, average, warmP50: warmP50!, warmP99: warmP99!, ...loaded };
+}
+
+/** A new broker of each kind for each round. */
+function inRounds<Figure extends string>(rounds: number, measure: (broker: RunningBroker) => Promise<Sample<Figure>>) {
+  return alternate(rounds, async (kind) => {
+    const broker = await startServer(kind);
+    try {
+      return await measure(broker);
+    } finally {
+      await broker.remove();
+    }
+  });
+}
+
+export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> {
+  const { unloaded } = COUNTS[size];
   await rehearse(async (broker) => {
     await quantiles(broker, 'long', { ...unloaded, warmUp: LONG_WARM_UP[size] / 2 });
-    await quantiles(broker, 'again', unloaded);
+    await quantiles(broker, 'again', { ...unloaded, warmUp: 0 });
+    await produceRecords(broker.bootstrap, 'traffic', load, {
+      records: LOAD_SECONDS[size] * LOAD_RECORDS_PER_SECOND,
+      run: runWarm,
+    });
   });
-  const lone = await alternate(UNLOADED_ROUNDS[size], async (kind) => {
-    const broker = await startServer(kind);
-    try {
-      const [p50, p99, p999] = await quantiles(broker, 'unloaded', unloaded);
-      return { p50: p50!, p99: p99!, p999: p999! };
-    } finally {
-      await broker.remove();
-    }
-  });
-  const samples = await alternate(ROUNDS[size], async (kind) => {
-    const broker = await startServer(kind);
-    try {
-      const average = await officialAverage(broker, OFFICIAL_RECORDS[size]);
-      const [warmP50, warmP99] = await quantiles(broker, 'warm', { ...unloaded, warmUp: LONG_WARM_UP[size] });
-      const [p50, p99, p999, traffic] = await quantilesBesideLoad(broker, besideLoad, LOAD_SECONDS[size]);
-      return {
-        average: average * 1000,
-        warmP50: warmP50!,
-        warmP99: warmP99!,
-        loadedP50: p50!,
-        loadedP99: p99!,
-        loadedP999: p999!,
-        traffic: traffic!,
-      };
-    } finally {
-      await broker.remove();
-    }
-  });
+  const brief = await inRounds(UNLOADED_ROUNDS[size] - ROUNDS[size], (broker) => measureUnloaded(broker, size));
+  const samples = await inRounds(ROUNDS[size], (broker) => measureAll(broker, size));
+  const lone = together<'p50' | 'p99' | 'p999'>([brief, samples]);
   const unit = 'µs';
   return [
     rowOf(lone, 'p50', { name: 'end to end, unloaded: p50', unit, target: 0.6 }),

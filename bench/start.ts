@@ -13,7 +13,7 @@ import { type BenchRow, median } from './bench.ts';
 import { profileArguments } from './profile.ts';
 import { residentMegabytes } from './side-by-side.ts';
 
-const ROUNDS = 7;
+const ROUNDS = 15;
 /** Pause before the broker is asked again, should its word come before its answer. */
 const RETRY_MS = 2;
 const SERVING = '"msg":"serving"';
@@ -63,7 +63,7 @@ export async function benchStart(): Promise<BenchRow[]> {
     try {
       const first = await startBroker(directory);
       empty.push(first.servingMs);
-      if (round < 3) {
+      if (round % 5 === 0) {
         await new Promise((resolve) => setTimeout(resolve, IDLE_MS));
         resident.push(residentMegabytes(first.broker.pid!));
       }
