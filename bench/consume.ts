@@ -49,11 +49,11 @@ export async function benchConsume({ size }: BenchOptions): Promise<BenchRow[]> 
   let tailCount = 0;
   const fromStart = ({ bootstrap }: Contender): Promise<number> =>
     consumeRecords(bootstrap, 'consumed', inLog, runWarm);
-  const follow = async ({ bootstrap }: Contender, records: number): Promise<number> => {
+  // Measured with cold clients: a warm producer is far ahead before the consumer has joined its group.
+  const follow = async ({ bootstrap }: Contender, records: number, run = runCold): Promise<number> => {
     const topic = `followed-${++tailCount}`;
-    // Both cold: a warm producer would be far ahead before the consumer has joined its group.
-    const consumed = consumeRecords(bootstrap, topic, records, runCold);
-    return (await Promise.all([consumed, produceRecords(bootstrap, topic, workload, { records })]))[0];
+    const consumed = consumeRecords(bootstrap, topic, records, run);
+    return (await Promise.all([consumed, produceRecords(bootstrap, topic, workload, { records, run })]))[0];
   };
   const { start, tail } = await withContenders({}, async (inTurn) => {
     await inTurn(1, async ({ bootstrap }) => ({
@@ -61,7 +61,9 @@ export async function benchConsume({ size }: BenchOptions): Promise<BenchRow[]> 
     }));
     await inTurn(WARM_UP_RUNS[size].start, async (server) => ({ warmUp: await fromStart(server) }));
     const start = await inTurn(START_RUNS[size], (server) => measured(server, inLog, fromStart));
-    await inTurn(WARM_UP_RUNS[size].tail, async (server) => ({ warmUp: await follow(server, Math.ceil(atTail / 2)) }));
+    await inTurn(WARM_UP_RUNS[size].tail, async (server) => ({
+      warmUp: await follow(server, Math.ceil(atTail / 2), runWarm),
+    }));
     return { start, tail: await inTurn(ROUNDS[size], (server) => measured(server, atTail, follow)) };
   });
   const startCpu = 'consume 1 KiB from the start: broker CPU';

@@ -24,7 +24,7 @@ const properties = {
 
 export async function benchGroups({ size }: BenchOptions): Promise<BenchRow[]> {
   const members = size === 'smoke' ? 10 : 100;
-  const seconds = { smoke: 1, quick: 10, full: 30 }[size];
+  const seconds = { smoke: 1, quick: 5, full: 30 }[size];
   const samples = await alternate(ROUNDS[size], async (kind) => {
     const broker = await startServer(kind, properties);
     try {

@@ -8,7 +8,7 @@ import { alternate, ROUNDS, residentMegabytes, rowOf, startServer } from './side
 
 /** Until the start has no after-effects: V8 collects what it left 8 s later, Java's compiles. */
 const SETTLE_MS = 12_000;
-const EMBEDDED_PROCESSES = 5;
+const EMBEDDED_PROCESSES = 11;
 
 /** Milliseconds of the first start in a process, and of a later one. */
 async function embeddedStarts(): Promise<{ first: number; later: number }> {

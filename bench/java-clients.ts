@@ -23,6 +23,10 @@ export function toolchain(): Promise<JavaToolchain> {
   return java;
 }
 
+export function areClientsCold(): boolean {
+  return areAllCold;
+}
+
 /** From now on `runWarm` is `runCold`. */
 export function keepClientsCold(): void {
   areAllCold = true;
@@ -39,7 +43,7 @@ export const runCold: RunClient = async (mainClass, args, expectedMs = 0) => {
 /** In the virtual machine that this class has for all its runs, against all servers. The first runs make it warm: they are no measure. */
 export const runWarm: RunClient = async (mainClass, args, expectedMs = 0) => {
   if (areAllCold) return runCold(mainClass, args, expectedMs);
-  const printed = await runHosted(mainClass, args, expectedMs, clientJvmOptions);
+  const printed = await runHosted(mainClass, args, expectedMs, [...clientJvmOptions, '-Dottla.keep.classes=true']);
   noteRaw(`(warm) $ ${[mainClass, ...args].join(' ')}`, ...printed.trimEnd().split('\n'));
   return printed;
 };

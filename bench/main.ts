@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BenchOptions, type BenchRow, printRows } from './bench.ts';
 import { printGoals } from './goals.ts';
-import { keepClientsCold, stopWarmClients } from './java-clients.ts';
+import { areClientsCold, keepClientsCold, stopWarmClients } from './java-clients.ts';
 import { printProfiles, profileArguments, startProfiling } from './profile.ts';
 import { takeRaw } from './raw.ts';
 import { writeReport } from './report.ts';
@@ -140,7 +140,7 @@ const benches: Record<string, Bench> = {
 };
 
 async function runBench(name: string, { title, run }: Bench, options: BenchOptions): Promise<Result> {
-  const machine = describeMachine();
+  const machine = `${describeMachine()}${areClientsCold() ? ', with --cold-clients' : ''}`;
   const startMs = performance.now();
   const measured = await run(options);
   const rows = [...measured, ...takeWatchRows(name)];

@@ -7,7 +7,7 @@ import { runOrThrow } from '../test/support/processes.ts';
 import { javaArguments } from '../test/support/toolchain.ts';
 import { type BenchRow, type BenchSize, median } from './bench.ts';
 import { type Contender, startFloor } from './floor.ts';
-import { runStorageTool, toolchain } from './java-clients.ts';
+import { areClientsCold, runStorageTool, toolchain } from './java-clients.ts';
 import { profileArguments } from './profile.ts';
 import { noteRaw } from './raw.ts';
 import { newProbe, restProbe, untilIdle, watched } from './watch.ts';
@@ -60,6 +60,7 @@ function startContender(kind: ContenderKind, properties?: Readonly<Record<string
 
 /** Lets a warm client compile what `work` needs, against a broker of which nothing is measured. */
 export async function rehearse(work: (broker: RunningBroker) => Promise<unknown>): Promise<void> {
+  if (areClientsCold()) return;
   const broker = await startOttla();
   try {
     await work(broker);

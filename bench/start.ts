@@ -54,10 +54,18 @@ async function startBroker(directory: string): Promise<{ broker: ChildProcess; s
   return { broker, servingMs: performance.now() - startMs };
 }
 
+/** What of a start is the machine's. */
+async function bareNodeMs(): Promise<number> {
+  const startMs = performance.now();
+  await once(spawn(process.execPath, ['-e', '0'], { stdio: 'ignore' }), 'exit');
+  return performance.now() - startMs;
+}
+
 export async function benchStart(): Promise<BenchRow[]> {
   const empty: number[] = [];
   const again: number[] = [];
   const resident: number[] = [];
+  const bare: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     const directory = mkdtempSync(join(tmpdir(), 'ottla-bench-'));
     try {
@@ -71,6 +79,7 @@ export async function benchStart(): Promise<BenchRow[]> {
       const second = await startBroker(directory);
       again.push(second.servingMs);
       await stop(second.broker);
+      bare.push(await bareNodeMs());
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
@@ -78,6 +87,7 @@ export async function benchStart(): Promise<BenchRow[]> {
   return [
     { name: 'start to serving, empty directory', value: median(empty), unit: 'ms', target: SERVING_TARGET_MS },
     { name: 'start to serving, directory of an earlier run', value: median(again), unit: 'ms' },
+    { name: 'a Node process that does nothing, start to end', value: median(bare), unit: 'ms' },
     { name: 'resident memory, idle', value: median(resident), unit: 'MB', target: RESIDENT_TARGET_MB },
   ];
 }

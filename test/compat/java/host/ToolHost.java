@@ -109,7 +109,7 @@ public final class ToolHost {
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
       boolean ofTools = name.startsWith("org.apache.kafka.tools.") || name.startsWith("org.apache.kafka.shell.") || name.startsWith("kafka.");
-      if (!ofTools) return super.loadClass(name, resolve);
+      if (!ofTools || KEEPS_CLASSES) return super.loadClass(name, resolve);
       synchronized (getClassLoadingLock(name)) {
         Class<?> loaded = findLoadedClass(name);
         if (loaded == null) {
@@ -124,6 +124,9 @@ public final class ToolHost {
       }
     }
   }
+
+  /** For benches: what is compiled of a tool stays for its next run, and so does its static state. */
+  private static final boolean KEEPS_CLASSES = Boolean.getBoolean("ottla.keep.classes");
 
   private static volatile Run current;
 

@@ -39,6 +39,8 @@ public final class LatencyProgram {
                 if (received != 1) throw new IllegalStateException(received + " records where one was sent");
                 if (i >= warmUp) nanoseconds[i - warmUp] = System.nanoTime() - start;
             }
+            // Ends the fetch that is under way, for which closing the consumer would wait five seconds.
+            producer.send(new ProducerRecord<>(partition.topic(), 0, null, value)).get();
         }
         Arrays.sort(nanoseconds);
         System.out.printf("%d %d %d%n", at(nanoseconds, 0.5), at(nanoseconds, 0.99), at(nanoseconds, 0.999));
