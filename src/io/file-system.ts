@@ -19,9 +19,9 @@ export interface FileSystem {
   /** Creates a directory and its missing parents. */
   makeDirectory(path: string): void;
   /** Renames over an existing file. */
-  rename(from: string, to: string): void;
+  rename(from: string, to: string, freeing?: Freeing): void;
   /** Deletes a file; no error when it is absent. */
-  remove(path: string): void;
+  remove(path: string, freeing?: Freeing): void;
   /** As `remove`, by another thread where that may take long: the blocks of a large file are given back one by one. */
   removeAsync(path: string): Promise<void>;
   /** Deletes a directory and everything below it; no error when it is absent. */
@@ -73,3 +73,6 @@ export interface FileHandle {
   syncSync(): void;
   close(): void;
 }
+
+/** When the room of a file that loses its name is free: `now` unless told otherwise; `later` does not wait for a busy disk. */
+export type Freeing = 'now' | 'later';

@@ -1,7 +1,8 @@
 /** The real disk: `FileSystem` over node:fs. Only node.ts and main.ts make one. */
 import * as fs from 'node:fs';
 import { acquireFileLock } from './file-lock.ts';
-import type { FileHandle, FileLock, FileStat, FileSystem, OpenMode, VolumeSize } from './file-system.ts';
+import type { FileHandle, FileLock, FileStat, FileSystem, Freeing, OpenMode, VolumeSize } from './file-system.ts';
+import { freeLater } from './freed-later.ts';
 
 /** POSIX's IOV_MAX; libuv passes longer lists on and the kernel refuses them. */
 const WRITEV_BUFFERS_MAX = 1024;
@@ -54,8 +55,9 @@ export class NodeFileSystem implements FileSystem {
     fs.mkdirSync(path, { recursive: true });
   }
 
-  rename(from: string, to: string): void {
-    if (process.platform === 'win32') retryWhileHeld(() => fs.renameSync(from, to));
+  rename(from: string, to: string, freeing?: Freeing): void {
+    if (freeing === 'later') freeLater(to, () => this.rename(from, to));
+    else if (process.platform === 'win32') retryWhileHeld(() => fs.renameSync(from, to));
     else fs.renameSync(from, to);
   }
 
@@ -63,9 +65,12 @@ export class NodeFileSystem implements FileSystem {
     return fs.promises.rm(path, { force: true });
   }
 
-  remove(path: string): void {
+  remove(path: string, freeing?: Freeing): void {
     // Most files that are removed to be sure are not there: asking is ten times cheaper than a failed call.
-    if (fs.existsSync(path)) fs.rmSync(path, { force: true });
+    if (!fs.existsSync(path)) return;
+    const remove = () => fs.rmSync(path, { force: true });
+    if (freeing === 'later') freeLater(path, remove);
+    else remove();
   }
 
   removeDirectory(path: string): void {

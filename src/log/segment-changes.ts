@@ -1,5 +1,6 @@
 /** Segments come and go: rolls at the end of a log, retention at its beginning; and the producer snapshots that go with them. */
 import type { Offset } from '../base/flavor.ts';
+import type { Freeing } from '../io/file-system.ts';
 import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from './log-files.ts';
 import { rollJitterMs, snapshotOffsets } from './log-loader.ts';
 import { isBehindWideGap, LogSegment } from './log-segment.ts';
@@ -52,7 +53,8 @@ function rollTo(log: LogState, baseOffset: Offset, nowMs: number): void {
     }
     takeProducerSnapshot(log);
     // One that was taken here is the next segment's own.
-    for (const offset of log.snapshotsWithinSegment) if (offset < log.logEndOffset) removeSnapshot(log, offset);
+    for (const offset of log.snapshotsWithinSegment)
+      if (offset < log.logEndOffset) removeSnapshot(log, offset, 'later');
     log.snapshotsWithinSegment = [];
   }
   beginSegment(log, baseOffset, nowMs);
@@ -129,11 +131,11 @@ function takeSnapshotWithinSegment(log: LogState): void {
   if (producerState.snapshotOffset === log.segments.active.baseOffset) return;
   log.snapshotsWithinSegment.push(producerState.snapshotOffset);
   if (log.snapshotsWithinSegment.length > SNAPSHOTS_WITHIN_SEGMENT)
-    removeSnapshot(log, log.snapshotsWithinSegment.shift()!);
+    removeSnapshot(log, log.snapshotsWithinSegment.shift()!, 'later');
 }
 
-function removeSnapshot(log: LogState, offset: Offset): void {
-  log.environment.fileSystem.remove(`${log.directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`);
+function removeSnapshot(log: LogState, offset: Offset, freeing?: Freeing): void {
+  log.environment.fileSystem.remove(`${log.directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`, freeing);
 }
 
 /**

@@ -1,0 +1,67 @@
+import { readdirSync, readlinkSync } from 'node:fs';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { ReplacedFile } from '../../../src/io/atomic-write.ts';
+import { NodeFileSystem } from '../../../src/io/node-file-system.ts';
+import { temporaryFolder } from '../../support/processes.ts';
+
+function disk() {
+  const { path: root, remove } = temporaryFolder('freed');
+  onTestFinished(remove);
+  const targetOf = (descriptor: string): string => {
+    try {
+      return readlinkSync(`/proc/self/fd/${descriptor}`);
+    } catch {
+      return '';
+    }
+  };
+  const held = () =>
+    readdirSync('/proc/self/fd')
+      .map(targetOf)
+      .filter((target) => target.startsWith(root));
+  const allClosed = () => expect.poll(held, { timeout: 30_000 }).toEqual([]);
+  return { fileSystem: new NodeFileSystem(), root, held, allClosed };
+}
+
+describe.runIf(process.platform === 'linux')('a file that is freed later', { timeout: 60_000 }, () => {
+  test('loses its name at once, and a new file of that name stays', async () => {
+    const { fileSystem, root, held, allClosed } = disk();
+    fileSystem.writeFile(`${root}/a`, 'old');
+    fileSystem.remove(`${root}/a`, 'later');
+    expect(fileSystem.list(root)).toEqual([]);
+    expect(held()).toEqual([`${root}/a (deleted)`]);
+    fileSystem.writeFile(`${root}/a`, 'new');
+    await allClosed();
+    expect(String(fileSystem.readFile(`${root}/a`))).toBe('new');
+  });
+
+  test('is what a checkpoint replaces', async () => {
+    const { fileSystem, root, held, allClosed } = disk();
+    const behindRenames: string[][] = [];
+    vi.spyOn(fileSystem, 'syncDirectoryAsync').mockImplementation(async () => void behindRenames.push(held()));
+    const file = new ReplacedFile(fileSystem, `${root}/a`);
+    await file.write('first');
+    await file.write('second');
+    expect(behindRenames).toEqual([[], [`${root}/a (deleted)`]]);
+    await allClosed();
+    expect(String(fileSystem.readFile(`${root}/a`))).toBe('second');
+  });
+
+  test('stays, and is closed, where the rename fails', async () => {
+    const { fileSystem, root, allClosed } = disk();
+    fileSystem.writeFile(`${root}/a`, 'old');
+    expect(() => fileSystem.rename(`${root}/absent`, `${root}/a`, 'later')).toThrow('ENOENT');
+    await allClosed();
+    expect(fileSystem.list(root)).toEqual(['a']);
+  });
+
+  test('does not take all descriptors, however many there are', async () => {
+    const { fileSystem, root, held, allClosed } = disk();
+    for (let index = 0; index < 100; index++) {
+      fileSystem.writeFile(`${root}/${index}`, '');
+      fileSystem.remove(`${root}/${index}`, 'later');
+    }
+    expect(fileSystem.list(root)).toEqual([]);
+    expect(held().length).toBeLessThanOrEqual(64);
+    await allClosed();
+  });
+});
