@@ -182,6 +182,7 @@ export class Connection implements SlowReader {
   /** Takes no new request; closes once the answers of those in hand have left. */
   drain(): void {
     // A Produce that waits for its round or its turn is in hand: with acks=0 nobody would send it again.
+    // What waits for anything else (earlier answers, a throttle, memory) is not taken, as what is unread.
     this.#yielding = false;
     this.#pump(true);
     this.#draining = true;
