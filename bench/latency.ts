@@ -5,11 +5,13 @@ import type { BenchOptions, BenchRow, BenchSize } from './bench.ts';
 import { runCold, runWarm } from './java-clients.ts';
 import { createTopic, waitForEnd } from './log-data.ts';
 import { produceRecords } from './produce.ts';
+import { noteRaw } from './raw.ts';
 import { alternate, ROUNDS, rehearse, rowOf, type Sample, startServer, together } from './side-by-side.ts';
+import { untilIdle } from './watch.ts';
 
 const COUNTS: Readonly<Record<BenchSize, Record<'unloaded' | 'besideLoad', { warmUp: number; records: number }>>> = {
   smoke: { unloaded: { warmUp: 50, records: 50 }, besideLoad: { warmUp: 17, records: 17 } },
-  quick: { unloaded: { warmUp: 3000, records: 3000 }, besideLoad: { warmUp: 333, records: 500 } },
+  quick: { unloaded: { warmUp: 3000, records: 3000 }, besideLoad: { warmUp: 333, records: 1000 } },
   full: { unloaded: { warmUp: 3000, records: 20_000 }, besideLoad: { warmUp: 1000, records: 6667 } },
 };
 /** Brokers that are started for it: of single ones the p50 differed by a third. */
@@ -18,8 +20,10 @@ const UNLOADED_ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 
 const LONG_WARM_UP: Readonly<Record<BenchSize, number>> = { smoke: 150, quick: 20_000, full: 50_000 };
 const OFFICIAL_RECORDS: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 1500, full: 20_000 };
 const LOAD_RECORDS_PER_SECOND = 50_000;
-const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 4, full: 30 };
-const POLL_MS = 50;
+const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 5, quick: 9, full: 40 };
+const LOAD_SECONDS_MAX = 600;
+/** Until producer and server have compiled what the load needs, and have caught up with its rate. */
+const LOAD_SETTLE_MS = 4000;
 const load = { recordBytes: 1000, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 
 async function quantiles(
@@ -46,24 +50,22 @@ async function quantilesBesideLoad(
       run: runWarm,
     });
   const endOffset = (): Promise<number> => waitForEnd(broker, 'traffic');
+  const measure = async () => {
+    await sleep(LOAD_SETTLE_MS);
+    const [startMs, first] = [performance.now(), await endOffset()];
+    const measured = await quantiles(broker, 'loaded', counts);
+    const last = await endOffset();
+    const megabytesPerSecond = ((last - first) * load.recordBytes) / 1000 / (performance.now() - startMs);
+    return { last, figures: [...measured, megabytesPerSecond] };
+  };
   await createTopic(broker, 'traffic', {});
-  await send(loadSeconds / 2);
   // The tool cannot be told to stop, so it is asked for more until its load outlasts what is measured.
-  for (let seconds = loadSeconds; ; seconds *= 2) {
-    const before = await endOffset();
-    const measure = async () => {
-      while ((await endOffset()) === before) await sleep(POLL_MS);
-      const [startMs, first] = [performance.now(), await endOffset()];
-      const measured = await quantiles(broker, 'loaded', counts);
-      const last = await endOffset();
-      return {
-        last,
-        figures: [...measured, ((last - first) * load.recordBytes) / 1000 / (performance.now() - startMs)],
-      };
-    };
+  for (let seconds = loadSeconds; seconds <= LOAD_SECONDS_MAX; seconds *= 2) {
     const [{ last, figures }] = await Promise.all([measure(), send(seconds)]);
     if (last < (await endOffset())) return figures;
+    noteRaw('not counted: the load had ended before that');
   }
+  throw new Error(`the latencies beside a load took more than ${LOAD_SECONDS_MAX} s`);
 }
 
 /** The average that kafka-e2e-latency prints, in milliseconds. */
@@ -98,6 +100,7 @@ function inRounds<Figure extends string>(rounds: number, measure: (broker: Runni
   return alternate(rounds, async (kind) => {
     const broker = await startServer(kind);
     try {
+      await untilIdle(broker.pid);
       return await measure(broker);
     } finally {
       await broker.remove();
@@ -111,7 +114,7 @@ export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> 
     await quantiles(broker, 'long', { ...unloaded, warmUp: LONG_WARM_UP[size] / 2 });
     await quantiles(broker, 'again', { ...unloaded, warmUp: 0 });
     await produceRecords(broker.bootstrap, 'traffic', load, {
-      records: LOAD_SECONDS[size] * LOAD_RECORDS_PER_SECOND,
+      records: 2 * LOAD_RECORDS_PER_SECOND,
       run: runWarm,
     });
   });

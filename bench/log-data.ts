@@ -5,6 +5,7 @@ import { buildBatch } from '../src/wire/records/records.ts';
 import type { RunningBroker } from '../test/support/brokers.ts';
 import { defaultLogConfig, openLogDirectory } from '../test/support/logs.ts';
 import { type Body, RawConnection } from '../test/support/raw-client.ts';
+import { isAlive } from './watch.ts';
 
 export interface BatchShape {
   readonly count: number;
@@ -79,9 +80,10 @@ export async function createTopic(
   if (topic?.errorCode !== 0) throw new Error(`CreateTopics: error ${topic?.errorCode}`);
 }
 
-/** Waits until the partition's leader tells its end, and gives it. */
+/** Waits until the partition's leader tells its end, and gives it. Rejects when the broker has ended. */
 export async function waitForEnd(broker: RunningBroker, topic: string, partition = 0): Promise<number> {
   for (;;) {
+    if (!isAlive(broker.pid)) throw new Error(`${broker.kind} has ended:\n${broker.output()}`);
     const answer = await request(broker, 'ListOffsets', 7, {
       replicaId: -1,
       isolationLevel: 0,

@@ -14,7 +14,15 @@ import { areClientsCold, keepClientsCold, stopWarmClients } from './java-clients
 import { printProfiles, profileArguments, startProfiling } from './profile.ts';
 import { takeRaw } from './raw.ts';
 import { writeReport } from './report.ts';
-import { compare, describeMachine, type Result, readResults, resultsPath, writeResult } from './results.ts';
+import {
+  COLD_CLIENTS_MARK,
+  compare,
+  describeMachine,
+  type Result,
+  readResults,
+  resultsPath,
+  writeResult,
+} from './results.ts';
 import { leaveApacheKafkaOut } from './side-by-side.ts';
 import { takeWatchRows } from './watch.ts';
 
@@ -140,7 +148,7 @@ const benches: Record<string, Bench> = {
 };
 
 async function runBench(name: string, { title, run }: Bench, options: BenchOptions): Promise<Result> {
-  const machine = `${describeMachine()}${areClientsCold() ? ', with --cold-clients' : ''}`;
+  const machine = `${describeMachine()}${areClientsCold() ? COLD_CLIENTS_MARK : ''}`;
   const startMs = performance.now();
   const measured = await run(options);
   const rows = [...measured, ...takeWatchRows(name)];

@@ -21,6 +21,9 @@ export interface Result {
 /** Worse than the baseline by more than this is named: these machines are noisy. */
 const TOLERANCE = 1.25;
 
+/** Ends `machine` of such a run. */
+export const COLD_CLIENTS_MARK = ', with --cold-clients';
+
 export const resultsPath = join(repositoryPath, 'bench', 'results');
 export const baselinesPath = join(repositoryPath, 'bench', 'baselines');
 
@@ -69,10 +72,14 @@ export function readResults(folder: string): Result[] {
 export function compare(folder: string): boolean {
   const baselines = new Map(readResults(baselinesPath).map((result) => [result.bench, result]));
   let [compared, worse] = [0, 0];
-  for (const { bench, size, rows } of readResults(folder)) {
+  for (const { bench, size, rows, machine } of readResults(folder)) {
     const baseline = baselines.get(bench);
     if (baseline?.size !== size) {
       console.log(`  ${bench} is left out: ${size} here, the baseline is ${baseline?.size ?? 'missing'}`);
+      continue;
+    }
+    if (machine.endsWith(COLD_CLIENTS_MARK) !== baseline.machine.endsWith(COLD_CLIENTS_MARK)) {
+      console.log(`  ${bench} is left out: only one of it and its baseline had --cold-clients`);
       continue;
     }
     const old = new Map(baseline.rows.map((row) => [row.name, row]));

@@ -135,7 +135,7 @@ export async function untilIdle(pid: number): Promise<void> {
   }
 }
 
-function isAlive(pid: number): boolean {
+export function isAlive(pid: number): boolean {
   // A zombie still has a folder in /proc, but no memory.
   try {
     return readFileSync(`/proc/${pid}/status`, 'utf8').includes('VmRSS');
