@@ -2,7 +2,7 @@
  * Kafka's own tools, and our programs with its client (test/compat/java/programs), by their main classes. A new virtual machine spends
  * most of a run of seconds on compiling the client, whatever the server; see docs/decisions/warm-clients.md.
  */
-import { ToolHost } from '../test/compat/java/tool-host.ts';
+import { ToolHost, toolClasses } from '../test/compat/java/tool-host.ts';
 import { runOrThrow, startProcess } from '../test/support/processes.ts';
 import { type JavaToolchain, prepareJava, programArguments, toolsOf } from '../test/support/toolchain.ts';
 import { noteRaw } from './raw.ts';
@@ -50,7 +50,7 @@ export const runWarm: RunClient = async (mainClass, args, expectedMs = 0) => {
 
 /** kafka-storage, for which a new virtual machine would take half as long as the server's start. */
 export function runStorageTool(args: readonly string[]): Promise<string> {
-  return runHosted('kafka.tools.StorageTool', args, 0);
+  return runHosted(toolClasses['kafka-storage'], args, 0);
 }
 
 async function runHosted(mainClass: string, args: readonly string[], expectedMs: number, jvmOptions?: string[]) {

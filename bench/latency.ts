@@ -22,7 +22,7 @@ const OFFICIAL_RECORDS: Readonly<Record<BenchSize, number>> = { smoke: 50, quick
 const LOAD_RECORDS_PER_SECOND = 50_000;
 const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 5, quick: 9, full: 40 };
 const LOAD_SECONDS_MAX = 600;
-/** Until producer and server have compiled what the load needs, and have caught up with its rate. */
+/** For producer and server to compile what the load needs. Not every server has reached its rate by then. */
 const LOAD_SETTLE_MS = 4000;
 const load = { recordBytes: 1000, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 

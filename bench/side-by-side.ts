@@ -24,10 +24,10 @@ const shippedJvmOptions = [
   ...['-XX:InitiatingHeapOccupancyPercent=35', '-XX:+ExplicitGCInvokesConcurrent', '-XX:MaxInlineLevel=15'],
 ];
 
-/** Makes the arguments of `java` for a program of Apache Kafka's server, as its start script gives them. */
-export async function javaOfServer(): Promise<(mainClass: string, args: readonly string[]) => string[]> {
+/** Makes the arguments of `java` for Apache Kafka's server, as its start script gives them. */
+export async function javaOfServer(): Promise<(configPath: string) => string[]> {
   const tools = await toolchain();
-  return (mainClass, args) => javaArguments(tools, shippedJvmOptions, mainClass, args);
+  return (configPath) => javaArguments(tools, shippedJvmOptions, 'kafka.Kafka', [configPath]);
 }
 
 /** A server that has just begun to serve. `properties` are the same for both. */

@@ -130,6 +130,6 @@ async function apacheServer(): Promise<ClusterServer> {
   return {
     kind: 'apache',
     format: runStorageTool,
-    launch: (configPath) => startProcess('java', options('kafka.Kafka', [configPath]), { ownSession: true }),
+    launch: (configPath) => startProcess('java', options(configPath), { ownSession: true }),
   };
 }
