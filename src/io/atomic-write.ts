@@ -88,7 +88,7 @@ const directoryOf = (path: string): string => path.slice(0, path.lastIndexOf('/'
 function openWith(fileSystem: FileSystem, path: string, data: Uint8Array | string): FileHandle {
   const handle = fileSystem.open(path, 'write');
   try {
-    // Only what a crash has left: ext4 sends a file that was cut to nothing to the disk when it is closed, and the caller may wait for that.
+    // Only where it has content: ext4 sends a file that was cut to nothing to the disk when it is closed, and the caller may wait for that.
     if (handle.size() > 0) handle.truncate(0);
     handle.writevSync([typeof data === 'string' ? Buffer.from(data) : data], 0);
     return handle;

@@ -74,5 +74,8 @@ export interface FileHandle {
   close(): void;
 }
 
-/** When the room of a file that loses its name is free: `now` unless told otherwise; `later` does not wait for a busy disk. */
+/**
+ * When the room of a file that loses its name is free: `now` unless told otherwise, since callers on a full disk count on that room.
+ * `later` does not wait for a busy disk. Unlike with `removeAsync` the name is gone at once, so a new file may take it.
+ */
 export type Freeing = 'now' | 'later';

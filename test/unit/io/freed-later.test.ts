@@ -22,6 +22,7 @@ function disk() {
   return { fileSystem: new NodeFileSystem(), root, held, allClosed };
 }
 
+// Only Linux lists the open files of a process in /proc.
 describe.runIf(process.platform === 'linux')('a file that is freed later', { timeout: 60_000 }, () => {
   test('loses its name at once, and a new file of that name stays', async () => {
     const { fileSystem, root, held, allClosed } = disk();
