@@ -37,17 +37,23 @@ class SourceFile {
     }
     return name;
   }
+}
 
-  compile<F>(main: string, label: string): F {
-    const factory =
-      writtenCodecs[label] ??
-      new Function(
-        'c',
-        'runtime',
-        `'use strict';\n${this.functions.join('\n')}\nreturn ${main};\n//# sourceURL=ottla-codec/${label}.js`,
-      );
-    return factory(this.constants, runtime) as F; // the text above returns just that function
-  }
+function compile<F>(direction: 'decode' | 'encode', schema: MessageSchema, version: number): F {
+  const label = `${direction}/${schema.name}-v${version}`;
+  const written = writtenCodecs[label];
+  // Constants are found by writing the text; who takes none needs neither that nor the schema's fields.
+  if (written?.length === 1) return written(runtime) as F;
+  const file = new SourceFile();
+  const write = direction === 'decode' ? structDecoder : structEncoder;
+  const main = write(file, schema.name, schema.fields, version, includesVersion(schema.flexibleVersions, version));
+  const factory =
+    written ??
+    new Function(
+      file.constants.length === 0 ? 'runtime' : 'runtime, c',
+      `'use strict';\n${file.functions.join('\n')}\nreturn ${main};\n//# sourceURL=ottla-codec/${label}.js`,
+    );
+  return factory(runtime, file.constants) as F; // the text above returns just that function
 }
 
 /** What generated code calls besides the reader's and the writer's own methods. */
@@ -115,10 +121,7 @@ function methodOf(kind: PrimitiveName, nullable: boolean, flexible: boolean): st
 // ---------------------------------------------------------------------------------------------------------------------
 
 export function compileDecoder(schema: MessageSchema, version: number): (reader: Reader) => unknown {
-  const file = new SourceFile();
-  const flexible = includesVersion(schema.flexibleVersions, version);
-  const main = structDecoder(file, schema.name, schema.fields, version, flexible);
-  return file.compile(main, `decode/${schema.name}-v${version}`);
+  return compile('decode', schema, version);
 }
 
 function structDecoder(file: SourceFile, name: string, fields: Fields, version: number, flexible: boolean): string {
@@ -207,10 +210,7 @@ function defaultSource(file: SourceFile, field: Field): string {
 // ---------------------------------------------------------------------------------------------------------------------
 
 export function compileEncoder(schema: MessageSchema, version: number): (writer: Writer, value: unknown) => void {
-  const file = new SourceFile();
-  const flexible = includesVersion(schema.flexibleVersions, version);
-  const main = structEncoder(file, schema.name, schema.fields, version, flexible);
-  return file.compile(main, `encode/${schema.name}-v${version}`);
+  return compile('encode', schema, version);
 }
 
 function structEncoder(file: SourceFile, name: string, fields: Fields, version: number, flexible: boolean): string {

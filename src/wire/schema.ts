@@ -144,18 +144,27 @@ export interface MessageSchema<F extends Fields = Fields> {
   readonly fields: F;
 }
 
+/** A class, because V8 makes a dictionary of each object that has a getter of its own. */
+class LazyFields<F extends Fields> {
+  readonly #make: () => F;
+  #fields: F | undefined;
+
+  constructor(make: () => F) {
+    this.#make = make;
+  }
+
+  get fields(): F {
+    this.#fields ??= this.#make();
+    return this.#fields;
+  }
+}
+
 /** The fields are made when they are first asked for: of the messages that a node knows it starts with few. */
 export function message<const F extends Fields>(
   schema: Omit<MessageSchema<F>, 'fields'> & { readonly fields: () => F },
 ): MessageSchema<F> {
-  let fields: F | undefined;
-  return {
-    ...schema,
-    get fields() {
-      fields ??= schema.fields();
-      return fields;
-    },
-  };
+  const { fields, ...rest } = schema;
+  return Object.assign(new LazyFields(fields), rest);
 }
 
 export type ValueOf<S extends MessageSchema> = ValueOfFields<S['fields']>;
