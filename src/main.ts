@@ -18,7 +18,7 @@ import { type FormatCommand, parseCommandLine, type StartCommand, type WaitComma
 import { FormatError } from './node/format.ts';
 import { formatNode } from './node/format-command.ts';
 import { tuneGarbageCollection } from './node/garbage-collection.ts';
-import { createLogger, STDOUT } from './node/logger.ts';
+import { createLogger, openOutput, STDERR, STDOUT } from './node/logger.ts';
 import { ownMachine } from './node/machine.ts';
 import { StartError } from './node/node-options.ts';
 import { systemPlatform } from './node/platform.ts';
@@ -29,6 +29,8 @@ import { Node } from './node.ts';
 
 /** How long a start may still take that is no longer wanted. */
 const STARTING_GRACE_MS = 2000;
+/** Who has waited for the start is answered before what no request needs is loaded. */
+const FIRST_ANSWERS_MS = 50;
 
 async function start(command: StartCommand): Promise<void> {
   try {
@@ -91,12 +93,13 @@ async function startBroker(command: StartCommand): Promise<void> {
     platform: { ...systemPlatform, machine: ownMachine() },
     onFatal: () => process.exit(1),
   });
-  if (stopping) stop();
-  else {
-    console.error(banner(node));
-    void warnOfUnknownHosts(node.advertised, logger);
-  }
-  tuneGarbageCollection();
+  if (stopping) return stop();
+  openOutput(STDERR).write(`${banner(node)}\n`);
+  const { advertised } = node;
+  systemTimer.schedule(FIRST_ANSWERS_MS, () => {
+    tuneGarbageCollection();
+    void warnOfUnknownHosts(advertised, logger);
+  });
 }
 
 /** Clients would connect, be sent there, and hang: nothing else about Kafka is asked so often. */

@@ -3,7 +3,7 @@
  * That time is in proportion to the expression, too, whose counted repetitions are written out: 120 characters can come to
  * 48,000 instructions, and 300 ms for each name.
  */
-import { createRequire } from 'node:module';
+import { requireFrom } from './require.ts';
 
 type Re2 = typeof import('re2js');
 
@@ -22,7 +22,7 @@ export class ExpressionError extends Error {
 /** Whether the whole of a text matches. Throws ExpressionError. */
 export function compileExpression(expression: string): (text: string) => boolean {
   // Loaded when the first one comes, because most brokers never see one.
-  loaded ??= createRequire(import.meta.url)('re2js') as Re2; // the package's own type
+  loaded ??= requireFrom(import.meta.url)('re2js') as Re2; // the package's own type
   const { RE2JS, RE2JSSyntaxException } = loaded;
   // To compile so many takes as long as to match them.
   if (estimatedSize(expression) > PROGRAM_SIZE_MAX) throw new ExpressionError('expression too large');

@@ -1,5 +1,4 @@
 // The real clock, timer and random. Only node.ts and main.ts import this file (test/unit/tidy.test.ts).
-import { randomBytes, randomInt } from 'node:crypto';
 import type { Clock, Timer } from './clock.ts';
 import type { Random } from './random.ts';
 
@@ -38,7 +37,9 @@ export function nextTurn(action: () => void): void {
   setImmediate(action);
 }
 
+const crypto = () => process.getBuiltinModule('node:crypto');
+
 export const systemRandom: Random = {
-  nextInt: (bound) => randomInt(bound),
-  bytes: (count) => randomBytes(count),
+  nextInt: (bound) => crypto().randomInt(bound),
+  bytes: (count) => crypto().randomBytes(count),
 };

@@ -10,7 +10,6 @@
  * limited, request bodies are never read, and a scrape that fails is an answer of 500 with one log line.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { createRequire } from 'node:module';
 import type { Logger } from '../base/logger.ts';
 import type { Exposition } from '../metrics/exposition.ts';
 
@@ -53,7 +52,7 @@ export class MonitoringServer {
   static async start(options: MonitoringServerOptions): Promise<MonitoringServer> {
     const { host, port, logger } = options;
     // Loaded here, because most brokers never serve HTTP.
-    const { createServer } = createRequire(import.meta.url)('node:http') as typeof import('node:http');
+    const { createServer } = process.getBuiltinModule('node:http');
     const answers = new Answers(options);
     const server = createServer(
       {

@@ -15,6 +15,7 @@
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { FileLock } from './file-system.ts';
+import { removeFile } from './remove-file.ts';
 
 interface Holder {
   pid: number;
@@ -55,18 +56,18 @@ export function acquireFileLock(path: string): FileLock | null {
         return {
           release() {
             if (!held.delete(name)) return;
-            if (readOrNull(name) === text) fs.rmSync(name, { force: true });
+            if (readOrNull(name) === text) removeFile(name);
           },
         };
       }
       const found = readOrNull(name);
       if (found === null) continue;
       if (isHeld(name, found)) return null;
-      if (takeStale(name, found, `${draft}.stale`)) fs.rmSync(`${draft}.stale`, { force: true });
+      if (takeStale(name, found, `${draft}.stale`)) removeFile(`${draft}.stale`);
     }
     return null;
   } finally {
-    fs.rmSync(draft, { force: true });
+    removeFile(draft);
   }
 }
 
@@ -205,6 +206,6 @@ function takeStale(name: string, expected: string, aside: string): boolean {
   if (readOrNull(aside) === expected) return true;
   // Someone replaced it between our look and our move: give the new owner its name back.
   linkExclusively(aside, name);
-  fs.rmSync(aside, { force: true });
+  removeFile(aside);
   return false;
 }

@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import { acquireFileLock } from './file-lock.ts';
 import type { FileHandle, FileLock, FileStat, FileSystem, Freeing, OpenMode, VolumeSize } from './file-system.ts';
 import { freeLater } from './freed-later.ts';
+import { removeFile } from './remove-file.ts';
 
 /** POSIX's IOV_MAX; libuv passes longer lists on and the kernel refuses them. */
 const WRITEV_BUFFERS_MAX = 1024;
@@ -68,9 +69,8 @@ export class NodeFileSystem implements FileSystem {
   remove(path: string, freeing?: Freeing): void {
     // Most files that are removed to be sure are not there: asking is ten times cheaper than a failed call.
     if (!fs.existsSync(path)) return;
-    const remove = () => fs.rmSync(path, { force: true });
-    if (freeing === 'later') freeLater(path, remove);
-    else remove();
+    if (freeing === 'later') freeLater(path, () => removeFile(path));
+    else removeFile(path);
   }
 
   removeDirectory(path: string): void {

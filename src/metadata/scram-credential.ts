@@ -6,7 +6,6 @@
  *
  * As in Kafka, the password is taken as it is: without SASLprep.
  */
-import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import type { UserScramCredentialRecord } from '../wire/schema/user-scram-credential-record.ts';
 
 export interface ScramMechanism {
@@ -36,6 +35,7 @@ export function newScramCredential(
   { type: mechanism, hash, hashBytes }: ScramMechanism,
   { salt, iterations, password }: ScramSecret,
 ): UserScramCredentialRecord {
+  const { createHash, createHmac, pbkdf2Sync } = process.getBuiltinModule('node:crypto');
   const salted = 'salted' in password ? password.salted : pbkdf2Sync(password.text, salt, iterations, hashBytes, hash);
   const hmac = (text: string): Buffer => createHmac(hash, salted).update(text).digest();
   const storedKey = createHash(hash).update(hmac('Client Key')).digest();

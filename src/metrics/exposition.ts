@@ -4,9 +4,10 @@
  * Each scrape makes a registry of its own from what the sources say: nothing is registered in prom-client's global one, so
  * many brokers can be in one process, and what is gone (a deleted topic) is gone from the next scrape.
  */
-import { createRequire } from 'node:module';
+
 import type { Gauge as PromGauge } from 'prom-client';
 import type { Timer } from '../base/clock.ts';
+import { requireFrom } from '../base/require.ts';
 import { MetricCollection, type MetricFamily, type MetricSource } from './metric-family.ts';
 
 type PromFamily = Awaited<ReturnType<PromGauge['get']>>;
@@ -21,7 +22,7 @@ export interface Exposition {
 const SAMPLES_PER_TURN = 500;
 
 export function loadExposition(sources: readonly MetricSource[], timer: Timer): Exposition {
-  const { Gauge, Registry } = createRequire(import.meta.url)('prom-client') as typeof import('prom-client');
+  const { Gauge, Registry } = requireFrom(import.meta.url)('prom-client') as typeof import('prom-client');
 
   /** Gives prom-client a family with the values that were collected, whatever their labels. */
   class CollectedFamily extends Gauge {

@@ -1,5 +1,4 @@
 /** Runs each compaction in a worker thread of its own, which ends with it: the event loop is never held, and idle costs nothing. */
-import { Worker } from 'node:worker_threads';
 import type { CompactionJob, CompactionResult, CompactionStep } from '../log/compaction.ts';
 import type { CompactionRunner, RunningCompaction, RunOptions } from '../log/log-cleaner.ts';
 import { errorOf, type ThrownInThread, thrownInThread } from './thrown-in-thread.ts';
@@ -25,6 +24,7 @@ export class CompactionThread implements CompactionRunner {
     const limit = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
     limit[0] = bytesPerSecond;
     const workerData: CompactionOrder = { job, limit: limit.buffer };
+    const { Worker } = process.getBuiltinModule('node:worker_threads');
     const worker = new Worker(new URL('./compaction-worker.js', import.meta.url), {
       workerData,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_SIZE_MB },

@@ -1,8 +1,9 @@
 // pino behind our Logger interface: readable lines on a terminal, JSON lines otherwise.
-import { createRequire } from 'node:module';
+
 import { type DestinationStream, type Level, type Logger as PinoLogger, pino } from 'pino';
 import type pinoPretty from 'pino-pretty';
 import type { Logger } from '../base/logger.ts';
+import { requireFrom } from '../base/require.ts';
 
 export const STDOUT = 1;
 export const STDERR = 2;
@@ -27,7 +28,7 @@ export function createLogger(options: LoggerOptions): Logger {
   const output = openOutput(STDOUT);
   if (!options.pretty) return wrap(pino({ ...settings, timestamp: pino.stdTimeFunctions.isoTime }, output));
   // Loaded only where it is used: it would make every start slower.
-  const { prettyFactory } = createRequire(import.meta.url)('pino-pretty') as typeof pinoPretty;
+  const { prettyFactory } = requireFrom(import.meta.url)('pino-pretty') as typeof pinoPretty;
   const readable = prettyFactory({
     ignore: ['name', ...Object.keys(options.fields ?? {})].join(','),
     messageFormat: '{if name}{name}: {end}{msg}',

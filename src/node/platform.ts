@@ -4,6 +4,7 @@ import { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import { nextTurn, systemClock, systemRandom, systemTimer } from '../base/system.ts';
+import { deviceRandom } from '../io/device-random.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { type Listen, listenTcp } from '../net/listening-socket.ts';
@@ -30,7 +31,7 @@ export interface Platform {
 }
 
 /** Threads run compiled code only; from the sources (tests) there are none. */
-const isCompiled = !import.meta.url.endsWith('.ts');
+const isCompiled = !import.meta.filename.endsWith('.ts');
 
 /** Whether work on this disk may go to other threads, which have the machine's own. */
 export function hasThreads(fileSystem: FileSystem): boolean {
@@ -40,7 +41,7 @@ export function hasThreads(fileSystem: FileSystem): boolean {
 export const systemPlatform: Platform = {
   clock: systemClock,
   timer: systemTimer,
-  random: systemRandom,
+  random: deviceRandom(systemRandom),
   nextTurn,
   fileSystem: new NodeFileSystem(),
   listen: listenTcp,

@@ -2,7 +2,7 @@
  * Worker threads that recover logs. Each is started with its first job, takes one after the other, and is ended with the opening of
  * its log directory: a start without anything to recover costs nothing.
  */
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import type { Logger } from '../base/logger.ts';
 import type { RecoveryProgress } from '../log/log-loader.ts';
 import type { RecoveredLog, RecoveryJob, RecoveryThread, RecoveryThreads } from '../log/log-recovery.ts';
@@ -61,7 +61,8 @@ class WorkerRecovery implements RecoveryThread {
 
   #start(): Worker {
     this.#failure = null;
-    const worker = new Worker(new URL('./recovery-worker.js', import.meta.url), {
+    const threads = process.getBuiltinModule('node:worker_threads');
+    const worker = new threads.Worker(new URL('./recovery-worker.js', import.meta.url), {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_SIZE_MB },
     });
     // The worker is ours: it says nothing else.

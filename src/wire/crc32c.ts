@@ -1,4 +1,4 @@
-import { createRequire } from 'node:module';
+import { requireFrom } from '../base/require.ts';
 
 /**
  * CRC-32C (Castagnoli), the checksum of record batches.
@@ -128,7 +128,7 @@ export function useNativeCrc32c(use: boolean): void {
 function loadNative(): NativeCrc | null {
   try {
     // The package has types for exactly this function.
-    return (createRequire(import.meta.url)('@node-rs/crc32') as { crc32c: NativeCrc }).crc32c;
+    return (requireFrom(import.meta.url)('@node-rs/crc32') as { crc32c: NativeCrc }).crc32c;
   } catch {
     return null;
   }

@@ -83,3 +83,27 @@ test('a cache that cannot be written is no obstacle, and leaves nothing behind',
   expect(version()).toBe(expected);
   expect(readdirSync(directory)).toEqual(before);
 });
+
+test('the cache that the build warms fits a process without its flags', { timeout: 60_000 }, () => {
+  const script = join(repositoryPath, 'scripts', 'warm-code-cache.cjs');
+  execFileSync(process.execPath, [script, directory, join(directory, 'data')], { stdio: 'ignore' });
+  const cache = join(directory, caches()[0]!);
+  const warmed = readFileSync(cache);
+  version();
+  expect(readFileSync(cache).equals(warmed)).toBe(true);
+});
+
+test.runIf(process.platform !== 'win32')("a start loads none of Node's large modules that it does not use", () => {
+  // Not by --eval, which loads some of them itself.
+  const program = join(directory, 'program.cjs');
+  writeFileSync(
+    program,
+    `require('./index.cjs').Broker.start({ port: 0, ephemeral: true }).then((broker) => {
+      console.log(process.moduleLoadList.join());
+      return broker.stop();
+    });`,
+  );
+  const loaded = execFileSync(process.execPath, [program], { encoding: 'utf8' }).trim().split(',');
+  const isLoaded = (name: string) => loaded.includes(`NativeModule ${name}`);
+  expect(['net', 'assert', 'crypto', 'http', 'worker_threads', 'zlib'].filter(isLoaded)).toEqual(['net']);
+});

@@ -1,4 +1,4 @@
-import { createRequire } from 'node:module';
+import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
 
 /**
@@ -25,7 +25,7 @@ let loaded: SnappyModule | undefined;
 
 function snappy(): SnappyModule {
   // The package's types say string | Buffer; with asBuffer it is a Buffer.
-  loaded ??= createRequire(import.meta.url)('snappy') as SnappyModule;
+  loaded ??= requireFrom(import.meta.url)('snappy') as SnappyModule;
   return loaded;
 }
 

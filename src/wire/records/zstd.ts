@@ -1,4 +1,4 @@
-import { createRequire } from 'node:module';
+import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
 
 /**
@@ -165,7 +165,7 @@ interface WebAssemblyConstructors {
 
 function loadWasm(): Zstd {
   // The package exports only its entry; its parts are beside it.
-  const require = createRequire(createRequire(import.meta.url).resolve('@bokuweb/zstd-wasm'));
+  const require = requireFrom(requireFrom(import.meta.url).resolve('@bokuweb/zstd-wasm'));
   const { Module: wasm } = require('./zstd.js') as { Module: WasmModule };
   // Reading a package's own code is loading a module, which `require` does for every type but this one.
   const { readFileSync } = require('node:fs') as { readFileSync(path: string): Buffer };
