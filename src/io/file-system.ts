@@ -21,7 +21,7 @@ export interface FileSystem {
   /** Renames over an existing file. */
   rename(from: string, to: string, freeing?: Freeing): void;
   /** Deletes a file; no error when it is absent. */
-  remove(path: string, freeing?: Freeing): void;
+  remove(path: string): void;
   /** As `remove`, by another thread where that may take long: the blocks of a large file are given back one by one. */
   removeAsync(path: string): Promise<void>;
   /** Deletes a directory and everything below it; no error when it is absent. */
@@ -75,7 +75,7 @@ export interface FileHandle {
 }
 
 /**
- * When the room of a file that loses its name is free: `now` unless told otherwise, since callers on a full disk count on that room.
- * `later` does not wait for a busy disk. Unlike with `removeAsync` the name is gone at once, so a new file may take it.
+ * When the room of a file that is renamed over is free: `now` unless told otherwise, since callers on a full disk count on that room.
+ * `later` does not wait for a busy disk.
  */
 export type Freeing = 'now' | 'later';

@@ -12,7 +12,7 @@ let heldCount = 0;
 /** One after the other: the threads that close them also read, write and sync. */
 let lastClosed: Promise<void> = Promise.resolve();
 
-/** `takeName` removes or replaces the file at `path`, which need not be there. Throws what it throws. */
+/** `takeName` replaces the file at `path`, which need not be there. Throws what it throws. */
 export function freeLater(path: string, takeName: () => void): void {
   const descriptor = hold(path);
   try {

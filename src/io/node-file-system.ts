@@ -66,11 +66,9 @@ export class NodeFileSystem implements FileSystem {
     return fs.promises.rm(path, { force: true });
   }
 
-  remove(path: string, freeing?: Freeing): void {
+  remove(path: string): void {
     // Most files that are removed to be sure are not there: asking is ten times cheaper than a failed call.
-    if (!fs.existsSync(path)) return;
-    if (freeing === 'later') freeLater(path, () => removeFile(path));
-    else removeFile(path);
+    if (fs.existsSync(path)) removeFile(path);
   }
 
   removeDirectory(path: string): void {

@@ -40,7 +40,12 @@ import {
 import { isBehindWideGap, LogSegment, RELATIVE_OFFSET_MAX } from './log-segment.ts';
 import type { TopicPartition } from './log-types.ts';
 import { isOldRecord } from './old-format.ts';
-import { encodeProducerSnapshot, readProducerSnapshot } from './producer-snapshot.ts';
+import {
+  decodeProducerSnapshot,
+  encodeProducerSnapshot,
+  keepRecentSnapshot,
+  readProducerSnapshot,
+} from './producer-snapshot.ts';
 import { ProducerState, type ProducerStateContent } from './producer-state.ts';
 import { CorruptFileError, CorruptIndexError, UnsupportedFormatError } from './storage-error.ts';
 
@@ -464,6 +469,7 @@ class LogLoader {
         }
         segment.enter(buffer, position, config.indexIntervalBytes);
         this.#leaderEpochs.learn(batch.partitionLeaderEpoch(buffer, position), baseOffset);
+        keepRecentSnapshot(this.#producerState, nextOffset, batch.sizeInBytes(buffer, position));
         const aborted = this.#producerState.update(buffer, position);
         if (aborted !== null) segment.transactionIndex.append(aborted);
         nextOffset = next;
@@ -550,7 +556,7 @@ function snapshotOffsetsAmong(names: Iterable<string>): Offset[] {
   return offsets;
 }
 
-/** Fills `state` for a log that ends at `endOffset`: from the latest good snapshot, then from the batches behind it. */
+/** Fills `state` for a log that ends at `endOffset`: from the latest good snapshot, its own or a file, then from the batches behind it. */
 export function rebuildProducerState(
   state: ProducerState,
   segments: readonly LogSegment[],
@@ -561,22 +567,26 @@ export function rebuildProducerState(
 ): void {
   const { directory, nowMs } = options;
   const { fileSystem, files, logger } = options.environment;
+  const isUsable = (offset: Offset) => offset <= endOffset && (offset > logStartOffset || offset === endOffset);
+  const recentSnapshots = state.recentSnapshots.filter(({ offset }) => isUsable(offset));
   state.clear(logStartOffset);
-  const candidates = snapshots.filter(
-    (offset) => offset <= endOffset && (offset > logStartOffset || offset === endOffset),
-  );
-  for (let offset = candidates.pop(); offset !== undefined; offset = candidates.pop()) {
+  state.recentSnapshots = recentSnapshots;
+  const candidates = [...snapshots.filter(isUsable), ...recentSnapshots.map(({ offset }) => offset)];
+  for (const offset of candidates.sort((a, b) => b - a)) {
     const path = `${directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`;
+    const kept = recentSnapshots.find((snapshot) => snapshot.offset === offset);
     try {
-      for (const entry of readProducerSnapshot(fileSystem, path)) state.load(entry, nowMs);
+      const entries = kept
+        ? decodeProducerSnapshot(Buffer.from(kept.bytes), path)
+        : readProducerSnapshot(fileSystem, path);
+      for (const entry of entries) state.load(entry, nowMs);
       state.mapEndOffset = offset;
-      state.snapshotOffset = offset;
+      if (kept === undefined) state.snapshotOffset = offset;
       break;
     } catch (error) {
       if (!(error instanceof CorruptFileError)) throw error;
       logger.warn('a producer snapshot is broken and is dropped', { reason: error.message });
       fileSystem.remove(path);
-      state.clear(logStartOffset);
     }
   }
   const replayFrom = state.mapEndOffset;
@@ -588,7 +598,9 @@ export function rebuildProducerState(
     try {
       scanBatches(handle, segment.positionBefore(replayFrom), segment.size, (buffer, position) => {
         if (batch.baseOffset(buffer, position) >= endOffset) return false;
-        if (batch.lastOffset(buffer, position) >= replayFrom) state.update(buffer, position);
+        if (batch.lastOffset(buffer, position) < replayFrom) return true;
+        keepRecentSnapshot(state, batch.baseOffset(buffer, position), batch.sizeInBytes(buffer, position));
+        state.update(buffer, position);
         return true;
       });
     } finally {

@@ -43,10 +43,6 @@ export class LogState {
   sizeInBytes: number;
   /** Counts what takes bytes away, at either end: a read from the file that it overtook begins again. */
   truncations = 0;
-  /** How much may be appended until the next snapshot of the producers. */
-  bytesToSnapshot = 0;
-  /** Where the last ones were taken that belong to no segment, ascending. */
-  snapshotsWithinSegment: Offset[] = [];
   closed = false;
   /** Something was missing at the last try, and that is said. */
   isShort = false;

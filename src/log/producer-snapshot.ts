@@ -3,11 +3,12 @@
  * CRC-32C of everything behind it, array of entries (wire/schema/producer-snapshot.ts). Of the five batches of a producer
  * only the last is kept.
  */
+import type { Offset } from '../base/flavor.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { decode, encode } from '../wire/codec.ts';
 import { crc32c } from '../wire/crc32c.ts';
 import { producerSnapshot } from '../wire/schema/producer-snapshot.ts';
-import { ProducerEntry } from './producer-state.ts';
+import { ProducerEntry, type ProducerState } from './producer-state.ts';
 import { CorruptFileError } from './storage-error.ts';
 
 const VERSION = 1;
@@ -35,9 +36,34 @@ export function encodeProducerSnapshot(producers: Iterable<ProducerEntry>): Buff
   return bytes;
 }
 
+const RECENT_INTERVAL_BYTES = 16_777_216;
+/** Of the interval, for each producer: the more there are, the longer a snapshot takes. */
+const INTERVAL_BYTES_PER_PRODUCER = 4096;
+/** The last one may lie behind the cut. */
+const RECENT_COUNT = 2;
+
+/**
+ * To be called before batches of `sizeInBytes` are added to a log that ends at `offset`. Where a log is cut, its producers are found from the
+ * last snapshot on, and the event loop waits for that: so there are some within a segment. They need no files, for which it would have to
+ * wait on a busy disk: after a crash the segment is walked anyhow, and that takes them anew.
+ */
+export function keepRecentSnapshot(state: ProducerState, offset: Offset, sizeInBytes: number): void {
+  if (state.bytesSinceSnapshot >= RECENT_INTERVAL_BYTES + state.producerCount * INTERVAL_BYTES_PER_PRODUCER) {
+    // A copy, which holds on to none of Buffer's shared memory.
+    const bytes = new Uint8Array(encodeProducerSnapshot(state.producers()));
+    state.recentSnapshots = [...state.recentSnapshots, { offset, bytes }].slice(-RECENT_COUNT);
+    state.bytesSinceSnapshot = 0;
+  }
+  state.bytesSinceSnapshot += sizeInBytes;
+}
+
 /** Throws CorruptFileError. */
 export function readProducerSnapshot(fileSystem: FileSystem, path: string): ProducerEntry[] {
-  const bytes = fileSystem.readFile(path);
+  return decodeProducerSnapshot(fileSystem.readFile(path), path);
+}
+
+/** Throws CorruptFileError, which names `path`. */
+export function decodeProducerSnapshot(bytes: Buffer, path: string): ProducerEntry[] {
   if (bytes.length < ENTRIES_POSITION || bytes.readInt16BE(0) !== VERSION) {
     throw new CorruptFileError(`${path}: unknown version or too short`);
   }

@@ -161,7 +161,17 @@ export interface ProducerStateContent {
   readonly unreplicated: readonly Transaction[];
   readonly mapEndOffset: Offset;
   readonly snapshotOffset: Offset;
+  readonly recentSnapshots: readonly RecentSnapshot[];
+  readonly bytesSinceSnapshot: number;
 }
+
+/** What `<offset>.snapshot` would hold, in memory. */
+export interface RecentSnapshot {
+  readonly offset: Offset;
+  readonly bytes: Uint8Array;
+}
+
+const NO_SNAPSHOTS: readonly RecentSnapshot[] = [];
 
 interface Verification {
   readonly guard: TransactionGuard;
@@ -207,6 +217,10 @@ export class ProducerState {
   mapEndOffset: Offset = 0;
   /** A snapshot file holds the state as it was here. */
   snapshotOffset: Offset = 0;
+  /** Ascending; see `keepRecentSnapshot`. */
+  recentSnapshots = NO_SNAPSHOTS;
+  /** Of batches, since the last of them or the last roll. */
+  bytesSinceSnapshot = 0;
 
   constructor(topicPartition: TopicPartition, expirationMs: () => number) {
     this.#topicPartition = topicPartition;
@@ -233,6 +247,12 @@ export class ProducerState {
     this.#refusedFirst = null;
     this.mapEndOffset = mapEndOffset;
     this.snapshotOffset = mapEndOffset;
+    this.forgetRecentSnapshots();
+  }
+
+  forgetRecentSnapshots(): void {
+    this.recentSnapshots = NO_SNAPSHOTS;
+    this.bytesSinceSnapshot = 0;
   }
 
   content(): ProducerStateContent {
@@ -242,6 +262,8 @@ export class ProducerState {
       unreplicated: this.#unreplicated,
       mapEndOffset: this.mapEndOffset,
       snapshotOffset: this.snapshotOffset,
+      recentSnapshots: this.recentSnapshots,
+      bytesSinceSnapshot: this.bytesSinceSnapshot,
     };
   }
 
@@ -253,6 +275,8 @@ export class ProducerState {
     this.#ongoing = [...content.ongoing];
     this.#unreplicated = [...content.unreplicated];
     this.snapshotOffset = content.snapshotOffset;
+    this.recentSnapshots = content.recentSnapshots;
+    this.bytesSinceSnapshot = content.bytesSinceSnapshot;
   }
 
   /** An entry of a snapshot. Expired ones stay out. */

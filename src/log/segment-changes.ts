@@ -1,13 +1,11 @@
 /** Segments come and go: rolls at the end of a log, retention at its beginning; and the producer snapshots that go with them. */
 import type { Offset } from '../base/flavor.ts';
-import type { Freeing } from '../io/file-system.ts';
 import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from './log-files.ts';
 import { rollJitterMs, snapshotOffsets } from './log-loader.ts';
 import { isBehindWideGap, LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
-import { encodeProducerSnapshot } from './producer-snapshot.ts';
+import { encodeProducerSnapshot, keepRecentSnapshot } from './producer-snapshot.ts';
 import { deletableSegmentCount } from './retention.ts';
-import { isShortage } from './storage-error.ts';
 
 export function rollIfNeeded(
   log: LogState,
@@ -18,8 +16,7 @@ export function rollIfNeeded(
   nowMs: number,
 ): void {
   if (!log.segments.active.shouldRoll(log.config, sizeInBytes, maxTimestampMs, lastOffset, nowMs)) {
-    if (log.bytesToSnapshot <= 0) takeSnapshotWithinSegment(log);
-    log.bytesToSnapshot -= sizeInBytes;
+    keepRecentSnapshot(log.producerState, log.logEndOffset, sizeInBytes);
     return;
   }
   // A follower may get records behind a gap. The segment begins before it, so that recovery does not miss any between two
@@ -52,10 +49,7 @@ function rollTo(log: LogState, baseOffset: Offset, nowMs: number): void {
       else log.writer.addUnsyncedPath(path);
     }
     takeProducerSnapshot(log);
-    // One that was taken here is the next segment's own.
-    for (const offset of log.snapshotsWithinSegment)
-      if (offset < log.logEndOffset) removeSnapshot(log, offset, 'later');
-    log.snapshotsWithinSegment = [];
+    log.producerState.forgetRecentSnapshots();
   }
   beginSegment(log, baseOffset, nowMs);
   if (previous.size > 0) previous.unloadIndexes();
@@ -96,9 +90,8 @@ export function removeSegments(log: LogState, segments: readonly LogSegment[]): 
 
 export function removeSnapshots(log: LogState, condition: (offset: Offset) => boolean): void {
   const { fileSystem } = log.environment;
-  log.snapshotsWithinSegment = log.snapshotsWithinSegment.filter((offset) => !condition(offset));
   for (const offset of snapshotOffsets(fileSystem, log.directory)) {
-    if (condition(offset)) removeSnapshot(log, offset);
+    if (condition(offset)) fileSystem.remove(`${log.directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`);
   }
 }
 
@@ -109,33 +102,6 @@ export function takeProducerSnapshot(log: LogState): void {
   log.environment.fileSystem.writeFile(path, encodeProducerSnapshot(log.producerState.producers()));
   log.writer.addUnsyncedPath(path);
   log.producerState.snapshotOffset = log.logEndOffset;
-}
-
-/** Where a log is cut, its producers are found from the last snapshot on, and the event loop waits for that. */
-const SNAPSHOT_INTERVAL_BYTES = 16_777_216;
-/** Of the interval, for each producer: the more there are, the longer a snapshot takes. */
-const INTERVAL_BYTES_PER_PRODUCER = 4096;
-/** The last one may lie behind the cut. */
-const SNAPSHOTS_WITHIN_SEGMENT = 2;
-
-function takeSnapshotWithinSegment(log: LogState): void {
-  const { producerState } = log;
-  log.bytesToSnapshot = SNAPSHOT_INTERVAL_BYTES + producerState.producerCount * INTERVAL_BYTES_PER_PRODUCER;
-  try {
-    takeProducerSnapshot(log);
-  } catch (error) {
-    // Without it a cut takes longer, no more.
-    if (!isShortage(error)) throw error;
-    return;
-  }
-  if (producerState.snapshotOffset === log.segments.active.baseOffset) return;
-  log.snapshotsWithinSegment.push(producerState.snapshotOffset);
-  if (log.snapshotsWithinSegment.length > SNAPSHOTS_WITHIN_SEGMENT)
-    removeSnapshot(log, log.snapshotsWithinSegment.shift()!, 'later');
-}
-
-function removeSnapshot(log: LogState, offset: Offset, freeing?: Freeing): void {
-  log.environment.fileSystem.remove(`${log.directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`, freeing);
 }
 
 /**

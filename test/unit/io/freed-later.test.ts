@@ -24,17 +24,6 @@ function disk() {
 
 // Only Linux lists the open files of a process in /proc.
 describe.runIf(process.platform === 'linux')('a file that is freed later', { timeout: 60_000 }, () => {
-  test('loses its name at once, and a new file of that name stays', async () => {
-    const { fileSystem, root, held, allClosed } = disk();
-    fileSystem.writeFile(`${root}/a`, 'old');
-    fileSystem.remove(`${root}/a`, 'later');
-    expect(fileSystem.list(root)).toEqual([]);
-    expect(held()).toEqual([`${root}/a (deleted)`]);
-    fileSystem.writeFile(`${root}/a`, 'new');
-    await allClosed();
-    expect(String(fileSystem.readFile(`${root}/a`))).toBe('new');
-  });
-
   test('is what a checkpoint replaces', async () => {
     const { fileSystem, root, held, allClosed } = disk();
     const behindRenames: string[][] = [];
@@ -59,9 +48,9 @@ describe.runIf(process.platform === 'linux')('a file that is freed later', { tim
     const { fileSystem, root, held, allClosed } = disk();
     for (let index = 0; index < 100; index++) {
       fileSystem.writeFile(`${root}/${index}`, '');
-      fileSystem.remove(`${root}/${index}`, 'later');
+      fileSystem.rename(`${root}/${index}`, `${root}/a`, 'later');
     }
-    expect(fileSystem.list(root)).toEqual([]);
+    expect(fileSystem.list(root)).toEqual(['a']);
     expect(held().length).toBeLessThanOrEqual(64);
     await allClosed();
   });

@@ -609,33 +609,6 @@ describe('the tail in memory', () => {
 });
 
 describe('truncation', () => {
-  test('of a large segment walks a small part of it to know its producers again', async () => {
-    const disk = new SimulatedDisk();
-    const { log } = await openLog(disk);
-    const idempotent = { producerId: 3, producerEpoch: 0 };
-    const megabyte = 'x'.repeat(1_000_000);
-    for (let sequence = 0; sequence < 60; sequence++) {
-      await append(log, batchOf([megabyte], { ...idempotent, baseSequence: sequence }));
-    }
-    let bytesRead = 0;
-    disk.fault = ({ kind, path, bytes }) => {
-      if (kind === 'read' && path.endsWith('.log')) bytesRead += bytes;
-      return null;
-    };
-    for (const offset of [58, 47]) {
-      bytesRead = 0;
-      await log.truncateTo(offset);
-      expect(bytesRead).toBeGreaterThan(0);
-      expect(bytesRead).toBeLessThan(25_000_000);
-      const again = batchOf([megabyte], { ...idempotent, baseSequence: offset - 1 });
-      expect(log.appendAsLeader(again, client)).toMatchObject({ kind: 'duplicate', firstOffset: offset - 1 });
-    }
-    const snapshots = () => disk.list('/data/t-0').filter((name) => name.endsWith('.snapshot'));
-    expect(snapshots()).toHaveLength(1);
-    log.roll();
-    expect(snapshots()).toEqual(['00000000000000000047.snapshot']);
-  });
-
   test('cuts the batch that holds the offset and everything behind it', async () => {
     for (const options of [{}, cold]) {
       for (let offset = 0; offset <= 31; offset++) {

@@ -1,0 +1,69 @@
+// The producers of a log that is cut within a large segment.
+import { describe, expect, test } from 'vitest';
+import type { PartitionLog } from '../../../src/log/partition-log.ts';
+import { append, batchOf, openLog } from '../../support/logs.ts';
+import { RecoveryInTurns } from '../../support/recovery.ts';
+import { SimulatedDisk } from '../../support/simulated-disk.ts';
+
+const megabyte = (producerId: number, baseSequence: number): Buffer =>
+  batchOf(['x'.repeat(1_000_000)], { producerId, producerEpoch: 0, baseSequence });
+
+async function produce(log: PartitionLog, producerId: number, count: number): Promise<void> {
+  for (let sequence = 0; sequence < count; sequence++) await append(log, megabyte(producerId, sequence));
+}
+
+const sendAgain = (log: PartitionLog, producerId: number, sequence: number) =>
+  log.appendAsLeader(megabyte(producerId, sequence), { leaderEpoch: 0, origin: 'client' });
+
+/** Offset 0 is of producer 1, the 59 behind it of producer 2. */
+async function largeLog() {
+  const disk = new SimulatedDisk();
+  const opened = await openLog(disk);
+  await produce(opened.log, 1, 1);
+  await produce(opened.log, 2, 59);
+  return { disk, ...opened };
+}
+
+async function expectShortWalks(disk: SimulatedDisk, log: PartitionLog): Promise<void> {
+  for (const offset of [58, 47]) {
+    let bytesRead = 0;
+    disk.fault = ({ kind, path, bytes }) => {
+      if (kind === 'read' && path.endsWith('.log')) bytesRead += bytes;
+      return null;
+    };
+    await log.truncateTo(offset);
+    expect(bytesRead).toBeGreaterThan(0);
+    expect(bytesRead).toBeLessThan(25_000_000);
+    expect(sendAgain(log, 1, 0)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
+    expect(sendAgain(log, 2, offset - 2)).toMatchObject({ kind: 'duplicate', firstOffset: offset - 1 });
+  }
+}
+
+describe('a cut', { timeout: 60_000 }, () => {
+  test('walks a small part of the segment, for which appends have made no file', async () => {
+    const { disk, log } = await largeLog();
+    expect(disk.list('/data/t-0').filter((name) => name.endsWith('.snapshot'))).toEqual([]);
+    await expectShortWalks(disk, log);
+  });
+
+  test.each(['the event loop', 'a thread'])('does so after a recovery by %s', async (by) => {
+    const disk = (await largeLog()).disk.crashClone('kill');
+    const { log } = await openLog(disk, {}, by === 'a thread' ? { recovery: new RecoveryInTurns(disk) } : {});
+    await expectShortWalks(disk, log);
+  });
+
+  test.each([0, 45])('at %i leaves no snapshot of what it removed to the next one', async (offset) => {
+    const { log } = await largeLog();
+    await log.truncateTo(offset);
+    while (log.logEndOffset < 60) await append(log, batchOf(['of nobody']));
+    await log.truncateTo(58);
+    expect(log.activeProducers().map(({ lastSequence }) => lastSequence)).toEqual(offset === 0 ? [] : [0, 43]);
+  });
+
+  test('just where a snapshot is kept in memory does not spare the stop its file', async () => {
+    const { disk, directory, log } = await largeLog();
+    await log.truncateTo(51);
+    await directory.close({ brokerEpoch: 0 });
+    expect(disk.list('/data/t-0')).toContain('00000000000000000051.snapshot');
+  });
+});
