@@ -86,7 +86,7 @@ function withoutComments(text: string): string {
 function importsOf(text: string): Import[] {
   const found: Import[] = [];
   const pattern =
-    /^(?:import|export)\s+(type\s+)?([^;'"]*?)\s*from\s*'([^']+)'|^import\s+'([^']+)'|\bimport\('([^']+)'\)/gm;
+    /^(?:import|export)\s+(type\s+)?([^;'"]*?)\s*from\s*'([^']+)'|^import\s+'([^']+)'|\b(?:import|getBuiltinModule)\('([^']+)'\)/gm;
   for (const [, type, names, from, bare, dynamic] of withoutComments(text).matchAll(pattern)) {
     const braces = /^\{([\s\S]*)\}$/.exec(names ?? '');
     const typeOnly =

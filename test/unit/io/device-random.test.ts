@@ -2,6 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { deviceRandom } from '../../../src/io/device-random.ts';
 import { seededRandom } from '../../support/logs.ts';
 
+// Windows has no such device.
 describe.runIf(process.platform !== 'win32')('random bytes of the device', () => {
   test('are never given twice, and need no fallback', () => {
     const fallback = { bytes: vi.fn(), nextInt: vi.fn() };

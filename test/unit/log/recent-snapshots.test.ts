@@ -42,8 +42,11 @@ async function expectShortWalks(disk: SimulatedDisk, log: PartitionLog): Promise
 describe('a cut', { timeout: 60_000 }, () => {
   test('walks a small part of the segment, for which appends have made no file', async () => {
     const { disk, log } = await largeLog();
-    expect(disk.list('/data/t-0').filter((name) => name.endsWith('.snapshot'))).toEqual([]);
+    const snapshots = () => disk.list('/data/t-0').filter((name) => name.endsWith('.snapshot'));
+    expect(snapshots()).toEqual([]);
     await expectShortWalks(disk, log);
+    log.roll();
+    expect(snapshots()).toEqual(['00000000000000000047.snapshot']);
   });
 
   test.each(['the event loop', 'a thread'])('does so after a recovery by %s', async (by) => {
