@@ -4,8 +4,10 @@
  *
  * The in-sync replicas that a leader goes by are never fewer than those that are committed, for it counts with those that it asked
  * for, and is told later when some are taken out. Who lost power where records are not synced has whatever it has, until it has
- * registered again, which takes it out.
+ * registered again, which takes it out. Who has registered without the directory of a replica stays eligible, for the disk may come back,
+ * and is not elected meanwhile: that would make it one of those in sync, which are looked at.
  */
+import { isOnlineDirectory } from '../../../src/metadata/directory-id.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import type { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { LOSSY_TOPIC } from './administrator.ts';
@@ -20,6 +22,8 @@ export class InSyncWatch {
   readonly #violated: (text: string) => void;
   readonly #changed = new Set<PartitionModel>();
   readonly #forgetful = new Set<number>();
+  /** By node, as it has registered them. */
+  readonly #logDirs = new Map<number, readonly string[]>();
 
   constructor(options: {
     readonly cluster: SimulatedCluster;
@@ -43,7 +47,8 @@ export class InSyncWatch {
     this.#forgetful.add(nodeId);
   }
 
-  registered(nodeId: number): void {
+  registered(nodeId: number, logDirs: readonly string[]): void {
+    this.#logDirs.set(nodeId, logDirs);
     this.#forgetful.delete(nodeId);
   }
 
@@ -58,7 +63,10 @@ export class InSyncWatch {
   }
 
   #check(partition: PartitionModel): void {
-    const { isr, elr } = partition;
+    const { isr, replicas, directories } = partition;
+    const elr = partition.elr.filter((nodeId) =>
+      isOnlineDirectory(directories[replicas.indexOf(nodeId)]!, this.#logDirs.get(nodeId) ?? []),
+    );
     const log = logOf(partition);
     const committed = this.#committedEndOffset(log);
     for (const nodeId of [...isr, ...elr]) {

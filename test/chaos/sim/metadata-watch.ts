@@ -15,6 +15,8 @@ export interface PartitionModel {
   readonly topicId: string;
   readonly partition: number;
   replicas: readonly number[];
+  /** Of each replica. */
+  directories: readonly string[];
   isr: readonly number[];
   elr: readonly number[];
   lastKnownElr: readonly number[];
@@ -28,7 +30,7 @@ export class MetadataWatch {
   readonly #mayLose: (topic: string) => boolean;
   readonly #violated: (text: string) => void;
   readonly #changedPartition: (partition: PartitionModel) => void;
-  readonly #registered: (brokerId: number) => void;
+  readonly #registered: (brokerId: number, logDirs: readonly string[]) => void;
   readonly #topics = new Map<string, { readonly name: string; readonly partitions: Map<number, PartitionModel> }>();
   leaderChanges = 0;
 
@@ -37,7 +39,7 @@ export class MetadataWatch {
     readonly violated: (text: string) => void;
     /** Or made. */
     readonly changed: (partition: PartitionModel) => void;
-    readonly registered: (brokerId: number) => void;
+    readonly registered: (brokerId: number, logDirs: readonly string[]) => void;
   }) {
     this.#mayLose = options.mayLose;
     this.#violated = options.violated;
@@ -59,7 +61,7 @@ export class MetadataWatch {
         this.#topics.delete(record.value.topicId);
         break;
       case 'RegisterBrokerRecord':
-        this.#registered(record.value.brokerId);
+        this.#registered(record.value.brokerId, record.value.logDirs);
         break;
       case 'PartitionRecord':
         this.#created(record.value);
@@ -78,10 +80,20 @@ export class MetadataWatch {
       this.#violated(`a partition of ${record.topicId}, which is no topic`);
       return;
     }
-    const { topicId, partitionId, replicas, isr, leader } = record;
+    const { topicId, partitionId, replicas, directories, isr, leader } = record;
     const elr = record.eligibleLeaderReplicas ?? [];
     const lastKnownElr = record.lastKnownElr ?? [];
-    const partition = { topic: topic.name, topicId, partition: partitionId, replicas, isr, elr, lastKnownElr, leader };
+    const partition = {
+      topic: topic.name,
+      topicId,
+      partition: partitionId,
+      replicas,
+      directories,
+      isr,
+      elr,
+      lastKnownElr,
+      leader,
+    };
     topic.partitions.set(partitionId, partition);
     this.#check(`${topic.name}-${partitionId}`, partition);
     this.#changedPartition(partition);
@@ -96,6 +108,7 @@ export class MetadataWatch {
     }
     const before = { ...partition };
     if (record.replicas !== null) partition.replicas = record.replicas;
+    if (record.directories !== null) partition.directories = record.directories;
     if (record.isr !== null) partition.isr = record.isr;
     if (record.eligibleLeaderReplicas !== null) partition.elr = record.eligibleLeaderReplicas;
     if (record.lastKnownElr !== null) partition.lastKnownElr = record.lastKnownElr;

@@ -79,7 +79,7 @@ export class Watch {
       mayLose: (topic) => topic === LOSSY_TOPIC,
       violated,
       changed: (partition) => inSync.changed(partition),
-      registered: (brokerId) => inSync.registered(brokerId),
+      registered: (brokerId, logDirs) => inSync.registered(brokerId, logDirs),
     });
   }
 
