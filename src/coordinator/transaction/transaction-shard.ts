@@ -180,7 +180,10 @@ export class TransactionShard
     if (isPrepared(metadata)) return answer<ErrorName>('CONCURRENT_TRANSACTIONS');
     const error = checkProducer(metadata, input);
     if (error !== 'NONE') return answer(error);
-    if (metadata.state === 'Ongoing' && containsAll(metadata, input.partitions)) return answer<ErrorName>('NONE');
+    // Where the epoch stays, a deposed coordinator takes the producer's next transaction for the one that it knows: only a record that is
+    // committed shows that this one is not.
+    const isSameTransaction = metadata.state === 'Ongoing' && bumpsEpoch(input.clientTransactionVersion);
+    if (isSameTransaction && containsAll(metadata, input.partitions)) return answer<ErrorName>('NONE');
     const next = withPartitions(metadata, input.partitions, input.clientTransactionVersion, nowMs);
     return this.#write(input.transactionalId, next, 'NONE');
   }

@@ -133,6 +133,17 @@ describe('a transaction of version 2 (KIP-890)', () => {
 });
 
 describe('a transaction of an older client', () => {
+  test('is not told that it has a partition before that is committed: a deposed coordinator knows only its last transaction', async () => {
+    const fixture = await ready();
+    await fixture.init();
+    await fixture.add(100, 0, T01, 0);
+    fixture.log.commitsAtOnce = false;
+    const added = fixture.add(100, 0, T01, 0);
+    expect(await Promise.race([added, settle().then(() => 'waiting')])).toBe('waiting');
+    fixture.log.commit();
+    expect(await added).toBe('NONE');
+  });
+
   test('keeps its epoch, and its end may be told again as often as it likes', async () => {
     const fixture = await ready();
     await fixture.init();
