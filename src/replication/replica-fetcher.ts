@@ -329,6 +329,9 @@ export class ReplicaFetcher {
     if (data.divergingEpoch.epoch >= 0) {
       return this.#cut(followed, partition.truncateTo(partingOffset(partition, data.divergingEpoch)));
     }
+    if (endsUnchecked(partition, data.logStartOffset)) {
+      return this.#cut(followed, partition.startAnewAt(data.logStartOffset));
+    }
     const { records } = data;
     let written: Promise<void> | null = null;
     if (records !== null && records.length > 0) {
@@ -452,6 +455,14 @@ export class ReplicaFetcher {
 /** The partition still follows in the leader epoch that it was given here with. */
 function isCurrent({ partition, leaderEpoch }: Followed): boolean {
   return !partition.isLeader && partition.leaderEpoch === leaderEpoch;
+}
+
+/**
+ * The log ends where the leader's begins, with batches of an earlier leader that it does not know to be committed. A leader forgets its epochs
+ * with its records, and cannot tell whether it had others there. Nobody would read them, but their transactions would stay open here.
+ */
+function endsUnchecked({ log, highWatermark, leaderEpoch }: Partition, leaderLogStartOffset: Offset): boolean {
+  return log.logEndOffset === leaderLogStartOffset && highWatermark < log.logEndOffset && log.latestEpoch < leaderEpoch;
 }
 
 /** The log is empty, and was to begin within the first of these batches. */

@@ -294,9 +294,8 @@ export class FakeLog implements ReplicaLog {
   endOffsetForEpoch(leaderEpoch: number): { leaderEpoch: number; endOffset: number } | null {
     if (leaderEpoch > this.latestEpoch) return null;
     const index = this.#epochs.findLastIndex(({ epoch }) => epoch <= leaderEpoch);
-    const entry = this.#epochs[index];
-    if (entry === undefined) return null;
-    return { leaderEpoch: entry.epoch, endOffset: this.#epochs[index + 1]?.startOffset ?? this.logEndOffset };
+    const endOffset = this.#epochs[index + 1]?.startOffset ?? this.logEndOffset;
+    return { leaderEpoch: this.#epochs[index]?.epoch ?? leaderEpoch, endOffset };
   }
 
   epochForOffset(offset: number): number {

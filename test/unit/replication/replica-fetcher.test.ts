@@ -328,6 +328,22 @@ describe('a follower', () => {
     pair.reachable = false;
   });
 
+  test.each([2, 4])(
+    'drops %i batches that nobody copied, though the leader has deleted its own there',
+    async (count) => {
+      // Broker 2 leads first.
+      pair.follower.setTopic('t', [newPartitionState({ leader: 2, partitionEpoch: 1, replicas: [1, 2], isr: [1, 2] })]);
+      for (let index = 0; index < count; index++) await pair.follower.produce(1, { records: 1 });
+      pair.leader.log().truncateFullyAndStartAt(2);
+      pair.state({ leaderEpoch: 1, partitionEpoch: 2, isr: [LEADER] });
+      await pair.leader.produce(1, { records: 3 });
+      await pair.fetched(20);
+      expect(pair.followerPartition.log).toMatchObject({ logStartOffset: 2, logEndOffset: 5 });
+      expect(pair.follower.log().epochs).toEqual([{ epoch: 1, startOffset: 2 }]);
+      pair.reachable = false;
+    },
+  );
+
   test('whose leader begins in the middle of a batch gets all of the batch, and begins there, too', async () => {
     await pair.leader.produce(1, { records: 3 });
     await pair.leader.partitions.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 1 }], 1000);
