@@ -370,7 +370,7 @@ export class Node {
     this.#started.push({
       name: 'log directories',
       stop: () => logDirectories.close({ brokerEpoch: this.#brokerEpoch() }),
-      kill: () => logDirectories.abandon(),
+      kill: () => logDirectories.kill(),
     });
     this.#logDirectories = logDirectories;
     if (logDirectories.live.length === 0) {
@@ -394,6 +394,7 @@ export class Node {
       tailCacheBytesMaxPerLog: TAIL_CACHE_BYTES_MAX_PER_LOG,
       openFilesMax: OPEN_FILES_MAX,
       endOfTurn: together(this.#platform.nextTurn),
+      hasDiskBacklog: this.#fileSystem === this.#platform.fileSystem ? this.#platform.hasDiskBacklog : undefined,
       ...(hasThreads(this.#fileSystem)
         ? { recovery: recoveryThreads(() => this.#brokerConfig.current.number('num.recovery.threads.per.data.dir')) }
         : {}),
@@ -414,7 +415,7 @@ export class Node {
       this.#started.push({
         name: 'metadata directory',
         stop: () => own.close({ brokerEpoch: this.#brokerEpoch() }),
-        kill: () => own.abandon(),
+        kill: () => own.kill(),
       });
       live.push(own);
     }

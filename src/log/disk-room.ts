@@ -32,10 +32,10 @@ export class DiskRoom {
     this.#leave = leave;
   }
 
-  /** Before records are written. Throws as a full disk does. */
-  take(bytes: number): void {
+  /** Before records are written; `bytesUnderWay` were taken before, and are not on the disk yet. Throws as a full disk does. */
+  take(bytes: number, bytesUnderWay = 0): void {
     this.#seenBytes -= bytes;
-    if (this.#seenBytes < 0) this.#look(bytes);
+    if (this.#seenBytes < 0) this.#look(bytes + bytesUnderWay);
   }
 
   #look(bytes: number): void {

@@ -405,6 +405,11 @@ export class LogDirectories {
   abandon(): void {
     for (const directory of this.#directories) directory.abandon();
   }
+
+  /** `abandon`, and resolves when no thread writes any more. */
+  async kill(): Promise<void> {
+    await Promise.all(this.#directories.map((directory) => directory.kill()));
+  }
 }
 
 /** Of two logs of one replica: the one that heard of the later leader has all that counts, else the longer one. */

@@ -47,12 +47,13 @@ import { OpenFiles } from './open-files.ts';
 import { PartitionLog } from './partition-log.ts';
 import { PendingRemovals } from './pending-removals.ts';
 import { type RetentionOptions, RetentionRounds } from './retention-rounds.ts';
+import { SegmentWrites, type SegmentWritesOptions } from './segment-writes.ts';
 import { isDiskError, isFailedSync, isShortage, LogDirectoryLockedError, StorageError } from './storage-error.ts';
 
 export type { RetentionOptions };
 export { LogDirectoryLockedError };
 
-export interface LogDirectoryOptions {
+export interface LogDirectoryOptions extends SegmentWritesOptions {
   /** One entry of `log.dirs`. Created when absent. */
   readonly path: string;
   readonly fileSystem: FileSystem;
@@ -72,8 +73,6 @@ export interface LogDirectoryOptions {
   readonly tailCacheBytesMaxPerLog: number;
   /** Most files that stay open without being in use. */
   readonly openFilesMax: number;
-  /** Writes up to this size are done at once (into the page cache), larger ones by the thread pool; 262144 when absent. */
-  readonly synchronousWriteBytesMax?: number;
   /** When writes begin, see LogEnvironment; behind the appends of one callback when absent. */
   readonly endOfTurn?: (action: () => void) => void;
   /** Walks over what a crash left go to these; into the event loop when absent. */
@@ -101,8 +100,6 @@ export interface FoundLog {
   readonly topicId: Uuid;
 }
 
-/** Two producers of 16 KiB batches with five requests each under way: a quarter of a millisecond, and what a hop to the pool and back costs. */
-const DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX = 262_144;
 /** Logs that are synced at once after recovery. */
 const CONCURRENT_FLUSHES = 8;
 /** DeleteRecords should not come undone by a crash a minute later; a checkpoint's two syncs should not follow each one. */
@@ -153,6 +150,7 @@ export class LogDirectory {
       onFailure: (error) => this.#goOffline(error),
     });
     this.#pendingRemovals = new PendingRemovals(options);
+    const writes = new SegmentWrites(options);
     this.#environment = {
       fileSystem,
       clock: options.clock,
@@ -163,11 +161,11 @@ export class LogDirectory {
       pendingRemovals: this.#pendingRemovals,
       tailBudget: new TailBudget(options.tailCacheBytesMax),
       tailCacheBytesMaxPerLog: options.tailCacheBytesMaxPerLog,
-      synchronousWriteBytesMax: options.synchronousWriteBytesMax ?? DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX,
+      writes,
       endOfTurn: options.endOfTurn ?? queueMicrotask,
       producerIdExpirationMs: options.producerIdExpirationMs,
       storageFailed: (error) => this.#goOffline(error),
-      takeRoom: (bytes) => this.#room.take(bytes),
+      takeRoom: (bytes) => this.#room.take(bytes, writes.bytesUnderWay),
       writesHeld: (log, error) => this.#writesHeld(log, error),
       syncFolders: () => this.#syncFolders(),
       checkpointOutdated: () => this.#checkpoints.later(options.recoveryPointCheckpointIntervalMs),
@@ -641,6 +639,8 @@ export class LogDirectory {
     } catch (error) {
       this.#goOffline(error);
     } finally {
+      // Of a directory that has failed, nobody waited for them.
+      await this.#environment.writes.ended();
       this.#lock.release();
     }
   }
@@ -658,5 +658,11 @@ export class LogDirectory {
     for (const log of this.#everyLog()) log.stop(error);
     this.#metadataLog?.stop(error);
     this.#lock.release();
+  }
+
+  /** `abandon`, and resolves when no thread writes any more: they do not die with it, and would write into the logs of the next start. */
+  kill(): Promise<void> {
+    this.abandon();
+    return this.#environment.writes.ended();
   }
 }

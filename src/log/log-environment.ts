@@ -7,6 +7,7 @@ import type { TailBudget } from './log-tail.ts';
 import type { TopicPartition } from './log-types.ts';
 import type { OpenFiles } from './open-files.ts';
 import type { PendingRemovals } from './pending-removals.ts';
+import type { SegmentWrites } from './segment-writes.ts';
 import type { StorageError } from './storage-error.ts';
 
 /** What the logs of one directory share, and what they tell it. */
@@ -20,7 +21,7 @@ export interface LogEnvironment {
   readonly pendingRemovals: PendingRemovals;
   readonly tailBudget: TailBudget;
   readonly tailCacheBytesMaxPerLog: number;
-  readonly synchronousWriteBytesMax: number;
+  readonly writes: SegmentWrites;
   /** Runs something when the event loop has handed out what had come in: what all of it appends to a file leaves in one write. */
   endOfTurn(action: () => void): void;
   readonly producerIdExpirationMs: () => number;

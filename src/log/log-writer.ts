@@ -73,6 +73,8 @@ const DONE: Promise<void> = Promise.resolve();
 const NO_SEGMENTS: Set<LogSegment> = new Set();
 const NO_PATHS: Set<string> = new Set();
 const HELD_RETRY_MS = 500;
+/** Seldom comes in during one write into the page cache, and hundreds of logs may hold as much. */
+const LAGGING_BYTES = 262_144;
 
 export class LogWriter {
   readonly #topicPartition: TopicPartition;
@@ -135,6 +137,11 @@ export class LogWriter {
   /** Why writes wait for room on the disk; null while they do not. */
   get held(): StorageError | null {
     return this.#held;
+  }
+
+  /** A write is under way, and much waits in memory behind it: the disk takes less than is appended. */
+  get isLagging(): boolean {
+    return this.#current !== null && (this.#queue.length > 1 || (this.#open?.size ?? 0) > LAGGING_BYTES);
   }
 
   /** Counts for what is unsynced already, too: from now on it waits no longer than the new `flush.ms`. */
@@ -211,11 +218,11 @@ export class LogWriter {
           const isWhole = group.starts[i] === 0 && group.ends[i] === buffer.length;
           buffers.push(isWhole ? buffer : buffer.subarray(group.starts[i], group.ends[i]));
         }
-        if (group.size <= this.#environment.synchronousWriteBytesMax) {
-          handle.writevSync(buffers, group.position);
+        const written = this.#environment.writes.write(handle, buffers, group.size, group.position);
+        if (written === null) {
           this.#writeDone(group);
         } else {
-          handle.writev(buffers, group.position).then(
+          written.then(
             () => {
               this.#writeDone(group);
               this.#writeQueued();

@@ -105,6 +105,11 @@ export class PartitionLog {
     return this.#state.writer.writtenEndOffset;
   }
 
+  /** Appends pile up in memory: who does not wait for `written` otherwise, should now. */
+  get isLagging(): boolean {
+    return this.#state.writer.isLagging;
+  }
+
   /** Exclusive end of what is synced; the recovery point. */
   get flushedEndOffset(): Offset {
     return this.#state.writer.flushedEndOffset;
@@ -559,6 +564,8 @@ export class PartitionLog {
       this.#state.segments.closeFiles();
       return;
     }
+    // A write that is under way may yet find the disk full.
+    await this.#state.writer.settled();
     if (this.#state.writer.held !== null) {
       this.#state.writer.retryHeld();
       await this.#state.writer.settled();

@@ -110,7 +110,7 @@ export function takeProducerSnapshot(log: LogState): void {
  */
 export function deleteSegmentsBefore(log: LogState, offset: Offset): number {
   if (log.offline) return 0;
-  return deleteSegments(log, log.segments.takeBefore(offset));
+  return deleteSegments(log, log.segments.takeBefore(Math.min(offset, log.writer.writtenEndOffset)));
 }
 
 /**
@@ -125,7 +125,8 @@ export function deleteOldSegments(log: LogState, highWatermark: Offset): number 
       config: log.config,
       logStartOffset: log.logStartOffset,
       logEndOffset: log.logEndOffset,
-      highWatermark,
+      // A quorum commits by its majority, maybe before the write here has ended.
+      highWatermark: Math.min(highWatermark, log.writer.writtenEndOffset),
       nowMs: log.environment.clock.nowMs(),
     });
     if (count === 0) return 0;

@@ -5,6 +5,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import { nextTurn, systemClock, systemRandom, systemTimer } from '../base/system.ts';
 import { deviceRandom } from '../io/device-random.ts';
+import { watchDiskBacklog } from '../io/disk-backlog.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { type Listen, listenTcp } from '../net/listening-socket.ts';
@@ -21,6 +22,8 @@ export interface Platform {
   /** Runs something when whatever else has come in meanwhile has had its turn. */
   readonly nextTurn: (action: () => void) => void;
   readonly fileSystem: FileSystem;
+  /** Whether a write to `fileSystem` may have to wait for others just now. Absent where nobody knows. */
+  readonly hasDiskBacklog?: () => boolean;
   readonly listen: Listen;
   readonly openSocket: NodeSocketFactory;
   /** For what is read only to be sent. Absent where a socket keeps, after it has taken them, the bytes it was given. */
@@ -44,6 +47,7 @@ export const systemPlatform: Platform = {
   random: deviceRandom(systemRandom),
   nextTurn,
   fileSystem: new NodeFileSystem(),
+  hasDiskBacklog: watchDiskBacklog(systemClock),
   listen: listenTcp,
   openSocket: openNodeSocket,
   readBuffers: new BufferPool(READ_BUFFERS_BYTES_MAX),

@@ -146,6 +146,7 @@ export class SimulatedCluster {
       random,
       nextTurn: (action) => void time.schedule(life, 0, `${name} turn`, action),
       fileSystem: files,
+      hasDiskBacklog: () => files.hasBacklog(),
       listen: this.#network.listen(hostOf(nodeId), life),
       openSocket: this.#network.opener(hostOf(nodeId), life),
       hostname: () => hostOf(nodeId),

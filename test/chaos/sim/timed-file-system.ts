@@ -28,6 +28,8 @@ export class TimedFileSystem implements FileSystem {
   readonly #life: Life;
   readonly #name: string;
   readonly #random: SeededRandom;
+  /** Of four looks, so many find a backlog. */
+  readonly #backlogsOfFour: number;
   readonly #writing = new Set<Write>();
 
   constructor(options: {
@@ -42,6 +44,12 @@ export class TimedFileSystem implements FileSystem {
     this.#life = options.life;
     this.#name = options.name;
     this.#random = options.random;
+    this.#backlogsOfFour = this.#random.pick([0, 1, 4]);
+  }
+
+  /** Small writes take time, too, while this says yes: in some runs of a node never, in some now and then, in some always. */
+  hasBacklog(): boolean {
+    return this.slowness > 1 || this.#random.nextInt(4) < this.#backlogsOfFour;
   }
 
   /** A file below this path is being written. */
