@@ -2,7 +2,7 @@
  * Produce: appends at once, in the order of the calls, then waits for what `acks` asks (Kafka's appendRecords and
  * DelayedProduce).
  *
- *   acks=0   nothing is waited for
+ *   acks=0   nothing is waited for, unless the disk lags: then as with acks=1, which is all that slows such a producer down
  *   acks=1   until the batch is in the leader's file, so that an acknowledged record survives a kill of the process
  *   acks=-1  until the high watermark has passed the batch: each in-sync replica has it
  *
@@ -97,7 +97,7 @@ export function appendRecords(
     const appended = appendToLog(services, partition, records, request.nowMs, transaction);
     results.push(appended.result);
     if (appended.result.error !== 'NONE') countFailure(partition, appended.result.error, records);
-    if (appended.endOffset === null || acks === 0) continue;
+    if (appended.endOffset === null || (acks === 0 && !partition.log.isLagging)) continue;
     waits ??= new OffsetWaits(results);
     waitsForReplicas ||= acks === -1 && partition.state.replicas.length > 1;
     waits.add(partition, acks === -1 ? 'committed' : 'written', appended.endOffset, (error) => {

@@ -26,6 +26,7 @@ export type ReplicaLog = Pick<
   | 'logStartOffset'
   | 'logEndOffset'
   | 'writtenEndOffset'
+  | 'isLagging'
   | 'latestEpoch'
   | 'appendAsLeader'
   | 'appendAsFollower'

@@ -116,6 +116,7 @@ export class FakeLog implements ReplicaLog {
   writtenEndOffset = 0;
   /** Writes finish by themselves in a microtask unless a test holds them back. */
   holdWrites = false;
+  isLagging = false;
   /** Its directory failed. */
   offline = false;
   /** Reads come as promises, as from a file. */

@@ -19,6 +19,15 @@ describe('acks', () => {
     expect(hosted.produce(0)).toMatchObject([{ error: 'NONE', baseOffset: 0 }]);
   });
 
+  test('acks=0 waits for the file while the disk lags, or memory would fill up', async () => {
+    const hosted = new Hosted();
+    Object.assign(hosted.log(), { holdWrites: true, isLagging: true });
+    const answer = hosted.produce(0);
+    expect(await outcome(answer)).toBe('waiting');
+    hosted.log().finishWrites();
+    expect(await outcome(answer)).toMatchObject([{ error: 'NONE', baseOffset: 0 }]);
+  });
+
   test('acks=all of a lone leader is answered when the batch is in the file', async () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
