@@ -244,7 +244,14 @@ export class Connection implements SlowReader {
   /** Dispatches every frame that may be dispatched now, then sees to the flow of bytes. */
   #pump(isLastTurn = false): void {
     if (this.#closed || !this.#open) return;
-    if (!this.#socketGone) this.#socket.cork();
+    if (this.#waiting !== null || !this.#decoder.betweenFrames) this.#dispatchFrames(isLastTurn);
+    if (this.#closed) return;
+    this.#steerReading();
+    this.#endWhenDone();
+  }
+
+  #dispatchFrames(isLastTurn: boolean): void {
+    let isCorked = false;
     let requestsLeft = TURN_REQUESTS_MAX;
     const turnEndMs = this.#clock.monotonicMs() + TURN_MS;
     try {
@@ -263,17 +270,19 @@ export class Connection implements SlowReader {
         requestsLeft--;
         const frame = this.#waiting;
         this.#waiting = null;
+        // The answers to requests that came together leave together.
+        if (!isCorked && !this.#decoder.betweenFrames) {
+          isCorked = true;
+          this.#socket.cork();
+        }
         this.#handle(frame);
       }
     } catch (error) {
       if (!(error instanceof FrameError)) throw error;
       this.#refuse(error.message);
     } finally {
-      if (!this.#socketGone) this.#socket.uncork();
+      if (isCorked) this.#socket.uncork();
     }
-    if (this.#closed) return;
-    this.#steerReading();
-    this.#endWhenDone();
   }
 
   #yield(): void {
@@ -358,12 +367,13 @@ export class Connection implements SlowReader {
     if (this.#closed) return;
     pending.reply = reply;
     if (this.#pending[0] !== pending) return;
-    if (!this.#socketGone) this.#socket.cork();
+    const areSeveral = this.#pending[1]?.reply !== undefined;
+    if (areSeveral) this.#socket.cork();
     while (this.#pending.length > 0 && this.#pending[0]!.reply !== undefined && !this.#closed) {
       const oldest = this.#pending.shift()!;
       this.#send(oldest.reply!, oldest.times);
     }
-    if (!this.#socketGone) this.#socket.uncork();
+    if (areSeveral) this.#socket.uncork();
     this.#pump();
   }
 
@@ -381,9 +391,22 @@ export class Connection implements SlowReader {
     }
     this.#lastActiveMs = this.#clock.monotonicMs();
     const last = reply.length - 1;
-    for (let index = 0; index < last; index++) this.#write(reply[index]!, null);
-    this.#write(reply[last]!, times);
+    if (last === 0) {
+      this.#writeOnly(reply[0]!, times);
+    } else {
+      this.#socket.cork();
+      for (let index = 0; index < last; index++) this.#write(reply[index]!, null);
+      this.#write(reply[last]!, times);
+      this.#socket.uncork();
+    }
     this.#countUnsent();
+  }
+
+  /** An answer of one chunk, which is never lent memory: its length stands in front. */
+  #writeOnly(chunk: Buffer, times: RequestTimes | null): void {
+    const taken = this.#socket.writeAtOnce?.(chunk) ?? 0;
+    if (taken === chunk.length) times?.finished();
+    else this.#write(taken === 0 ? chunk : chunk.subarray(taken), times);
   }
 
   #write(chunk: Buffer, times: RequestTimes | null): void {

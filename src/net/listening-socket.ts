@@ -1,9 +1,11 @@
 /** A port that is listened on, behind functions, so that a simulation can put its own network there. */
 import { connect, createServer, isIPv6, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { type ShortCuts, withShortCuts } from './socket-short-cuts.ts';
 
 /** What the server's side uses of a TCP socket. */
 export type ClientSocket = Duplex &
+  Partial<ShortCuts> &
   Pick<Socket, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'> & { resetAndDestroy(): void };
 
 export interface ListenEvents {
@@ -53,7 +55,7 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
   }
   const server = createServer(
     { allowHalfOpen: true, noDelay: true, keepAlive: true, highWaterMark: SOCKET_HIGH_WATER_MARK },
-    (socket) => events.connected(socket),
+    (socket) => events.connected(withShortCuts(socket)),
   );
   // listen() asks whether the host is an IPv6 address, by an expression that takes 5 ms to prepare for the interpreter, 1 ms to compile.
   if (host.includes(':')) isIPv6(' '.repeat(COMPILING_LENGTH));

@@ -43,7 +43,7 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:tls': ['net/'],
   'node:dns': ['net/'],
   'node:dns/promises': ['net/'],
-  'node:fs': ['io/', 'main.ts', 'node/', 'node.ts'],
+  'node:fs': ['io/', 'main.ts', 'node/', 'node.ts', 'net/socket-short-cuts.ts'],
   'node:fs/promises': ['io/', 'main.ts', 'node/', 'node.ts'],
   'node:http': ['http/', 'console/'],
   'node:child_process': ['main.ts', 'node/', 'io/'],
