@@ -7,10 +7,12 @@ import type { Result } from './results.ts';
 
 interface Goal {
   readonly line: string;
-  /** Null: the worst such row of all benches. */
+  /** Null: the worst such row of all benches that have no line of their own for it. */
   readonly bench: string | null;
   readonly row: RegExp;
 }
+
+const LOOP_DELAY = /event-loop delay p99.9/;
 
 export const goals: readonly Goal[] = [
   {
@@ -59,8 +61,17 @@ export const goals: readonly Goal[] = [
   },
   { line: '… failover of a third of them', bench: 'cluster-partitions', row: /kill -9 of one until all have leaders$/ },
   { line: '… restart', bench: 'cluster-partitions', row: /restart of all until all have leaders$/ },
-  { line: 'event-loop delay p99.9 after start-up, worst of all workloads', bench: null, row: /event-loop delay p99.9/ },
-  { line: '… of it processor time of the loop itself', bench: null, row: /processor time of a turn p99.9/ },
+  { line: 'event-loop delay p99.9 after start-up, worst of all workloads', bench: null, row: LOOP_DELAY },
+  {
+    line: '… not among them: 10,000 partitions on three brokers',
+    bench: 'cluster-partitions',
+    row: LOOP_DELAY,
+  },
+  {
+    line: '… processor time of the loop itself, worst of all benches',
+    bench: null,
+    row: /processor time of a turn p99.9/,
+  },
   { line: 'memory over 30 minutes: last third against the one before', bench: 'soak', row: /^resident memory over/ },
 ];
 
@@ -73,8 +84,9 @@ export interface Judged {
 /** Every line with its row. Where several fit, the last one with a bound: of 1,000 and of 10,000 partitions, the latter. */
 export function judge(results: readonly Result[]): Judged[] {
   return goals.map(({ line, bench, row: pattern }) => {
+    const hasOwnLine = (name: string) => goals.some((goal) => goal.bench === name && goal.row === pattern);
     const rows = results
-      .filter((result) => bench === null || result.bench === bench)
+      .filter((result) => (bench === null ? !hasOwnLine(result.bench) : result.bench === bench))
       .flatMap((result) => result.rows.filter((row) => pattern.test(row.name)));
     if (bench === null) rows.sort((a, b) => a.value - b.value);
     return { line, row: rows.findLast((row) => isMet(row) !== null) ?? null };

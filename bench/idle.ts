@@ -1,10 +1,21 @@
 // What a broker costs that nobody uses, and how long it takes to be there: start to serving, memory, processor time.
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import type { RunningBroker } from '../test/support/brokers.ts';
 import { runOrThrow } from '../test/support/processes.ts';
 import { type BenchOptions, type BenchRow, median } from './bench.ts';
 import { profileArguments } from './profile.ts';
-import { alternate, ROUNDS, residentMegabytes, rowOf, startServer } from './side-by-side.ts';
+import {
+  alternate,
+  ROUNDS,
+  residentMegabytes,
+  rowOf,
+  type Samples,
+  type ServerKind,
+  startServer,
+  together,
+} from './side-by-side.ts';
+import { untilIdle } from './watch.ts';
 
 /** Until the start has no after-effects: V8 collects what it left 8 s later, Java's compiles. */
 const SETTLE_MS = 12_000;
@@ -38,27 +49,42 @@ function threadTimes(pid: number): Map<string, number> {
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
+/** The servers start in turn, and then are idle side by side. */
+async function idleRound(idleMs: number): Promise<Samples<'start' | 'cpu' | 'memory'>> {
+  const brokers = new Map<ServerKind, RunningBroker>();
+  try {
+    const starts = await alternate(1, async (kind) => {
+      // Nothing is in the process that a user's has not.
+      const broker = await startServer(kind, {}, { isProbed: false });
+      brokers.set(kind, broker);
+      await broker.stop();
+      const startMs = performance.now();
+      await broker.restart();
+      const start = performance.now() - startMs;
+      await untilIdle(broker.pid);
+      return { start };
+    });
+    await sleep(SETTLE_MS);
+    const sinceMs = performance.now();
+    const before = new Map([...brokers.values()].flatMap(({ pid }) => [...threadTimes(pid)]));
+    await sleep(idleMs);
+    return await alternate(1, async (kind) => {
+      const { pid } = brokers.get(kind)!;
+      let ranMs = 0;
+      for (const [thread, nowMs] of threadTimes(pid)) ranMs += nowMs - (before.get(thread) ?? 0);
+      const cpu = (ranMs * 1000) / (performance.now() - sinceMs);
+      return { ...starts[kind][0]!, cpu, memory: residentMegabytes(pid) };
+    });
+  } finally {
+    for (const broker of brokers.values()) await broker.remove();
+  }
+}
+
 export async function benchIdle({ size }: BenchOptions): Promise<BenchRow[]> {
   const idleMs = { smoke: 1000, quick: 10_000, full: 60_000 }[size];
-  const samples = await alternate(ROUNDS[size], async (kind) => {
-    // Nothing is in the process that a user's has not.
-    const broker = await startServer(kind, {}, { isProbed: false });
-    try {
-      await broker.stop();
-      const start = performance.now();
-      await broker.restart();
-      const startMs = performance.now() - start;
-      await sleep(SETTLE_MS);
-      const before = threadTimes(broker.pid);
-      await sleep(idleMs);
-      let ranMs = 0;
-      for (const [thread, nowMs] of threadTimes(broker.pid)) ranMs += nowMs - (before.get(thread) ?? 0);
-      const cpu = (ranMs * 1000) / idleMs;
-      return { start: startMs, cpu, memory: residentMegabytes(broker.pid) };
-    } finally {
-      await broker.remove();
-    }
-  });
+  const rounds = [];
+  for (let round = 0; round < ROUNDS[size]; round++) rounds.push(await idleRound(idleMs));
+  const samples = together(rounds);
   const { first, later } = await embeddedStarts();
   const memory = rowOf(samples, 'memory', { name: 'resident memory, idle', unit: 'MB' });
   return [

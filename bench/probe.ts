@@ -1,4 +1,4 @@
-// Loaded into a broker's process before its own code (node --import): measures how late the event loop is and writes it down whenever
+// Loaded into a broker's process before its own code (node --import probe.js?path=…): measures how late the event loop is and writes it down whenever
 // SIGUSR2 asks, as one JSON file in the last one's place. Then it goes on, or begins anew where there is a file `<path>.anew`, or rests
 // while there is one `<path>.paused`.
 //
@@ -8,7 +8,7 @@ import { existsSync, openSync, readSync, renameSync, writeFileSync } from 'node:
 import { isMainThread } from 'node:worker_threads';
 
 const RESOLUTION_MS = 10;
-const path = process.env['OTTLA_BENCH_PROBE'];
+const path = new URL(import.meta.url).searchParams.get('path');
 
 /** Processor time of this thread so far; without /proc, of the whole process. */
 function threadTimer(): () => number {
@@ -30,7 +30,7 @@ function percentile(values: number[], share: number): number {
   return values[Math.min(values.length - 1, Math.floor(values.length * share))] ?? 0;
 }
 
-if (path !== undefined && isMainThread) {
+if (path !== null && isMainThread) {
   const threadMs = threadTimer();
   // Not by `monitorEventLoopDelay`, which takes the time of a rest for a delay.
   let delays: number[] = [];

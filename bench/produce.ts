@@ -14,6 +14,7 @@ import {
   rehearse,
   residentMegabytes,
   rowOf,
+  SERVER_KINDS,
   startServer,
   together,
   withContenders,
@@ -176,7 +177,12 @@ const WARM_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, ful
 function judgedRound(workload: Workload, size: BenchSize, residentAfterBytes: number) {
   const bytes = BYTES[size];
   return withContenders({}, async (inTurn) => {
-    const cold = await inTurn(1, async (server) => ({ cold: await produceBytes(server, workload, bytes, runCold) }));
+    const firstRun = (run: RunClient) => async (server: Contender) => ({
+      cold: await produceBytes(server, workload, bytes, run),
+    });
+    const cold = await inTurn(1, firstRun(runCold), SERVER_KINDS);
+    // No row has the floor's first run, so it need not wait for a new virtual machine.
+    await inTurn(1, firstRun(runWarm), ['floor']);
     const warm = await inTurn(WARM_RUNS[size], (server) => warmRun(server, workload, bytes));
     const missingBytes = residentAfterBytes - (1 + WARM_RUNS[size]) * bytes;
     const fill = async (server: Contender) => {

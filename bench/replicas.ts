@@ -7,7 +7,7 @@ import { produceRecords, runProducer } from './produce.ts';
 import { profileArguments } from './profile.ts';
 import { alternate, ROUNDS, rowOf, startServer } from './side-by-side.ts';
 import { ThreeNodes } from './three-nodes.ts';
-import { cpuSeconds, cpuSecondsOf, noteProcess, residentMegabytes } from './watch.ts';
+import { cpuSeconds, newProbe, noteProcess, noteServing, residentMegabytes, restProbe } from './watch.ts';
 
 const RECORD_BYTES = 1024;
 const GIGABYTE = 1e9;
@@ -54,9 +54,16 @@ async function startBrokers(count: number, dataPath: string): Promise<Started> {
     const broker = await startServer('ottla', { 'num.partitions': '12' });
     return { bootstrap: broker.bootstrap, processIds: [broker.pid], stop: () => broker.remove() };
   }
-  const cluster = await ProcessCluster.startWith(profileArguments(), dataPath, count, '--topic', 'spread:12:1');
+  const probe = newProbe();
+  const nodeArguments = [...profileArguments(), ...probe.nodeArguments];
+  const cluster = await ProcessCluster.startWith(nodeArguments, dataPath, count, '--topic', 'spread:12:1');
   const processIds = Array.from({ length: count }, (_, index) => cluster.processId(index + 1));
-  return { bootstrap: cluster.bootstrap, processIds, stop: () => cluster.stop() };
+  for (const processId of processIds) await noteServing(processId, probe);
+  const stop = async () => {
+    for (const processId of processIds) await noteProcess('ottla', processId, probe);
+    await cluster.stop();
+  };
+  return { bootstrap: cluster.bootstrap, processIds, stop };
 }
 
 /** What more brokers bring on this machine, whose cores the clients use, too. */
@@ -69,11 +76,10 @@ export async function benchBrokers({ size }: BenchOptions): Promise<BenchRow[]> 
     try {
       const produce = () => produceRecords(bootstrap, 'spread', workload, { records });
       await produce();
+      for (const processId of processIds) await restProbe(processId, true);
       const before = sum(processIds.map(cpuSeconds));
-      // Of one broker it is known how late its loop is: not while it is measured.
-      const { result: rate } = await cpuSecondsOf(processIds[0]!, produce);
+      const rate = await produce();
       const cpu = ((sum(processIds.map(cpuSeconds)) - before) * GIGABYTE) / (records * RECORD_BYTES);
-      for (const processId of processIds) await noteProcess('ottla', processId, null);
       const name = `--brokers ${count}, 12 partitions, 1 KiB, acks=all`;
       rows.push({ name, value: rate, unit: 'records/s' }, { name: `${name}: CPU of them`, value: cpu, unit: 's/GB' });
     } finally {

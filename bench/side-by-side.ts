@@ -16,7 +16,7 @@ export { cpuSeconds, cpuSecondsOf, residentMegabytes } from './watch.ts';
 
 export type ServerKind = RunningBroker['kind'];
 
-const SERVER_KINDS: readonly ServerKind[] = ['apache', 'ottla'];
+export const SERVER_KINDS: readonly ServerKind[] = ['apache', 'ottla'];
 const CONTENDER_KINDS: readonly ContenderKind[] = [...SERVER_KINDS, 'floor'];
 let isAlone = false;
 const shippedJvmOptions = [
@@ -43,12 +43,7 @@ export async function startServer(
   }
   const probe = isProbed ? newProbe() : null;
   const nodeArguments = [...profileArguments(), ...(probe?.nodeArguments ?? [])];
-  const started = await startOttla({
-    ...options,
-    nodeArguments,
-    ...(probe === null ? {} : { environment: probe.environment }),
-  });
-  return watched(started, probe);
+  return watched(await startOttla({ ...options, nodeArguments }), probe);
 }
 
 /** One of the two servers, or what stands for the floor. */

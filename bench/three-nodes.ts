@@ -116,11 +116,7 @@ async function ottlaServer(probes: Map<number, Probe>): Promise<ClusterServer> {
       const probe = probes.get(nodeId) ?? newProbe();
       probes.set(nodeId, probe);
       const nodeArguments = [...profileArguments(), ...probe.nodeArguments];
-      const env = { ...process.env, ...probe.environment };
-      return startProcess(process.execPath, [...nodeArguments, mainPath, 'start', configPath], {
-        env,
-        ownSession: true,
-      });
+      return startProcess(process.execPath, [...nodeArguments, mainPath, 'start', configPath], { ownSession: true });
     },
   };
 }

@@ -5,7 +5,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { RunningBroker } from '../test/support/brokers.ts';
 import { temporaryFolder } from '../test/support/processes.ts';
 import type { BenchRow } from './bench.ts';
@@ -58,10 +57,9 @@ let probes = 0;
 /** Of the processes that run, those with one. */
 const probeOf = new Map<number, Probe>();
 
-/** Of one process of a broker. */
+/** Of the process of a broker, or of several that are asked one after the other. */
 export interface Probe {
   readonly nodeArguments: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
   /** Since it was told to `forget`; null where the process does not answer, or has rested since. */
   take(pid: number): Promise<LoopTimes | null>;
   /** What was measured so far was the start. */
@@ -73,10 +71,9 @@ export interface Probe {
 export function newProbe(): Probe {
   const folder = temporaryFolder('bench-probe');
   const path = join(folder.path, String(++probes));
-  const module = pathToFileURL(fileURLToPath(new URL('./probe.js', import.meta.url))).href;
+  const module = new URL(`./probe.js?${new URLSearchParams({ path })}`, import.meta.url).href;
   const probe: Probe = {
     nodeArguments: ['--import', module],
-    environment: { OTTLA_BENCH_PROBE: path },
     async take(pid) {
       rmSync(path, { force: true });
       if (!isAlive(pid)) return null;
@@ -156,14 +153,17 @@ export async function noteProcess(kind: Seen['kind'], pid: number, probe: Probe 
   });
 }
 
-/** The same broker, whose processes are noted when they end. With a probe, what it measured so far is forgotten: that was the start. */
+/** The process with this probe serves: what was measured so far was its start, and is forgotten. */
+export async function noteServing(pid: number, probe: Probe | null): Promise<void> {
+  if (probe === null) return;
+  probeOf.set(pid, probe);
+  await probe.forget(pid);
+}
+
+/** The same broker, whose processes are noted when they end. */
 export async function watched(broker: RunningBroker, probe: Probe | null): Promise<RunningBroker> {
   const note = (): Promise<void> => noteProcess(broker.kind, broker.pid, probe);
-  const serving = async (): Promise<void> => {
-    if (probe === null) return;
-    probeOf.set(broker.pid, probe);
-    await probe.forget(broker.pid);
-  };
+  const serving = (): Promise<void> => noteServing(broker.pid, probe);
   await serving();
   return {
     kind: broker.kind,

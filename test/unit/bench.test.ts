@@ -38,6 +38,12 @@ describe('the lines that say where the project has to get', () => {
     expect(line.row?.value).toBe(60);
   });
 
+  test('a bench with a line of its own for that delay is told there', () => {
+    const row = (value: number): BenchRow => ({ name: 'x: event-loop delay p99.9', value, unit: 'ms', target: 50 });
+    const lines = judge([result('a', row(7)), result('cluster-partitions', row(60))]).filter(({ row }) => row !== null);
+    expect(lines.map((line) => wordsOf(line).verdict)).toEqual(['pass', 'falls short']);
+  });
+
   test('a line whose bench did not run is not measured', () => {
     expect(wordsOf(judged('idle CPU', result('produce'))).verdict).toBe('not measured');
   });
