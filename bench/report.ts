@@ -16,12 +16,19 @@ const END = '<!-- generated: end -->';
 
 export function writeReport(folder: string): void {
   // A smoke run measures nothing.
-  const results = readResults(folder).filter(({ size }) => size !== 'smoke');
-  if (results.length === 0) throw new Error(`no results in ${folder}`);
+  const renewed = readResults(folder).filter(({ size }) => size !== 'smoke');
+  if (renewed.length === 0) throw new Error(`no results in ${folder}`);
+  const results = withEarlier(renewed, readLastRun());
   for (const result of results) writeResult(join(baselinesPath, `${result.bench}.json`), { ...result, raw: [] });
   writeFileSync(lastRunPath, `${JSON.stringify(results, null, 2)}\n`);
   writeFileSync(pagePath, withTables(readFileSync(pagePath, 'utf8'), results));
   console.log('docs/benchmarks.md, bench/last-run.json and bench/baselines are of this run now.');
+}
+
+/** A bench that was not run again keeps its last result, and so what fell short in it. By name. */
+export function withEarlier(renewed: readonly Result[], earlier: readonly Result[]): Result[] {
+  const byBench = new Map([...earlier, ...renewed].map((result) => [result.bench, result]));
+  return [...byBench.values()].sort((a, b) => (a.bench < b.bench ? -1 : 1));
 }
 
 export function readLastRun(): Result[] {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { type BenchRow, median } from '../../bench/bench.ts';
 import { goals, judge, lossesOf, wordsOf } from '../../bench/goals.ts';
-import { pagePath, readLastRun, withTables } from '../../bench/report.ts';
+import { pagePath, readLastRun, withEarlier, withTables } from '../../bench/report.ts';
 import { isWorse, type Result } from '../../bench/results.ts';
 
 function result(bench: string, ...rows: BenchRow[]): Result {
@@ -83,6 +83,11 @@ describe('docs/benchmarks.md', () => {
 
   test('its tables are those of bench/last-run.json (npm run bench -- report)', () => {
     expect(withTables(page, readLastRun())).toBe(page);
+  });
+
+  test('a bench that was not run again stays in it', () => {
+    const [idle, soak] = [{ ...result('idle'), seconds: 2 }, result('soak')];
+    expect(withEarlier([idle], [soak, result('idle')])).toEqual([idle, soak]);
   });
 
   test('its tables are replaced, and nothing else', () => {
