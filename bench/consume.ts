@@ -3,7 +3,7 @@ import type { BenchOptions, BenchRow, BenchSize } from './bench.ts';
 import type { Contender } from './floor.ts';
 import { type RunClient, runCold, runWarm } from './java-clients.ts';
 import { produceRecords } from './produce.ts';
-import { cpuSecondsOf, floorRateRows, floorRows, ROUNDS, rowOf, withContenders } from './side-by-side.ts';
+import { cpuSecondsOf, floorRateRows, floorRows, ROUNDS, rowOf, together, withContenders } from './side-by-side.ts';
 
 const RECORD_BYTES = 1024;
 const GIGABYTE = 1e9;
@@ -15,6 +15,8 @@ const WARM_UP_RUNS: Readonly<Record<BenchSize, { start: number; tail: number }>>
 };
 /** Of a warm broker, from the start: one takes half a second of processor time, and the next may take a third more or less. */
 const START_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 5, full: 9 };
+/** At the tail, for Ottla and the floor: they are closer to each other than two runs of one of them. Apache Kafka has `ROUNDS`. */
+const TAIL_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, full: 3 };
 const workload = { recordBytes: RECORD_BYTES, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 /** For the log that is read from its start: large, or a consumer that comes and goes costs more than what it reads, and soon there. */
 const filling = { ...workload, batchBytes: 131_072 } as const;
@@ -64,7 +66,10 @@ export async function benchConsume({ size }: BenchOptions): Promise<BenchRow[]> 
     await inTurn(WARM_UP_RUNS[size].tail, async (server) => ({
       warmUp: await follow(server, Math.ceil(atTail / 2), runWarm),
     }));
-    return { start, tail: await inTurn(ROUNDS[size], (server) => measured(server, atTail, follow)) };
+    const tailRun = (server: Contender) => measured(server, atTail, follow);
+    const ofAll = await inTurn(ROUNDS[size], tailRun);
+    const further = await inTurn(TAIL_RUNS[size] - ROUNDS[size], tailRun, ['ottla', 'floor']);
+    return { start, tail: together([ofAll, further]) };
   });
   const startCpu = 'consume 1 KiB from the start: broker CPU';
   const tailCpu = 'producer and consumer at the tail: broker CPU';

@@ -20,7 +20,7 @@ const UNLOADED_ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 
 const LONG_WARM_UP: Readonly<Record<BenchSize, number>> = { smoke: 150, quick: 20_000, full: 50_000 };
 const OFFICIAL_RECORDS: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 1500, full: 20_000 };
 const LOAD_RECORDS_PER_SECOND = 50_000;
-const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 5, quick: 9, full: 40 };
+const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 9, quick: 15, full: 60 };
 const LOAD_SECONDS_MAX = 600;
 /** For producer and server to compile what the load needs. Not every server has reached its rate by then. */
 const LOAD_SETTLE_MS = 4000;
@@ -37,12 +37,9 @@ async function quantiles(
   return figures;
 }
 
-/** The same while a producer sends 50 MB/s, or what the server takes of it; that, in MB/s, is the last of the four figures. */
-async function quantilesBesideLoad(
-  broker: RunningBroker,
-  counts: { records: number; warmUp: number },
-  loadSeconds: number,
-) {
+/** The quantiles and the official average while a producer sends 50 MB/s, or what the server takes of it: `traffic`, in MB/s. */
+async function measureBesideLoad(broker: RunningBroker, size: BenchSize) {
+  const counts = COUNTS[size].besideLoad;
   const send = (seconds: number): Promise<number> =>
     produceRecords(broker.bootstrap, 'traffic', load, {
       records: seconds * LOAD_RECORDS_PER_SECOND,
@@ -53,14 +50,15 @@ async function quantilesBesideLoad(
   const measure = async () => {
     await sleep(LOAD_SETTLE_MS);
     const [startMs, first] = [performance.now(), await endOffset()];
-    const measured = await quantiles(broker, 'loaded', counts);
+    const [p50, p99, p999] = await quantiles(broker, 'loaded', counts);
+    const loadedAverage = await officialAverage(broker, counts.warmUp);
     const last = await endOffset();
-    const megabytesPerSecond = ((last - first) * load.recordBytes) / 1000 / (performance.now() - startMs);
-    return { last, figures: [...measured, megabytesPerSecond] };
+    const traffic = ((last - first) * load.recordBytes) / 1000 / (performance.now() - startMs);
+    return { last, figures: { loadedP50: p50!, loadedP99: p99!, loadedP999: p999!, loadedAverage, traffic } };
   };
   await createTopic(broker, 'traffic', {});
   // The tool cannot be told to stop, so it is asked for more until its load outlasts what is measured.
-  for (let seconds = loadSeconds; seconds <= LOAD_SECONDS_MAX; seconds *= 2) {
+  for (let seconds = LOAD_SECONDS[size]; seconds <= LOAD_SECONDS_MAX; seconds *= 2) {
     const [{ last, figures }] = await Promise.all([measure(), send(seconds)]);
     if (last < (await endOffset())) return figures;
     noteRaw('not counted: the load had ended before that');
@@ -68,7 +66,7 @@ async function quantilesBesideLoad(
   throw new Error(`the latencies beside a load took more than ${LOAD_SECONDS_MAX} s`);
 }
 
-/** The average that kafka-e2e-latency prints, in milliseconds. */
+/** The average that kafka-e2e-latency prints, in microseconds. */
 async function officialAverage({ bootstrap }: RunningBroker, records: number): Promise<number> {
   const printed = await runCold('org.apache.kafka.tools.EndToEndLatency', [
     ...['--bootstrap-server', bootstrap, '--topic', 'official', '--num-records', String(records)],
@@ -76,7 +74,7 @@ async function officialAverage({ bootstrap }: RunningBroker, records: number): P
   ]);
   const average = /Avg latency: ([\d.]+) ms/.exec(printed)?.[1];
   if (average === undefined) throw new Error(`not an average: ${printed}`);
-  return Number(average);
+  return 1000 * Number(average);
 }
 
 async function measureUnloaded(broker: RunningBroker, size: BenchSize) {
@@ -85,13 +83,12 @@ async function measureUnloaded(broker: RunningBroker, size: BenchSize) {
 }
 
 async function measureAll(broker: RunningBroker, size: BenchSize) {
-  const { unloaded, besideLoad } = COUNTS[size];
+  const { unloaded } = COUNTS[size];
   const first = await measureUnloaded(broker, size);
-  const average = 1000 * (await officialAverage(broker, OFFICIAL_RECORDS[size]));
+  const average = await officialAverage(broker, OFFICIAL_RECORDS[size]);
   const warmUp = LONG_WARM_UP[size] - unloaded.warmUp - unloaded.records;
   const [warmP50, warmP99] = await quantiles(broker, 'warm', { records: unloaded.records, warmUp });
-  const [p50, p99, p999, traffic] = await quantilesBesideLoad(broker, besideLoad, LOAD_SECONDS[size]);
-  const loaded = { loadedP50: p50!, loadedP99: p99!, loadedP999: p999!, traffic: traffic! };
+  const loaded = await measureBesideLoad(broker, size);
   return { ...first, average, warmP50: warmP50!, warmP99: warmP99!, ...loaded };
 }
 
@@ -132,6 +129,7 @@ export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> 
     rowOf(samples, 'loadedP50', { name: 'end to end beside a load: p50', unit }),
     rowOf(samples, 'loadedP99', { name: 'end to end beside a load: p99', unit }),
     rowOf(samples, 'loadedP999', { name: 'end to end beside a load: p99.9', unit }),
+    rowOf(samples, 'loadedAverage', { name: 'kafka-e2e-latency beside a load: average', unit }),
     rowOf(samples, 'traffic', { name: 'end to end beside a load: that load, of 50 MB/s', unit: 'MB/s' }),
   ];
 }

@@ -14,7 +14,7 @@ const START_MS_MAX = 5000;
 const IDLE_MS = 2000;
 const POLL_MS = 50;
 
-/** Waits until every partition has a leader that serves. */
+/** Waits until Metadata names a leader for every partition. */
 async function allLed(broker: RunningBroker, partitions: number): Promise<void> {
   for (;;) {
     const answer = await request(broker, 'Metadata', 12, {

@@ -4,11 +4,11 @@ import { startProgram } from './java-clients.ts';
 import { cpuSecondsOf, floorRateRows, rowOf, withContenders } from './side-by-side.ts';
 
 const PRODUCERS = 200;
-/** `records`: of each producer in each run. */
+/** `records`: of each producer in each run. Two runs of one server may differ by a third, so there are many. */
 const SIZES = {
   smoke: { records: 5, warmUpRuns: 0, runs: 1 },
-  quick: { records: 125, warmUpRuns: 2, runs: 5 },
-  full: { records: 1000, warmUpRuns: 2, runs: 5 },
+  quick: { records: 125, warmUpRuns: 2, runs: 9 },
+  full: { records: 1000, warmUpRuns: 2, runs: 9 },
 };
 /**
  * Callers wait for what is compiled. In the background the compiler is one of two hundred threads that want a core, and is not done for
