@@ -8,7 +8,7 @@ import { runOrThrow, startProcess } from '../test/support/processes.ts';
 import { runStorageTool } from './java-clients.ts';
 import { isProfiling, profileArguments } from './profile.ts';
 import { javaOfServer, type ServerKind } from './side-by-side.ts';
-import { newProbe, noteProcess, type Probe } from './watch.ts';
+import { newProbe, noteProcess, noteServing, type Probe } from './watch.ts';
 
 /** Whoever is killed while it stops has more to do at its next start. */
 const STOP_TIMEOUT_MS = 180_000;
@@ -102,7 +102,7 @@ export class ThreeNodes {
   }
 
   async #forgetStart(nodeIds: readonly number[]): Promise<void> {
-    for (const nodeId of nodeIds) await this.#probes.get(nodeId)?.forget(this.processId(nodeId));
+    for (const nodeId of nodeIds) await noteServing(this.processId(nodeId), this.#probes.get(nodeId) ?? null);
   }
 }
 
