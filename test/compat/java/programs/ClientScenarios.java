@@ -34,7 +34,6 @@ import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -466,15 +465,11 @@ public final class ClientScenarios {
       s.attempt("woken while it waits", () -> one.poll(Duration.ofSeconds(20)));
       waker.join();
       one.wakeup();
-      if (s.protocol.equals("classic")) {
-        s.attempt("woken before a commit", one::commitSync);
-      } else {
-        try {
-          one.commitSync();
-        } catch (WakeupException tooEarly) {
-          // This client sends the commit before it looks whether somebody woke it: one that is answered by then succeeds.
-        }
-      }
+      // The new client sends a commit before it looks whether somebody woke it. One that is answered by then succeeds, and the wakeup is kept for the next.
+      int commits = s.protocol.equals("classic") ? 1 : 100;
+      s.attempt("woken before a commit", () -> {
+        for (int i = 0; i < commits; i++) one.commitSync();
+      });
       s.attempt("the next commit", one::commitSync);
       s.say("%s", calls.seen);
       // Not asked of the consumer: the classic one answers with what a poll that was woken had asked for before.
