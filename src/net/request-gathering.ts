@@ -28,9 +28,12 @@ export interface RequestGatheringOptions {
   readonly nextTurn: (action: () => void) => void;
 }
 
-/** Between two looks at the traffic; sooner while nothing gathers, or a burst would be over before it is noticed. */
+/** Between two looks at the traffic. */
 const LOOK_MS = 250;
-const FIRST_LOOK_MS = 100;
+/** While nothing gathers, or a burst would be over before it is noticed. */
+const EARLY_LOOK_MS = 25;
+/** In a row, that find a core idle. The first tells little: it is of all the time since the last burst. */
+const EARLY_LOOKS_MAX = 4;
 /** A turn with as many requests, or bytes, has been worth its wake-up. */
 const TURN_REQUESTS = 16;
 const TURN_BYTES = 60_000;
@@ -40,6 +43,8 @@ const CROWD_REQUESTS_PER_MS_MIN = 2;
 const CROWD_CLIENTS_COUNTED = 256;
 const CROWD_SHARE_OF_ROUND = 0.25;
 const CROWD_SLEEP_MS_MAX = 1;
+/** In a row, with less than half of what a sleep should bring: the crowd has left, and who stays need not wait for it. */
+const THIN_ROUNDS_MAX = 4;
 /** Of one client in a row, in one turn: it has room for two more while the broker sleeps. Producers have five under way at most. */
 const STREAM_DEPTH_MIN = 3;
 const STREAM_REQUESTS_PER_MS_MIN = 0.5;
@@ -69,7 +74,8 @@ class Traffic {
   plan(elapsedMs: number): Plan {
     const requestsPerMs = this.#requests / elapsedMs;
     if (this.#clients.size >= CROWD_CLIENTS_MIN && requestsPerMs >= CROWD_REQUESTS_PER_MS_MIN) {
-      return { kind: 'crowd', roundMs: (this.#clients.size * CROWD_SHARE_OF_ROUND) / requestsPerMs };
+      const roundMs = (this.#clients.size * CROWD_SHARE_OF_ROUND) / requestsPerMs;
+      return { kind: 'crowd', roundMs, roundClientsMin: (requestsPerMs * Math.min(roundMs, CROWD_SLEEP_MS_MAX)) / 2 };
     }
     const streams = new Set<object>();
     for (const [client, { requests, depth }] of this.#clients) {
@@ -83,7 +89,7 @@ class Traffic {
 /** Until the next look. */
 type Plan =
   | { readonly kind: 'none' }
-  | { readonly kind: 'crowd'; readonly roundMs: number }
+  | { readonly kind: 'crowd'; readonly roundMs: number; readonly roundClientsMin: number }
   | { readonly kind: 'streams'; readonly streams: ReadonlySet<object>; readonly sleepMs: number };
 
 export class RequestGathering {
@@ -91,6 +97,7 @@ export class RequestGathering {
   #traffic = new Traffic();
   #plan: Plan = { kind: 'none' };
   #lookedMs = 0;
+  #looksAtIdleCore = 0;
   #sleepsEarned = 0;
   #requestsOfTurn = 0;
   #bytesOfTurn = 0;
@@ -100,7 +107,9 @@ export class RequestGathering {
   /** Somebody in this turn sends no stream, and may have the next request ready as soon as this one is answered. */
   #hasOtherClient = false;
   #nextRoundMs = 0;
+  #clientsOfRound = 0;
   #bytesOfRound = 0;
+  #thinRounds = 0;
   readonly #inNextRound = together((serveAll) => this.#options.nextTurn(() => this.#awaitRound(serveAll)));
 
   readonly #endTurn = (): void => {
@@ -134,6 +143,7 @@ export class RequestGathering {
 
   readonly gather: Gather = (bytes, serve) => {
     if (this.#plan.kind !== 'crowd') return serve();
+    this.#clientsOfRound++;
     this.#bytesOfRound += bytes;
     this.#inNextRound(serve);
   };
@@ -141,14 +151,24 @@ export class RequestGathering {
   #awaitRound(serveAll: () => void): void {
     const { clock, machine, nextTurn } = this.#options;
     const begin = (): void => {
-      this.#nextRoundMs = clock.monotonicMs() + (this.#plan.kind === 'crowd' ? this.#plan.roundMs : 0);
-      this.#bytesOfRound = 0;
+      this.#planNextRound();
       serveAll();
     };
     const sleepMs = Math.min(this.#nextRoundMs - clock.monotonicMs(), CROWD_SLEEP_MS_MAX);
     if (sleepMs > 0 && this.#bytesOfRound < TURN_BYTES) machine.sleep(sleepMs);
     // What has come meanwhile is read first.
     nextTurn(begin);
+  }
+
+  #planNextRound(): void {
+    const plan = this.#plan;
+    if (plan.kind === 'crowd') {
+      this.#nextRoundMs = this.#options.clock.monotonicMs() + plan.roundMs;
+      this.#thinRounds = this.#clientsOfRound < plan.roundClientsMin ? this.#thinRounds + 1 : 0;
+      if (this.#thinRounds === THIN_ROUNDS_MAX) this.#follow({ kind: 'none' });
+    }
+    this.#clientsOfRound = 0;
+    this.#bytesOfRound = 0;
   }
 
   #requested(client: object, bytes: number): void {
@@ -169,12 +189,19 @@ export class RequestGathering {
 
   #look(): void {
     const { clock, machine } = this.#options;
-    const nowMs = clock.monotonicMs();
-    const elapsedMs = nowMs - this.#lookedMs;
-    if (elapsedMs < (this.#plan.kind === 'none' ? FIRST_LOOK_MS : LOOK_MS)) return;
+    const elapsedMs = clock.monotonicMs() - this.#lookedMs;
+    const isEarly = this.#plan.kind === 'none' && this.#looksAtIdleCore < EARLY_LOOKS_MAX;
+    if (elapsedMs < (isEarly ? EARLY_LOOK_MS : LOOK_MS)) return;
     const plan = this.#traffic.plan(elapsedMs);
-    this.#plan = plan.kind === 'none' || machine.isBusy() ? plan : { kind: 'none' };
-    this.#lookedMs = nowMs;
+    const isCoreIdle = plan.kind !== 'none' && !machine.isBusy();
+    this.#looksAtIdleCore = isCoreIdle ? this.#looksAtIdleCore + 1 : 0;
+    this.#follow(isCoreIdle ? { kind: 'none' } : plan);
+  }
+
+  #follow(plan: Plan): void {
+    this.#plan = plan;
+    this.#lookedMs = this.#options.clock.monotonicMs();
     this.#traffic = new Traffic();
+    this.#thinRounds = 0;
   }
 }

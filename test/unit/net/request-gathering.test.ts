@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Peer } from '../../../src/net/connection.ts';
 import { RequestGathering } from '../../../src/net/request-gathering.ts';
 
@@ -9,16 +9,16 @@ interface Load {
   readonly senders: (turn: number) => number[];
   readonly turnMs?: number;
   readonly requestBytes?: number;
-  readonly isBusy?: boolean;
+  readonly isBusy?: () => boolean;
 }
 
 /** Gives each sleep of the thread, and the turns in which each request came and was served. */
-function runUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = true }: Load) {
+function runUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = () => true }: Load) {
   let turn = 0;
   const sleeps: { turn: number; ms: number }[] = [];
   const atEnd: (() => void)[] = [];
   const gathering = new RequestGathering({
-    machine: { isBusy: () => isBusy, sleep: (ms) => sleeps.push({ turn, ms }) },
+    machine: { isBusy, sleep: (ms) => sleeps.push({ turn, ms }) },
     clock: { nowMs: () => turn * turnMs, monotonicMs: () => turn * turnMs },
     nextTurn: (action) => atEnd.push(action),
   });
@@ -69,8 +69,27 @@ test('who stays when the crowd has left is soon served at once again', () => {
   expect(served.findLast(({ came, turn }) => turn > came)?.turn).toBeLessThan(2000);
 });
 
+test('the last of a crowd waits for a few rounds only', () => {
+  const { sleeps } = runUnder({ senders: (turn) => oneAfterAnother(200, turn < 1000 ? 8 : 1)(turn) });
+  const afterCrowd = sleeps.filter(({ turn }) => turn > 1000 && turn < 1040);
+  expect(afterCrowd.length).toBeGreaterThan(0);
+  expect(afterCrowd.length).toBeLessThanOrEqual(5);
+});
+
+test('a crowd that comes to an idle machine has its rounds within 60 ms', () => {
+  let looks = 0;
+  const [first] = sleepsUnder({ senders: oneAfterAnother(200, 2), isBusy: () => looks++ > 0 });
+  expect(first!.turn * 0.5).toBeLessThan(60);
+});
+
+test('a machine that keeps a core idle beside a crowd is seldom asked', () => {
+  const isBusy = vi.fn(() => false);
+  runUnder({ senders: oneAfterAnother(200, 2), isBusy });
+  expect(isBusy.mock.calls.length).toBeLessThan(20);
+});
+
 test('nobody waits where a core is idle, where few ask, or where a turn is worth its wake-up', () => {
-  expect(sleepsUnder({ senders: oneAfterAnother(200, 2), isBusy: false })).toEqual([]);
+  expect(sleepsUnder({ senders: oneAfterAnother(200, 2), isBusy: () => false })).toEqual([]);
   expect(sleepsUnder({ senders: oneAfterAnother(10, 2) })).toEqual([]);
   expect(sleepsUnder({ senders: oneAfterAnother(200, 60) })).toEqual([]);
   expect(sleepsUnder({ senders: oneAfterAnother(200, 2), requestBytes: 32_768 })).toEqual([]);
@@ -86,7 +105,7 @@ test('requests of a producer that sends ahead gather for as long as two take to 
 test.each<[string, Load]>([
   ['waits for each answer', { senders: producer(1) }],
   ['has only two requests under way', { senders: producer(2, 2) }],
-  ['leaves a core idle', { senders: producer(3), isBusy: false }],
+  ['leaves a core idle', { senders: producer(3), isBusy: () => false }],
   ['sends seldom', { senders: producer(3), turnMs: 5 }],
   ['sends large requests', { senders: producer(3), requestBytes: 131_072 }],
   ['has the next request there already', { senders: () => [0, 0, 0] }],
