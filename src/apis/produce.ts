@@ -111,28 +111,27 @@ function append(
   context: RequestContext,
   entries: readonly AppendEntry[],
 ): Appended[] | Promise<Appended[]> {
-  return inTurns(appendSteps(services, request, context, entries), services.turns);
+  const appendSome = (some: readonly AppendEntry[]): Appended =>
+    services.partitions.append({
+      acks: request.acks,
+      produceVersion: context.apiVersion,
+      timeoutMs: request.timeoutMs,
+      internalTopicsAllowed: context.clientId === adminClientId,
+      nowMs: context.receivedAtMs,
+      entries: some,
+    });
+  if (entries.length <= entriesPerLook) return [appendSome(entries)];
+  return inTurns(appendSteps(entries, appendSome), services.turns);
 }
 
 function* appendSteps(
-  { partitions }: ProduceServices,
-  request: ProduceRequest,
-  context: RequestContext,
   entries: readonly AppendEntry[],
+  appendSome: (some: readonly AppendEntry[]) => Appended,
 ): Steps<Appended[]> {
   const appended: Appended[] = [];
   for (let start = 0; start < entries.length; start += entriesPerLook) {
     if (start > 0) yield;
-    appended.push(
-      partitions.append({
-        acks: request.acks,
-        produceVersion: context.apiVersion,
-        timeoutMs: request.timeoutMs,
-        internalTopicsAllowed: context.clientId === adminClientId,
-        nowMs: context.receivedAtMs,
-        entries: entries.slice(start, start + entriesPerLook),
-      }),
-    );
+    appended.push(appendSome(entries.slice(start, start + entriesPerLook)));
   }
   return appended;
 }

@@ -315,8 +315,9 @@ export class ProducerState {
     }
     const attributes = batch.attributes(buffer, position);
     const control = batch.isControl(attributes);
-    if (origin === 'client' && !control) {
-      const baseSequence = batch.baseSequence(buffer, position);
+    const baseSequence = batch.baseSequence(buffer, position);
+    // The next in sequence is no duplicate, and with hundreds of producers their earlier batches are not in the processor's caches.
+    if (origin === 'client' && !control && baseSequence !== entry.lastSequence + 1) {
       const lastSequence = batch.lastSequence(buffer, position);
       const found = entry.findDuplicate(producerEpoch, baseSequence, lastSequence);
       if (found !== null) return { kind: 'duplicate', batch: found };

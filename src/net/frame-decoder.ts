@@ -153,7 +153,7 @@ export class FrameDecoder {
     const chunk = this.#chunks[0];
     if (chunk !== undefined && this.#position >= chunk.length) {
       this.#position = 0;
-      if (this.#chunks.length === 1) this.#chunks = [];
+      if (this.#chunks.length === 1) this.#chunks.pop();
       else this.#chunks.shift();
     }
   }
