@@ -17,10 +17,10 @@ import { runClusterMember } from './node/cluster-member.ts';
 import { type FormatCommand, parseCommandLine, type StartCommand, type WaitCommand } from './node/command-line.ts';
 import { FormatError } from './node/format.ts';
 import { formatNode } from './node/format-command.ts';
-import { tuneGarbageCollection } from './node/garbage-collection.ts';
 import { createLogger, openOutput, STDERR, STDOUT } from './node/logger.ts';
 import { ownMachine } from './node/machine.ts';
 import { StartError } from './node/node-options.ts';
+import { prepareForLoad } from './node/own-process.ts';
 import { systemPlatform } from './node/platform.ts';
 import { onStopSignals } from './node/stop-signals.ts';
 import { WantedTopicError } from './node/topic-service.ts';
@@ -97,7 +97,7 @@ async function startBroker(command: StartCommand): Promise<void> {
   openOutput(STDERR).write(`${banner(node)}\n`);
   const { advertised } = node;
   systemTimer.schedule(FIRST_ANSWERS_MS, () => {
-    tuneGarbageCollection();
+    prepareForLoad();
     void warnOfUnknownHosts(advertised, logger);
   });
 }

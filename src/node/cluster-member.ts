@@ -9,9 +9,9 @@ import { systemTimer } from '../base/system.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
 import { Node } from '../node.ts';
 import type { FormatOptions } from './format.ts';
-import { tuneGarbageCollection } from './garbage-collection.ts';
 import { createLogger } from './logger.ts';
 import { ownMachine } from './machine.ts';
+import { prepareForLoad } from './own-process.ts';
 import { systemPlatform } from './platform.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';
 
@@ -121,7 +121,7 @@ async function start(member: MemberStart): Promise<Node> {
     platform: { ...systemPlatform, machine: ownMachine() },
     onFatal: () => process.exit(1),
   });
-  tuneGarbageCollection();
+  prepareForLoad();
   return node;
 }
 

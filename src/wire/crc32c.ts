@@ -114,8 +114,8 @@ function overLane(crc: number): number {
   );
 }
 
-/** Whether the native library is there. Loads it. */
-export function hasNativeCrc32c(): boolean {
+/** Now, and not when much input has come. False where the platform has no native library. */
+export function loadNativeCrc32c(): boolean {
   if (native === undefined) native = loadNative();
   return native !== null;
 }
