@@ -1,4 +1,5 @@
-// What `ottla` tells somebody who has started it.
+// What `ottla` tells somebody who has started it, and what it does before anybody asks.
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { ottlaMainPath } from '../../support/brokers.ts';
 import { until } from '../../support/process-cluster.ts';
@@ -19,6 +20,16 @@ test('clients that are sent to an unknown host are warned of', async () => {
   try {
     await until(() => broker.output().includes('clients are sent to a host that this machine does not know'));
     expect(broker.output()).toMatch(/^ +advertised +PLAINTEXT:\/\/broker\.invalid:9092$/m);
+  } finally {
+    await broker.stop();
+  }
+});
+
+test.runIf(process.platform === 'linux')('the native CRC-32C is loaded before any record has come', async () => {
+  const broker = startProcess(process.execPath, [ottlaMainPath(), '--port', '0', '--ephemeral']);
+  try {
+    const mapped = () => readFileSync(`/proc/${broker.child.pid}/maps`, 'utf8');
+    await expect.poll(mapped, { timeout: 20_000 }).toMatch(/crc32.*\.node/);
   } finally {
     await broker.stop();
   }
