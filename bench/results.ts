@@ -90,7 +90,8 @@ export function compare(folder: string): boolean {
       if (!isWorse(row, then)) continue;
       worse++;
       const [before, now] = judged(then, row);
-      console.log(`  ${row.name}: ${before.toFixed(2)} → ${now.toFixed(2)}`);
+      const unit = ratioOf(then) === null || ratioOf(row) === null ? row.unit : '× Apache Kafka';
+      console.log(`  ${row.name}: ${before.toFixed(2)} → ${now.toFixed(2)} ${unit}`);
     }
   }
   console.log(`${worse} of ${compared} figures are worse than the baseline.`);
