@@ -91,5 +91,5 @@ async function measure(partitions: number, rounds: number): Promise<BenchRow[]> 
 export async function benchPartitions({ size }: BenchOptions): Promise<BenchRow[]> {
   if (size === 'smoke') return measure(100, 1);
   const many = await measure(MANY, size === 'quick' ? 1 : 2);
-  return size === 'quick' ? many : [...(await measure(1000, ROUNDS[size])), ...many];
+  return [...(await measure(1000, ROUNDS[size])), ...many];
 }
