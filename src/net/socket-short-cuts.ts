@@ -31,7 +31,7 @@ function push(this: Socket, chunk: Buffer | null): boolean {
 function writeAtOnce(this: Socket & { readonly descriptor: number }, chunk: Buffer): number {
   if (this.descriptor < 0 || !this.writable || this.writableLength > 0 || this.writableCorked > 0) return 0;
   try {
-    return writeSync(this.descriptor, chunk);
+    return writeSync(this.descriptor, chunk, 0, chunk.length);
   } catch {
     // Full, or broken: the stream waits, or finds that out, too.
     return 0;
