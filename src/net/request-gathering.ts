@@ -57,6 +57,8 @@ const SLEEPS_EARNED_MAX = 32;
 /** What came between two looks. */
 class Traffic {
   #requests = 0;
+  /** Times that a client came with Produce, of which alone rounds consist. */
+  producers = 0;
   readonly #clients = new Map<object, { requests: number; depth: number }>();
 
   /** `placeInRow`: 1 unless it came right behind others of this client. */
@@ -75,7 +77,8 @@ class Traffic {
     const requestsPerMs = this.#requests / elapsedMs;
     if (this.#clients.size >= CROWD_CLIENTS_MIN && requestsPerMs >= CROWD_REQUESTS_PER_MS_MIN) {
       const roundMs = (this.#clients.size * CROWD_SHARE_OF_ROUND) / requestsPerMs;
-      return { kind: 'crowd', roundMs, roundClientsMin: (requestsPerMs * Math.min(roundMs, CROWD_SLEEP_MS_MAX)) / 2 };
+      const producersOfSleep = (this.producers / elapsedMs) * Math.min(roundMs, CROWD_SLEEP_MS_MAX);
+      return { kind: 'crowd', roundMs, roundClientsMin: producersOfSleep / 2 };
     }
     const streams = new Set<object>();
     for (const [client, { requests, depth }] of this.#clients) {
@@ -142,6 +145,7 @@ export class RequestGathering {
   }
 
   readonly gather: Gather = (bytes, serve) => {
+    this.#traffic.producers++;
     if (this.#plan.kind !== 'crowd') return serve();
     this.#clientsOfRound++;
     this.#bytesOfRound += bytes;
@@ -194,7 +198,9 @@ export class RequestGathering {
     if (elapsedMs < (isEarly ? EARLY_LOOK_MS : LOOK_MS)) return;
     const plan = this.#traffic.plan(elapsedMs);
     const isCoreIdle = plan.kind !== 'none' && !machine.isBusy();
-    this.#looksAtIdleCore = isCoreIdle ? this.#looksAtIdleCore + 1 : 0;
+    if (!isCoreIdle) this.#looksAtIdleCore = 0;
+    // An early look has few of the system's ticks to go by, and may take a machine for busy that is not. A long one settles it.
+    else this.#looksAtIdleCore = isEarly ? this.#looksAtIdleCore + 1 : EARLY_LOOKS_MAX;
     this.#follow(isCoreIdle ? { kind: 'none' } : plan);
   }
 

@@ -9,16 +9,19 @@ interface Load {
   readonly senders: (turn: number) => number[];
   readonly turnMs?: number;
   readonly requestBytes?: number;
-  readonly isBusy?: () => boolean;
+  /** `turn`: in which it is asked. */
+  readonly isBusy?: (turn: number) => boolean;
+  /** Those from this number on send something else than Produce. */
+  readonly producers?: number;
 }
 
 /** Gives each sleep of the thread, and the turns in which each request came and was served. */
-function runUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = () => true }: Load) {
+function runUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = () => true, producers = 200 }: Load) {
   let turn = 0;
   const sleeps: { turn: number; ms: number }[] = [];
   const atEnd: (() => void)[] = [];
   const gathering = new RequestGathering({
-    machine: { isBusy, sleep: (ms) => sleeps.push({ turn, ms }) },
+    machine: { isBusy: () => isBusy(turn), sleep: (ms) => sleeps.push({ turn, ms }) },
     clock: { nowMs: () => turn * turnMs, monotonicMs: () => turn * turnMs },
     nextTurn: (action) => atEnd.push(action),
   });
@@ -29,10 +32,12 @@ function runUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = () => tr
   for (; turn < TURNS || atEnd.length > 0; turn++) {
     const came = turn;
     for (const sender of turn < TURNS ? senders(turn) : []) {
-      gathering.gather(request.length, () => {
+      const serve = () => {
         served.push({ came, turn });
         dispatch(request, peers[sender]!);
-      });
+      };
+      if (sender < producers) gathering.gather(request.length, serve);
+      else serve();
     }
     for (const action of atEnd.splice(0)) action();
   }
@@ -80,6 +85,21 @@ test('a crowd that comes to an idle machine has its rounds within 60 ms', () => 
   let looks = 0;
   const [first] = sleepsUnder({ senders: oneAfterAnother(200, 2), isBusy: () => looks++ > 0 });
   expect(first!.turn * 0.5).toBeLessThan(60);
+});
+
+test('a machine that only seems busy to a short look has one plan, and no more', () => {
+  let askedTurn = 0;
+  const isBusy = (turn: number) => {
+    const isShort = turn - askedTurn < 100;
+    askedTurn = turn;
+    return isShort;
+  };
+  expect(sleepsUnder({ senders: oneAfterAnother(200, 2), isBusy }).at(-1)!.turn).toBeLessThan(600);
+});
+
+test('the rounds of producers are not thin because most of the crowd asks for something else', () => {
+  const senders = (turn: number) => [turn % 40, ...oneAfterAnother(160, 9)(turn).map((other) => 40 + other)];
+  expect(sleepsUnder({ senders, producers: 40 }).length).toBeGreaterThan(TURNS / 3);
 });
 
 test('a machine that keeps a core idle beside a crowd is seldom asked', () => {
