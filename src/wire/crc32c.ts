@@ -4,7 +4,7 @@ import { requireFrom } from '../base/require.ts';
  * CRC-32C (Castagnoli), the checksum of record batches.
  *
  * The script beats a call into a native library for short input; the library is loaded when so much long input has come
- * that loading it pays, and the script does its work until then and where the platform has none. The script looks up 16 bytes a step (slicing). In a long input
+ * that loading it pays, or when the command asks for it, and the script does its work until then and where the platform has none. The script looks up 16 bytes a step (slicing). In a long input
  * each step waits for the one before, so there it runs three lanes side by side, each of 256 bytes, and joins their results: the
  * CRC of A followed by B is that of A, moved over as many zeros as B has bytes, xor that of B. The lanes look up a word as
  * 11, 11 and 10 bits: fewer steps than four bytes, and the tables still fit the processor's first cache.
