@@ -11,12 +11,12 @@ import { prepareJava, suiteTitle } from '../../support/toolchain.ts';
 const java = await prepareJava();
 
 /** The bench at its smallest, and whether it has a row for each of its lines. */
-async function smokeRows(name: string): Promise<readonly BenchRow[]> {
+async function smokeRows(name: string, ...options: string[]): Promise<readonly BenchRow[]> {
   const folder = temporaryFolder('bench');
   try {
     const file = join(folder.path, `${name}.json`);
     const main = join(repositoryPath, 'dist', 'bench', 'main.js');
-    const args = [main, name, '--smoke', '--json', file];
+    const args = [main, name, '--smoke', '--json', file, ...options];
     const printed = await runOrThrow(process.execPath, args, { timeoutMs: 580_000 });
     const { rows } = JSON.parse(readFileSync(file, 'utf8')) as Result; // written by the bench
     for (const row of rows) {
@@ -52,9 +52,24 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('benches beside Apache Kafka
     }
   });
 
-  // Three virtual machines beside each other are too much for a proof that a bench works: Ottla runs alone.
-  test.each(['failover', 'cluster-partitions'])('%s runs against three nodes', { timeout: 600_000 }, async (name) => {
-    const rows = await smokeRows(name);
+  // The starts of Apache Kafka would be most of the time, and those above prove them: Ottla runs alone.
+  test.each([
+    'start',
+    'fsync',
+    'clients',
+    'replicas',
+    'brokers',
+    'cluster',
+    'connections',
+    'groups',
+    'transactions',
+    'wire',
+    'log',
+    'failover',
+    'cluster-partitions',
+  ])('%s runs', { timeout: 600_000 }, async (name) => {
+    const rows = await smokeRows(name, '--alone');
+    expect(rows).not.toEqual([]);
     for (const goal of goalsOf(name)) {
       expect(
         rows.filter((row) => goal.row.test(row.name)),
