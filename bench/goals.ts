@@ -61,7 +61,7 @@ export const goals: readonly Goal[] = [
   },
   { line: '… failover of a third of them', bench: 'cluster-partitions', row: /kill -9 of one until all have leaders$/ },
   { line: '… restart', bench: 'cluster-partitions', row: /restart of all until all have leaders$/ },
-  { line: 'event-loop delay p99.9 after start-up, worst of all workloads', bench: null, row: LOOP_DELAY },
+  { line: 'event-loop delay p99.9 after start-up, worst of the benches run', bench: null, row: LOOP_DELAY },
   {
     line: '… not among them: 10,000 partitions on three brokers',
     bench: 'cluster-partitions',
