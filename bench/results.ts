@@ -89,8 +89,7 @@ export function compare(folder: string): boolean {
       compared++;
       if (!isWorse(row, then)) continue;
       worse++;
-      const [before, now] = judged(then, row);
-      const unit = ratioOf(then) === null || ratioOf(row) === null ? row.unit : '× Apache Kafka';
+      const [before, now, unit] = judged(then, row);
       console.log(`  ${row.name}: ${before.toFixed(2)} → ${now.toFixed(2)} ${unit}`);
     }
   }
@@ -100,9 +99,9 @@ export function compare(folder: string): boolean {
 }
 
 /** Both ratios, where Apache Kafka was measured both times; otherwise both values. */
-function judged(then: BenchRow, now: BenchRow): [number, number] {
+function judged(then: BenchRow, now: BenchRow): [before: number, now: number, unit: string] {
   const [before, after] = [ratioOf(then), ratioOf(now)];
-  return before === null || after === null ? [then.value, now.value] : [before, after];
+  return before === null || after === null ? [then.value, now.value, now.unit] : [before, after, '× Apache Kafka'];
 }
 
 export function isWorse(row: BenchRow, then: BenchRow): boolean {
