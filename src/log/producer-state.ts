@@ -192,12 +192,6 @@ export type ProducerCheck =
 
 const NO_PRODUCER_EPOCH: ProducerEpoch = -1;
 const ACCEPTED: ProducerCheck = { kind: 'accepted' };
-/** What clients are used to when leaders move: they send it again, in order. */
-const COMES_TOO_EARLY: ProducerCheck = {
-  kind: 'refused',
-  error: 'NOT_LEADER_OR_FOLLOWER',
-  message: 'The first batches of the producer may still be on their way.',
-};
 
 export class ProducerState {
   readonly #topicPartition: TopicPartition;
@@ -211,8 +205,6 @@ export class ProducerState {
   #unreplicated: Transaction[] = [];
   /** Producers about whose transaction the coordinator is being asked (KIP-890). Not recovered: producers ask again. */
   #verifications: Map<number, Verification> | null = null;
-  /** Of producers that are not known and were refused because of it: the lowest sequence that came. See `#mayLackFirst`. */
-  #refusedFirst: Map<number, { readonly producerEpoch: ProducerEpoch; readonly baseSequence: number }> | null = null;
   /** The state reflects the log up to here, exclusive. */
   mapEndOffset: Offset = 0;
   /** A snapshot file holds the state as it was here. */
@@ -244,7 +236,6 @@ export class ProducerState {
     this.#ongoing = [];
     this.#unreplicated = [];
     this.#verifications = null;
-    this.#refusedFirst = null;
     this.mapEndOffset = mapEndOffset;
     this.snapshotOffset = mapEndOffset;
     this.forgetRecentSnapshots();
@@ -311,7 +302,8 @@ export class ProducerState {
     if (entry === undefined) {
       // A producer that is not known counts as one of epoch -1.
       if (checksEpoch && producerEpoch < NO_PRODUCER_EPOCH) return this.#oldEpoch(buffer, position, NO_PRODUCER_EPOCH);
-      return origin === 'client' && this.#mayLackFirst(producerId, buffer, position) ? COMES_TOO_EARLY : ACCEPTED;
+      // It may start at any sequence (KIP-360): its state may have expired, or the topic may have been created again.
+      return ACCEPTED;
     }
     const attributes = batch.attributes(buffer, position);
     const control = batch.isControl(attributes);
@@ -344,25 +336,6 @@ export class ProducerState {
       };
     }
     return ACCEPTED;
-  }
-
-  /**
-   * A producer that is not known here may go on where it is: its records may be long gone. But its first batch may be on the way back:
-   * refused by the leader before, or by this broker when it had not heard of a new partition, was short of room or of replicas. Behind
-   * a later one it would be out of order for ever. So that one has to come twice: honest producers begin with the lowest sequence that
-   * is under way when they send again.
-   */
-  #mayLackFirst(producerId: number, buffer: Buffer, position: number): boolean {
-    const baseSequence = batch.baseSequence(buffer, position);
-    if (baseSequence <= 0) return false;
-    const producerEpoch = batch.producerEpoch(buffer, position);
-    const refused = this.#refusedFirst?.get(producerId);
-    if (refused?.producerEpoch === producerEpoch && refused.baseSequence <= baseSequence) {
-      return refused.baseSequence < baseSequence;
-    }
-    this.#refusedFirst ??= new Map();
-    this.#refusedFirst.set(producerId, { producerEpoch, baseSequence });
-    return true;
   }
 
   /** A batch that opens a transaction must have been verified since the last one ended, lest it hang for ever. */
@@ -594,8 +567,6 @@ export class ProducerState {
   }
 
   removeExpired(nowMs: number): void {
-    // Whoever is about to come again comes a third time.
-    this.#refusedFirst = null;
     for (const entry of this.producers()) {
       if (this.#isExpired(entry, nowMs)) this.#producers?.delete(entry.producerId);
     }

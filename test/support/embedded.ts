@@ -9,15 +9,15 @@ export interface EmbeddedBroker {
   stop(): Promise<void>;
 }
 
-export async function startEmbedded(): Promise<EmbeddedBroker> {
+export async function startEmbedded(config: Readonly<Record<string, string>> = {}): Promise<EmbeddedBroker> {
   const running = process.env['OTTLA_TEST_BOOTSTRAP'];
   if (running !== undefined) return { bootstrap: running, stop: async () => undefined };
   if (selfTest) {
-    const broker = await startTested();
+    const broker = await startTested({ properties: config });
     return { bootstrap: broker.bootstrap, stop: () => broker.remove() };
   }
   const { Broker } = await import('../../src/index.ts');
-  const broker = await Broker.start({ port: 0, ephemeral: true });
+  const broker = await Broker.start({ port: 0, ephemeral: true, config });
   return { bootstrap: broker.bootstrapServers, stop: () => broker.stop() };
 }
 

@@ -120,12 +120,6 @@ export const deviations: readonly Deviation[] = [
     documented: 'a log level of null at a controller',
   },
   {
-    script: /^idempotence$/,
-    step: /unknown/,
-    path: /^(responses|nodeEndpoints)/,
-    documented: 'a producer that the log does not know and that does not begin at sequence 0',
-  },
-  {
     script: /^transactions-bad$/,
     step: / no transactions AddPartitionsToTxn/,
     path: /^$/,

@@ -233,10 +233,6 @@ function expectation({ answer }: Step): unknown {
   return rest;
 }
 
-function isToComeAgain(answer: unknown): boolean {
-  return (answer as Answer | undefined)?.error === 'NOT_LEADER_OR_FOLLOWER';
-}
-
 async function storedIn(broker: Broker): Promise<Buffer> {
   const fetch = { topic: 'T', topicId: ZERO_UUID, partition: 0, fetchOffset: 0, partitionMaxBytes: 1e8 };
   const [result] = await broker.partitions.fetch({
@@ -277,9 +273,7 @@ describe('produce cases of the official broker', () => {
     const configs = row.topics['T']!;
     const broker = await openBroker(configs);
     for (const step of row.steps) {
-      let actual = await run(broker, step);
-      // A producer that begins in the middle has to come twice, a listed deviation.
-      if (isToComeAgain(actual)) actual = await run(broker, step);
+      const actual = await run(broker, step);
       if (step.do === 'Produce') expect(actual).toEqual(expectation(step));
     }
     // acks=0 did not wait for its write.

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { BufferPool } from '../../../src/base/buffer-pool.ts';
 import type { FileHandle, FileSystem } from '../../../src/io/file-system.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
-import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import {
@@ -680,13 +679,6 @@ describe('idempotent producers (KIP-98)', () => {
   const nextLeader = { leaderEpoch: 1, origin: 'client' } as const;
   const outOfOrder = { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' };
   const duplicate = { error: 'DUPLICATE_SEQUENCE_NUMBER' };
-  const tooEarly = { error: 'NOT_LEADER_OR_FOLLOWER' };
-
-  /** What an unknown producer sends first, where it is not its first batch: it has to come twice. */
-  const beginInTheMiddle = async (log: PartitionLog, baseSequence: number) => {
-    expect(log.appendAsLeader(send(baseSequence), client)).toMatchObject(tooEarly);
-    await append(log, send(baseSequence));
-  };
 
   test('the last five batches are duplicates, older ones out of order', async () => {
     const { log } = await openLog(new SimulatedDisk());
@@ -713,7 +705,7 @@ describe('idempotent producers (KIP-98)', () => {
 
   test('a batch of which the log cannot know that it was written is never called a duplicate', async () => {
     const { log } = await openLog(new SimulatedDisk());
-    await beginInTheMiddle(log, 1);
+    await append(log, send(1));
     for (let sequence = 2; sequence < 9; sequence++) await append(log, send(sequence), 1);
     expect(log.appendAsLeader(send(0), nextLeader)).toMatchObject(outOfOrder);
     expect(log.appendAsLeader(send(0, 0, ['x', 'y']), nextLeader)).toMatchObject(outOfOrder);
@@ -754,7 +746,7 @@ describe('idempotent producers (KIP-98)', () => {
 
   test('what comes when sequences begin again at 0 is no duplicate, and what came before is one', async () => {
     const { log } = await openLog(new SimulatedDisk());
-    await beginInTheMiddle(log, 0x7fff_fffa);
+    await append(log, send(0x7fff_fffa));
     for (let sequence = 0x7fff_fffb; sequence <= 0x7fff_ffff; sequence++) await append(log, send(sequence));
     await append(log, send(0));
     for (let sequence = 1; sequence < 7; sequence++) await append(log, send(sequence), 1);
@@ -785,25 +777,16 @@ describe('idempotent producers (KIP-98)', () => {
 
   test('an unknown producer may begin anywhere, and sequences wrap', async () => {
     const { log } = await openLog(new SimulatedDisk());
-    await beginInTheMiddle(log, 0x7fff_ffff);
+    await append(log, send(0x7fff_ffff));
     expect(log.appendAsLeader(send(0), client)).toMatchObject({ kind: 'appended' });
   });
 
   test.each([0, 1])(
-    'in leader epoch %i an unknown producer begins in the middle only when it has come again',
+    'in leader epoch %i the first batch of an unknown producer is accepted at any sequence',
     async (leaderEpoch) => {
       const { log } = await openLog(new SimulatedDisk());
       await append(log, batchOf(['x']));
-      const leader = { leaderEpoch, origin: 'client' } as const;
-      // Sequence 0 and 1 were refused before this broker led the partition, or knew of it, and the producer has not heard of it yet.
-      for (const sequence of [3, 2, 4]) expect(log.appendAsLeader(send(sequence), leader)).toMatchObject(tooEarly);
-      for (let sequence = 0; sequence < 5; sequence++) await append(log, send(sequence), leaderEpoch);
-
-      // Of another one nothing is left, and it has several batches under way.
-      const next = (baseSequence: number) => batchOf(['x'], { producerId: 8, producerEpoch: 0, baseSequence });
-      for (const sequence of [70, 71, 72]) expect(log.appendAsLeader(next(sequence), leader)).toMatchObject(tooEarly);
-      for (const sequence of [70, 71, 72]) await append(log, next(sequence), leaderEpoch);
-      expect(log.logEndOffset).toBe(9);
+      expect(log.appendAsLeader(send(70), { leaderEpoch, origin: 'client' })).toMatchObject({ kind: 'appended' });
     },
   );
 
@@ -906,9 +889,9 @@ describe('transactions', () => {
     });
     // A later request of the same producer shares it, but must not come first.
     expect(log.startTransactionVerification(producer(1))).toBe(guard);
-    for (const error of ['NOT_LEADER_OR_FOLLOWER', 'OUT_OF_ORDER_SEQUENCE_NUMBER']) {
-      expect(log.appendAsLeader(data(1, 1), { ...client, transactionGuard: guard })).toMatchObject({ error });
-    }
+    expect(log.appendAsLeader(data(1, 1), { ...client, transactionGuard: guard })).toMatchObject({
+      error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
+    });
     expect(log.appendAsLeader(data(1, 0), { ...client, transactionGuard: guard })).toMatchObject({ kind: 'appended' });
     expect(log.startTransactionVerification(producer(1))).toBeNull();
     expect(log.appendAsLeader(data(1, 1), { ...client, transactionGuard: guard })).toMatchObject({ kind: 'appended' });
@@ -952,9 +935,7 @@ describe('transactions', () => {
       const guard = log.startTransactionVerification({ ...next, baseSequence: 1, bumpsEpoch: true })!;
       const options = { ...client, transactionGuard: guard };
       const second = () => batchOf(['z'], { ...next, baseSequence: 1, transactional: true });
-      for (const error of ['NOT_LEADER_OR_FOLLOWER', 'OUT_OF_ORDER_SEQUENCE_NUMBER']) {
-        expect(log.appendAsLeader(second(), options)).toMatchObject({ error });
-      }
+      expect(log.appendAsLeader(second(), options)).toMatchObject({ error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' });
       expect(log.appendAsLeader(nextData(), options)).toMatchObject({ kind: 'appended' });
       expect(log.appendAsLeader(second(), options)).toMatchObject({ kind: 'appended' });
     });
