@@ -6,7 +6,7 @@
  * v16 endpoints of current leaders (KIP-951); v17 directory id (KIP-853); v18 high watermark of the follower (KIP-1166).
  * Errors of the request: INVALID_REQUEST (isolation level), FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, FETCH_SESSION_TOPIC_ID_ERROR.
  * Errors of a partition: UNKNOWN_TOPIC_ID, INCONSISTENT_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER,
- * FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR, UNSUPPORTED_COMPRESSION_TYPE.
+ * FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR.
  *
  * Record batches go out as the log gives them; nothing here looks into them.
  */
@@ -37,7 +37,7 @@ import type { MetadataView } from './metadata-view.ts';
 import type { RequestMonitor } from './request-monitor.ts';
 
 export interface FetchServices {
-  readonly partitions: Pick<HostedPartitions, 'fetch' | 'compressionType'>;
+  readonly partitions: Pick<HostedPartitions, 'fetch'>;
   readonly sessions: FetchSessionCache;
   readonly metadata: MetadataView;
   readonly clock: Clock;
@@ -62,7 +62,6 @@ type TopicResponse = NonNullable<Response['responses']>[number];
 type PartitionResponse = NonNullable<TopicResponse['partitions']>[number];
 
 const firstVersionWithStorageError = 6;
-const firstVersionWithZstd = 10;
 const firstVersionWithRack = 11;
 const firstVersionWithTopicIds = 13;
 const firstVersionWithReplicaState = 15;
@@ -279,7 +278,7 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
       last = { topic, topicId, partitions: [] };
       responses.push(last);
     }
-    last.partitions.push(partitionResponse(services, context.apiVersion, leaders, result));
+    last.partitions.push(partitionResponse(context.apiVersion, leaders, result));
   }
   return {
     errorCode: errorCode(answer.error),
@@ -307,20 +306,8 @@ function isWithinQuota(services: FetchServices, context: RequestContext, results
   return false;
 }
 
-function partitionResponse(
-  services: FetchServices,
-  version: number,
-  leaders: CurrentLeaders,
-  result: FetchResult,
-): PartitionResponse {
+function partitionResponse(version: number, leaders: CurrentLeaders, result: FetchResult): PartitionResponse {
   const { request, divergingEpoch } = result;
-  // Consumers of that time know neither the compression nor how to say so.
-  if (
-    version < firstVersionWithZstd &&
-    services.partitions.compressionType(request.topic, request.partition) === 'zstd'
-  ) {
-    return errorResponse(request.partition, 'UNSUPPORTED_COMPRESSION_TYPE');
-  }
   const response: PartitionResponse = {
     partitionIndex: request.partition,
     errorCode: errorCode(knownError(result.error, version)),

@@ -307,12 +307,6 @@ export class HostedPartitions implements PartitionLookup {
     return deleteRecords({ partitions: this, timer: this.#options.timer }, deletions, timeoutMs);
   }
 
-  /** `compression.type` of a topic that is held here, for clients that cannot read zstd; null where it is not held. */
-  compressionType(topic: string, partition: number): LogConfig['compressionType'] | null {
-    const found = this.find(topic, partition);
-    return typeof found === 'string' ? null : found.log.config.compressionType;
-  }
-
   /** A log directory failed: what lies in it is served no more. Harmless when called again. */
   failStorage(error: unknown): void {
     for (const topic of this.#topics.values()) {

@@ -89,12 +89,6 @@ export const deviations: readonly Deviation[] = [
     documented: 'a size limit that falls within a batch',
   },
   {
-    script: /^compression$/,
-    step: /topic of zstd Fetch v[4-9]$/,
-    path: /^responses/,
-    documented: 'Fetch before v10 from a topic with `compression.type=zstd`',
-  },
-  {
     script: /^describe-configs$/,
     step: /all there is/,
     path: /documentation$/,

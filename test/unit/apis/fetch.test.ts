@@ -191,12 +191,16 @@ describe('Fetch', () => {
     expect(response.nodeEndpoints).toMatchObject([{ nodeId: 2, host: 'broker2', port: 9092 }]);
   });
 
-  test('spares old consumers errors and compression that they do not know', async () => {
+  test('serves a topic with compression.type=zstd in every version', async () => {
     const fixture = new Fixture();
     fixture.hosted.log().config = { ...fixture.hosted.log().config, compressionType: 'zstd' };
     const asked = (version: number) => fixture.answer(version, { topics: topicsFor(version, [0]) });
-    expect(told(await asked(9))).toEqual([[0, 'UNSUPPORTED_COMPRESSION_TYPE', 0]]);
-    expect(told(await asked(10))).toEqual([[0, 'NONE', 0]]);
+    for (const version of [4, 9, 10]) expect(told(await asked(version))).toEqual([[0, 'NONE', 0]]);
+  });
+
+  test('spares old consumers errors that they do not know', async () => {
+    const fixture = new Fixture();
+    const asked = (version: number) => fixture.answer(version, { topics: topicsFor(version, [0]) });
     fixture.hosted.logs.failure = new Error('EIO');
     fixture.hosted.partitions.failStorage(new Error('EIO'));
     expect(told(await asked(5))).toEqual([[0, 'NOT_LEADER_OR_FOLLOWER', 0]]);
