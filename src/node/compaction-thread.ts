@@ -1,7 +1,9 @@
 /** Runs each compaction in a worker thread of its own, which ends with it: the event loop is never held, and idle costs nothing. */
+
 import type { CompactionJob, CompactionResult, CompactionStep } from '../log/compaction.ts';
 import type { CompactionRunner, RunningCompaction, RunOptions } from '../log/log-cleaner.ts';
 import { errorOf, type ThrownInThread, thrownInThread } from './thrown-in-thread.ts';
+import { workerOptions } from './worker-options.ts';
 
 export interface CompactionOrder {
   readonly job: CompactionJob;
@@ -16,8 +18,6 @@ export type CompactionNews =
 
 /** Node's code for a thread that did not begin: no file handle was left for it. */
 const NOT_STARTED = 'ERR_WORKER_INIT_FAILED';
-/** What a cleaning allocates dies at once; a larger nursery only keeps it longer. */
-const YOUNG_GENERATION_SIZE_MB = 4;
 
 export class CompactionThread implements CompactionRunner {
   start(job: CompactionJob, { bytesPerSecond, onGroup }: RunOptions): RunningCompaction {
@@ -25,10 +25,7 @@ export class CompactionThread implements CompactionRunner {
     limit[0] = bytesPerSecond;
     const workerData: CompactionOrder = { job, limit: limit.buffer };
     const { Worker } = process.getBuiltinModule('node:worker_threads');
-    const worker = new Worker(new URL('./compaction-worker.js', import.meta.url), {
-      workerData,
-      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_SIZE_MB },
-    });
+    const worker = new Worker(new URL('./compaction-worker.js', import.meta.url), { ...workerOptions(), workerData });
     let aborted = false;
     const done = new Promise<CompactionResult | null>((resolve, reject) => {
       let result: CompactionResult | null = null;

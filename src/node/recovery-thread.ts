@@ -2,11 +2,13 @@
  * Worker threads that recover logs. Each is started with its first job, takes one after the other, and is ended with the opening of
  * its log directory: a start without anything to recover costs nothing.
  */
+
 import type { Worker } from 'node:worker_threads';
 import type { Logger } from '../base/logger.ts';
 import type { RecoveryProgress } from '../log/log-loader.ts';
 import type { RecoveredLog, RecoveryJob, RecoveryThread, RecoveryThreads } from '../log/log-recovery.ts';
 import { errorOf, type ThrownInThread } from './thrown-in-thread.ts';
+import { workerOptions } from './worker-options.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
@@ -25,9 +27,6 @@ export function recoveryThreads(count: () => number): RecoveryThreads {
   const newThread = (logger: Logger) => new WorkerRecovery(logger);
   return { count, logBytesMin: LOG_BYTES_MIN, bytesMin: BYTES_MIN, newThread };
 }
-
-/** What a walk allocates dies at once; a larger nursery only keeps it longer. */
-const YOUNG_GENERATION_SIZE_MB = 4;
 
 interface Order {
   readonly onProgress: (progress: RecoveryProgress) => void;
@@ -62,9 +61,7 @@ class WorkerRecovery implements RecoveryThread {
   #start(): Worker {
     this.#failure = null;
     const threads = process.getBuiltinModule('node:worker_threads');
-    const worker = new threads.Worker(new URL('./recovery-worker.js', import.meta.url), {
-      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_SIZE_MB },
-    });
+    const worker = new threads.Worker(new URL('./recovery-worker.js', import.meta.url), workerOptions());
     // The worker is ours: it says nothing else.
     worker.on('message', (news: RecoveryNews) => this.#heard(news, worker));
     worker.on('error', (error: unknown) => {
