@@ -27,6 +27,9 @@ Prometheus' \`rate()\` gives the rest; times and sizes are histograms. The metri
 topic for all topics together, deleted ones included: sum either that row or the others. A dashboard for Grafana is
 [grafana/ottla.json](grafana/ottla.json).
 
+A scrape shows at most 2,000 groups (\`ottla.metrics.max.groups\`) and 20,000 committed offsets (\`ottla.metrics.max.group.offsets\`).
+\`ottla_metrics_omitted_groups\` is above 0 when either limit leaves something out. Topics and partitions have no limit.
+
 One process with several brokers tells \`process_…\` and \`nodejs_…\` on each of their ports.`;
 
 const pushed = `## What clients push

@@ -127,6 +127,8 @@ export class NodeConfig extends BrokerSettings {
   readonly metadataLogDir: string;
   /** Where metrics and health are served; null: nowhere. */
   readonly metricsEndpoint: Endpoint | null;
+  /** How many groups and committed offsets a scrape shows. */
+  readonly groupMetricsLimits: { readonly groups: number; readonly offsets: number };
   /** Set names that Kafka does not know either; a warning, as in Kafka. */
   readonly unknownNames: readonly string[];
   /** Set names that are accepted but have no effect here; said once at start. */
@@ -171,6 +173,10 @@ export class NodeConfig extends BrokerSettings {
     this.logDirs = this.listOrNull('log.dirs') ?? this.list('log.dir');
     this.metadataLogDir = this.textOrNull('metadata.log.dir') ?? this.logDirs[0]!;
     this.metricsEndpoint = this.#metricsEndpoint();
+    this.groupMetricsLimits = {
+      groups: Number(resolve(ottlaConfigs, 'ottla.metrics.max.groups', this.settings).value),
+      offsets: Number(resolve(ottlaConfigs, 'ottla.metrics.max.group.offsets', this.settings).value),
+    };
     this.#refuseWhatIsNotEnforced();
     assertConsistent(this);
   }

@@ -9,6 +9,16 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'Address on which metrics and health are served; 0.0.0.0 or :: for every address.',
   }),
+  'ottla.metrics.max.group.offsets': key('INT', '20000', 'LOW', 'read-only', {
+    valid: '[0,...]',
+    acts: true,
+    doc: 'Most committed offsets, of all groups together, that /metrics shows with their lag. ottla_metrics_omitted_groups counts the groups affected.',
+  }),
+  'ottla.metrics.max.groups': key('INT', '2000', 'LOW', 'read-only', {
+    valid: '[0,...]',
+    acts: true,
+    doc: 'Most groups whose members, offsets and lag /metrics shows. ottla_metrics_omitted_groups counts the rest.',
+  }),
   'ottla.metrics.port': key('INT', null, 'MEDIUM', 'read-only', {
     valid: '[0,...,65535]',
     acts: true,

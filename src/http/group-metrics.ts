@@ -10,13 +10,23 @@ import type { PartitionLookup } from '../replication/partition-lookup.ts';
 
 type GroupsView = Pick<GroupCoordinator, 'listGroups' | 'fetchOffsets' | 'describeGroups' | 'describeConsumerGroups'>;
 
-/** Beyond these a scrape leaves the rest out, so that its size stays bearable. */
-const GROUPS_MAX = 2000;
-const OFFSETS_MAX = 20_000;
+/** They bound the size of a scrape. What exceeds them is left out and counted. */
+export interface GroupMetricsLimits {
+  /** `ottla.metrics.max.groups` */
+  readonly groups: number;
+  /** `ottla.metrics.max.group.offsets` */
+  readonly offsets: number;
+}
+
 /** With this version a group that is not there is an error, not a dead group. */
 const DESCRIBE_VERSION = 6;
 
-export function groupMetrics(groups: GroupsView, partitions: PartitionLookup, turns: Turns): MetricSource {
+export function groupMetrics(
+  groups: GroupsView,
+  partitions: PartitionLookup,
+  turns: Turns,
+  limits: GroupMetricsLimits,
+): MetricSource {
   return async (samples) => {
     const { groups: listed } = await groups.listGroups([], []);
     const countByKind = new Map<string, number>();
@@ -28,8 +38,9 @@ export function groupMetrics(groups: GroupsView, partitions: PartitionLookup, tu
       const [protocol, state] = kind.split(' ');
       samples.add('kafka_server_group_coordinator_metrics_group_count', count, { protocol: protocol!, state: state! });
     }
-    let room = OFFSETS_MAX;
-    for (const { groupId, groupType } of listed.slice(0, GROUPS_MAX)) {
+    let room = limits.offsets;
+    let incompleteGroups = 0;
+    for (const { groupId, groupType } of listed.slice(0, limits.groups)) {
       // All of them together take 50 ms and more.
       if (turns.isSpent()) await turns.nextTurn();
       const described =
@@ -41,8 +52,12 @@ export function groupMetrics(groups: GroupsView, partitions: PartitionLookup, tu
       if (described[0]?.error === 'NONE') {
         samples.add('kafka_consumergroup_members', described[0].members.length, { consumergroup: groupId });
       }
-      if (room > 0) room -= await addOffsets(samples, groups, partitions, groupId, room);
+      // Once the limit is exceeded, no more offsets are fetched, so that it also bounds the work.
+      if (room >= 0) room -= await addOffsets(samples, groups, partitions, groupId, room);
+      if (room < 0) incompleteGroups++;
     }
+    samples.add('ottla_metrics_omitted_groups', Math.max(0, listed.length - limits.groups), { limit: 'groups' });
+    samples.add('ottla_metrics_omitted_groups', incompleteGroups, { limit: 'offsets' });
   };
 }
 
@@ -65,7 +80,7 @@ export function coordinatorMetrics(counters: {
   };
 }
 
-/** Gives the number of offsets. */
+/** Adds at most `room` offsets. Returns their number, or `room + 1` if the group has more. */
 async function addOffsets(
   samples: MetricCollection,
   groups: GroupsView,
@@ -85,7 +100,7 @@ async function addOffsets(
   for (const { name, partitions: fetched } of topics) {
     for (const { partition, committedOffset } of fetched) {
       if (committedOffset < 0) continue;
-      if (count === room) return count;
+      if (count === room) return room + 1;
       count++;
       const labels = { consumergroup: groupId, topic: name, partition };
       samples.add('kafka_consumergroup_current_offset', committedOffset, labels);

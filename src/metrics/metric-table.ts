@@ -190,6 +190,10 @@ export const metricTable = {
     'Records between the committed offset and the high watermark, for partitions that this broker leads.',
   ),
   kafka_consumergroup_members: gauge(['consumergroup'], 'Members of a group.'),
+  ottla_metrics_omitted_groups: gauge(
+    ['limit'],
+    'Groups that this scrape leaves out because of ottla.metrics.max.groups (limit "groups"), and groups whose offsets it leaves out, in whole or in part, because of ottla.metrics.max.group.offsets (limit "offsets").',
+  ),
 
   // Client telemetry (KIP-714).
   kafka_server_client_metrics_instance_count: gauge([], 'Client instances that push metrics or asked what to push.'),

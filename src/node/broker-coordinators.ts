@@ -87,7 +87,7 @@ export class BrokerCoordinators {
 
   get metricSources(): readonly MetricSource[] {
     return [
-      groupMetrics(this.groups, this.#partitions, this.#options.turns),
+      groupMetrics(this.groups, this.#partitions, this.#options.turns, this.#options.config.groupMetricsLimits),
       coordinatorMetrics({ group: this.groups.counters, transaction: this.transactions.counters }),
     ];
   }

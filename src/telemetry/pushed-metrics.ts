@@ -109,7 +109,6 @@ export class PushedMetrics {
 
   readonly collect = (samples: MetricCollection): void => {
     this.#expire();
-    samples.add('ottla_client_metrics_dropped_series_total', this.#droppedSeries);
     const families = new Map<string, MetricFamily>();
     for (const { series } of this.#clients.values()) {
       for (const one of series.values()) {
@@ -120,8 +119,10 @@ export class PushedMetrics {
         }
         // Clients may disagree about what a name is; the first one has the say.
         if (family.kind === one.kind) addSamples(family, one);
+        else this.#droppedSeries++;
       }
     }
+    samples.add('ottla_client_metrics_dropped_series_total', this.#droppedSeries);
     for (const family of families.values()) samples.addFamily(family);
   };
 
@@ -158,6 +159,7 @@ export class PushedMetrics {
 
   #removeOldest(): void {
     for (const [clientInstanceId, client] of this.#clients) {
+      this.#droppedSeries += client.series.size;
       this.#remove(clientInstanceId, client);
       return;
     }

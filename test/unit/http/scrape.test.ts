@@ -211,3 +211,22 @@ test('nothing is served unless a port is set', async () => {
   await using broker = await Broker.start({ port: 0, ephemeral: true });
   expect(broker.metricsPort).toBeNull();
 });
+
+test('settings limit the groups and offsets of a scrape', async () => {
+  await using broker = await Broker.start({
+    port: 0,
+    ephemeral: true,
+    metricsPort: 0,
+    topics: [{ name: 'orders', partitions: 2 }],
+    config: { 'ottla.metrics.max.groups': 2, 'ottla.metrics.max.group.offsets': 3 },
+  });
+  const admin = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING }).admin();
+  const partitions = [0, 1].map((partition) => ({ partition, offset: '0' }));
+  await Promise.all(['a', 'b', 'c'].map((groupId) => admin.setOffsets({ groupId, topic: 'orders', partitions })));
+  await admin.disconnect();
+  const { body } = await ask(broker.metricsPort!, '/metrics');
+  expect(body.match(/^kafka_consumergroup_members\{/gm)).toHaveLength(2);
+  expect(body.match(/^kafka_consumergroup_current_offset\{/gm)).toHaveLength(3);
+  expect(body).toContain('ottla_metrics_omitted_groups{limit="groups"} 1\n');
+  expect(body).toContain('ottla_metrics_omitted_groups{limit="offsets"} 1\n');
+});
