@@ -9,10 +9,12 @@
  * takes its time, as Apache Kafka's do: who is refused tries another broker, but who is let in and not answered may wait for long, and
  * kafkajs never gets over it. From the moment on in which the controller names this broker to clients, those who come wait.
  */
+
 import { resolve } from 'node:path';
 import type { ClientQuotas } from './apis/client-quotas.ts';
 import { RequestMonitor } from './apis/request-monitor.ts';
 import type { Logger } from './base/logger.ts';
+import { logPackageFailures } from './base/packages.ts';
 import { together } from './base/together.ts';
 import { TurnBudget } from './base/turn-budget.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from './base/uuid.ts';
@@ -219,6 +221,7 @@ export class Node {
   async #start(): Promise<void> {
     const startMs = this.#platform.clock.monotonicMs();
     this.#announceSettings();
+    this.#started.push({ name: 'package failure log', stop: logPackageFailures(this.#logger.child('node')) });
     await this.#monitoring.start();
     // Stopped last: until then it tells that the node is stopping.
     this.#started.push({ name: 'monitoring port', stop: () => this.#monitoring.stop() });

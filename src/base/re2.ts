@@ -3,6 +3,7 @@
  * That time is in proportion to the expression, too, whose counted repetitions are written out: 120 characters can come to
  * 48,000 instructions, and 300 ms for each name.
  */
+import { loadPackage } from './packages.ts';
 import { requireFrom } from './require.ts';
 
 type Re2 = typeof import('re2js');
@@ -19,10 +20,13 @@ export class ExpressionError extends Error {
   override name = 'ExpressionError';
 }
 
-/** Whether the whole of a text matches. Throws ExpressionError. */
+/** Whether the whole of a text matches. Throws ExpressionError or PackageLoadError. */
 export function compileExpression(expression: string): (text: string) => boolean {
   // Loaded when the first one comes, because most brokers never see one.
-  loaded ??= requireFrom(import.meta.url)('re2js') as Re2; // the package's own type
+  loaded ??= loadPackage(
+    { name: 're2js', consequence: 'regular expressions in subscriptions and filters cannot be used' },
+    () => requireFrom(import.meta.url)('re2js') as Re2, // the package's own type
+  );
   const { RE2JS, RE2JSSyntaxException } = loaded;
   // To compile so many takes as long as to match them.
   if (estimatedSize(expression) > PROGRAM_SIZE_MAX) throw new ExpressionError('expression too large');

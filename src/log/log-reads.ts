@@ -2,10 +2,12 @@
  * Reading one log: from memory where the reader keeps up (log-tail.ts), else from the files (log-reader.ts). A read of the files
  * may be overtaken by what takes bytes away, at either end; it begins again then.
  */
+
 import type { Offset } from '../base/flavor.ts';
+import { PackageLoadError } from '../base/packages.ts';
 import type { LogState } from './log-state.ts';
 import type { FailedRead, LogReadResult, ReadOptions, TimestampOffset } from './log-types.ts';
-import { StorageError } from './storage-error.ts';
+import { isDiskError, isShortage, StorageError } from './storage-error.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
 
 const EMPTY = Buffer.alloc(0);
@@ -93,6 +95,7 @@ export class LogReads {
     try {
       return look();
     } catch (error) {
+      if (error instanceof PackageLoadError) throw error;
       throw new StorageError(this.#failed(error, {}), { cause: error });
     }
   }
@@ -100,14 +103,9 @@ export class LogReads {
   /** Gives the reason. */
   #failed(error: unknown, details: object): string {
     const log = this.#log;
-    if (isSystemError(error)) log.diskFailed(error);
+    if (isDiskError(error) || isShortage(error)) log.diskFailed(error);
     const reason = error instanceof Error ? error.message : String(error);
     log.environment.logger.error('a read failed', { log: log.name, ...details, reason });
     return reason;
   }
-}
-
-/** Of the operating system, not of a file's content. */
-function isSystemError(error: unknown): boolean {
-  return error instanceof Error && 'code' in error;
 }

@@ -7,6 +7,7 @@
 
 import type { Gauge as PromGauge } from 'prom-client';
 import type { Timer } from '../base/clock.ts';
+import { loadPackage } from '../base/packages.ts';
 import { requireFrom } from '../base/require.ts';
 import { MetricCollection, type MetricFamily, type MetricSource } from './metric-family.ts';
 
@@ -22,7 +23,10 @@ export interface Exposition {
 const SAMPLES_PER_TURN = 500;
 
 export function loadExposition(sources: readonly MetricSource[], timer: Timer): Exposition {
-  const { Gauge, Registry } = requireFrom(import.meta.url)('prom-client') as typeof import('prom-client');
+  const { Gauge, Registry } = loadPackage(
+    { name: 'prom-client', consequence: 'the metrics port cannot be served' },
+    () => requireFrom(import.meta.url)('prom-client') as typeof import('prom-client'),
+  );
 
   /** Gives prom-client a family with the values that were collected, whatever their labels. */
   class CollectedFamily extends Gauge {

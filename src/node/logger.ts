@@ -3,6 +3,7 @@
 import { type DestinationStream, type Level, type Logger as PinoLogger, pino } from 'pino';
 import type pinoPretty from 'pino-pretty';
 import type { Logger } from '../base/logger.ts';
+import { loadPackage, logPackageFailures } from '../base/packages.ts';
 import { requireFrom } from '../base/require.ts';
 
 export const STDOUT = 1;
@@ -26,10 +27,10 @@ export function createLogger(options: LoggerOptions): Logger {
     serializers: { error: (error: unknown) => (error instanceof Error ? error.stack : error) },
   };
   const output = openOutput(STDOUT);
-  if (!options.pretty) return wrap(pino({ ...settings, timestamp: pino.stdTimeFunctions.isoTime }, output));
-  // Loaded only where it is used: it would make every start slower.
-  const { prettyFactory } = requireFrom(import.meta.url)('pino-pretty') as typeof pinoPretty;
-  const readable = prettyFactory({
+  const json = wrap(pino({ ...settings, timestamp: pino.stdTimeFunctions.isoTime }, output));
+  const pretty = options.pretty ? loadPretty(json) : null;
+  if (pretty === null) return json;
+  const readable = pretty.prettyFactory({
     ignore: ['name', ...Object.keys(options.fields ?? {})].join(','),
     messageFormat: '{if name}{name}: {end}{msg}',
     translateTime: 'SYS:HH:MM:ss.l',
@@ -38,6 +39,21 @@ export function createLogger(options: LoggerOptions): Logger {
     customPrettifiers: { error: String },
   });
   return wrap(pino(settings, { write: (line) => output.write(readable(line)) }));
+}
+
+/** Loaded only where it is used, because it would slow every start. Returns null, after a warning, if it cannot be loaded. */
+function loadPretty(logger: Logger): typeof pinoPretty | null {
+  const stopLogging = logPackageFailures(logger);
+  try {
+    return loadPackage(
+      { name: 'pino-pretty', consequence: 'the log is written as JSON', hasFallback: true },
+      () => requireFrom(import.meta.url)('pino-pretty') as typeof pinoPretty,
+    );
+  } catch {
+    return null;
+  } finally {
+    stopLogging();
+  }
 }
 
 /**

@@ -109,6 +109,8 @@ export class Monitoring {
         import('../http/process-metrics.ts'),
         import('./process-view.ts'),
       ]);
+    // First, because it throws if its package is missing, and nothing has to be closed yet.
+    const exposition = loadExposition(this.#sources, timer);
     const telemetry = new ClientTelemetry({ clock, timer, random, logger, maxBytes: telemetryMaxBytes });
     this.#telemetry = telemetry;
     const view = openProcessView();
@@ -124,7 +126,6 @@ export class Monitoring {
       processMetrics(view),
       telemetry.collect,
     );
-    const exposition = loadExposition(this.#sources, timer);
     try {
       this.#server = await MonitoringServer.start({
         ...endpoint,

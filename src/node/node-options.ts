@@ -1,5 +1,7 @@
 /** What a node is started with, and how a start fails that its user can do something about. */
+
 import type { Logger } from '../base/logger.ts';
+import { PackageLoadError } from '../base/packages.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Policies } from '../controller/policies.ts';
 import type { FileSystem } from '../io/file-system.ts';
@@ -62,6 +64,7 @@ export function startError(error: unknown): unknown {
   const isForUser =
     error instanceof BindError ||
     error instanceof MonitoringPortError ||
+    error instanceof PackageLoadError ||
     error instanceof LogDirectoryLockedError ||
     error instanceof FormatError ||
     error instanceof StorageError ||

@@ -1,3 +1,4 @@
+import { loadPackage } from '../base/packages.ts';
 import { requireFrom } from '../base/require.ts';
 
 /**
@@ -128,7 +129,14 @@ export function useNativeCrc32c(use: boolean): void {
 function loadNative(): NativeCrc | null {
   try {
     // The package has types for exactly this function.
-    return (requireFrom(import.meta.url)('@node-rs/crc32') as { crc32c: NativeCrc }).crc32c;
+    return loadPackage(
+      {
+        name: '@node-rs/crc32',
+        consequence: 'checksums are computed in JavaScript, which is slower',
+        hasFallback: true,
+      },
+      () => (requireFrom(import.meta.url)('@node-rs/crc32') as { crc32c: NativeCrc }).crc32c,
+    );
   } catch {
     return null;
   }

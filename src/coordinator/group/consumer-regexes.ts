@@ -5,6 +5,7 @@
  * Resolved again: when a member brings a new expression, when topics were created, and after
  * `group.consumer.regex.refresh.interval.ms`; not more often than every ten seconds, since all topics are gone through.
  */
+import { PackageLoadError } from '../../base/packages.ts';
 import { KafkaError } from '../../wire/errors.ts';
 import type { Turn } from './commands.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
@@ -78,14 +79,17 @@ export class ConsumerRegexes {
     const regexes = new Map(group.regexes());
     let changed = false;
     for (const regularExpression of subscribedRegexes(group, null)) {
+      const before = regexes.get(regularExpression)?.topics;
       let topics: string[] = [];
       try {
         const matches = this.#config.compileRegex(regularExpression);
         topics = [...image.topicsByName.keys()].filter(matches).sort();
-      } catch {
-        // Accepted by another release with other syntax: it matches nothing.
+      } catch (error) {
+        // Without the package the members keep their topics. Otherwise another release with other syntax accepted the
+        // expression, and it matches nothing.
+        if (error instanceof PackageLoadError)
+          topics = [...(before ?? [])].filter((name) => image.topicsByName.has(name));
       }
-      const before = regexes.get(regularExpression)?.topics;
       // A new expression that matches nothing changes nothing, unless there is something to take from who brought it.
       if (before === undefined && topics.length === 0) changed ||= isAnythingAssignedTo(group, regularExpression);
       else if (before?.size !== topics.length || topics.some((topic) => !before.has(topic))) changed = true;
@@ -116,6 +120,7 @@ export class ConsumerRegexes {
     try {
       this.#config.compileRegex(expression);
     } catch (error) {
+      if (error instanceof PackageLoadError) throw error;
       const reason = error instanceof Error ? error.message : String(error);
       throw new KafkaError(
         'INVALID_REGULAR_EXPRESSION',

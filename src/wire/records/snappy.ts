@@ -1,3 +1,4 @@
+import { loadPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
 
@@ -25,7 +26,10 @@ let loaded: SnappyModule | undefined;
 
 function snappy(): SnappyModule {
   // The package's types say string | Buffer; with asBuffer it is a Buffer.
-  loaded ??= requireFrom(import.meta.url)('snappy') as SnappyModule;
+  loaded ??= loadPackage(
+    { name: 'snappy', consequence: 'snappy batches cannot be compressed or decompressed' },
+    () => requireFrom(import.meta.url)('snappy') as SnappyModule,
+  );
   return loaded;
 }
 

@@ -1,3 +1,4 @@
+import { loadPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
 
@@ -138,7 +139,10 @@ function load(): Zstd {
       },
     };
   }
-  return loadWasm();
+  return loadPackage(
+    { name: '@bokuweb/zstd-wasm', consequence: 'zstd batches cannot be compressed or decompressed' },
+    loadWasm,
+  );
 }
 
 interface NativeZlib {
