@@ -6,6 +6,7 @@
  */
 import type { Turns } from '../base/steps.ts';
 import type { DescribedConsumerGroup, GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
+import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { consumerGroupDescribeRequest, consumerGroupDescribeResponse } from '../wire/schema/consumer-group-describe.ts';
 import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './authorized-operations.ts';
@@ -17,6 +18,8 @@ export interface ConsumerGroupDescribeServices {
   readonly turns: Turns;
 }
 
+type ResponseGroup = NonNullable<InputOf<typeof consumerGroupDescribeResponse>['groups']>[number];
+
 const memberType = { classic: 0, consumer: 1 } as const;
 
 export function consumerGroupDescribeHandler(
@@ -27,7 +30,7 @@ export function consumerGroupDescribeHandler(
     response: consumerGroupDescribeResponse,
 
     async handle(request, { usage }) {
-      const groups: DescribedConsumerGroup[] = [];
+      const groups: ResponseGroup[] = [];
       for (const groupId of request.groupIds) {
         if (groups.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
         const [group] = await services.groups.describeConsumerGroups([groupId]);
@@ -35,22 +38,9 @@ export function consumerGroupDescribeHandler(
           usage.answers(1);
           for (const { partitions } of [...assignment, ...targetAssignment]) usage.answers(partitions.length);
         }
-        groups.push(group!);
+        groups.push(responseGroup(group!, request.includeAuthorizedOperations));
       }
-      return {
-        groups: groups.map(({ error, members, ...group }) => ({
-          ...group,
-          errorCode: errorCode(error),
-          members: members.map(({ usesClassicProtocol, assignment, targetAssignment, ...member }) => ({
-            ...member,
-            assignment: { topicPartitions: assignment },
-            targetAssignment: { topicPartitions: targetAssignment },
-            memberType: usesClassicProtocol ? memberType.classic : memberType.consumer,
-          })),
-          authorizedOperations:
-            request.includeAuthorizedOperations && error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_NOT_ASKED,
-        })),
-      };
+      return { groups };
     },
 
     failed(request, error, message) {
@@ -59,4 +49,17 @@ export function consumerGroupDescribeHandler(
       };
     },
   };
+}
+
+function responseGroup({ error, members, ...group }: DescribedConsumerGroup, withOperations: boolean): ResponseGroup {
+  return Object.assign(group, {
+    errorCode: errorCode(error),
+    members: members.map(({ usesClassicProtocol, assignment, targetAssignment, ...member }) => ({
+      ...member,
+      assignment: { topicPartitions: assignment },
+      targetAssignment: { topicPartitions: targetAssignment },
+      memberType: usesClassicProtocol ? memberType.classic : memberType.consumer,
+    })),
+    authorizedOperations: withOperations && error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_NOT_ASKED,
+  });
 }

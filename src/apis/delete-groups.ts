@@ -4,6 +4,7 @@
  * Errors of a group: GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
  * NOT_COORDINATOR.
  */
+import { distinctInSteps, inTurns, mapInSteps, type Turns } from '../base/steps.ts';
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../wire/schema/delete-groups.ts';
@@ -11,6 +12,7 @@ import type { Handler } from './handler.ts';
 
 export interface DeleteGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'deleteGroups'>;
+  readonly turns: Turns;
 }
 
 export function deleteGroupsHandler(
@@ -21,8 +23,10 @@ export function deleteGroupsHandler(
     response: deleteGroupsResponse,
 
     async handle(request) {
-      const results = await services.groups.deleteGroups([...new Set(request.groupsNames)]);
-      return { results: results.map(({ groupId, error }) => ({ groupId, errorCode: errorCode(error) })) };
+      const { groups, turns } = services;
+      const deleted = await groups.deleteGroups(await inTurns(distinctInSteps(request.groupsNames), turns));
+      const results = mapInSteps(deleted, ({ groupId, error }) => ({ groupId, errorCode: errorCode(error) }));
+      return { results: await inTurns(results, turns) };
     },
 
     failed(request, error) {

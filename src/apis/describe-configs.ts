@@ -87,7 +87,7 @@ export function describeConfigsHandler(
       if (request.resources.some((resource) => !knownResourceTypes.includes(resource.resourceType))) {
         return allFailed(request, 'INVALID_REQUEST', malformedRequest);
       }
-      return inTurns(describeInSteps(services, request, usage), services.turns);
+      return inTurns(usage.charged(describeInSteps(services, request, usage)), services.turns);
     },
     failed: (request, error, message) => allFailed(request, error, message),
   };

@@ -6,7 +6,8 @@
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 import type { Turns } from '../base/steps.ts';
-import type { DescribedGroup, GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
+import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
+import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../wire/schema/describe-groups.ts';
 import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './authorized-operations.ts';
@@ -18,6 +19,8 @@ export interface DescribeGroupsServices {
   readonly turns: Turns;
 }
 
+type ResponseGroup = NonNullable<InputOf<typeof describeGroupsResponse>['groups']>[number];
+
 export function describeGroupsHandler(
   services: DescribeGroupsServices,
 ): Handler<typeof describeGroupsRequest, typeof describeGroupsResponse> {
@@ -26,21 +29,24 @@ export function describeGroupsHandler(
     response: describeGroupsResponse,
 
     async handle(request, { apiVersion, usage }) {
-      const groups: DescribedGroup[] = [];
+      const groups: ResponseGroup[] = [];
       for (const groupId of request.groups) {
         if (groups.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
-        const [group] = await services.groups.describeGroups([groupId], apiVersion);
-        usage.answers(group!.members.length);
-        groups.push(group!);
-      }
-      return {
-        groups: groups.map(({ error, ...group }) => ({
-          ...group,
-          errorCode: errorCode(error),
+        const group = (await services.groups.describeGroups([groupId], apiVersion))[0]!;
+        usage.answers(group.members.length);
+        groups.push({
+          errorCode: errorCode(group.error),
+          errorMessage: group.errorMessage,
+          groupId: group.groupId,
+          groupState: group.groupState,
+          protocolType: group.protocolType,
+          protocolData: group.protocolData,
+          members: group.members,
           authorizedOperations:
-            request.includeAuthorizedOperations && error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_NOT_ASKED,
-        })),
-      };
+            request.includeAuthorizedOperations && group.error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_NOT_ASKED,
+        });
+      }
+      return { groups };
     },
 
     failed(request, error) {

@@ -4,14 +4,20 @@
  * Errors of a transactional id: INVALID_REQUEST, TRANSACTIONAL_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+import { inTurns, type Steps, type Turns } from '../base/steps.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
+import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeTransactionsRequest, describeTransactionsResponse } from '../wire/schema/describe-transactions.ts';
 import type { Handler } from './handler.ts';
+import type { RequestUsage } from './request-usage.ts';
 
 export interface DescribeTransactionsServices {
   readonly transactions: Pick<TransactionCoordinator, 'describeTransaction'>;
+  readonly turns: Turns;
 }
+
+type Response = InputOf<typeof describeTransactionsResponse>;
 
 export function describeTransactionsHandler(
   services: DescribeTransactionsServices,
@@ -20,25 +26,35 @@ export function describeTransactionsHandler(
     request: describeTransactionsRequest,
     response: describeTransactionsResponse,
 
-    handle: ({ transactionalIds }, { usage }) => ({
-      transactionStates: transactionalIds.map((transactionalId) => {
-        const described = services.transactions.describeTransaction(transactionalId);
-        for (const { partitions } of described.partitions) usage.answers(partitions.length);
-        return {
-          errorCode: errorCode(described.error),
-          transactionalId,
-          transactionState: described.state,
-          transactionTimeoutMs: described.timeoutMs,
-          transactionStartTimeMs: described.startTimestampMs,
-          producerId: described.producerId,
-          producerEpoch: described.producerEpoch,
-          topics: described.partitions,
-        };
-      }),
-    }),
+    handle: ({ transactionalIds }, { usage }) =>
+      inTurns(usage.charged(describeInSteps(services, transactionalIds, usage)), services.turns),
 
     failed: ({ transactionalIds }, error) => ({
       transactionStates: transactionalIds.map((transactionalId) => ({ errorCode: errorCode(error), transactionalId })),
     }),
   };
+}
+
+function* describeInSteps(
+  services: DescribeTransactionsServices,
+  transactionalIds: readonly string[],
+  usage: RequestUsage,
+): Steps<Response> {
+  const transactionStates: NonNullable<Response['transactionStates']>[number][] = [];
+  for (const transactionalId of transactionalIds) {
+    if (transactionStates.length > 0) yield;
+    const described = services.transactions.describeTransaction(transactionalId);
+    for (const { partitions } of described.partitions) usage.answers(partitions.length);
+    transactionStates.push({
+      errorCode: errorCode(described.error),
+      transactionalId,
+      transactionState: described.state,
+      transactionTimeoutMs: described.timeoutMs,
+      transactionStartTimeMs: described.startTimestampMs,
+      producerId: described.producerId,
+      producerEpoch: described.producerEpoch,
+      topics: described.partitions,
+    });
+  }
+  return { transactionStates };
 }

@@ -5,14 +5,16 @@
  *                  \-> unknown API, version or undecodable bytes: the connection closes with a reason
  *
  * Invariants: nothing thrown here leaves this file; what a handler answers at once leaves at once, without a promise
- * between; a request that is answered with UNKNOWN_SERVER_ERROR was logged with what it asked. What an answer says of
+ * between, unless the message is so large that it is decoded or encoded in time slices (large-messages.ts);
+ * a request that is answered with UNKNOWN_SERVER_ERROR was logged with what it asked. What an answer says of
  * throttling is the longest of the handler's own quota and that of the request's time, and `net` holds the connection up so long.
  */
 import { inspect } from 'node:util';
 import { AssertionError } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { decodeFrom, encodeInto } from '../wire/codec.ts';
+import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { decodeFrom, decodeInSteps, encodeInSteps, encodeInto } from '../wire/codec.ts';
 import { type ErrorName, KafkaError } from '../wire/errors.ts';
 import { Reader } from '../wire/reader.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
@@ -24,6 +26,7 @@ import { Writer } from '../wire/writer.ts';
 import { unsupportedApiVersionsResponse } from './api-versions.ts';
 import type { TimeQuota } from './client-quotas.ts';
 import type { ConnectionContext, Handler, RequestContext } from './handler.ts';
+import { isLargeRequest, isLargeResponse, mayBeTimeSliced } from './large-messages.ts';
 import { loggableMessage } from './loggable-message.ts';
 import type { RequestMonitor } from './request-monitor.ts';
 import { RequestUsage } from './request-usage.ts';
@@ -68,6 +71,8 @@ export interface Surroundings {
   readonly quotas: TimeQuota;
   /** Null: nobody looks. */
   readonly monitor: RequestMonitor | null;
+  /** Null: every message is decoded and encoded in one piece. */
+  readonly turns: Turns | null;
   /** Where unexpected exceptions go. */
   unexpected(error: unknown, apiName: string, request: unknown, context: RequestContext): void;
 }
@@ -78,6 +83,8 @@ export interface DispatchOptions {
   readonly quotas: TimeQuota;
   readonly logger: Logger;
   readonly monitor?: RequestMonitor;
+  /** The requests' budget, for very large messages. */
+  readonly turns?: Turns;
   /** A broken invariant came up in a handler: the node should stop (STYLE, Errors). */
   readonly onBrokenInvariant?: (error: AssertionError) => void;
 }
@@ -95,6 +102,7 @@ export function createDispatch(
   const surroundings: Surroundings = {
     quotas: options.quotas,
     monitor,
+    turns: options.turns ?? null,
     unexpected(error, apiName, request, context) {
       options.logger.error(`${apiName} failed unexpectedly`, {
         apiVersion: context.apiVersion,
@@ -169,7 +177,13 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
 
   const errorCodes = errorCodesOf(response);
 
-  const answer = (body: InputOf<Res> | null, context: RequestContext, { monitor, quotas }: Surroundings): Reply => {
+  const isSliceable = mayBeTimeSliced(apiKey);
+
+  const answer = (
+    body: InputOf<Res> | null,
+    context: RequestContext,
+    { monitor, quotas, turns }: Surroundings,
+  ): Reply | Promise<Reply> => {
     const { apiVersion, correlationId, times, usage } = context;
     if (body !== null && !handler.exemptFromQuota) {
       usage.throttleTimeMs = Math.max(usage.throttleTimeMs, quotas.chargeTime(context));
@@ -179,12 +193,31 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     if (body === null) return throttleTimeMs === 0 ? null : { throttled: null, throttleTimeMs };
     // Responses that have no such field are sent without.
     const told = throttleTimeMs === 0 ? body : { ...body, throttleTimeMs };
-    const frame = encodeResponse(response, apiVersion, responseHeaderVersion(apiVersion), correlationId, told);
+    const headerVersion = responseHeaderVersion(apiVersion);
+    if (!isSliceable || turns === null || !isLargeResponse(told, usage)) {
+      return replyOf(encodeResponse(response, apiVersion, headerVersion, correlationId, told), told, context, monitor);
+    }
+    const frame = inTurns(encodeResponseInSteps(response, apiVersion, headerVersion, correlationId, told), turns);
+    return Promise.resolve(frame).then((chunks) => replyOf(chunks, told, context, monitor));
+  };
+
+  const replyOf = (
+    frame: Buffer[],
+    told: InputOf<Res>,
+    { times, usage }: RequestContext,
+    monitor: RequestMonitor | null,
+  ): Reply => {
     if (times !== null && times !== undefined) monitor?.responded(name, told, errorCodes, times);
+    const { throttleTimeMs } = usage;
     return throttleTimeMs === 0 ? frame : { throttled: frame, throttleTimeMs };
   };
 
-  const fail = (error: unknown, body: ValueOf<Req>, context: RequestContext, surroundings: Surroundings): Reply => {
+  const fail = (
+    error: unknown,
+    body: ValueOf<Req>,
+    context: RequestContext,
+    surroundings: Surroundings,
+  ): Reply | Promise<Reply> => {
     let errorName: ErrorName = 'UNKNOWN_SERVER_ERROR';
     let message: string | null = UNEXPECTED_ERROR_MESSAGE;
     if (error instanceof KafkaError) {
@@ -193,16 +226,21 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     } else {
       surroundings.unexpected(error, name, body, context);
     }
-    try {
-      const failed = handler.failed(body, errorName, message, context);
-      if (failed !== null) return answer(failed, context, surroundings);
-    } catch (second) {
-      surroundings.unexpected(second, name, body, context);
-    }
-    return {
+    const close: Reply = {
       close: `${name} request failed with ${errorName}${message === null ? '' : ` (${message})`} and has no response`,
       error: errorName,
     };
+    const failedAgain = (second: unknown): Reply => {
+      surroundings.unexpected(second, name, body, context);
+      return close;
+    };
+    try {
+      const failed = handler.failed(body, errorName, message, context);
+      const reply = failed === null ? close : answer(failed, context, surroundings);
+      return reply instanceof Promise ? reply.catch(failedAgain) : reply;
+    } catch (second) {
+      return failedAgain(second);
+    }
   };
 
   const settle = (
@@ -210,13 +248,48 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     asked: ValueOf<Req>,
     context: RequestContext,
     surroundings: Surroundings,
-  ): Reply => {
+  ): Reply | Promise<Reply> => {
     try {
-      return answer(body, context, surroundings);
+      const reply = answer(body, context, surroundings);
+      return reply instanceof Promise
+        ? reply.catch((error: unknown) => fail(error, asked, context, surroundings))
+        : reply;
     } catch (error) {
       return fail(error, asked, context, surroundings);
     }
   };
+
+  const handle = (body: ValueOf<Req>, context: RequestContext, surroundings: Surroundings): Reply | Promise<Reply> => {
+    const { times, usage } = context;
+    surroundings.monitor?.decoded({ apiKey, name }, body, context);
+    let result: InputOf<Res> | null | Promise<InputOf<Res> | null>;
+    try {
+      result = handler.handle(body, context);
+    } catch (error) {
+      return fail(error, body, context, surroundings);
+    }
+    if (!(result instanceof Promise)) {
+      const reply = settle(result, body, context, surroundings);
+      times?.handled();
+      return reply;
+    }
+    times?.handled();
+    usage.pause();
+    const answered = (answer: () => Reply | Promise<Reply>): Reply | Promise<Reply> => {
+      usage.resume();
+      const reply = answer();
+      times?.answered();
+      return reply;
+    };
+    return result.then(
+      (value) => answered(() => settle(value, body, context, surroundings)),
+      (error: unknown) => answered(() => fail(error, body, context, surroundings)),
+    );
+  };
+
+  const undecodable = (error: unknown, { apiVersion }: RequestContext): Reply => ({
+    close: `${name} request (version ${apiVersion}) that cannot be decoded: ${messageOf(error)}`,
+  });
 
   return {
     apiKey,
@@ -225,38 +298,26 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     advertised: handler.advertised ?? versions,
     flexibleFrom,
     serve(reader, context, surroundings) {
-      const { times } = context;
-      let body: ValueOf<Req>;
+      const { apiVersion, usage } = context;
+      const { turns } = surroundings;
+      let body: ValueOf<Req> | Promise<ValueOf<Req>>;
       try {
-        body = decodeFrom(request, context.apiVersion, reader);
         // Bytes behind the body are ignored, as in Kafka: librdkafka sends some with Metadata.
+        body =
+          isSliceable && turns !== null && isLargeRequest(usage)
+            ? inTurns(usage.charged(decodeInSteps(request, apiVersion, reader)), turns)
+            : decodeFrom(request, apiVersion, reader);
       } catch (error) {
-        return { close: `${name} request (version ${context.apiVersion}) that cannot be decoded: ${messageOf(error)}` };
+        return undecodable(error, context);
       }
-      surroundings.monitor?.decoded({ apiKey, name }, body, context);
-      let result: InputOf<Res> | null | Promise<InputOf<Res> | null>;
-      try {
-        result = handler.handle(body, context);
-      } catch (error) {
-        return fail(error, body, context, surroundings);
-      }
-      if (!(result instanceof Promise)) {
-        const reply = settle(result, body, context, surroundings);
-        times?.handled();
-        return reply;
-      }
-      times?.handled();
-      const { usage } = context;
+      if (!(body instanceof Promise)) return handle(body, context, surroundings);
       usage.pause();
-      const answered = (answer: () => Reply): Reply => {
-        usage.resume();
-        const reply = answer();
-        times?.answered();
-        return reply;
-      };
-      return result.then(
-        (value) => answered(() => settle(value, body, context, surroundings)),
-        (error: unknown) => answered(() => fail(error, body, context, surroundings)),
+      return body.then(
+        (decoded) => {
+          usage.resume();
+          return handle(decoded, context, surroundings);
+        },
+        (error: unknown) => undecodable(error, context),
       );
     },
   };
@@ -270,10 +331,31 @@ function encodeResponse<Res extends MessageSchema>(
   correlationId: number,
   body: InputOf<Res>,
 ): Buffer[] {
+  const writer = beginFrame(headerVersion, correlationId);
+  encodeInto(schema, version, body, writer);
+  return endFrame(writer);
+}
+
+function* encodeResponseInSteps<Res extends MessageSchema>(
+  schema: Res,
+  version: number,
+  headerVersion: number,
+  correlationId: number,
+  body: InputOf<Res>,
+): Steps<Buffer[]> {
+  const writer = beginFrame(headerVersion, correlationId);
+  yield* encodeInSteps(schema, version, body, writer);
+  return endFrame(writer);
+}
+
+function beginFrame(headerVersion: number, correlationId: number): Writer {
   const writer = new Writer();
   writer.int32(0); // the size, known only at the end
   encodeInto(responseHeader, headerVersion, { correlationId }, writer);
-  encodeInto(schema, version, body, writer);
+  return writer;
+}
+
+function endFrame(writer: Writer): Buffer[] {
   const size = writer.size;
   const chunks = writer.chunks();
   chunks[0]!.writeInt32BE(size - 4, 0);

@@ -8,6 +8,7 @@
  * The internal topic is created when it is first asked for; the answer then waits for its leader, where Kafka answers
  * COORDINATOR_NOT_AVAILABLE and lets the client try again.
  */
+import { atOnce, inTurns, mapInSteps, type Steps, type Turns } from '../base/steps.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import {
@@ -37,6 +38,7 @@ export interface FindCoordinatorServices {
   };
   readonly internalTopics: InternalTopics;
   readonly metadata: MetadataView;
+  readonly turns: Turns;
 }
 
 type Response = InputOf<typeof findCoordinatorResponse>;
@@ -64,19 +66,14 @@ export function findCoordinatorHandler(
     async handle(request, context) {
       const kind = coordinatorKind(services, request.keyType, context.apiVersion);
       const keys = context.apiVersion < firstVersionWithKeys ? [request.key] : request.coordinatorKeys;
-      const answers =
-        typeof kind === 'string' ? keys.map(() => invalid(kind)) : await findAll(services, kind, keys, context);
-      return respond(keys, answers, context.apiVersion);
+      const findOne = typeof kind === 'string' ? () => invalid(kind) : await finderOf(services, kind, context);
+      return inTurns(context.usage.charged(respond(keys, findOne, context.apiVersion)), services.turns);
     },
 
     failed(request, error, message, context) {
       const keys = context.apiVersion < firstVersionWithKeys ? [request.key] : request.coordinatorKeys;
       const found: Found = error === 'NONE' ? notAvailable : { error, message: message ?? error };
-      return respond(
-        keys,
-        keys.map(() => found),
-        context.apiVersion,
-      );
+      return atOnce(respond(keys, () => found, context.apiVersion));
     },
   };
 }
@@ -105,22 +102,22 @@ function invalid(message: string): Found {
   return { error: 'INVALID_REQUEST', message };
 }
 
-async function findAll(
+/** Creates the internal topic if it is missing. */
+async function finderOf(
   services: FindCoordinatorServices,
   kind: CoordinatorKind,
-  keys: readonly string[],
   context: RequestContext,
-): Promise<Found[]> {
+): Promise<(key: string) => Found> {
   if (!services.metadata.image.topicsByName.has(kind.topic)) {
     try {
       await services.internalTopics.create(kind.topic, context);
     } catch (error) {
       // Whatever stands in the way (too few brokers, no controller) may pass: clients try again.
       if (!(error instanceof KafkaError)) throw error;
-      return keys.map(() => notAvailable);
+      return () => notAvailable;
     }
   }
-  return keys.map((key) => find(services.metadata, kind, key, context));
+  return (key) => find(services.metadata, kind, key, context);
 }
 
 function find(metadata: MetadataView, kind: CoordinatorKind, key: string, context: RequestContext): Found {
@@ -132,9 +129,9 @@ function find(metadata: MetadataView, kind: CoordinatorKind, key: string, contex
   return { error: 'NONE', nodeId: leader.brokerId, host: endpoint.host, port: endpoint.port };
 }
 
-function respond(keys: readonly string[], answers: readonly Found[], apiVersion: number): Response {
+function* respond(keys: readonly string[], findOne: (key: string) => Found, apiVersion: number): Steps<Response> {
   if (apiVersion < firstVersionWithKeys) {
-    const found = answers[0]!;
+    const found = findOne(keys[0]!);
     if (found.error === 'NONE') {
       // Kafka fills the message of a success with the name of its "error".
       const { nodeId, host, port } = found;
@@ -143,8 +140,8 @@ function respond(keys: readonly string[], answers: readonly Found[], apiVersion:
     return { errorCode: errorCode(found.error), errorMessage: found.message, ...noNode };
   }
   return {
-    coordinators: keys.map((key, i) => {
-      const found = answers[i]!;
+    coordinators: yield* mapInSteps(keys, (key) => {
+      const found = findOne(key);
       if (found.error === 'NONE') {
         const { nodeId, host, port } = found;
         return { key, errorCode: errorCode('NONE'), errorMessage: '', nodeId, host, port };

@@ -6,7 +6,7 @@
  * Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
  * OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE, INVALID_REQUEST, UNSUPPORTED_VERSION, KAFKA_STORAGE_ERROR.
  */
-import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import type { Turns } from '../base/steps.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import {
   earliestLocalTimestamp,
@@ -80,8 +80,7 @@ export function listOffsetsHandler(
           leaderOnly: replicaId !== debuggingReplicaId,
         });
       };
-      const answered = inTurns(answerInSteps(request, listed, apiVersion), services.turns);
-      return answered instanceof Promise ? answered.then(whenComplete) : whenComplete(answered);
+      return respond(answerInSteps(request, listed, apiVersion), services.turns);
     },
 
     failed(request, error, _message, { apiVersion }) {
@@ -97,20 +96,38 @@ export function listOffsetsHandler(
   };
 }
 
-interface Answered {
-  readonly response: Response;
-  /** Of look-ups that take their time; what they find comes into the response. */
-  readonly lookUps: readonly Promise<void>[];
+/** Yields where the request may pause: with the search by time that is in flight, or with null. */
+type Answering = Generator<Promise<void> | null, Response, void>;
+
+/**
+ * Searches by time run one after another. Each may inflate a large batch, and if all were queued at once, other clients' requests
+ * would wait behind all of them.
+ */
+function respond(steps: Answering, turns: Turns): Response | Promise<Response> {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    if (step.value !== null || turns.isSpent()) return respondLater(steps, turns, step.value);
+  }
 }
 
-/** All look-ups are under way when it is done. */
+async function respondLater(steps: Answering, turns: Turns, firstSearch: Promise<void> | null): Promise<Response> {
+  await (firstSearch ?? turns.nextTurn());
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    // A search checks the budget itself before it reads.
+    if (step.value !== null) await step.value;
+    else if (turns.isSpent()) await turns.nextTurn();
+  }
+}
+
 function* answerInSteps(
   request: ListOffsetsRequest,
   listed: (topic: string, partition: Partition | 'repeated') => ListedOffset | Promise<ListedOffset>,
   apiVersion: number,
-): Steps<Answered> {
+): Answering {
   const topics: { name: string; partitions: PartitionResponse[] }[] = [];
-  const lookUps: Promise<void>[] = [];
   let count = 0;
   for (const [name, asked] of askedPartitions(request)) {
     const partitions: PartitionResponse[] = [];
@@ -118,25 +135,15 @@ function* answerInSteps(
     for (const [index, partition] of asked) {
       const offset = listed(name, partition);
       if (offset instanceof Promise) {
-        const place = partitions.push({ partitionIndex: index }) - 1;
-        const lookUp = offset.then((found) => {
-          partitions[place] = partitionResponse(index, found, apiVersion);
-        });
-        // It may fail before anybody waits for it; who does then hears of it.
-        lookUp.catch(() => {});
-        lookUps.push(lookUp);
+        yield offset.then((found) => void partitions.push(partitionResponse(index, found, apiVersion)));
       } else {
         partitions.push(partitionResponse(index, offset, apiVersion));
       }
-      if (++count % PARTITIONS_PER_STEP === 0) yield;
+      if (++count % PARTITIONS_PER_STEP === 0) yield null;
     }
   }
-  if (count >= PARTITIONS_PER_STEP) yield;
-  return { response: { topics }, lookUps };
-}
-
-function whenComplete({ response, lookUps }: Answered): Response | Promise<Response> {
-  return lookUps.length === 0 ? response : Promise.all(lookUps).then(() => response);
+  if (count >= PARTITIONS_PER_STEP) yield null;
+  return { topics };
 }
 
 /** By topic and partition; a topic that is named twice has one entry, and so has a partition. */

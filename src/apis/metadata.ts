@@ -8,7 +8,7 @@
  * LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND (v6+), REPLICA_NOT_AVAILABLE (v0).
  */
 
-import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { CHEAP_ITEMS_PER_STEP, distinctInSteps, inTurns, type Steps, type Turns } from '../base/steps.ts';
 import { isInternalTopic, topicNameProblem } from '../base/topic-name.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import type { MetadataImage, TopicImage } from '../metadata/metadata-image.ts';
@@ -51,16 +51,21 @@ type ResponsePartition = NonNullable<ResponseTopic['partitions']>[number];
 
 export function metadataHandler(services: MetadataServices): Handler<typeof metadataRequest, typeof metadataResponse> {
   const { metadata, autoTopicCreation, turns } = services;
-  const respond = (request: MetadataRequest, context: RequestContext): Response | Promise<Response> =>
-    inTurns(respondInSteps(request, context, metadata), turns);
+  const respond = (request: MetadataRequest, context: RequestContext, { names }: Asked): Response | Promise<Response> =>
+    inTurns(context.usage.charged(respondInSteps(request, names, context, metadata)), turns);
+  const createAndRespond = (request: MetadataRequest, context: RequestContext, asked: Asked) =>
+    asked.creatable.length === 0
+      ? respond(request, context, asked)
+      : autoTopicCreation.create(asked.creatable, context).then(() => respond(request, context, asked));
   return {
     request: metadataRequest,
     response: metadataResponse,
     handle(request, context) {
       checkTopics(request, context.apiVersion);
-      const missing = creatableTopics(request, context, services);
-      if (missing.length === 0) return respond(request, context);
-      return autoTopicCreation.create(missing, context).then(() => respond(request, context));
+      const asked = inTurns(context.usage.charged(askedInSteps(request, services)), turns);
+      return asked instanceof Promise
+        ? asked.then((known) => createAndRespond(request, context, known))
+        : createAndRespond(request, context, asked);
     },
     failed: (request, error) => ({
       errorCode: errorCode(error),
@@ -98,24 +103,36 @@ function asksByTopicId(request: MetadataRequest): boolean {
   return request.topics?.some((topic) => topic.topicId !== ZERO_UUID) ?? false;
 }
 
-/** Names as asked, each once. */
-function namesOf(request: MetadataRequest): string[] {
-  const names = new Set<string>();
-  for (const topic of request.topics ?? []) if (topic.name !== null) names.add(topic.name);
-  return [...names];
+interface Asked {
+  /** In the order of the request, each once. Empty where the request asks for all topics, or by id. */
+  readonly names: readonly string[];
+  /** The missing topics that are to be created first. */
+  readonly creatable: readonly string[];
 }
 
-function creatableTopics(request: MetadataRequest, context: RequestContext, services: MetadataServices): string[] {
-  if (!request.allowAutoTopicCreation || !services.autoTopicCreation.enabled) return [];
-  if (asksForAllTopics(request, context.apiVersion) || asksByTopicId(request)) return [];
+function* askedInSteps(request: MetadataRequest, services: MetadataServices): Steps<Asked> {
+  const creatable: string[] = [];
+  if (request.topics === null || asksByTopicId(request)) return { names: [], creatable };
+  // `checkTopics` has rejected null names.
+  const names = yield* distinctInSteps(request.topics.map(({ name }) => name!));
+  if (!request.allowAutoTopicCreation || !services.autoTopicCreation.enabled) return { names, creatable };
   const { topicsByName } = services.metadata.image;
-  return namesOf(request).filter(
-    (name) => !topicsByName.has(name) && topicNameProblem(name) === null && name !== CLUSTER_METADATA_TOPIC,
-  );
+  let count = 0;
+  for (const name of names) {
+    if (!topicsByName.has(name) && topicNameProblem(name) === null && name !== CLUSTER_METADATA_TOPIC)
+      creatable.push(name);
+    if (++count % CHEAP_ITEMS_PER_STEP === 0) yield;
+  }
+  return { names, creatable };
 }
 
 /** Of one image, however many turns it takes. */
-function* respondInSteps(request: MetadataRequest, context: RequestContext, view: MetadataView): Steps<Response> {
+function* respondInSteps(
+  request: MetadataRequest,
+  names: readonly string[],
+  context: RequestContext,
+  view: MetadataView,
+): Steps<Response> {
   const { apiVersion, connection } = context;
   const { image } = view;
   const operations =
@@ -129,27 +146,31 @@ function* respondInSteps(request: MetadataRequest, context: RequestContext, view
   const controllerId = controllerIdForClients(view);
   const viewpoint: Viewpoint = { image, connection, apiVersion, operations, partitionCount: 0 };
 
-  const topics: ResponseTopic[] = [];
+  let topics: ResponseTopic[] = [];
   if (asksForAllTopics(request, apiVersion)) {
     for (const topic of image.topicsByName.values()) topics.push(yield* describeTopic(topic, viewpoint));
   } else if (asksByTopicId(request)) {
     // Kafka looks at the ids alone as soon as one topic is given by id.
     const known: ResponseTopic[] = [];
-    for (const topicId of new Set(request.topics?.map((topic) => topic.topicId))) {
+    for (const topicId of yield* distinctInSteps((request.topics ?? []).map((topic) => topic.topicId))) {
       if (topicId === ZERO_UUID) continue;
       const topic = image.topicsById.get(topicId);
-      if (topic === undefined) topics.push({ errorCode: errorCode('UNKNOWN_TOPIC_ID'), name: null, topicId });
-      else known.push(yield* describeTopic(topic, viewpoint));
+      if (topic !== undefined) known.push(yield* describeTopic(topic, viewpoint));
+      else if (
+        topics.push({ errorCode: errorCode('UNKNOWN_TOPIC_ID'), name: null, topicId }) % CHEAP_ITEMS_PER_STEP ===
+        0
+      )
+        yield;
     }
-    topics.push(...known);
+    topics = topics.concat(known);
   } else {
     const missing: ResponseTopic[] = [];
-    for (const name of namesOf(request)) {
+    for (const name of names) {
       const topic = image.topicsByName.get(name);
-      if (topic === undefined) missing.push(describeMissing(name, operations));
-      else topics.push(yield* describeTopic(topic, viewpoint));
+      if (topic !== undefined) topics.push(yield* describeTopic(topic, viewpoint));
+      else if (missing.push(describeMissing(name, operations)) % CHEAP_ITEMS_PER_STEP === 0) yield;
     }
-    topics.push(...missing);
+    topics = topics.concat(missing);
   }
 
   // To encode them takes its time, too.

@@ -49,9 +49,15 @@ export function offsetFetchHandler(
       }
       const groups: ResponseGroup[] = [];
       for (let start = 0; start < request.groups.length; start += groupsAtOnce) {
-        if (start > 0 && services.turns.isSpent()) await services.turns.nextTurn();
-        const asked = request.groups.slice(start, start + groupsAtOnce);
-        const fetched = asked.map((group) => fetchGroup(services, group, request.requireStable, apiVersion));
+        const fetched: Promise<ResponseGroup>[] = [];
+        for (const group of request.groups.slice(start, start + groupsAtOnce)) {
+          if (start + fetched.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
+          const fetching = fetchGroup(services, group, request.requireStable, apiVersion);
+          fetched.push(fetching);
+          // A failure is reported by `Promise.all` below. A fetch of stable offsets runs in a microtask, and its time must count too.
+          const settled = fetching.catch(() => {});
+          await (request.requireStable ? null : settled);
+        }
         for (const group of await Promise.all(fetched)) {
           for (const { partitions } of group.topics ?? []) usage.answers(partitions?.length ?? 0);
           groups.push(group);

@@ -9,11 +9,11 @@
  * INVALID_TXN_STATE, TRANSACTION_ABORTABLE, CONCURRENT_TRANSACTIONS (v12), NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT, KAFKA_STORAGE_ERROR.
  *
  * Every batch is appended before `handle` returns, so consecutive requests of a connection may wait side by side. Only a
- * batch that opens a transaction waits for the transaction coordinator first (produce-verification.ts), and a request of many
- * partitions may take turns of the event loop; then every later request of its connection waits until all of it is appended.
+ * batch that opens a transaction waits for the transaction coordinator first (produce-verification.ts), and a request of several
+ * batches yields to the event loop between two of them when its time is spent; then every later request of its connection waits until all of it is appended.
  * acks=0 has no response: an error closes the connection, which is how the client learns of it.
  */
-import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { inTurns, slicesInSteps, type Turns } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import { type AppendEntry, type EntryResult, failedEntry } from '../replication/append-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
@@ -43,8 +43,6 @@ const firstVersionWithCurrentLeader = 10;
 /** The official tools' client id, which may write to internal topics. */
 const adminClientId = '__admin_client';
 const noEntries: readonly AppendEntry[] = [];
-/** Appended before anybody looks how long this turn has taken: the first record of a leader epoch writes files. */
-const entriesPerLook = 16;
 
 /** What some entries, in their order, were answered, or will be. */
 type Appended = EntryResult[] | Promise<EntryResult[]>;
@@ -84,7 +82,11 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
       const appended =
         before === undefined && !(verified instanceof Promise)
           ? append(services, request, context, verified)
-          : Promise.all([verified, before]).then(([known]) => append(services, request, context, known));
+          : Promise.all([verified, before]).then(async ([known]) => {
+              // Pipelined requests are released one by another, without passing the connection's own check of the budget.
+              if (services.turns.isSpent()) await services.turns.nextTurn();
+              return append(services, request, context, known);
+            });
       if (!(appended instanceof Promise)) return answer(appended);
       waitBehind(connection, appended);
       return appended.then(answer);
@@ -111,7 +113,7 @@ function append(
   context: RequestContext,
   entries: readonly AppendEntry[],
 ): Appended[] | Promise<Appended[]> {
-  const appendSome = (some: readonly AppendEntry[]): Appended =>
+  const appendSome = (some: Iterable<AppendEntry>): Appended =>
     services.partitions.append({
       acks: request.acks,
       produceVersion: context.apiVersion,
@@ -120,20 +122,9 @@ function append(
       nowMs: context.receivedAtMs,
       entries: some,
     });
-  if (entries.length <= entriesPerLook) return [appendSome(entries)];
-  return inTurns(appendSteps(entries, appendSome), services.turns);
-}
-
-function* appendSteps(
-  entries: readonly AppendEntry[],
-  appendSome: (some: readonly AppendEntry[]) => Appended,
-): Steps<Appended[]> {
-  const appended: Appended[] = [];
-  for (let start = 0; start < entries.length; start += entriesPerLook) {
-    if (start > 0) yield;
-    appended.push(appendSome(entries.slice(start, start + entriesPerLook)));
-  }
-  return appended;
+  if (entries.length <= 1) return [appendSome(entries)];
+  // The size of a batch says little about its cost: it may inflate a thousandfold, or be the first of a leader epoch and write files.
+  return inTurns(context.usage.charged(slicesInSteps(entries, services.turns, appendSome)), services.turns);
 }
 
 function joined(appended: readonly Appended[]): Appended {

@@ -1,5 +1,6 @@
 /** What one request has cost so far, and how long its connection is held up for it. */
 import type { Clock } from '../base/clock.ts';
+import type { Steps } from '../base/steps.ts';
 import { KafkaError } from '../wire/errors.ts';
 
 /** Configs, offsets, members and the like. A request of few bytes can ask for any number, by naming one thing again and again. */
@@ -33,6 +34,27 @@ export class RequestUsage {
       'INVALID_REQUEST',
       `The answer would have more than ${ANSWERED_MAX} entries; ask for less at once.`,
     );
+  }
+
+  /** The sum of what `answers` has counted. */
+  get answeredCount(): number {
+    return this.#answered;
+  }
+
+  /** The same steps, of which those in later event-loop iterations count towards `busyMs` too. */
+  charged<Result>(steps: Steps<Result>): Steps<Result> {
+    return this.#clock === null ? steps : this.#charged(steps);
+  }
+
+  *#charged<Result>(steps: Steps<Result>): Steps<Result> {
+    for (;;) {
+      const wasPaused = this.#busySinceMs === null;
+      if (wasPaused) this.resume();
+      const step = steps.next();
+      if (wasPaused) this.pause();
+      if (step.done === true) return step.value;
+      yield;
+    }
   }
 
   /** Time in which the event loop did nothing else. */

@@ -38,6 +38,51 @@ export function inTurns<Result>(
   return end === null ? furtherTurns(steps, turns, isWanted) : end.value;
 }
 
+/** A step ends after this many items where one item costs less than reading the clock. The driver decides by time whether to pause. */
+export const CHEAP_ITEMS_PER_STEP = 256;
+
+/** `items.map(convert)` for items of small, bounded cost. */
+export function* mapInSteps<Item, Result>(items: Iterable<Item>, convert: (item: Item) => Result): Steps<Result[]> {
+  const results: Result[] = [];
+  for (const item of items) if (results.push(convert(item)) % CHEAP_ITEMS_PER_STEP === 0) yield;
+  return results;
+}
+
+/** `[...new Set(items)]` */
+export function* distinctInSteps<Item>(items: Iterable<Item>): Steps<Item[]> {
+  const seen = new Set<Item>();
+  const distinct: Item[] = [];
+  let count = 0;
+  for (const item of items) {
+    if (seen.add(item).size > distinct.length) distinct.push(item);
+    if (++count % CHEAP_ITEMS_PER_STEP === 0) yield;
+  }
+  return distinct;
+}
+
+/**
+ * For items of unknown cost that are cheaper to handle together. Each step calls `handle` with an iterable that ends when the budget
+ * is spent, after at least one item. `handle` must iterate over it completely before it returns.
+ */
+export function* slicesInSteps<Item, Result>(
+  items: readonly Item[],
+  turns: Turns,
+  handle: (slice: Iterable<Item>) => Result,
+): Steps<Result[]> {
+  const results: Result[] = [];
+  const cursor = { next: 0 };
+  while (cursor.next < items.length) {
+    if (cursor.next > 0) yield;
+    results.push(handle(untilSpent(items, cursor, turns)));
+  }
+  return results;
+}
+
+function* untilSpent<Item>(items: readonly Item[], cursor: { next: number }, turns: Turns): Generator<Item> {
+  do yield items[cursor.next++]!;
+  while (cursor.next < items.length && !turns.isSpent());
+}
+
 const always = (): boolean => true;
 
 async function furtherTurns<Result>(

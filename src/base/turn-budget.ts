@@ -20,6 +20,9 @@ export interface TurnBudgetOptions {
 /** Callbacks that a full turn hands on to the next. One for each of thousands who wait would take longer than their work. */
 const CALLBACKS_KEPT_MAX = 256;
 
+/** A piece that ends this long after the budget could not be divided, and the next one of its loop is likely to be as long. */
+const OVERRUN_MS = 10;
+
 export class TurnBudget {
   readonly #clock: Clock;
   readonly #nextTurn: (action: () => void) => void;
@@ -54,9 +57,17 @@ export class TurnBudget {
     this.#callBack();
   }
 
-  /** For a loop that asked `isSpent`: when it may go on. */
+  /**
+   * Resolves when a loop that found the budget spent may continue. After a piece that overran the budget by far, the loop joins the
+   * queue only when the sockets have been polled again. A request that arrived during that piece then runs before the next one.
+   */
   nextTurn(): Promise<void> {
-    return new Promise((resolve) => this.later(resolve));
+    const isOverrun = this.#endMs !== null && this.#clock.monotonicMs() >= this.#endMs + OVERRUN_MS;
+    return new Promise((resolve) => {
+      // The first callback may still run in this iteration; the second always runs after the next poll.
+      if (isOverrun) this.#nextTurn(() => this.#nextTurn(() => this.later(resolve)));
+      else this.later(resolve);
+    });
   }
 
   #callBack(): void {

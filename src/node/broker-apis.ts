@@ -171,6 +171,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
     clock,
     quotas: options.quotas,
     monitor: options.requestMonitor,
+    turns: options.requestTurns,
     logger: logger.child('apis'),
     onBrokenInvariant: options.onBrokenInvariant,
   });

@@ -47,7 +47,8 @@ export interface AppendRequest {
   /** Only tools that repair a cluster may write to internal topics. */
   readonly internalTopicsAllowed: boolean;
   readonly nowMs: number;
-  readonly entries: readonly AppendEntry[];
+  /** Iterated once, and each entry is appended before the next is taken. */
+  readonly entries: Iterable<AppendEntry>;
 }
 
 /** For one entry, in the order of the entries. */

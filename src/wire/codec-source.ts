@@ -3,7 +3,10 @@
  *
  * The text is made from our own schemas alone, never from anything received. A field that the version lacks becomes its
  * default when decoding; when encoding, a value other than that is refused unless the field is ignorable.
+ *
+ * For very large messages the same text is written as generators, which yield after every few array elements (base/steps.ts).
  */
+import { CHEAP_ITEMS_PER_STEP, type Steps } from '../base/steps.ts';
 import { defaultOf, isDefault } from './defaults.ts';
 import { MAX_TAGGED_FIELDS, type Reader } from './reader.ts';
 import type { Field, Fields, MessageSchema, PrimitiveName, Type, UnknownTaggedField } from './schema.ts';
@@ -20,6 +23,26 @@ class SourceFile {
   readonly constants: unknown[] = [];
   readonly #byStruct = new Map<Fields, string>();
 
+  readonly inSteps: boolean;
+
+  constructor(inSteps: boolean) {
+    this.inSteps = inSteps;
+  }
+
+  /** Generators share `s`, which counts the array elements of the whole message. */
+  parameters(names: string): string {
+    return this.inSteps ? `(${names}, s)` : `(${names})`;
+  }
+
+  call(name: string, args: string): string {
+    return this.inSteps ? `(yield* ${name}(${args}, s))` : `${name}(${args})`;
+  }
+
+  /** The body of a loop over an array's elements. */
+  loopBody(statement: string): string {
+    return this.inSteps ? `{ ${statement} if (++s.count % ${CHEAP_ITEMS_PER_STEP} === 0) yield; }` : statement;
+  }
+
   /** A name for a value that cannot be written as text. */
   constant(value: unknown): string {
     this.constants.push(value);
@@ -33,18 +56,18 @@ class SourceFile {
       name = `f${this.#byStruct.size}`;
       this.#byStruct.set(fields, name);
       const body = write();
-      this.functions.push(`function ${name}${body}`);
+      this.functions.push(`function${this.inSteps ? '*' : ''} ${name}${body}`);
     }
     return name;
   }
 }
 
-function compile<F>(direction: 'decode' | 'encode', schema: MessageSchema, version: number): F {
-  const label = `${direction}/${schema.name}-v${version}`;
+function compile<F>(direction: 'decode' | 'encode', schema: MessageSchema, version: number, inSteps = false): F {
+  const label = `${direction}${inSteps ? '-in-steps' : ''}/${schema.name}-v${version}`;
   const written = writtenCodecs[label];
   // Constants are found by writing the text; who takes none needs neither that nor the schema's fields.
   if (written?.length === 1) return written(runtime) as F;
-  const file = new SourceFile();
+  const file = new SourceFile(inSteps);
   const write = direction === 'decode' ? structDecoder : structEncoder;
   const main = write(file, schema.name, schema.fields, version, includesVersion(schema.flexibleVersions, version));
   const factory =
@@ -124,6 +147,13 @@ export function compileDecoder(schema: MessageSchema, version: number): (reader:
   return compile('decode', schema, version);
 }
 
+export function compileStepDecoder(
+  schema: MessageSchema,
+  version: number,
+): (reader: Reader, counter: { count: number }) => Steps<unknown> {
+  return compile('decode', schema, version, true);
+}
+
 function structDecoder(file: SourceFile, name: string, fields: Fields, version: number, flexible: boolean): string {
   return file.functionOf(fields, () => {
     const shapes = shapesOf(fields, version, flexible);
@@ -146,8 +176,8 @@ function structDecoder(file: SourceFile, name: string, fields: Fields, version: 
       }
     });
     const object = shapes.map((shape, index) => `${shape.name}: v${index}`).join(', ');
-    if (!flexible) return `(r) {\n${lines.join('\n')}\nreturn { ${object} };\n}`;
-    return `(r) {
+    if (!flexible) return `${file.parameters('r')} {\n${lines.join('\n')}\nreturn { ${object} };\n}`;
+    return `${file.parameters('r')} {
 ${lines.join('\n')}
 let unknown;
 for (let n = r.taggedFieldCount(); n > 0; n--) {
@@ -170,14 +200,14 @@ function readSource(file: SourceFile, shape: FieldShape, version: number): strin
   const { field, nullable, flexible } = shape;
   const type = field.type;
   if (type.kind === 'struct') {
-    const call = `${structDecoder(file, type.name, type.fields, version, flexible)}(r)`;
+    const call = file.call(structDecoder(file, type.name, type.fields, version, flexible), 'r');
     if (!nullable) return call;
     // A tagged nullable struct says with a varint whether it is there, any other one with a signed byte.
     return shape.tag === undefined ? `(r.int8() < 0 ? null : ${call})` : `(r.uvarint() === 0 ? null : ${call})`;
   }
   if (type.kind === 'array') {
     const body = arrayDecoder(file, shape, 'a', version).join('\n');
-    return `(() => { ${body} return a; })()`;
+    return file.inSteps ? `(yield* (function* () { ${body} return a; })())` : `(() => { ${body} return a; })()`;
   }
   return `r.${methodOf(type.kind, nullable, flexible)}()`;
 }
@@ -189,14 +219,14 @@ function arrayDecoder(file: SourceFile, shape: FieldShape, local: string, versio
   const element = type.element;
   const item =
     element.kind === 'struct'
-      ? `${structDecoder(file, element.name, element.fields, version, flexible)}(r)`
+      ? file.call(structDecoder(file, element.name, element.fields, version, flexible), 'r')
       : `r.${methodOf(element.kind as PrimitiveName, false, flexible)}()`; // no array of arrays exists
   const count = flexible ? 'r.compactArrayCount()' : 'r.arrayCount()';
   const whenNull = nullable ? `${local} = null;` : `runtime.fail('null array ${name} where none may be');`;
   return [
     `let ${local};`,
     `{ const n = ${count};`,
-    `if (n < 0) { ${whenNull} } else { ${local} = []; for (let i = 0; i < n; i++) ${local}.push(${item}); } }`,
+    `if (n < 0) { ${whenNull} } else { ${local} = []; for (let i = 0; i < n; i++) ${file.loopBody(`${local}.push(${item});`)} } }`,
   ];
 }
 
@@ -211,6 +241,13 @@ function defaultSource(file: SourceFile, field: Field): string {
 
 export function compileEncoder(schema: MessageSchema, version: number): (writer: Writer, value: unknown) => void {
   return compile('encode', schema, version);
+}
+
+export function compileStepEncoder(
+  schema: MessageSchema,
+  version: number,
+): (writer: Writer, value: unknown, counter: { count: number }) => Steps<void> {
+  return compile('encode', schema, version, true);
 }
 
 function structEncoder(file: SourceFile, name: string, fields: Fields, version: number, flexible: boolean): string {
@@ -252,7 +289,7 @@ function structEncoder(file: SourceFile, name: string, fields: Fields, version: 
         lines.push('else runtime.writeTagged(w, known, o.unknownTaggedFields);');
       }
     }
-    return `(w, o) {\n${lines.join('\n')}\n}`;
+    return `${file.parameters('w, o')} {\n${lines.join('\n')}\n}`;
   });
 }
 
@@ -269,12 +306,12 @@ function writeSource(file: SourceFile, owner: string, shape: FieldShape, version
       const element = type.element;
       const item =
         element.kind === 'struct'
-          ? `${structEncoder(file, element.name, element.fields, version, flexible)}(w, v[i])`
+          ? file.call(structEncoder(file, element.name, element.fields, version, flexible), 'w, v[i]')
           : `w.${methodOf(element.kind as PrimitiveName, false, flexible)}(v[i])`; // no array of arrays exists
       const [writeNull, writeCount] = flexible
         ? ['w.int8(0);', 'w.uvarint(v.length + 1);']
         : ['w.int32(-1);', 'w.int32(v.length);'];
-      const loop = `${writeCount} for (let i = 0; i < v.length; i++) ${item};`;
+      const loop = `${writeCount} for (let i = 0; i < v.length; i++) ${file.loopBody(`${item};`)}`;
       return nullable ? `if (v === null) { ${writeNull} } else { ${loop} }` : `${refuseNull} ${loop}`;
     }
     case 'string':
@@ -293,7 +330,7 @@ function structWriteSource(
   version: number,
   refuseNull: string,
 ): string {
-  const call = `${structEncoder(file, type.name, type.fields, version, shape.flexible)}(w, v);`;
+  const call = `${file.call(structEncoder(file, type.name, type.fields, version, shape.flexible), 'w, v')};`;
   if (!shape.nullable) return `${refuseNull} ${call}`;
   return shape.tag === undefined
     ? `if (v === null) w.int8(-1); else { w.int8(1); ${call} }`

@@ -3,7 +3,8 @@
  * JavaScript the first time they are needed (codec-source.ts), so that no version test and no schema walk is left on
  * the hot path. See docs/decisions/generated-codecs.md.
  */
-import { compileDecoder, compileEncoder } from './codec-source.ts';
+import type { Steps } from '../base/steps.ts';
+import { compileDecoder, compileEncoder, compileStepDecoder, compileStepEncoder } from './codec-source.ts';
 import { Reader } from './reader.ts';
 import type { InputOf, MessageSchema, ValueOf } from './schema.ts';
 import { parseVersions } from './versions.ts';
@@ -13,6 +14,9 @@ import { Writer } from './writer.ts';
 interface Codec {
   decode(reader: Reader): unknown;
   encode(writer: Writer, value: unknown): void;
+  /** Compiled for the first very large message. */
+  decodeInSteps?: ReturnType<typeof compileStepDecoder>;
+  encodeInSteps?: ReturnType<typeof compileStepEncoder>;
 }
 
 /** Per schema, its codecs by version; made when first used. */
@@ -59,6 +63,13 @@ export function decodeFrom<S extends MessageSchema>(schema: S, version: number, 
   return codecOf(schema, version).decode(reader) as ValueOf<S>;
 }
 
+/** `decodeFrom` for a message with very many elements. */
+export function decodeInSteps<S extends MessageSchema>(schema: S, version: number, reader: Reader): Steps<ValueOf<S>> {
+  const codec = codecOf(schema, version);
+  codec.decodeInSteps ??= compileStepDecoder(schema, version);
+  return codec.decodeInSteps(reader, { count: 0 }) as Steps<ValueOf<S>>; // as in decodeFrom
+}
+
 /** Decodes a buffer that holds one message from `position` on, and nothing behind it. Throws WireError. */
 export function decode<S extends MessageSchema>(schema: S, version: number, buffer: Buffer, position = 0): ValueOf<S> {
   const reader = new Reader(buffer, position);
@@ -78,6 +89,18 @@ export function encodeInto<S extends MessageSchema>(
   writer: Writer,
 ): void {
   codecOf(schema, version).encode(writer, value);
+}
+
+/** `encodeInto` for a message with very many elements. `value` must not change until the last step. */
+export function encodeInSteps<S extends MessageSchema>(
+  schema: S,
+  version: number,
+  value: InputOf<S>,
+  writer: Writer,
+): Steps<void> {
+  const codec = codecOf(schema, version);
+  codec.encodeInSteps ??= compileStepEncoder(schema, version);
+  return codec.encodeInSteps(writer, value, { count: 0 });
 }
 
 /** Encodes into a buffer of its own. Throws WireError as `encodeInto` does. */

@@ -108,6 +108,8 @@ export type GroupCommand =
   | { readonly kind: 'deleteGroups'; readonly groupIds: readonly string[] }
   | {
       readonly kind: 'topicsDeleted';
+      /** The groups whose offsets are removed; all groups of the shard when absent. */
+      readonly groupIds?: readonly string[];
       readonly topics: readonly {
         readonly name: string;
         readonly topicId: Uuid;

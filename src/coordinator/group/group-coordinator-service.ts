@@ -5,6 +5,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
+import { CHEAP_ITEMS_PER_STEP, inTurns, mapInSteps, type Steps } from '../../base/steps.ts';
 import type { TurnBudget } from '../../base/turn-budget.ts';
 import { randomUuid, type Uuid } from '../../base/uuid.ts';
 import type { ErrorName } from '../../wire/errors.ts';
@@ -52,6 +53,7 @@ import {
   type SyncGroupResult,
   type TransactionalOffsetCommitInput,
 } from './group-coordinator.ts';
+import { submitInPieces } from './group-pieces.ts';
 import { type GroupRecord, groupRecordCodec } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
 
@@ -79,12 +81,20 @@ export interface GroupCoordinatorOptions {
   readonly defer?: (drain: () => void) => void;
 }
 
+type DeletedTopics = readonly {
+  readonly name: string;
+  readonly topicId: Uuid;
+  readonly partitions: readonly number[];
+}[];
+
 export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinatorEvents {
   readonly #options: GroupCoordinatorOptions;
   readonly #runtime: CoordinatorRuntime<GroupCommand, GroupResponse, GroupRecord, GroupReply, GroupShard>;
   /** Joins and syncs that are not answered yet. */
   readonly #joins = new Map<number, (result: JoinGroupResult) => void>();
   readonly #syncs = new Map<number, (result: SyncGroupResult) => void>();
+  /** Deleted topics whose offsets are still being removed. */
+  readonly #deletions = new Set<DeletedTopics>();
   #lastRequestId = 0;
   #active = true;
 
@@ -132,16 +142,28 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     if (names.length > 0) void this.#runtime.submitAll({ kind: 'topicsChanged', names, createdAtVersion });
   }
 
-  topicsDeleted(
-    topics: readonly { readonly name: string; readonly topicId: Uuid; readonly partitions: readonly number[] }[],
-  ): void {
-    if (topics.length === 0) return;
-    void this.#runtime.submitAll({ kind: 'topicsDeleted', topics }).then((outcomes) => {
-      for (const outcome of outcomes) {
-        if (outcome.kind === 'done') continue;
-        this.#options.logger.error('offsets of deleted topics could not be removed', { error: outcome.error });
-      }
-    });
+  topicsDeleted(topics: DeletedTopics): void {
+    if (topics.length > 0) void this.#removeOffsetsOf(topics);
+  }
+
+  /** Groups are served meanwhile. What they commit for a new topic of the same name has another topic id, and stays. */
+  async #removeOffsetsOf(topics: DeletedTopics): Promise<void> {
+    this.#deletions.add(topics);
+    // Commits that are queued already run first, so that their groups are seen below.
+    await null;
+    let pending: Promise<Outcome<null>>[] = [];
+    for (const partition of [...this.#runtime.activePartitions()]) {
+      const found = this.#runtime.read(partition, (shard) => shard.groupIdsWithOffsets());
+      if (found.kind === 'failed') continue;
+      const submit = (groupIds: readonly string[]) =>
+        this.#submitTo(partition, { kind: 'topicsDeleted', topics, groupIds });
+      pending = pending.concat(await this.#submitInPieces(partition, found.value, submit));
+    }
+    const outcomes = await Promise.all(pending);
+    this.#deletions.delete(topics);
+    for (const error of new Set(outcomes.flatMap((outcome) => (outcome.kind === 'failed' ? [outcome.error] : [])))) {
+      if (this.#active) this.#options.logger.error('offsets of deleted topics could not be removed', { error });
+    }
   }
 
   /** Answers everything that waits; requests fail with COORDINATOR_NOT_AVAILABLE from now on. */
@@ -260,6 +282,13 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
 
   async fetchOffsets(input: OffsetFetchInput): Promise<OffsetFetchResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', topics: [] };
+    if (this.#deletions.size > 0) {
+      // The removal may not have reached this group yet, and a deleted topic must not be reported.
+      const [partition, groupIds] = [this.partitionFor(input.groupId), [input.groupId]];
+      await Promise.all(
+        [...this.#deletions].map((topics) => this.#submitTo(partition, { kind: 'topicsDeleted', topics, groupIds })),
+      );
+    }
     if (input.requireStable) {
       // As a command, so that the answer waits until every commit before it is committed.
       const outcome = await this.#submit({ kind: 'fetchOffsets', input });
@@ -296,41 +325,69 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', groups: [] };
     const states = new Set(statesFilter.map((state) => state.toLowerCase().trim()));
     const types = new Set(typesFilter.map((type) => type.toLowerCase().trim()));
+    const isWanted = (group: ListedGroup): boolean =>
+      (states.size === 0 || states.has(group.groupState.toLowerCase())) &&
+      (types.size === 0 || types.has(group.groupType));
+    return inTurns(this.#listInSteps(isWanted), this.#options.turns);
+  }
+
+  /** Each group is listed as it is when its step runs. */
+  *#listInSteps(isWanted: (group: ListedGroup) => boolean): Steps<ListGroupsResult> {
     const groups: ListedGroup[] = [];
     for (const partition of this.#runtime.partitions()) {
-      const outcome = this.#runtime.read(partition, (shard, committed) => shard.list(committed));
-      if (outcome.kind === 'failed') {
-        // A partition that went away has no groups here; one that loads has some that cannot be told yet.
-        if (outcome.error === 'NOT_COORDINATOR') continue;
-        return { error: toGroupError(outcome.error), groups: [] };
+      if (!this.#active) break;
+      const found = this.#runtime.read(partition, (shard, committed) => shard.groupIds(committed));
+      let error: ErrorName = found.kind === 'failed' ? found.error : 'NONE';
+      const groupIds = found.kind === 'done' ? found.value : [];
+      for (let start = 0; start < groupIds.length && error === 'NONE'; start += CHEAP_ITEMS_PER_STEP) {
+        const some = groupIds.slice(start, start + CHEAP_ITEMS_PER_STEP);
+        const listed = this.#runtime.read(partition, (shard, committed) => shard.list(committed, some));
+        if (listed.kind === 'failed') error = listed.error;
+        else groups.push(...listed.value.filter(isWanted));
+        yield;
       }
-      groups.push(...outcome.value);
+      // A partition that went away has no groups here; one that loads has some that cannot be told yet.
+      if (error !== 'NONE' && error !== 'NOT_COORDINATOR') return { error: toGroupError(error), groups: [] };
     }
-    return {
-      error: 'NONE',
-      groups: groups.filter(
-        (group) =>
-          (states.size === 0 || states.has(group.groupState.toLowerCase())) &&
-          (types.size === 0 || types.has(group.groupType)),
-      ),
-    };
+    return this.#active ? { error: 'NONE', groups } : { error: 'COORDINATOR_NOT_AVAILABLE', groups: [] };
   }
 
   async deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {
     if (!this.#active) return groupIds.map((groupId) => ({ groupId, error: 'COORDINATOR_NOT_AVAILABLE' }));
+    const { turns } = this.#options;
     const byPartition = new Map<number, string[]>();
-    for (const groupId of groupIds) {
+    const assign = (groupId: string): void => {
       const partition = this.partitionFor(groupId);
-      byPartition.set(partition, [...(byPartition.get(partition) ?? []), groupId]);
-    }
-    const results = await Promise.all(
-      [...byPartition].map(async ([partition, ids]) => {
-        const outcome = await this.#submitTo(partition, { kind: 'deleteGroups', groupIds: ids });
+      if (byPartition.get(partition)?.push(groupId) === undefined) byPartition.set(partition, [groupId]);
+    };
+    await inTurns(mapInSteps(groupIds, assign), turns);
+    let pending: Promise<readonly DeletedGroup[]>[] = [];
+    for (const [partition, ids] of byPartition) {
+      const submit = async (some: readonly string[]): Promise<readonly DeletedGroup[]> => {
+        const outcome = await this.#submitTo(partition, { kind: 'deleteGroups', groupIds: some });
         if (outcome.kind === 'done') return outcome.value;
-        return ids.map((groupId) => ({ groupId, error: toGroupError(outcome.error) }));
-      }),
-    );
-    return results.flat();
+        return some.map((groupId) => ({ groupId, error: toGroupError(outcome.error) }));
+      };
+      pending = pending.concat(await this.#submitInPieces(partition, ids, submit));
+    }
+    const results: DeletedGroup[] = [];
+    for (const piece of await Promise.all(pending)) {
+      if (turns.isSpent()) await turns.nextTurn();
+      results.push(...piece);
+    }
+    return results;
+  }
+
+  #submitInPieces<Result>(
+    partition: number,
+    groupIds: readonly string[],
+    submit: (groupIds: readonly string[]) => Promise<Result>,
+  ): Promise<Promise<Result>[]> {
+    const offsetCountOf = (groupId: string): number => {
+      const count = this.#runtime.read(partition, (shard) => shard.offsetCountOf(groupId));
+      return count.kind === 'done' ? count.value : 0;
+    };
+    return submitInPieces({ groupIds, offsetCountOf, submit, turns: this.#options.turns });
   }
 
   #submit<K extends KindOfRequest>(command: Extract<GroupCommand, { kind: K }>): Promise<Outcome<GroupResponses[K]>> {

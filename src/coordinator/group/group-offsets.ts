@@ -260,12 +260,13 @@ export class GroupOffsets {
   topicsDeleted(
     topics: readonly { readonly name: string; readonly topicId: Uuid; readonly partitions: readonly number[] }[],
     turn: Turn,
+    groupIds?: readonly string[],
   ): void {
     const partitionsByTopic = new Map(topics.map((topic) => [topic.name, new Set(topic.partitions)]));
     const topicIds = new Map(topics.map((topic) => [topic.name, topic.topicId]));
     /** By group, topic and partition; `null` where something there is of the new topic. */
     const gone = new Map<string, GroupRecord | null>();
-    for (const { groupId, topic, partition, committed } of this.#offsets.ofTopics(partitionsByTopic)) {
+    for (const { groupId, topic, partition, committed } of this.#offsets.ofTopics(partitionsByTopic, groupIds)) {
       const key = JSON.stringify([groupId, topic, partition]);
       if (isOfOtherTopic(committed, topicIds.get(topic)!)) gone.set(key, null);
       else if (!gone.has(key)) gone.set(key, newOffsetCommitTombstone({ groupId, topic, partition }));

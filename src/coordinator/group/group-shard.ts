@@ -103,7 +103,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       case 'deleteGroups':
         return turn.decision(command.groupIds.map((groupId) => this.#deleteGroup(groupId, turn)));
       case 'topicsDeleted':
-        this.#groupOffsets.topicsDeleted(command.topics, turn);
+        this.#groupOffsets.topicsDeleted(command.topics, turn, command.groupIds);
         return turn.decision(null, true);
       case 'expireOffsets':
         return this.#expireOffsets(turn);
@@ -313,8 +313,24 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         );
   }
 
-  list(committedOffset: Offset): readonly ListedGroup[] {
-    return [...this.#groups.entries(committedOffset)].map(([groupId, persisted]) => {
+  groupIds(committedOffset: Offset): string[] {
+    return [...this.#groups.groupIds(committedOffset)];
+  }
+
+  /** Includes groups whose offsets are not committed yet. */
+  groupIdsWithOffsets(): string[] {
+    return this.#offsets.groupIds();
+  }
+
+  offsetCountOf(groupId: string): number {
+    return this.#offsets.countOf(groupId);
+  }
+
+  /** Those of `groupIds` that exist. */
+  list(committedOffset: Offset, groupIds: readonly string[] = this.groupIds(committedOffset)): readonly ListedGroup[] {
+    return groupIds.flatMap((groupId) => {
+      const persisted = this.#groups.get(groupId, committedOffset);
+      if (persisted === undefined) return [];
       if (persisted.kind === 'consumer') {
         return {
           groupId,

@@ -85,8 +85,8 @@ export class GroupStore {
   }
 
   /** As a map's iterator: what is added while it is under way comes, too. */
-  groupIds(): IterableIterator<string> {
-    return this.#groups.keys();
+  groupIds(atOffset?: Offset): IterableIterator<string> {
+    return this.#groups.keys(atOffset);
   }
 
   entries(atOffset?: Offset): IterableIterator<[string, PersistedGroup]> {

@@ -128,15 +128,25 @@ export class OffsetStore {
     }
   }
 
-  /** Every offset of these topics, committed or pending. */
-  *ofTopics(partitionsByTopic: ReadonlyMap<string, ReadonlySet<number>>): Generator<{
+  /** The groups that have committed or pending offsets. A group that has both is listed twice. */
+  groupIds(): string[] {
+    return [...this.#offsets.byGroup.keys()].concat([...this.#openTransactions.keys()]);
+  }
+
+  /** Every offset of these topics, committed or pending, in the given groups or in all. */
+  *ofTopics(
+    partitionsByTopic: ReadonlyMap<string, ReadonlySet<number>>,
+    groupIds?: readonly string[],
+  ): Generator<{
     readonly groupId: string;
     readonly topic: string;
     readonly partition: number;
     readonly committed: CommittedOffset;
   }> {
     for (const offsets of [this.#offsets, ...this.#pending.values()]) {
-      for (const [groupId, topics] of offsets.byGroup) {
+      for (const groupId of groupIds ?? offsets.byGroup.keys()) {
+        const topics = offsets.byGroup.get(groupId);
+        if (topics === undefined) continue;
         for (const [topic, wanted] of partitionsByTopic) {
           for (const [partition, committed] of topics.get(topic) ?? []) {
             if (wanted.has(partition)) yield { groupId, topic, partition, committed };

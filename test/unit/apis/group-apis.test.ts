@@ -311,7 +311,9 @@ describe('describing, listing and deleting', () => {
     const { fixture, groups } = await coordinator();
     await fixture.commit(1);
     for (const version of [0, 2]) {
-      const response = await call(deleteGroupsHandler({ groups }), version, { groupsNames: ['g', 'g'] });
+      const response = await call(deleteGroupsHandler({ turns: neverSpent, groups }), version, {
+        groupsNames: ['g', 'g'],
+      });
       expect(response.results).toMatchObject([
         { groupId: 'g', errorCode: version === 0 ? 0 : errorCode('GROUP_ID_NOT_FOUND') },
       ]);
@@ -355,7 +357,7 @@ describe('FindCoordinator', () => {
       internalTopics: noCreation,
       metadata: view([broker(1)], [offsetsTopic]),
     };
-    const response = await call(findCoordinatorHandler(services), version, { key: 'g' });
+    const response = await call(findCoordinatorHandler({ ...services, turns: neverSpent }), version, { key: 'g' });
     expect(response).toMatchObject({ errorCode: 0, nodeId: 1 });
     expect(response.port).toBeGreaterThan(0);
     expect(response.errorMessage).toBe(version >= 1 ? 'NONE' : '');
@@ -367,7 +369,9 @@ describe('FindCoordinator', () => {
       internalTopics: noCreation,
       metadata: view([broker(1)], [offsetsTopic]),
     };
-    const response = await call(findCoordinatorHandler(services), version, { coordinatorKeys: ['a', 'b'] });
+    const response = await call(findCoordinatorHandler({ ...services, turns: neverSpent }), version, {
+      coordinatorKeys: ['a', 'b'],
+    });
     expect(response.coordinators).toMatchObject([
       { key: 'a', nodeId: 1, errorCode: 0, errorMessage: '' },
       { key: 'b', nodeId: 1, errorCode: 0 },
@@ -376,7 +380,10 @@ describe('FindCoordinator', () => {
 
   test('types without a coordinator fail at once, with a reason', async () => {
     const services = { coordinators: { group }, internalTopics: noCreation, metadata };
-    const response = await call(findCoordinatorHandler(services), 4, { keyType: 1, coordinatorKeys: ['x'] });
+    const response = await call(findCoordinatorHandler({ ...services, turns: neverSpent }), 4, {
+      keyType: 1,
+      coordinatorKeys: ['x'],
+    });
     expect(response.coordinators).toMatchObject([
       {
         key: 'x',
@@ -391,7 +398,10 @@ describe('FindCoordinator', () => {
       [6, 2],
       [6, 9],
     ] as const) {
-      const other = await call(findCoordinatorHandler(services), version, { keyType, coordinatorKeys: ['x'] });
+      const other = await call(findCoordinatorHandler({ ...services, turns: neverSpent }), version, {
+        keyType,
+        coordinatorKeys: ['x'],
+      });
       expect(errorOf(other.coordinators[0]!)).toBe('INVALID_REQUEST');
     }
   });
@@ -415,7 +425,7 @@ describe('FindCoordinator', () => {
         return image;
       },
     };
-    const handler = findCoordinatorHandler(services);
+    const handler = findCoordinatorHandler(Object.assign(services, { turns: neverSpent }));
     const answers = await Promise.all([call(handler, 3, { key: 'a' }), call(handler, 3, { key: 'b' })]);
     expect(answers.map((each) => each.nodeId)).toEqual([1, 1]);
     expect(created).toEqual([
@@ -435,7 +445,7 @@ describe('FindCoordinator', () => {
 
   test('where it cannot be created, or has no leader, clients try again', async () => {
     const none = { coordinators: { group }, internalTopics: noCreation, metadata: view([broker(1)], []) };
-    const response = await call(findCoordinatorHandler(none), 2, { key: 'g' });
+    const response = await call(findCoordinatorHandler({ ...none, turns: neverSpent }), 2, { key: 'g' });
     expect(response).toMatchObject({
       nodeId: -1,
       host: '',
@@ -445,6 +455,8 @@ describe('FindCoordinator', () => {
     expect(errorOf(response)).toBe('COORDINATOR_NOT_AVAILABLE');
     const leaderless = topic('__consumer_offsets', topicIdB, [partition({ leader: -1 })]);
     const services = { ...none, metadata: view([broker(1)], [leaderless]) };
-    expect(errorOf(await call(findCoordinatorHandler(services), 2, { key: 'g' }))).toBe('COORDINATOR_NOT_AVAILABLE');
+    expect(errorOf(await call(findCoordinatorHandler({ ...services, turns: neverSpent }), 2, { key: 'g' }))).toBe(
+      'COORDINATOR_NOT_AVAILABLE',
+    );
   });
 });

@@ -86,7 +86,8 @@ describe('Produce', () => {
       partitions.map((index) => [index, 0, 0]),
     );
     expect((await next)!.responses![0]!.partitionResponses![0]!.baseOffset).toBe(1);
-    expect(ends).toEqual([0, 0]);
+    // The budget is checked between any two batches, and before the next request.
+    expect(ends).toEqual([...Array.from({ length: 39 }, () => 0), 1]);
   });
 
   test('acks=0 has no response, and an error ends the connection', () => {

@@ -56,6 +56,7 @@ test.each([
     'DescribeTransactions',
     async (transactionalIds: readonly string[]) =>
       describeTransactionsHandler({
+        turns,
         transactions: { describeTransaction: () => fake({ error: 'NONE', partitions: [{ partitions: many }] }) },
       }).handle(fake({ transactionalIds }), contextOf(0)),
   ],

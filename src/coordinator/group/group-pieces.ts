@@ -1,0 +1,35 @@
+/**
+ * Divides work on many groups of one shard into commands of bounded cost. A shard handles a command in one piece and has no clock, so
+ * the time budget is checked here, between two commands.
+ */
+import type { Turns } from '../../base/steps.ts';
+
+/** Groups and offsets per command: about a millisecond where each needs a tombstone. A group is never divided. */
+const PIECE_WEIGHT = 200;
+
+export interface PieceOptions<Result> {
+  readonly groupIds: readonly string[];
+  readonly offsetCountOf: (groupId: string) => number;
+  /** Queues a command for these groups. Never rejects. */
+  readonly submit: (groupIds: readonly string[]) => Promise<Result>;
+  readonly turns: Turns;
+}
+
+/**
+ * Resolves when the last command is queued. The results are still pending then: waiting for each write to be committed would take one
+ * replication round trip per piece.
+ */
+export async function submitInPieces<Result>(options: PieceOptions<Result>): Promise<Promise<Result>[]> {
+  const { groupIds, offsetCountOf, submit, turns } = options;
+  const results: Promise<Result>[] = [];
+  for (let end = 0; end < groupIds.length; ) {
+    if (turns.isSpent()) await turns.nextTurn();
+    const start = end;
+    for (let weight = 0; end < groupIds.length && weight < PIECE_WEIGHT; end++)
+      weight += 1 + offsetCountOf(groupIds[end]!);
+    results.push(submit(groupIds.slice(start, end)));
+    // The shard drains its queue in a microtask, which must run before the budget is checked again.
+    await null;
+  }
+  return results;
+}
