@@ -5,6 +5,7 @@
  * Errors: INVALID_REQUEST (a filter that contradicts itself), UNSUPPORTED_VERSION (an unknown entity type).
  */
 import type { ClientQuotaImage } from '../metadata/metadata-image.ts';
+import { inJavaHashSetOrder } from '../telemetry/java-hash-set.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import {
   type DescribeClientQuotasRequest,
@@ -31,14 +32,22 @@ export function describeClientQuotasHandler(services: {
       const found = [...services.metadata.image.clientQuotas.values()].filter((quota) =>
         matches(quota, filter, request.strict),
       );
-      return {
-        entries: found.map(({ entity, values }) => ({
-          entity,
-          values: [...values].map(([key, value]) => ({ key, value })),
-        })),
-      };
+      return { entries: found.map(entryOf) };
     },
     failed: (_request, error, message) => ({ errorCode: errorCode(error), errorMessage: message, entries: null }),
+  };
+}
+
+/**
+ * Programs compare the order, which in Apache Kafka is that of Java's HashMap. Kafka collects the changed values in a map of the
+ * default capacity, and copies them into one that grows from the smallest capacity.
+ */
+function entryOf({ entity, values }: ClientQuotaImage) {
+  const types = inJavaHashSetOrder(entity.map(({ entityType }) => entityType));
+  const keys = inJavaHashSetOrder(inJavaHashSetOrder([...values.keys()]), 1);
+  return {
+    entity: types.map((type) => entity.find(({ entityType }) => entityType === type)!),
+    values: keys.map((key) => ({ key, value: values.get(key)! })),
   };
 }
 

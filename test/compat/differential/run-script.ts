@@ -25,7 +25,7 @@ const UNORDERED: Readonly<Record<string, readonly string[]>> = {
   Produce: ['responses', 'responses.*.partitionResponses'],
   DeleteRecords: ['topics', 'topics.*.partitions'],
   AlterClientQuotas: ['entries'],
-  DescribeClientQuotas: ['entries', 'entries.*.values'],
+  DescribeClientQuotas: ['entries'],
 };
 const SETTLE_TRIES = 1_000;
 /** Sources of a config, in DescribeConfigs. */

@@ -162,6 +162,26 @@ const describeClientQuotas: Script = {
   ],
 };
 
+const KEYS = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate'];
+
+/** Every combination of keys, because Apache Kafka's order depends on how many there are. */
+const quotaValueOrder: Script = {
+  name: 'quota-value-order',
+  steps: Array.from({ length: 2 ** KEYS.length - 1 }, (_, index) => index + 1).flatMap((mask) => {
+    const keys = KEYS.filter((_, bit) => (mask & (1 << bit)) !== 0);
+    const user = `@u${mask}`;
+    const set = (value: number | null) => ({
+      entries: [entry({ user, 'client-id': '@c' }, Object.fromEntries(keys.map((key) => [key, value])))],
+      validateOnly: false,
+    });
+    return [
+      ask(`set ${keys}`, 'AlterClientQuotas', set(1e9)),
+      ask(`${keys}`, 'DescribeClientQuotas', { components: [component('user', EXACT, user)], strict: false }),
+      ask(`remove ${keys}`, 'AlterClientQuotas', set(null)),
+    ];
+  }),
+};
+
 const throttle = (clientId: string, ops: Ops): RequestStep => ({
   api: 'AlterClientQuotas',
   version: 1,
@@ -275,6 +295,7 @@ const throttledTime: Script = {
 export const quotaScripts: readonly Script[] = [
   alterClientQuotas,
   describeClientQuotas,
+  quotaValueOrder,
   throttledMutations,
   throttledBytes,
   throttledTime,
