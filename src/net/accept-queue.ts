@@ -1,6 +1,6 @@
 /**
- * New connections of one listener on their way in: each waits for the one before it, and for as long as the limits of the rate
- * want. They are open but not read, as they would be in the kernel's backlog.
+ * New connections of one listener on their way in: each waits for the one before it, for the connection rate limits, and for
+ * a free slot below `max.connections`. They are open but not read, as they would be in the kernel's backlog.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { ClientSocket } from './listening-socket.ts';
@@ -11,6 +11,8 @@ export interface AcceptQueueOptions {
   readonly lengthMax: number;
   /** How long a connection that has just become the first has to wait. */
   readonly delayMs: () => number;
+  /** While this is false the first connection waits, until `resume` is called. */
+  readonly hasCapacity: () => boolean;
   readonly accept: (socket: ClientSocket) => void;
   readonly overflowed: () => void;
 }
@@ -19,6 +21,7 @@ export class AcceptQueue {
   readonly #options: AcceptQueueOptions;
   readonly #sockets: ClientSocket[] = [];
   #wait: TimerHandle | null = null;
+  #waitsForCapacity = false;
 
   constructor(options: AcceptQueueOptions) {
     this.#options = options;
@@ -37,6 +40,13 @@ export class AcceptQueue {
     if (this.#wait === null && this.#sockets.length === 1) this.#next();
   }
 
+  /** A connection has closed, or the limits have changed. */
+  resume(): void {
+    if (!this.#waitsForCapacity) return;
+    this.#waitsForCapacity = false;
+    if (this.#take()) this.#next();
+  }
+
   close(): void {
     this.#wait?.cancel();
     this.#wait = null;
@@ -50,22 +60,25 @@ export class AcceptQueue {
       if (delayMs > 0) {
         this.#wait = this.#options.timer.schedule(delayMs, () => {
           this.#wait = null;
-          this.#take();
-          this.#next();
+          if (this.#take()) this.#next();
         });
         return;
       }
-      this.#take();
+      if (!this.#take()) return;
     }
   }
 
-  #take(): void {
-    const socket = this.#sockets.shift();
-    if (socket === undefined) return;
+  /** Returns false if no connection left the queue. */
+  #take(): boolean {
+    if (this.#sockets.length === 0) return false;
+    this.#waitsForCapacity = !this.#options.hasCapacity();
+    if (this.#waitsForCapacity) return false;
+    const socket = this.#sockets.shift()!;
     socket.off('error', ignore);
-    if (socket.destroyed) return;
+    if (socket.destroyed) return true;
     socket.resume();
     this.#options.accept(socket);
+    return true;
   }
 }
 

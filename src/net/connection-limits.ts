@@ -1,7 +1,7 @@
 /**
  * How many connections there may be, and how fast they may come (KIP-402, 612): of the broker, of a listener, of an address.
  *
- *     comes -> rates of broker and listener: perhaps later -> counts of broker and listener -> rate, then count, of its address
+ *     comes -> rates, then counts, of broker and listener: it waits -> rate, then count, of its address: it is closed
  *
  * The listener of the brokers among themselves is bound by its own limits alone, where there is another one. Every change of the
  * limits takes effect at once.
@@ -83,14 +83,18 @@ export class ConnectionLimits {
     return Math.max(brokerMs, delayed(rate, ofListener.ratePerSecondMax, nowMs, this.#delayMsMax));
   }
 
-  /** Whether a connection whose turn has come may stay; then it counts until `closed`. */
-  admit(listener: string, address: string): Refusal {
-    const { countMax, countPerAddressMax, countByAddressMax } = this.#settings;
+  /** The `max.connections` that keeps new connections of the listener waiting; null while there is capacity. */
+  reachedLimit(listener: string): string | null {
+    const { countMax } = this.#settings;
     const ofListener = this.#ofListener(listener).countMax;
     const inListener = this.#countByListener.get(listener) ?? 0;
-    if (inListener >= ofListener) return refused(`max.connections (${ofListener}) of the listener are open`);
-    if (!this.#isProtected(listener) && this.#count >= countMax)
-      return refused(`max.connections (${countMax}) are open`);
+    if (inListener >= ofListener) return `max.connections (${ofListener}) of the listener`;
+    return !this.#isProtected(listener) && this.#count >= countMax ? `max.connections (${countMax})` : null;
+  }
+
+  /** Whether the limits of its address let a connection stay, once `reachedLimit` is null; then it counts until `closed`. */
+  admit(listener: string, address: string): Refusal {
+    const { countPerAddressMax, countByAddressMax } = this.#settings;
     const delayMs = this.#delayOfAddress(listener, address);
     if (delayMs > 0)
       return { reason: 'this address opens more than its quota, connection_creation_rate, allows', delayMs };
@@ -98,7 +102,7 @@ export class ConnectionLimits {
     const perAddress = countByAddressMax.get(address) ?? countPerAddressMax;
     if (fromAddress >= perAddress) return refused(`this address has max.connections.per.ip (${perAddress}) open`);
     this.#count++;
-    this.#countByListener.set(listener, inListener + 1);
+    this.#countByListener.set(listener, (this.#countByListener.get(listener) ?? 0) + 1);
     this.#countByAddress.set(address, fromAddress + 1);
     return null;
   }

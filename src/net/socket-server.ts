@@ -71,6 +71,7 @@ export class BindError extends Error {
 }
 
 const BACKLOG = 512;
+const LIMIT_WARNING_INTERVAL_MS = 10_000;
 const ANONYMOUS = 'User:ANONYMOUS';
 const FREE_PORT_ATTEMPTS = 20;
 
@@ -229,14 +230,23 @@ export class SocketServer {
   }
 
   #newQueue(listener: ListenerOptions): AcceptQueue {
-    const { limits, timer, logger } = this.#options;
+    const { limits, clock, timer, logger } = this.#options;
+    let warnedMs = Number.NEGATIVE_INFINITY;
     const queue = new AcceptQueue({
       timer,
       lengthMax: BACKLOG,
       delayMs: () => limits.delayOf(listener.name),
+      hasCapacity: () => {
+        const limit = limits.reachedLimit(listener.name);
+        if (limit !== null && clock.monotonicMs() - warnedMs >= LIMIT_WARNING_INTERVAL_MS) {
+          warnedMs = clock.monotonicMs();
+          logger.warn(`${limit} is reached: new connections wait until others close`, { listener: listener.name });
+        }
+        return limit === null;
+      },
       accept: (socket) => this.#accept(listener, socket),
       overflowed: () =>
-        logger.warn('refusing a connection: too many wait for max.connection.creation.rate', {
+        logger.warn('refusing a connection: too many wait for max.connections or max.connection.creation.rate', {
           listener: listener.name,
         }),
     });
@@ -254,6 +264,7 @@ export class SocketServer {
       connection.destroy();
       this.#forget(connection);
     }
+    for (const queue of this.#queues) queue.resume();
   }
 
   #accept(listener: ListenerOptions, socket: ClientSocket): void {
@@ -325,6 +336,7 @@ export class SocketServer {
     if (!this.#connections.delete(connection)) return;
     this.#options.onDisconnected?.(connection.peer);
     this.#options.limits.closed(connection.peer.listenerName, connection.peer.clientAddress);
+    for (const queue of this.#queues) queue.resume();
     if (this.#connections.size === 0) {
       this.#idleTimer?.cancel();
       this.#idleTimer = null;

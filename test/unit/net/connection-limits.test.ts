@@ -43,10 +43,13 @@ describe('limits of connections', () => {
       clock: new ManualTime(),
     });
     expect(limits.admit('CLIENTS', 'a')).toBeNull();
-    expect(limits.admit('CLIENTS', 'a')?.reason).toContain('(1) of the listener');
-    for (let i = 0; i < 3; i++) expect(limits.admit('BROKERS', 'b')).toBeNull();
-    expect(limits.admit('BROKERS', 'b')?.reason).toContain('(3) of the listener');
-    expect(limits.admit('OTHERS', 'a')?.reason).toContain('max.connections (2)');
+    expect(limits.reachedLimit('CLIENTS')).toContain('(1) of the listener');
+    for (let i = 0; i < 3; i++) {
+      expect(limits.reachedLimit('BROKERS')).toBeNull();
+      expect(limits.admit('BROKERS', 'b')).toBeNull();
+    }
+    expect(limits.reachedLimit('BROKERS')).toContain('(3) of the listener');
+    expect(limits.reachedLimit('OTHERS')).toContain('max.connections (2)');
   });
 
   test('of a rate delay who comes too fast, by a window at most', () => {

@@ -2,6 +2,7 @@ import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemRandom, systemTimer } from '../../../src/base/system.ts';
 import type { Dispatch, Peer } from '../../../src/net/connection.ts';
+import { unlimitedConnections } from '../../../src/net/connection-limits.ts';
 import { FreePorts } from '../../../src/net/free-ports.ts';
 import { SocketServer, type SocketServerOptions } from '../../../src/net/socket-server.ts';
 import { turnsOf } from '../../support/turns.ts';
@@ -137,23 +138,42 @@ describe('listeners', () => {
     await server.stop(100);
   });
 
-  it('take no more connections than max.connections and max.connections.per.ip', async () => {
-    for (const limit of [{ countMax: 2 }, { countPerAddressMax: 2 }]) {
-      const logger = new CollectingLogger();
-      const { port, server } = await startServer(echo, { limits: limitsOf(limit), logger });
-      const first = await RawClient.connect(port);
-      await RawClient.connect(port);
-      const third = await RawClient.connect(port);
-      await third.closed();
-      expect(logger.lines).toHaveLength(1);
-      expect(logger.lines[0]).toContain('max.connections');
-      first.destroy();
-      while (server.connectionCount === 2) await new Promise((resolve) => setImmediate(resolve));
-      const fourth = await RawClient.connect(port);
-      fourth.send(request(FETCH, 'in'));
-      expect(textOf((await fourth.receive())!)).toBe('in');
-    }
+  it('close a connection beyond max.connections.per.ip', async () => {
+    const logger = new CollectingLogger();
+    const { port, server } = await startServer(echo, { limits: limitsOf({ countPerAddressMax: 2 }), logger });
+    const first = await RawClient.connect(port);
+    await RawClient.connect(port);
+    const third = await RawClient.connect(port);
+    await third.closed();
+    expect(logger.lines).toHaveLength(1);
+    expect(logger.lines[0]).toContain('max.connections.per.ip');
+    first.destroy();
+    while (server.connectionCount === 2) await new Promise((resolve) => setImmediate(resolve));
+    const fourth = await RawClient.connect(port);
+    fourth.send(request(FETCH, 'in'));
+    expect(textOf((await fourth.receive())!)).toBe('in');
   });
+
+  it.each(['another one closes', 'the limit is raised'])(
+    'keep a connection beyond max.connections waiting until %s',
+    async (event) => {
+      const logger = new CollectingLogger();
+      const limits = limitsOf({ countMax: 1 });
+      const { port, server } = await startServer(echo, { limits, logger });
+      const first = await RawClient.connect(port);
+      const second = await RawClient.connect(port);
+      second.send(request(FETCH, 'waited'));
+      while (logger.lines.length === 0) await new Promise((resolve) => setImmediate(resolve));
+      expect(logger.lines[0]).toContain('max.connections (1)');
+      expect(server.connectionCount).toBe(1);
+      if (event === 'another one closes') first.destroy();
+      else {
+        limits.update({ ...unlimitedConnections, countMax: 2 });
+        server.limitsChanged();
+      }
+      expect(textOf((await second.receive())!)).toBe('waited');
+    },
+  );
 });
 
 describe('stop', () => {
