@@ -1,33 +1,22 @@
 /**
- * An exclusive lock on a file name, held by a living process. Node has no flock, so the file says who holds it:
- * process id, the process's start time (a process id alone is used again, and in a container it is always 1) and a nonce.
+ * An exclusive lock on a file name that ends with its process. Node has no flock, so the file names its holder
+ * (lock-holder.ts), and a socket beside it shows whether the holder is alive (lock-socket.ts).
  *
- * - Taking it is one `link` of a finished file, which fails when the name exists: no half-written lock is ever seen.
- * - A lock whose process is gone is stale and is moved away; the move is checked, so that two that find the same stale
- *   lock do not both win.
- * - A full disk has no room for a finished file, but a stale lock has some: that one is filled anew, away from its name.
- * - Locks of this process are known to it by name, across copies of this module.
- * - An empty file is what Apache Kafka leaves behind. While a Kafka broker runs it holds a POSIX lock on the file, which
- *   Linux lists in /proc/locks.
- *
- * Not seen: processes in another container or on another machine that share the volume.
+ * - Taking the lock is one `link` of a finished file, which fails if the name exists. A half-written lock is never seen.
+ * - A stale lock is moved away, and the move is checked, so that two processes that find it do not both win.
+ * - A full disk has no space for a new file, so the stale lock's own file is rewritten under another name.
+ * - The locks of this process are known to it by name, across copies of this module.
  */
 import * as fs from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import type { FileLock } from './file-system.ts';
+import { basename, dirname, join, resolve } from 'node:path';
+import { type FileLock, HELD_BY_THIS_PROCESS, type LockRefusal } from './file-system.ts';
+import { parseLockHolder, refusalOf, thisProcess } from './lock-holder.ts';
+import { listenAt } from './lock-socket.ts';
 import { removeFile } from './remove-file.ts';
-
-interface Holder {
-  pid: number;
-  /** Opaque; null where the system does not tell. */
-  startTime: string | null;
-  nonce: number;
-}
 
 /** What link() says there; EISDIR is exFAT's word on Windows. */
 const WITHOUT_HARD_LINKS: ReadonlySet<string> = new Set(['EPERM', 'ENOTSUP', 'ENOSYS', 'EOPNOTSUPP', 'EISDIR']);
-/** The time of a file may be that of another machine's clock. */
-const CLOCK_DIFFERENCE_MS = 60_000;
+const LOST_THE_RACE: LockRefusal = { holder: 'another broker that is starting', isCertain: true };
 
 const registryKey = Symbol.for('ottla.file-locks');
 
@@ -40,46 +29,69 @@ function heldHere(): Set<string> {
 
 let nonces = 0;
 
-export function acquireFileLock(path: string): FileLock | null {
-  const name = join(fs.realpathSync(dirname(resolve(path))), resolve(path).slice(dirname(resolve(path)).length + 1));
+export function acquireFileLock(path: string): FileLock | LockRefusal {
+  const directory = fs.realpathSync(dirname(resolve(path)));
+  const name = join(directory, basename(path));
   const held = heldHere();
-  if (held.has(name)) return null;
-  const self: Holder = { pid: process.pid, startTime: startTimeOf(process.pid), nonce: nonces++ };
-  const text = `${JSON.stringify(self)}\n`;
-  const draft = `${name}.${process.pid}.${self.nonce}`;
+  if (held.has(name)) return HELD_BY_THIS_PROCESS;
+  // The process id alone is not unique: every container has a process 1.
+  const draft = `${name}.${[process.pid, process.hrtime.bigint(), nonces++].map((n) => n.toString(36)).join('-')}`;
+  // The socket listens before the lock names it.
+  const socket = listenAt(`${draft}.sock`);
   try {
-    if (!writeDraft(draft, text, name)) return null;
-    // A stale lock is removed at most a few times; whoever keeps losing has met a living competitor.
-    for (let attempt = 0; attempt < 5; attempt++) {
-      if (linkExclusively(draft, name)) {
-        held.add(name);
-        return {
-          release() {
-            if (!held.delete(name)) return;
-            if (readOrNull(name) === text) removeFile(name);
-          },
-        };
-      }
-      const found = readOrNull(name);
-      if (found === null) continue;
-      if (isHeld(name, found)) return null;
-      if (takeStale(name, found, `${draft}.stale`)) removeFile(`${draft}.stale`);
+    const text = `${JSON.stringify(thisProcess(directory, socket === null ? null : basename(`${draft}.sock`)))}\n`;
+    const refusal = writeDraft(draft, text, name) ?? publish(draft, name);
+    if (refusal !== null) {
+      socket?.close();
+      return refusal;
     }
-    return null;
+    held.add(name);
+    let isReleased = false;
+    return {
+      release() {
+        if (isReleased) return;
+        isReleased = true;
+        held.delete(name);
+        try {
+          if (readOrNull(name) === text) removeFile(name);
+        } finally {
+          socket?.close();
+        }
+      },
+    };
+  } catch (error) {
+    socket?.close();
+    throw error;
   } finally {
     removeFile(draft);
   }
 }
 
-/** False: somebody else has the lock. */
-function writeDraft(draft: string, text: string, name: string): boolean {
+/** Gives the draft the lock's name, unless that is held. */
+function publish(draft: string, name: string): LockRefusal | null {
+  // A stale lock is removed at most a few times; a process that keeps losing has a live competitor.
+  for (let attempt = 0; attempt < 5; attempt++) {
+    if (linkExclusively(draft, name)) return null;
+    const found = readOrNull(name);
+    if (found === null) continue;
+    const refusal = refusalOf(name, found);
+    // A holder that has just released the lock has no socket any more, and would be reported as unknown.
+    if (refusal !== null && readOrNull(name) === found) return refusal;
+    if (refusal === null && takeStale(name, found, `${draft}.stale`)) removeFile(`${draft}.stale`);
+  }
+  return LOST_THE_RACE;
+}
+
+function writeDraft(draft: string, text: string, name: string): LockRefusal | null {
   try {
     fs.writeFileSync(draft, text);
-    return true;
+    return null;
   } catch (error) {
     const found = (error as NodeJS.ErrnoException).code === 'ENOSPC' ? readOrNull(name) : null;
     if (found === null || found === '') throw error;
-    if (isHeld(name, found) || !takeStale(name, found, draft)) return false;
+    const refusal = refusalOf(name, found);
+    if (refusal !== null) return refusal;
+    if (!takeStale(name, found, draft)) return LOST_THE_RACE;
   }
   const file = fs.openSync(draft, 'r+');
   try {
@@ -88,7 +100,7 @@ function writeDraft(draft: string, text: string, name: string): boolean {
   } finally {
     fs.closeSync(file);
   }
-  return true;
+  return null;
 }
 
 function linkExclusively(draft: string, name: string): boolean {
@@ -102,8 +114,10 @@ function linkExclusively(draft: string, name: string): boolean {
     if (!WITHOUT_HARD_LINKS.has(code ?? '')) throw error;
   }
   try {
-    fs.writeFileSync(name, fs.readFileSync(draft), { flag: 'wx' });
-    return true;
+    const text = fs.readFileSync(draft, 'utf8');
+    fs.writeFileSync(name, text, { flag: 'wx' });
+    // While it was empty, a competitor may have taken it for a stale lock.
+    return readOrNull(name) === text;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
     throw error;
@@ -119,91 +133,21 @@ function readOrNull(name: string): string | null {
   }
 }
 
-function isHeld(name: string, text: string): boolean {
-  const holder = parse(text);
-  if (holder === null) return hasPosixLock(name);
-  if (!isAlive(holder.pid)) return false;
-  const startTime = startTimeOf(holder.pid);
-  // The same process id with another start time is another process.
-  if (startTime !== null && holder.startTime !== null) return startTime === holder.startTime;
-  const startedMs = startedMsOf(holder.pid);
-  // Where nothing tells, the id decides.
-  if (startedMs === null) return holder.pid !== process.pid;
-  const lock = fs.statSync(name, { throwIfNoEntry: false });
-  return lock !== undefined && startedMs < lock.mtimeMs + CLOCK_DIFFERENCE_MS;
-}
-
-function parse(text: string): Holder | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value !== 'object' || value === null || !('pid' in value) || !Number.isInteger(value.pid)) return null;
-    const startTime = 'startTime' in value && typeof value.startTime === 'string' ? value.startTime : null;
-    return { pid: value.pid as number, startTime, nonce: 0 };
-  } catch {
-    return null;
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
-}
-
-/** Boot and clock tick at which a process began, from /proc; null elsewhere. */
-function startTimeOf(pid: number): string | null {
-  try {
-    const stat = fs.readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The command in parentheses may hold spaces and parentheses; field 22 counts from behind the last one.
-    const startTicks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
-    const bootId = fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
-    return `${bootId} ${startTicks}`;
-  } catch {
-    return null;
-  }
-}
-
-/** For systems without /proc: slow, but asked only where a lock was left behind. Null where nobody tells. */
-function startedMsOf(pid: number): number | null {
-  const { execFileSync } = process.getBuiltinModule('node:child_process');
-  try {
-    const env = { ...process.env, LC_ALL: 'C' };
-    const [command, args] =
-      process.platform === 'win32'
-        ? ['powershell', ['-NoProfile', '-Command', `(Get-Process -Id ${pid}).StartTime.ToString('o')`]]
-        : ['ps', ['-o', 'lstart=', '-p', String(pid)]];
-    const text = execFileSync(command, args, { env, encoding: 'utf8', stdio: 'pipe' });
-    return Date.parse(text.trim()) || null;
-  } catch {
-    return null;
-  }
-}
-
-/** A Kafka broker (or another fcntl user) holds this very file. Linux only. */
-function hasPosixLock(name: string): boolean {
-  try {
-    const inode = fs.statSync(name).ino;
-    return fs
-      .readFileSync('/proc/locks', 'latin1')
-      .split('\n')
-      .some((line) => line.includes(`:${inode} `));
-  } catch {
-    return false;
-  }
-}
-
 /** Moves a stale lock aside. False: it was not there any more. */
 function takeStale(name: string, expected: string, aside: string): boolean {
+  // Checking the holder takes milliseconds, in which a competitor may have replaced the lock.
+  if (readOrNull(name) !== expected) return false;
   try {
     fs.renameSync(name, aside);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
     throw error;
   }
-  if (readOrNull(aside) === expected) return true;
+  if (readOrNull(aside) === expected) {
+    const socket = parseLockHolder(expected)?.socket ?? null;
+    if (socket !== null) removeFile(join(dirname(name), socket));
+    return true;
+  }
   // Someone replaced it between our look and our move: give the new owner its name back.
   linkExclusively(aside, name);
   removeFile(aside);

@@ -32,8 +32,8 @@ export interface FileSystem {
   syncDirectoryAsync(path: string): Promise<void>;
   /** Bytes on the volume that holds `path`. */
   volumeSize(path: string): VolumeSize;
-  /** Takes an exclusive lock for this process; null when another process holds it. Dies with the process. */
-  lock(path: string): FileLock | null;
+  /** Takes an exclusive lock that ends with this process, or reports who holds it. */
+  lock(path: string): FileLock | LockRefusal;
 }
 
 /** Bytes; -1 where nobody knows. */
@@ -56,6 +56,29 @@ export interface FileStat {
 
 export interface FileLock {
   release(): void;
+}
+
+export interface LockRefusal {
+  /** A noun phrase, such as "Ottla (process 4711)". */
+  readonly holder: string;
+  /** False if the holder ran where this process cannot see it, and may have died since. */
+  readonly isCertain: boolean;
+}
+
+export const HELD_BY_THIS_PROCESS: LockRefusal = { holder: 'another broker in this process', isCertain: true };
+
+export function isRefusal(lock: FileLock | LockRefusal): lock is LockRefusal {
+  return 'holder' in lock;
+}
+
+/** Tells the user who has the directory that `lockPath` guards, and what to do about it. */
+export function lockRefusalMessage(directory: string, lockPath: string, { holder, isCertain }: LockRefusal): string {
+  if (isCertain)
+    return `${directory} is in use by ${holder}. Stop that broker first, or choose another data directory.`;
+  return (
+    `${directory} was locked by ${holder}, and it is not possible to check from here whether that broker still runs. ` +
+    `If it does, stop it first. If it does not, delete ${lockPath} and start again.`
+  );
 }
 
 export interface FileHandle {

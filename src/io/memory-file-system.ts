@@ -2,7 +2,16 @@
  * A disk in memory: for `ephemeral` brokers and for tests. Files are lists of pages, so appending never copies what is
  * already there. Tests that crash use test/support/simulated-disk.ts.
  */
-import type { FileHandle, FileLock, FileStat, FileSystem, OpenMode, VolumeSize } from './file-system.ts';
+import {
+  type FileHandle,
+  type FileLock,
+  type FileStat,
+  type FileSystem,
+  HELD_BY_THIS_PROCESS,
+  type LockRefusal,
+  type OpenMode,
+  type VolumeSize,
+} from './file-system.ts';
 
 const PAGE_SIZE = 65_536;
 const FIRST_PAGE_SIZE_MIN = 512;
@@ -197,9 +206,9 @@ export class MemoryFileSystem implements FileSystem {
     return { totalBytes: -1, usableBytes: -1, freeBytes: -1 };
   }
 
-  lock(path: string): FileLock | null {
+  lock(path: string): FileLock | LockRefusal {
     const name = parts(path).join('/');
-    if (this.#locks.has(name)) return null;
+    if (this.#locks.has(name)) return HELD_BY_THIS_PROCESS;
     this.open(path, 'write').close();
     this.#locks.add(name);
     return { release: () => void this.#locks.delete(name) };

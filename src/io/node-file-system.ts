@@ -1,7 +1,16 @@
 /** The real disk: `FileSystem` over node:fs. Only node.ts and main.ts make one. */
 import * as fs from 'node:fs';
 import { acquireFileLock } from './file-lock.ts';
-import type { FileHandle, FileLock, FileStat, FileSystem, Freeing, OpenMode, VolumeSize } from './file-system.ts';
+import type {
+  FileHandle,
+  FileLock,
+  FileStat,
+  FileSystem,
+  Freeing,
+  LockRefusal,
+  OpenMode,
+  VolumeSize,
+} from './file-system.ts';
 import { freeLater } from './freed-later.ts';
 import { removeFile } from './remove-file.ts';
 
@@ -102,7 +111,7 @@ export class NodeFileSystem implements FileSystem {
     return { totalBytes: blocks * bsize, usableBytes: bavail * bsize, freeBytes: (isRoot ? bfree : bavail) * bsize };
   }
 
-  lock(path: string): FileLock | null {
+  lock(path: string): FileLock | LockRefusal {
     return acquireFileLock(path);
   }
 }

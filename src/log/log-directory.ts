@@ -16,7 +16,7 @@ import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../base/uuid.ts';
-import type { FileLock, FileSystem, VolumeSize } from '../io/file-system.ts';
+import { type FileLock, type FileSystem, isRefusal, lockRefusalMessage, type VolumeSize } from '../io/file-system.ts';
 import { makeDirectoryDurable } from '../io/make-directory.ts';
 import { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import {
@@ -182,12 +182,10 @@ export class LogDirectory {
   /** Locks the directory and reads its markers and checkpoints; opens no log. Throws LogDirectoryLockedError. */
   static open(options: LogDirectoryOptions): LogDirectory {
     makeDirectoryDurable(options.fileSystem, options.path);
-    const lock = options.fileSystem.lock(`${options.path}/${LOCK_FILE}`);
-    if (lock === null) {
-      throw new LogDirectoryLockedError(
-        `Failed to acquire lock on file ${LOCK_FILE} in ${options.path}. A Kafka or Ottla instance in another process, ` +
-          'or another broker in this one, is using this directory.',
-      );
+    const lockPath = `${options.path}/${LOCK_FILE}`;
+    const lock = options.fileSystem.lock(lockPath);
+    if (isRefusal(lock)) {
+      throw new LogDirectoryLockedError(`Failed to acquire lock: ${lockRefusalMessage(options.path, lockPath, lock)}`);
     }
     try {
       return new LogDirectory(options, lock);

@@ -10,7 +10,7 @@ import type { Random } from '../base/random.ts';
 import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
 import { formatEndpoint } from '../config/listeners.ts';
 import { atomicWriteFile } from '../io/atomic-write.ts';
-import type { FileLock, FileSystem } from '../io/file-system.ts';
+import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
 import { META_PROPERTIES } from '../log/directory-files.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type Voter } from '../raft/voter-set.ts';
 import type { FormatOptions } from './format.ts';
@@ -168,9 +168,11 @@ export class ClusterDirectory {
       );
     }
     const lock = lockDirectory(fileSystem, path);
-    if (lock === null) {
+    if (isRefusal(lock)) {
       throw new ClusterError(
-        `The cluster in ${path} is running already. Stop it first, or choose another directory for a second one.`,
+        lock.isCertain
+          ? `The cluster in ${path} is running already. Stop it first, or choose another directory for a second one. It is held by ${lock.holder}.`
+          : lockRefusalMessage(path, `${path}/${LOCK_FILE}`, lock),
       );
     }
     try {
@@ -213,8 +215,9 @@ export class ClusterDirectory {
       const path = this.memberPath(nodeId);
       if (!this.#fileSystem.exists(path)) return false;
       const lock = this.#fileSystem.lock(`${path}/${LOCK_FILE}`);
-      lock?.release();
-      return lock === null;
+      if (isRefusal(lock)) return lock.isCertain;
+      lock.release();
+      return false;
     });
   }
 
@@ -238,7 +241,7 @@ export class ClusterDirectory {
   }
 }
 
-function lockDirectory(fileSystem: FileSystem, path: string): FileLock | null {
+function lockDirectory(fileSystem: FileSystem, path: string): FileLock | LockRefusal {
   try {
     fileSystem.makeDirectory(path);
     return fileSystem.lock(`${path}/${LOCK_FILE}`);

@@ -16,7 +16,16 @@
  *
  * All that is left to chance comes from `seed`: same seed, same calls, same disk.
  */
-import type { FileHandle, FileLock, FileStat, FileSystem, OpenMode, VolumeSize } from '../../src/io/file-system.ts';
+import {
+  type FileHandle,
+  type FileLock,
+  type FileStat,
+  type FileSystem,
+  HELD_BY_THIS_PROCESS,
+  type LockRefusal,
+  type OpenMode,
+  type VolumeSize,
+} from '../../src/io/file-system.ts';
 
 export type DiskFault = 'ENOSPC' | 'EIO' | 'EMFILE' | 'EROFS' | 'EACCES';
 
@@ -457,9 +466,9 @@ export class SimulatedDisk implements FileSystem {
     return { totalBytes: -1, usableBytes: -1, freeBytes: -1 };
   }
 
-  lock(path: string): FileLock | null {
+  lock(path: string): FileLock | LockRefusal {
     const name = parts(path).join('/');
-    if (this.#locks.has(name)) return null;
+    if (this.#locks.has(name)) return HELD_BY_THIS_PROCESS;
     this.open(path, 'write').close();
     this.#locks.add(name);
     return { release: () => void this.#locks.delete(name) };

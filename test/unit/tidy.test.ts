@@ -39,7 +39,7 @@ const composition = new Set(['main.ts', 'index.ts', 'node.ts', 'node']);
 
 /** Files that alone may import a module of Node's or of npm's; folders end with a slash. */
 const restrictedModules: Record<string, readonly string[]> = {
-  'node:net': ['net/'],
+  'node:net': ['net/', 'io/lock-socket.ts'],
   'node:tls': ['net/'],
   'node:dns': ['net/'],
   'node:dns/promises': ['net/'],

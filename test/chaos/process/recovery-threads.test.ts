@@ -159,7 +159,7 @@ test('logs of two directories come out of a kill the same, with threads and howe
   const last = readdirSync(torn!).findLast((name) => name.endsWith('.log'))!;
   appendFileSync(join(torn!, last), readFileSync(join(torn!, last)).subarray(0, 1000));
   for (const name of DIRECTORIES) rmSync(join(data, name, 'recovery-point-offset-checkpoint'), { force: true });
-  cpSync(data, crashed, { recursive: true });
+  cpSync(data, crashed, { recursive: true, filter: (path) => !path.endsWith('.sock') });
 
   const startOver = async (death: string): Promise<void> => {
     rmSync(data, { recursive: true });

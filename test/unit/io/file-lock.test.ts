@@ -1,10 +1,11 @@
 import { spawn, spawnSync } from 'node:child_process';
-import fs, { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import fs, { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { acquireFileLock } from '../../../src/io/file-lock.ts';
+import { isRefusal, lockRefusalMessage } from '../../../src/io/file-system.ts';
 
 let folder: string;
 let path: string;
@@ -15,6 +16,22 @@ beforeEach(() => {
 });
 
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function take() {
+  const lock = acquireFileLock(path);
+  if (isRefusal(lock)) throw new Error(lockRefusalMessage(folder, path, lock));
+  return lock;
+}
+
+/** Writes the lock that a process like this one would leave elsewhere. Its socket is a closed one, or absent. */
+function leaveLock(place: object, socket: 'closed' | 'none') {
+  const lock = take();
+  const own = JSON.parse(readFileSync(path, 'utf8'));
+  if (socket === 'closed') fs.linkSync(join(folder, own.socket), join(folder, 'left.sock'));
+  lock.release();
+  const left = { ...own, socket: socket === 'closed' ? 'left.sock' : null, place: { ...own.place, ...place } };
+  writeFileSync(path, JSON.stringify(left));
+}
 
 /** A disk without a free block: new files stay empty. */
 function onFullDisk<Result>(act: () => Result): Result {
@@ -34,10 +51,10 @@ function onFullDisk<Result>(act: () => Result): Result {
 
 describe('a file lock', () => {
   test('names its holder and leaves nothing behind', () => {
-    const lock = acquireFileLock(path)!;
+    const lock = take();
     expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ pid: process.pid });
     lock.release();
-    expect(existsSync(path)).toBe(false);
+    expect(readdirSync(folder)).toEqual([]);
   });
 
   test('of a living process is respected', () => {
@@ -45,7 +62,7 @@ describe('a file lock', () => {
     try {
       const startTime = null;
       writeFileSync(path, JSON.stringify({ pid: child.pid, startTime, nonce: 0 }));
-      expect(acquireFileLock(path)).toBeNull();
+      expect(acquireFileLock(path)).toMatchObject({ isCertain: true });
     } finally {
       child.kill();
     }
@@ -57,9 +74,7 @@ describe('a file lock', () => {
       writeFileSync(path, JSON.stringify({ pid: child.pid, startTime: null, nonce: 0 }));
       const yesterday = new Date(Date.now() - 86_400_000);
       utimesSync(path, yesterday, yesterday);
-      const lock = acquireFileLock(path);
-      expect(lock).not.toBeNull();
-      lock!.release();
+      take().release();
     } finally {
       child.kill();
     }
@@ -68,31 +83,25 @@ describe('a file lock', () => {
   test('of a dead process is taken over', () => {
     const { pid } = spawnSync('true');
     writeFileSync(path, JSON.stringify({ pid, startTime: 'long ago', nonce: 0 }));
-    const lock = acquireFileLock(path);
-    expect(lock).not.toBeNull();
-    lock!.release();
+    take().release();
   });
 
   test.runIf(process.platform === 'linux')('of another process that had this id is taken over', () => {
     writeFileSync(path, JSON.stringify({ pid: process.pid, startTime: 'another boot 42', nonce: 0 }));
-    const lock = acquireFileLock(path);
-    expect(lock).not.toBeNull();
-    lock!.release();
+    take().release();
   });
 
   test('that a Kafka broker left behind, an empty file, is taken over', () => {
     writeFileSync(path, '');
-    const lock = acquireFileLock(path);
-    expect(lock).not.toBeNull();
-    lock!.release();
+    take().release();
   });
 
   test('of a dead process is taken over on a full disk, too', () => {
     const { pid } = spawnSync('true');
     writeFileSync(path, JSON.stringify({ pid, startTime: 'long ago'.repeat(20), nonce: 0 }));
-    const lock = onFullDisk(() => acquireFileLock(path))!;
+    const lock = onFullDisk(take);
     expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ pid: process.pid });
-    expect(onFullDisk(() => acquireFileLock(path))).toBeNull();
+    expect(onFullDisk(() => acquireFileLock(path))).toMatchObject({ isCertain: true });
     lock.release();
     expect(readdirSync(folder)).toEqual([]);
   });
@@ -100,14 +109,56 @@ describe('a file lock', () => {
   test('of a living process is respected on a full disk, too', () => {
     const held = JSON.stringify({ pid: process.ppid, startTime: null, nonce: 0 });
     writeFileSync(path, held);
-    expect(onFullDisk(() => acquireFileLock(path))).toBeNull();
+    expect(onFullDisk(() => acquireFileLock(path))).toMatchObject({ isCertain: true });
     expect(readdirSync(folder)).toEqual(['.lock']);
     expect(readFileSync(path, 'utf8')).toBe(held);
   });
 
   test('is the same by whatever path the folder is named', () => {
-    const lock = acquireFileLock(path)!;
-    expect(acquireFileLock(join(folder, '..', folder.split('/').pop()!, '.lock'))).toBeNull();
+    const lock = take();
+    expect(acquireFileLock(join(folder, '..', folder.split('/').pop()!, '.lock'))).toMatchObject({ isCertain: true });
     lock.release();
+  });
+});
+
+describe.runIf(process.platform === 'linux')('a lock that was written elsewhere', () => {
+  const container = { pidNamespace: 'pid:[1]', host: 'kafka-1' };
+  const share = { kernel: 'another kernel', host: 'kafka-1', isLocal: false };
+
+  test('in another PID namespace is taken over when its socket is closed', () => {
+    leaveLock(container, 'closed');
+    take().release();
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  test('in another PID namespace, without a socket, is refused with the way to clear it', () => {
+    leaveLock(container, 'none');
+    expect(take).toThrow(/another container or PID namespace, on host "kafka-1".*delete .*\.lock and start again/);
+    rmSync(path);
+    take().release();
+  });
+
+  test.each(['closed', 'none'] as const)('by another host, on a network share, is refused (socket: %s)', (socket) => {
+    leaveLock(share, socket);
+    expect(take).toThrow(/on host "kafka-1".*delete .*\.lock/);
+  });
+
+  test('through another mount of a network share is refused although its socket refuses connections', () => {
+    leaveLock({ ...container, isLocal: false, device: -1 }, 'closed');
+    expect(take).toThrow(/delete .*\.lock/);
+  });
+
+  test('before this host was rebooted is taken over', () => {
+    leaveLock({ kernel: 'an earlier boot', isLocal: false }, 'none');
+    take().release();
+  });
+
+  test('cannot make the new holder delete a file outside the directory', () => {
+    mkdirSync(join(folder, 'data'));
+    writeFileSync(join(folder, 'other.sock'), '');
+    path = join(folder, 'data', '.lock');
+    writeFileSync(path, JSON.stringify({ pid: spawnSync('true').pid, startTime: null, socket: '../other.sock' }));
+    take().release();
+    expect(readdirSync(folder)).toEqual(['data', 'other.sock']);
   });
 });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { atomicWriteFile } from '../../../src/io/atomic-write.ts';
-import type { FileSystem } from '../../../src/io/file-system.ts';
+import { type FileLock, type FileSystem, HELD_BY_THIS_PROCESS } from '../../../src/io/file-system.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { NodeFileSystem, retryWhileHeld } from '../../../src/io/node-file-system.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
@@ -116,13 +116,10 @@ describe.each(kinds)('the %s file system', (_name, make) => {
   test('gives a lock once until it is released', () => {
     const { fileSystem, root } = make();
     const lock = fileSystem.lock(`${root}/.lock`);
-    expect(lock).not.toBeNull();
-    expect(fileSystem.lock(`${root}/.lock`)).toBeNull();
-    lock!.release();
-    lock!.release();
-    const again = fileSystem.lock(`${root}/.lock`);
-    expect(again).not.toBeNull();
-    again!.release();
+    expect(fileSystem.lock(`${root}/.lock`)).toEqual(HELD_BY_THIS_PROCESS);
+    (lock as FileLock).release();
+    (lock as FileLock).release();
+    (fileSystem.lock(`${root}/.lock`) as FileLock).release();
   });
 });
 

@@ -1,0 +1,127 @@
+/**
+ * The content of a lock file, and the rule that decides whether its holder is still alive. In order:
+ *
+ * 1. A POSIX lock on the file belongs to a running Apache Kafka.
+ * 2. The holder's socket decides, if this kernel would know of a process that listens on it.
+ * 3. The process id decides, if it is from this PID namespace. A lock from an earlier boot of this machine is stale.
+ * 4. Otherwise the holder cannot be checked, and the lock stays until the user deletes it.
+ */
+import * as fs from 'node:fs';
+import { hostname } from 'node:os';
+import { dirname, join } from 'node:path';
+import type { LockRefusal } from './file-system.ts';
+import { probe } from './lock-socket.ts';
+import { bootId, isRunning, pidNamespace, posixLockHolder, startTimeOf } from './process-identity.ts';
+
+/** The first release wrote only `pid`, `startTime` and `nonce`, and reads the first two: their meaning must not change. */
+export interface LockHolder {
+  readonly pid: number;
+  readonly startTime: string | null;
+  /** The name of the holder's socket, in the same directory; null if it has none. */
+  readonly socket: string | null;
+  /** Null in a lock of the first release, which counts as one of this PID namespace. */
+  readonly place: Place | null;
+}
+
+/** Where a process runs, and how it sees the locked directory. */
+interface Place {
+  readonly host: string;
+  /** The boot id on Linux, and the platform's name elsewhere. */
+  readonly kernel: string;
+  readonly pidNamespace: string | null;
+  readonly device: number;
+  /** The file system is one that only one kernel can mount at a time. */
+  readonly isLocal: boolean;
+}
+
+/** Linux's magic numbers of ext2 to ext4, XFS, Btrfs, ZFS, F2FS, bcachefs, tmpfs and overlayfs. */
+const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
+  0xef53, 0x5846_5342, 0x9123_683e, 0x2fc1_2fc1, 0xf2f5_2010, 0xca45_1a4e, 0x0102_1994, 0x794c_7630,
+]);
+
+export function thisProcess(directory: string, socket: string | null): LockHolder {
+  return { pid: process.pid, startTime: startTimeOf(process.pid), socket, place: thisPlace(directory) };
+}
+
+function thisPlace(directory: string): Place {
+  return {
+    host: hostname(),
+    kernel: bootId() ?? process.platform,
+    pidNamespace: pidNamespace(),
+    device: fs.statSync(directory).dev,
+    isLocal: isLocal(directory),
+  };
+}
+
+function isLocal(directory: string): boolean {
+  try {
+    return process.platform === 'linux' && LOCAL_FILE_SYSTEMS.has(fs.statfsSync(directory).type);
+  } catch {
+    return false;
+  }
+}
+
+/** Returns null for what Ottla did not write, such as the empty file of Apache Kafka. */
+export function parseLockHolder(text: string): LockHolder | null {
+  let value: Partial<Record<keyof LockHolder, unknown>> | null;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return null;
+  }
+  const { pid, startTime, socket, place } = value ?? {};
+  if (typeof pid !== 'number' || !Number.isInteger(pid) || pid <= 0) return null;
+  return {
+    pid,
+    startTime: typeof startTime === 'string' ? startTime : null,
+    // A stale lock's socket gets deleted, so the name must not lead anywhere else.
+    socket: typeof socket === 'string' && /^[\w.-]+\.sock$/.test(socket) ? socket : null,
+    place: isPlace(place) ? place : null,
+  };
+}
+
+function isPlace(value: unknown): value is Place {
+  const { host, kernel } = (value ?? {}) as Partial<Place>;
+  return typeof host === 'string' && typeof kernel === 'string';
+}
+
+/** Returns null if the lock at `path`, whose content is `text`, is stale. */
+export function refusalOf(path: string, text: string): LockRefusal | null {
+  // Apache Kafka locks the file without rewriting it, so the text may still name a broker that was killed before.
+  const kafkaPid = posixLockHolder(path);
+  if (kafkaPid !== null) return { holder: `Apache Kafka (process ${kafkaPid})`, isCertain: true };
+  const holder = parseLockHolder(text);
+  if (holder === null) return null;
+  const here = thisPlace(dirname(path));
+  const state = stateOf(holder, path, here);
+  return state === 'gone' ? null : { holder: describe(holder, here), isCertain: state === 'running' };
+}
+
+function stateOf(holder: LockHolder, path: string, here: Place): 'running' | 'gone' | 'unknown' {
+  const there = holder.place ?? here;
+  const isSameKernel = there.kernel === here.kernel;
+  const isOneMachine = there.isLocal && here.isLocal;
+  if (holder.socket !== null) {
+    const socket = probe(join(dirname(path), holder.socket));
+    if (socket === 'listening') return 'running';
+    // A socket refuses connections through any other mount of a network share, even while its owner runs.
+    if (socket === 'closed' && (isOneMachine || (isSameKernel && there.device === here.device))) return 'gone';
+  }
+  const isSameHost = there.host === here.host;
+  if (!isSameKernel) return isOneMachine || (isSameHost && isLinux(there) && isLinux(here)) ? 'gone' : 'unknown';
+  if (there.pidNamespace !== here.pidNamespace || (!isLinux(here) && !isSameHost)) return 'unknown';
+  const seenMs = fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return isRunning({ ...holder, seenMs }) ? 'running' : 'gone';
+}
+
+function isLinux(place: Place): boolean {
+  return place.pidNamespace !== null;
+}
+
+function describe({ pid, place }: LockHolder, here: Place): string {
+  if (place === null) return `Ottla (process ${pid})`;
+  const host = JSON.stringify(place.host);
+  if (place.kernel !== here.kernel) return `Ottla (process ${pid} on host ${host})`;
+  if (place.pidNamespace === here.pidNamespace) return `Ottla (process ${pid})`;
+  return `Ottla (process ${pid} in another container or PID namespace, on host ${host})`;
+}

@@ -1,0 +1,84 @@
+/**
+ * A Unix socket beside a lock file proves that the lock's holder is alive. The kernel closes the socket when the process
+ * dies, and any process that sees the directory can connect to it, whatever its PID or network namespace.
+ */
+import * as fs from 'node:fs';
+import { createServer } from 'node:net';
+import { basename, dirname } from 'node:path';
+import { removeFile } from './remove-file.ts';
+
+/** `sun_path` holds 104 bytes on macOS and 108 on Linux, and Node silently truncates a longer path. */
+const SOCKET_PATH_BYTES_MAX = 103;
+const PROBE_TIMEOUT_MS = 10_000;
+
+export interface LockSocket {
+  close(): void;
+}
+
+/** Returns null where the system or the file system cannot have a socket at that path. */
+export function listenAt(path: string): LockSocket | null {
+  if (process.platform === 'win32') return null;
+  const server = createServer((connection) => connection.destroy()).unref();
+  // A failed listen is detected below, and a failed accept leaves the socket listening.
+  server.on('error', () => undefined);
+  const close = (): void => {
+    server.close();
+    removeFile(path);
+  };
+  try {
+    // With `exclusive`, listening is synchronous in a worker of node:cluster too. Other users must be able to connect.
+    withShortPath(path, (short) => server.listen({ path: short, exclusive: true, writableAll: true }));
+    if (server.listening && fs.lstatSync(path).isSocket()) return { close };
+  } catch {
+    // The caller falls back to the process id.
+  }
+  close();
+  return null;
+}
+
+export type SocketState = 'listening' | 'closed' | 'unknown';
+
+const PROBE_STATES: readonly SocketState[] = ['unknown', 'listening', 'closed'];
+
+/** EAGAIN means that the backlog is full, so a process is listening but suspended. */
+const PROBE_SOURCE = `
+  const { path, result } = require('node:worker_threads').workerData;
+  const finish = (state) => {
+    Atomics.store(result, 0, state);
+    Atomics.notify(result, 0);
+  };
+  require('node:net')
+    .connect({ path }, () => finish(1))
+    .on('error', ({ code }) => finish(code === 'EAGAIN' ? 1 : code === 'ECONNREFUSED' ? 2 : 0));
+`;
+
+/** Node connects only asynchronously, so a worker thread connects while this one blocks, for some 20 ms. */
+export function probe(path: string): SocketState {
+  try {
+    // Linux also reports ECONNREFUSED for a path that is not a socket.
+    if (!fs.lstatSync(path).isSocket()) return 'unknown';
+    return withShortPath(path, (short) => {
+      const { Worker } = process.getBuiltinModule('node:worker_threads');
+      const result = new Int32Array(new SharedArrayBuffer(4)).fill(-1);
+      const workerData = { path: short, result };
+      const worker = new Worker(PROBE_SOURCE, { eval: true, workerData, execArgv: [], env: {} });
+      worker.on('error', () => undefined);
+      Atomics.wait(result, 0, -1, PROBE_TIMEOUT_MS);
+      void worker.terminate();
+      return PROBE_STATES[Atomics.load(result, 0)] ?? 'unknown';
+    });
+  } catch {
+    return 'unknown';
+  }
+}
+
+/** Linux reaches a deep directory through a descriptor of it. Other systems throw ENOENT for such a path. */
+function withShortPath<Result>(path: string, use: (short: string) => Result): Result {
+  if (Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX) return use(path);
+  const directory = fs.openSync(dirname(path), fs.constants.O_RDONLY);
+  try {
+    return use(`/proc/self/fd/${directory}/${basename(path)}`);
+  } finally {
+    fs.closeSync(directory);
+  }
+}

@@ -1,0 +1,93 @@
+/** What the operating system reports about a process: enough to tell it from a later one that has the same id. */
+import * as fs from 'node:fs';
+
+/** A file's modification time may come from another machine's clock. */
+const CLOCK_DIFFERENCE_MS = 60_000;
+
+/** Identifies the running kernel until its next boot. All containers of a Linux host share it; null on other systems. */
+export function bootId(): string | null {
+  return attempt(() => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim());
+}
+
+/** Process ids are comparable only within one PID namespace. Null on systems without namespaces. */
+export function pidNamespace(): string | null {
+  return attempt(() => fs.readlinkSync('/proc/self/ns/pid'));
+}
+
+/** The boot and the clock tick at which a process started; null without /proc. */
+export function startTimeOf(pid: number): string | null {
+  const status = statusOf(pid);
+  const boot = bootId();
+  return status === null || boot === null ? null : `${boot} ${status.startTicks}`;
+}
+
+export interface RecordedProcess {
+  readonly pid: number;
+  /** From `startTimeOf`. */
+  readonly startTime: string | null;
+  /** A wall-clock time at which the process was running. */
+  readonly seenMs: number;
+}
+
+/** Whether a process of this PID namespace still runs. One that has exited but has not been reaped yet does not. */
+export function isRunning({ pid, startTime, seenMs }: RecordedProcess): boolean {
+  if (!exists(pid)) return false;
+  const status = statusOf(pid);
+  // The main thread becomes a zombie first; other threads may still be finishing a write.
+  if (status !== null && /[ZX]/.test(status.state) && status.threads <= 1) return false;
+  const currentStartTime = startTimeOf(pid);
+  if (currentStartTime !== null && startTime !== null) return currentStartTime === startTime;
+  const listed = listProcess(pid);
+  if (listed === null) return pid !== process.pid;
+  return !listed.isZombie && listed.startedMs < seenMs + CLOCK_DIFFERENCE_MS;
+}
+
+/** The process that holds a POSIX lock on the file, as Apache Kafka does. Linux lists only those of this PID namespace. */
+export function posixLockHolder(path: string): number | null {
+  return attempt(() => {
+    const { ino } = fs.statSync(path, { bigint: true });
+    const lock = new RegExp(` (-?\\d+) \\w+:\\w+:${ino} `).exec(fs.readFileSync('/proc/locks', 'latin1'));
+    return lock === null ? null : Number(lock[1]);
+  });
+}
+
+function exists(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
+}
+
+function statusOf(pid: number): { state: string; threads: number; startTicks: string } | null {
+  return attempt(() => {
+    const stat = fs.readFileSync(`/proc/${pid}/stat`, 'latin1');
+    // The command name in parentheses may contain spaces and parentheses, so fields are counted from the last one.
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    return { state: fields[0]!, threads: Number(fields[17]), startTicks: fields[19]! };
+  });
+}
+
+/** For systems without /proc. It is slow, but needed only when a lock file was left behind. */
+function listProcess(pid: number): { isZombie: boolean; startedMs: number } | null {
+  return attempt(() => {
+    const { execFileSync } = process.getBuiltinModule('node:child_process');
+    const [command, args] =
+      process.platform === 'win32'
+        ? ['powershell', ['-NoProfile', '-Command', `'R ' + (Get-Process -Id ${pid}).StartTime.ToString('o')`]]
+        : ['ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)]];
+    const env = { ...process.env, LC_ALL: 'C' };
+    const line = execFileSync(command, args, { env, encoding: 'utf8', stdio: 'pipe' }).trim();
+    const startedMs = Date.parse(line.replace(/^\S+\s+/, ''));
+    return Number.isNaN(startedMs) ? null : { isZombie: line.startsWith('Z'), startedMs };
+  });
+}
+
+function attempt<Value>(read: () => Value | null): Value | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}
