@@ -85,11 +85,6 @@ export class OffsetCheckpoint {
     return new Map([...(this.#underWay ?? this.#offsets)].filter(([key]) => wanted(key)));
   }
 
-  /** The file does not say yet what it was last told. */
-  get isUnderWay(): boolean {
-    return this.#underWay !== null;
-  }
-
   /** Whether the file may say something of `key`. */
   mayHave(key: string): boolean {
     return this.#offsets.has(key) || this.#underWay?.has(key) === true;
@@ -97,16 +92,18 @@ export class OffsetCheckpoint {
 
   /** Beside other work; a younger write may take its place. */
   async write(offsets: ReadonlyMap<string, Offset>): Promise<void> {
-    if (this.#says(offsets)) return;
+    if (this.holds(offsets)) return;
     this.#underWay = offsets;
     if (!(await this.#file.write(renderOffsets(offsets)))) return;
+    // A later write finished while the directory was being synced.
+    if (this.#underWay === null) return;
     this.#offsets = offsets;
     if (this.#underWay === offsets) this.#underWay = null;
   }
 
   /** The file says it when this returns. */
   writeNow(offsets: ReadonlyMap<string, Offset>): void {
-    if (this.#says(offsets)) return;
+    if (this.holds(offsets)) return;
     this.#underWay = offsets;
     this.#file.writeNow(renderOffsets(offsets));
     this.#offsets = offsets;
@@ -123,7 +120,8 @@ export class OffsetCheckpoint {
     this.#file.cancel();
   }
 
-  #says(offsets: ReadonlyMap<string, Offset>): boolean {
+  /** Whether the file durably holds exactly these offsets, with no write in flight. */
+  holds(offsets: ReadonlyMap<string, Offset>): boolean {
     if (this.#underWay !== null || this.#offsets.size !== offsets.size) return false;
     for (const [key, offset] of offsets) if (this.#offsets.get(key) !== offset) return false;
     return true;

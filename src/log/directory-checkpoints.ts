@@ -32,8 +32,20 @@ export interface DirectoryCheckpointsOptions {
 interface CheckpointedLog {
   readonly flushedEndOffset: Offset;
   readonly logStartOffset: Offset;
+  readonly savedLogStartOffset: Offset;
   readonly firstSegmentBaseOffset: Offset;
+  logStartOffsetSaved(offset: Offset): void;
 }
+
+interface CurrentOffsets {
+  readonly recoveryPoints: ReadonlyMap<string, Offset>;
+  readonly logStartOffsets: ReadonlyMap<string, Offset>;
+  /** The entries of `logStartOffsets` that a crash would still undo. */
+  readonly unsaved: readonly (readonly [log: CheckpointedLog, logStartOffset: Offset])[];
+}
+
+/** DeleteRecords waits for the log start offset checkpoint, so it is retried sooner than a recovery point. */
+const LOG_START_RETRY_MS = 1000;
 
 export class DirectoryCheckpoints {
   /** As the last run left them. */
@@ -46,7 +58,12 @@ export class DirectoryCheckpoints {
   readonly #highWatermarks: OffsetCheckpoint;
   #timer: TimerHandle | null = null;
   #dueMs = 0;
-  #saving: Promise<void> | null = null;
+  /** The last asynchronous write that was requested. They run one at a time, because a write cancels the one before it. */
+  #lastSave: Promise<void> = Promise.resolve();
+  /** The write that has not started yet, which new callers share. */
+  #queuedSave: Promise<void> | null = null;
+  /** A shortage has been logged, and no checkpoint has succeeded since. */
+  #isShort = false;
   /** Until the logs are there, the files know more than we do and stay as they are. */
   #begun = false;
   #ended = false;
@@ -135,8 +152,10 @@ export class DirectoryCheckpoints {
     if (this.#ended) return;
     if (isShortage(error)) {
       // A checkpoint that could not be written for want of room is only late, which it may be.
-      this.#options.logger.warn('a checkpoint is not written now', { directory: this.#options.path, error });
-      this.later(this.#options.recoveryPointCheckpointIntervalMs);
+      const { logger, path, recoveryPointCheckpointIntervalMs } = this.#options;
+      if (!this.#isShort) logger.warn('a checkpoint is not written now', { directory: path, error });
+      this.#isShort = true;
+      this.later(this.#current().unsaved.length > 0 ? LOG_START_RETRY_MS : recoveryPointCheckpointIntervalMs);
     } else {
       this.#options.onFailure(error);
     }
@@ -153,32 +172,28 @@ export class DirectoryCheckpoints {
     this.#dueMs = dueMs;
     this.#timer = this.#options.timer.schedule(delayMs, () => {
       this.#timer = null;
-      this.#writeBeside().catch((error: unknown) => this.#failed(error));
+      void this.save();
     });
   }
 
-  /** What the logs say now is in the files when this resolves, unless the disk is full: then it is later. Never rejects. */
+  /** Writes the current offsets of the logs. Never rejects: on a full disk it resolves, and the write is retried later. */
   save(): Promise<void> {
-    // Who asks in the same turn shares one.
-    this.#saving ??= Promise.resolve().then(async () => {
-      this.#saving = null;
-      try {
-        // Something younger may have taken its place, and be still under way.
-        do await this.#writeBeside();
-        while (!this.#ended && this.#logStartOffsets.isUnderWay);
-      } catch (error) {
-        this.#failed(error);
-      }
+    if (this.#queuedSave !== null) return this.#queuedSave;
+    this.#lastSave = this.#lastSave.then(() => {
+      this.#queuedSave = null;
+      return this.#writeBeside();
     });
-    return this.#saving;
+    this.#queuedSave = this.#lastSave;
+    return this.#lastSave;
   }
 
   /** As `checkpoint`, but throws. */
   write(): void {
     if (!this.#begun) return;
-    const { recoveryPoints, logStartOffsets } = this.#current();
-    this.#recoveryPoints.writeNow(recoveryPoints);
-    this.#logStartOffsets.writeNow(logStartOffsets);
+    const current = this.#current();
+    this.#recoveryPoints.writeNow(current.recoveryPoints);
+    this.#logStartOffsets.writeNow(current.logStartOffsets);
+    this.#confirmLogStartOffsets(current);
   }
 
   /** The logs are closed: all that there is to say. Throws. */
@@ -188,19 +203,40 @@ export class DirectoryCheckpoints {
   }
 
   async #writeBeside(): Promise<void> {
-    if (!this.#begun) return;
-    const { recoveryPoints, logStartOffsets } = this.#current();
-    await Promise.all([this.#recoveryPoints.write(recoveryPoints), this.#logStartOffsets.write(logStartOffsets)]);
+    if (!this.#begun || this.#ended) return;
+    const current = this.#current();
+    const results = await Promise.allSettled([
+      this.#recoveryPoints.write(current.recoveryPoints),
+      this.#logStartOffsets.write(current.logStartOffsets),
+    ]);
+    this.#confirmLogStartOffsets(current);
+    const failures = results.filter((result) => result.status === 'rejected');
+    if (failures.length === 0) this.#isShort = false;
+    for (const { reason } of failures) this.#failed(reason);
   }
 
-  #current(): { recoveryPoints: ReadonlyMap<string, Offset>; logStartOffsets: ReadonlyMap<string, Offset> } {
+  #confirmLogStartOffsets({ logStartOffsets, unsaved }: CurrentOffsets): void {
+    if (this.#logStartOffsets.holds(logStartOffsets)) {
+      for (const [log, logStartOffset] of unsaved) log.logStartOffsetSaved(logStartOffset);
+    } else if (unsaved.length > 0) {
+      // The write failed, or a synchronous one replaced it and may have failed.
+      this.later(LOG_START_RETRY_MS);
+    }
+  }
+
+  #current(): CurrentOffsets {
     const recoveryPoints = new Map<string, Offset>();
     const logStartOffsets = new Map<string, Offset>();
+    const unsaved: [CheckpointedLog, Offset][] = [];
     for (const [name, log] of this.#options.logs()) {
       recoveryPoints.set(name, log.flushedEndOffset);
-      if (log.logStartOffset > log.firstSegmentBaseOffset) logStartOffsets.set(name, log.logStartOffset);
+      const { logStartOffset } = log;
+      const isUnsaved = logStartOffset > log.savedLogStartOffset;
+      if (isUnsaved) unsaved.push([log, logStartOffset]);
+      // The first segment's name implies the offset only once the removal of earlier segments is durable.
+      if (isUnsaved || logStartOffset > log.firstSegmentBaseOffset) logStartOffsets.set(name, logStartOffset);
     }
-    return { recoveryPoints, logStartOffsets };
+    return { recoveryPoints, logStartOffsets, unsaved };
   }
 
   #checkpointOf(name: string, offsets: ReadonlyMap<string, Offset> = this.#read(name)): OffsetCheckpoint {

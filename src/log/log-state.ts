@@ -37,6 +37,8 @@ export class LogState {
   directory: string;
   config: LogConfig;
   logStartOffset: Offset;
+  /** The log start offset that survives a crash; at most `logStartOffset`. */
+  savedLogStartOffset: Offset;
   /** The next offset; counts what is appended but not yet written. */
   logEndOffset: Offset;
   /** Bytes of all segments. */
@@ -60,6 +62,7 @@ export class LogState {
     this.directory = directory;
     this.config = config;
     this.logStartOffset = loaded.logStartOffset;
+    this.savedLogStartOffset = loaded.logStartOffset;
     this.logEndOffset = loaded.logEndOffset;
     this.sizeInBytes = this.segments.sizeInBytes;
     this.tail = new LogTail(environment.tailBudget, environment.tailCacheBytesMaxPerLog, loaded.logEndOffset);

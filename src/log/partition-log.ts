@@ -532,7 +532,17 @@ export class PartitionLog {
     return this.#state.advanceLogStartOffset(offset);
   }
 
-  /** Resolves when no crash moves the log start offset back. Never rejects: on a full disk that is later. */
+  /** The log start offset that survives a crash; at most `logStartOffset`. */
+  get savedLogStartOffset(): Offset {
+    return this.#state.savedLogStartOffset;
+  }
+
+  /** Called by the log directory when its checkpoint durably holds `offset`. */
+  logStartOffsetSaved(offset: Offset): void {
+    this.#state.savedLogStartOffset = Math.min(offset, this.logStartOffset);
+  }
+
+  /** Checkpoints the log start offset now. Never rejects: `savedLogStartOffset` shows whether it succeeded. */
   saveLogStartOffset(): Promise<void> {
     return this.#state.environment.saveLogStartOffsets();
   }

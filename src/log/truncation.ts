@@ -94,6 +94,7 @@ function ended(log: LogState, logEndOffset: Offset): void {
   log.logEndOffset = logEndOffset;
   log.sizeInBytes = log.segments.sizeInBytes;
   if (log.logStartOffset > logEndOffset) log.logStartOffset = logEndOffset;
+  log.savedLogStartOffset = Math.min(log.savedLogStartOffset, log.logStartOffset);
   log.environment.logTruncated(log.name, logEndOffset);
 }
 

@@ -44,6 +44,7 @@ export type ReplicaLog = Pick<
   | 'startTransactionVerification'
   | 'advanceLogStartOffset'
   | 'saveLogStartOffset'
+  | 'savedLogStartOffset'
 >;
 
 /** The logs of all directories of this broker. */

@@ -470,8 +470,10 @@ class ReplicaMove {
       if (!this.#target.offline) source.discard(current);
       throw error;
     }
-    // What was deleted stays deleted, whichever directory's checkpoint said so.
+    // Until the target has checkpointed the log start offset, only the source's checkpoint keeps deleted records deleted.
     await this.#unlessStopped(future.saveLogStartOffset());
+    const isUnsaved = () => future.savedLogStartOffset < Math.min(current.logStartOffset, future.logStartOffset);
+    while (isUnsaved() && !this.#stopped && !future.offline) await this.#pause(SHORTAGE_RETRY_MS);
     // The next run compares the two, and goes on.
     if (this.#stopped) return;
     // The topic may have been deleted by now, and the folder with it.

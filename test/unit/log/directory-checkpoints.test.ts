@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { append, batchOf, defaultLogConfig, openLog, TOPIC_ID, VirtualTime } from '../../support/logs.ts';
+import { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { SlowDisk } from '../../support/slow-disk.ts';
 import { allSettled } from '../../support/turns.ts';
 
@@ -91,4 +92,72 @@ test('after a kill it comes to nothing', async () => {
   disk.letSyncs();
   await allSettled();
   expect(recoveryPoints()).toBe('absent');
+});
+
+/** Three records in a segment each, all flushed. */
+async function threeSegments(disk: SimulatedDisk) {
+  const time = new VirtualTime();
+  const { log } = await openLog(disk, { segmentBytes: 100 }, { time });
+  for (const value of ['a', 'b', 'c']) await append(log, batchOf([value]));
+  await log.flush();
+  const startAfterPowerLoss = async () =>
+    (await openLog(disk.crashClone('power-loss', { unsynced: 'none' }))).log.logStartOffset;
+  return { log, time, startAfterPowerLoss };
+}
+
+test('a log start offset counts as saved only when a full disk has space again', async () => {
+  const disk = new SimulatedDisk();
+  const { log, time, startAfterPowerLoss } = await threeSegments(disk);
+  disk.fault = ({ path }) => (path.includes('log-start-offset') ? 'ENOSPC' : null);
+  log.advanceLogStartOffset(2);
+  await log.saveLogStartOffset();
+  time.advance(1000);
+  await allSettled();
+  expect(log.savedLogStartOffset).toBe(0);
+  disk.fault = null;
+  time.advance(1000);
+  await allSettled();
+  expect([await startAfterPowerLoss(), log.savedLogStartOffset]).toEqual([2, 2]);
+});
+
+test('a saved log start offset survives a power loss that undoes the removal of segments', async () => {
+  const { log, startAfterPowerLoss } = await threeSegments(new SimulatedDisk());
+  log.advanceLogStartOffset(2);
+  expect(log.deleteOldSegments(3)).toBe(2);
+  await log.saveLogStartOffset();
+  expect([await startAfterPowerLoss(), log.savedLogStartOffset]).toEqual([2, 2]);
+});
+
+test('the saved log start offset falls with a log that restarts at a lower offset', async () => {
+  const { log } = await threeSegments(new SimulatedDisk());
+  log.advanceLogStartOffset(2);
+  await log.saveLogStartOffset();
+  await log.truncateFullyAndStartAt(0);
+  await append(log, batchOf(['a', 'b']));
+  log.advanceLogStartOffset(1);
+  expect(log.savedLogStartOffset).toBe(0);
+});
+
+test('overlapping saves do not cancel each other', async () => {
+  const disk = new SimulatedDisk();
+  const { log } = await threeSegments(disk);
+  const waitingSyncs: (() => void)[] = [];
+  const open = disk.open.bind(disk);
+  disk.open = (path, mode) => {
+    const handle = open(path, mode);
+    const sync = handle.sync.bind(handle);
+    handle.sync = () => new Promise<void>((resolve) => waitingSyncs.push(resolve)).then(sync);
+    return handle;
+  };
+  const saved: number[] = [];
+  for (const offset of [1, 2]) {
+    log.advanceLogStartOffset(offset);
+    void log.saveLogStartOffset().then(() => saved.push(offset));
+    await allSettled();
+  }
+  for (let syncs = 0; syncs < 20; syncs++) {
+    waitingSyncs.shift()?.();
+    await allSettled();
+  }
+  expect(saved).toEqual([1, 2]);
 });

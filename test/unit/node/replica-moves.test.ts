@@ -510,3 +510,24 @@ test('a move that is killed at any point brings nothing back that was deleted', 
     await later.node.stop();
   }
 });
+
+test('a move keeps the old log until the new directory has checkpointed the log start offset', async () => {
+  const disk = new SimulatedDisk();
+  const node = await startNode(disk);
+  await createTopic(node, 't');
+  await produceTo(node, 0, batchOf(['1', '2', '3', '4']));
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+  await node.ask('DeleteRecords', 2, { topics, timeoutMs: 30_000 });
+  let failures = 0;
+  disk.fault = ({ path }) => {
+    if (!path.startsWith('/b/log-start-offset')) return null;
+    failures++;
+    return 'ENOSPC';
+  };
+  await moveTo(node, '/b', 0);
+  await until(async () => (await at(node, 0)).join() === '/b' && failures >= 2);
+  expect(await firstOffset(await startNode(disk.crashClone('kill')), 0)).toBe(2);
+  disk.fault = null;
+  await until(async () => !disk.exists('/a/t-0'));
+  expect(await firstOffset(await startNode(disk.crashClone('kill')), 0)).toBe(2);
+});

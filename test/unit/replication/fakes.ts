@@ -227,6 +227,7 @@ export class FakeLog implements ReplicaLog {
     this.#batches.length = 0;
     this.#epochs.length = 0;
     this.logStartOffset = offset;
+    this.savedLogStartOffset = Math.min(this.savedLogStartOffset, offset);
     this.#initialEndOffset = offset;
     this.writtenEndOffset = offset;
   }
@@ -327,8 +328,14 @@ export class FakeLog implements ReplicaLog {
   /** What `saveLogStartOffset` waits for. */
   saved: Promise<void> = Promise.resolve();
 
-  saveLogStartOffset(): Promise<void> {
-    return this.saved;
+  savedLogStartOffset = 0;
+  /** While this is set, `saveLogStartOffset` resolves without having saved anything. */
+  isDiskFull = false;
+
+  async saveLogStartOffset(): Promise<void> {
+    const { logStartOffset } = this;
+    await this.saved;
+    if (!this.isDiskFull) this.savedLogStartOffset = Math.min(logStartOffset, this.logStartOffset);
   }
 }
 
