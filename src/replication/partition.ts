@@ -36,6 +36,8 @@ export interface PartitionState {
   readonly leaderEpoch: LeaderEpoch;
   readonly partitionEpoch: PartitionEpoch;
   readonly isr: readonly number[];
+  /** Eligible leader replicas (KIP-966); absent means none. */
+  readonly elr?: readonly number[];
   readonly replicas: readonly number[];
   /** Of each replica, in their order (KIP-858); absent where the metadata does not say. */
   readonly directories?: readonly Uuid[];
@@ -188,6 +190,7 @@ export class Partition {
     const wasLeader = this.isLeader;
     if (state.partitionEpoch > this.#state.partitionEpoch) this.#pendingIsr = null;
     this.#state = state;
+    if (newLeaderEpoch) this.#forgetLeaderOffsets();
     if (this.isLeader) {
       if (newLeaderEpoch || !wasLeader) {
         this.#leaderEpochStartOffset = this.log.logEndOffset;
@@ -331,23 +334,41 @@ export class Partition {
     if (!this.isLeader || state.leader !== this.#brokerId || state.leaderEpoch !== this.#state.leaderEpoch) return;
     if (state.partitionEpoch < this.#state.partitionEpoch) return;
     this.#pendingIsr = null;
-    this.#state = { ...this.#state, isr: state.isr, partitionEpoch: state.partitionEpoch };
+    // The response has no ELR. Until the metadata arrives, any replica that left an ISR below its minimum may be in it.
+    const { isr, elr = [] } = this.#state;
+    const candidates = state.isr.length < this.effectiveMinInsyncReplicas ? [...elr, ...isr] : [];
+    this.#state = {
+      ...this.#state,
+      isr: state.isr,
+      elr: candidates.filter((replica) => !state.isr.includes(replica)),
+      partitionEpoch: state.partitionEpoch,
+    };
     this.#maybeAdvanceHighWatermark();
+    this.#maybeFinishDeletions();
   }
 
   /** The controller is known not to have made the change. Where that is not known, it stays pending until the metadata says. */
   isrChangeRefused(): void {
     this.#pendingIsr = null;
     this.#maybeAdvanceHighWatermark();
+    this.#maybeFinishDeletions();
   }
 
-  /** The smallest log start offset among the replicas: what DeleteRecords has reached. */
+  /** The smallest log start offset among the replicas that are alive or can be elected: what DeleteRecords has reached. */
   get lowWatermark(): Offset {
     let lowWatermark = this.log.logStartOffset;
     for (const [replica, { logStartOffset }] of this.#followers) {
-      if (this.#events.isIsrEligible(replica)) lowWatermark = Math.min(lowWatermark, logStartOffset);
+      if (this.#events.isIsrEligible(replica) || this.#canBeElected(replica)) {
+        lowWatermark = Math.min(lowWatermark, logStartOffset);
+      }
     }
     return lowWatermark;
+  }
+
+  /** Whether a clean election could choose the replica without another fetch from this leader. */
+  #canBeElected(replica: number): boolean {
+    const { isr, elr = [] } = this.#state;
+    return isr.includes(replica) || elr.includes(replica) || this.#pendingIsr?.includes(replica) === true;
   }
 
   #followReplicas(): void {
@@ -404,6 +425,12 @@ export class Partition {
     this.#followLeaderOffsets();
   }
 
+  /** After an unclean election or a truncation, the same offsets can hold other records, which may be uncommitted. */
+  #forgetLeaderOffsets(): void {
+    this.#leaderHighWatermark = 0;
+    this.#leaderLogStartOffset = 0;
+  }
+
   #followLeaderOffsets(): void {
     const highWatermark = Math.min(this.#leaderHighWatermark, this.log.writtenEndOffset);
     if (highWatermark > this.#highWatermark) this.#advanceHighWatermark(highWatermark);
@@ -427,6 +454,7 @@ export class Partition {
 
   #cut(cut: () => Promise<void>): Promise<void> {
     assert(!this.isLeader && this.#cutting === null, 'only a follower cuts its log, once at a time');
+    this.#forgetLeaderOffsets();
     const cutting = cut().then(
       () => {
         this.#cutting = null;
@@ -494,7 +522,7 @@ export class Partition {
     this.#wakeFollowers();
   }
 
-  /** Resolves when no crash moves the log start offset back. Never rejects: on a full disk that is later. */
+  /** Checkpoints the log start offset now. Never rejects: `log.savedLogStartOffset` shows whether it succeeded. */
   async saveLogStartOffset(): Promise<void> {
     const log = this.#log;
     await log.saveLogStartOffset();
@@ -502,7 +530,7 @@ export class Partition {
     if (log !== this.#log) await this.saveLogStartOffset();
   }
 
-  /** At once when every replica that is there has deleted what is below the offset. */
+  /** Calls the waiter at once if the low watermark has already reached its offset. */
   awaitDeleted(waiter: OffsetWaiter): void {
     this.#deletionWaiters = [...this.#deletionWaiters, waiter];
     this.#maybeFinishDeletions();

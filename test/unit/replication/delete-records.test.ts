@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { Hosted, newPartitionState, outcome, settle } from './fakes.ts';
 
 /** Of a topic with three replicas, all in sync, led here, with three records that all of them have. */
@@ -86,4 +86,47 @@ test('nobody waits for what all replicas have deleted before, or for a leader th
   const replicas = [1, 2, 3];
   hosted.setTopic('t', [newPartitionState({ leader: 2, leaderEpoch: 1, partitionEpoch: 2, isr: replicas, replicas })]);
   expect(await outcome(second)).toEqual([{ error: 'NOT_LEADER_OR_FOLLOWER', lowWatermark: -1 }]);
+});
+
+describe('the response waits for a replica that can be elected, although its broker is fenced or stopping', () => {
+  const replicas = [1, 2, 3];
+  const deleted = [{ error: 'NONE', lowWatermark: 2 }];
+
+  test('while it is in the ISR', async () => {
+    const hosted = await threeReplicas({ isIsrEligible: (brokerId) => brokerId !== 3 });
+    const answer = hosted.partitions.deleteRecords([deletion(2)], 1000);
+    hosted.followerFetched(2, 3, 2);
+    expect(await outcome(answer)).toBe('waiting');
+    hosted.partition().isrChanged({ leader: 1, leaderEpoch: 0, partitionEpoch: 2, isr: [1, 2] });
+    expect(await outcome(answer)).toEqual(deleted);
+  });
+
+  test('while the controller may be adding it to the ISR', async () => {
+    let isFenced = false;
+    const hosted = await threeReplicas({ isIsrEligible: (brokerId) => brokerId !== 3 || !isFenced });
+    hosted.setTopic('t', [newPartitionState({ partitionEpoch: 2, isr: [1, 2], replicas })]);
+    hosted.followerFetched(3, 3, 0);
+    isFenced = true;
+    const answer = hosted.partitions.deleteRecords([deletion(2)], 1000);
+    hosted.followerFetched(2, 3, 2);
+    expect(await outcome(answer)).toBe('waiting');
+    hosted.partition().isrChangeRefused();
+    expect(await outcome(answer)).toEqual(deleted);
+  });
+
+  test.each(['the metadata', 'the AlterPartition response'])(
+    'while it is in the ELR, according to %s',
+    async (source) => {
+      const hosted = await threeReplicas({ isIsrEligible: (brokerId) => brokerId === 1 });
+      hosted.minInsyncReplicas = 2;
+      hosted.setTopic('t', [newPartitionState({ partitionEpoch: 2, isr: [1, 2], replicas })]);
+      const shrunk = newPartitionState({ partitionEpoch: 3, isr: [1], elr: [2], replicas });
+      if (source === 'the metadata') hosted.setTopic('t', [shrunk]);
+      else hosted.partition().isrChanged(shrunk);
+      const answer = hosted.partitions.deleteRecords([deletion(2)], 1000);
+      expect(await outcome(answer)).toBe('waiting');
+      hosted.setTopic('t', [newPartitionState({ partitionEpoch: 4, isr: [1], elr: [], replicas })]);
+      expect(await outcome(answer)).toEqual(deleted);
+    },
+  );
 });

@@ -15,6 +15,8 @@ import { Hosted, newBatch, newPartitionState, outcome, settle, topicId } from '.
 const LEADER = 1;
 const FOLLOWER = 2;
 const BACKOFF_MS = 1000;
+/** The fake leader holds a fetch with this wait until there is news, and lets a shorter wait expire at once. */
+const WAIT_MAX_MS = 500;
 
 /** A leader and a follower of partition t-0, and a connection between them that a test may cut. */
 class Pair {
@@ -35,7 +37,7 @@ class Pair {
   constructor({
     turns = neverSpent,
     client,
-    waitMaxMs = 0,
+    waitMaxMs = WAIT_MAX_MS,
   }: { turns?: Turns; client?: NodeClient; waitMaxMs?: number } = {}) {
     this.leader = new Hosted({
       isIsrEligible: () => this.eligible,
@@ -141,7 +143,8 @@ class Pair {
     let results = await read();
     // A waiting fetch: nothing new is not answered at once, or the follower would ask for ever.
     if (results[0]!.records.length === 0 && results[0]!.error === 'NONE' && results[0]!.divergingEpoch === null) {
-      if (results[0]!.highWatermark === this.#toldHighWatermark) await this.#untilNews(results[0]!.highWatermark);
+      const waits = body.maxWaitMs >= WAIT_MAX_MS && results[0]!.highWatermark === this.#toldHighWatermark;
+      if (waits) await this.#untilNews(results[0]!.highWatermark);
       if (!this.reachable) throw new NodeUnavailableError('cut', { isRefused: false });
       results = await read();
     }
@@ -175,6 +178,7 @@ interface Position {
 }
 
 interface RequestBody {
+  readonly maxWaitMs: number;
   readonly sessionId: number;
   readonly sessionEpoch: number;
   readonly replicaState: { readonly replicaId: number; readonly replicaEpoch: number };
@@ -509,4 +513,39 @@ test('thousands of partitions are made known to a leader bit by bit, and all at 
   await follower.fetched();
   expect(asked.at(-1)).toEqual({ named: 1200, maxWaitMs: 500 });
   follower.fetchers.close();
+});
+
+describe('the high watermark of an earlier leader', () => {
+  const replicas = [1, 2, 3];
+
+  /** Broker 1 has 2 records, and follows broker 2, whose high watermark is 10. */
+  async function lagging(): Promise<Hosted> {
+    const hosted = new Hosted();
+    hosted.setTopic('t', [newPartitionState({ leader: 2, leaderEpoch: 1, partitionEpoch: 1, replicas, isr: [2] })]);
+    hosted.partition().appendAsFollower(newBatch(2));
+    hosted.partition().leaderOffsets({ highWatermark: 10, logStartOffset: 0 });
+    await settle();
+    expect(hosted.partition().highWatermark).toBe(2);
+    return hosted;
+  }
+
+  test('does not commit records that replace truncated ones', async () => {
+    const partition = (await lagging()).partition();
+    await partition.truncateTo(0);
+    partition.appendAsFollower(newBatch(4));
+    await settle();
+    expect(partition.highWatermark).toBe(0);
+  });
+
+  test('does not commit what this replica wrote after an unclean election', async () => {
+    const hosted = await lagging();
+    hosted.minInsyncReplicas = 2;
+    hosted.setTopic('t', [newPartitionState({ leaderEpoch: 2, partitionEpoch: 2, replicas, isr: [1] })]);
+    hosted.log().holdWrites = true;
+    hosted.produce(1, { records: 4 });
+    hosted.setTopic('t', [newPartitionState({ leader: 3, leaderEpoch: 3, partitionEpoch: 3, replicas, isr: [3] })]);
+    hosted.log().finishWrites();
+    await settle();
+    expect([hosted.partition().highWatermark, hosted.log().logEndOffset]).toEqual([2, 6]);
+  });
 });
