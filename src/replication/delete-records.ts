@@ -1,7 +1,7 @@
 /**
- * DeleteRecords (KIP-107): the leader's log start offset moves at once; the answer waits until every replica that is there has
- * followed, because only then can nobody become leader who still shows the records. Followers hear of it with their next fetch
- * and tell with the one after. What is answered stays deleted when this broker is killed.
+ * DeleteRecords (KIP-107). The leader's log start offset moves at once. The request succeeds only when the leader, and every replica
+ * that is alive or can be elected, has checkpointed the new offset, so no crash or clean election brings the records back. A follower
+ * learns the offset from a fetch response, and reports it in the first fetch after its checkpoint.
  */
 
 import type { Timer } from '../base/clock.ts';
@@ -35,22 +35,36 @@ export function deleteRecords(
 ): DeletedRecords[] | Promise<DeletedRecords[]> {
   const results: DeletedRecords[] = [];
   const waits = new OffsetWaits(results);
-  const begunIn: Partition[] = [];
+  const saves: Promise<void>[] = [];
+  const saveErrors = new Map<number, ErrorName>();
   for (const [index, deletion] of deletions.entries()) {
     const begun = begin(partitions, deletion);
     results.push(begun.result);
     if (!('partition' in begun)) continue;
     const { partition, beforeOffset, result } = begun;
-    begunIn.push(partition);
+    saves.push(
+      partition.saveLogStartOffset().then(() => {
+        if (partition.log.savedLogStartOffset < beforeOffset) saveErrors.set(index, saveError(partition));
+      }),
+    );
     waits.add(partition, 'deleted', beforeOffset, (error) => {
       results[index] = { error, lowWatermark: lowWatermarkToTell(error, partition, result) };
     });
   }
   const answer = waits.answer(timer, timeoutMs);
-  if (begunIn.length === 0) return answer;
-  return Promise.all([answer, ...begunIn.map((partition) => partition.saveLogStartOffset())]).then(
-    ([deleted]) => deleted,
+  if (saves.length === 0) return answer;
+  return Promise.all([answer, ...saves]).then(([deleted]) =>
+    deleted.map((result, index) => {
+      const error = saveErrors.get(index);
+      return error === undefined || result.error !== 'NONE' ? result : { error, lowWatermark: -1 };
+    }),
   );
+}
+
+/** The checkpoint lacks the deletion: either the partition has left this broker meanwhile, or the disk is full. */
+function saveError(partition: Partition): ErrorName {
+  const leadership = partition.checkLeadership(-1, true);
+  return leadership === 'NONE' ? 'KAFKA_STORAGE_ERROR' : leadership;
 }
 
 function lowWatermarkToTell(error: ErrorName, partition: Partition, begun: DeletedRecords): Offset {

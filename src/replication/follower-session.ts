@@ -17,6 +17,7 @@ export interface FollowedPosition {
   readonly fetchOffset: Offset;
   /** Of the last record of this log; -1 when it has none. */
   readonly lastFetchedEpoch: LeaderEpoch;
+  /** The checkpointed one: the leader acknowledges DeleteRecords and expands the ISR on the strength of it. */
   readonly logStartOffset: Offset;
 }
 

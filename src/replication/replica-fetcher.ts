@@ -63,6 +63,8 @@ interface Followed {
   patienceMs: number;
   /** What the leader's session knows of it, which the fetch that is under way asks for; null when that is nothing. */
   asked: FollowedPosition | null;
+  /** The last log start offset for which this fetcher requested a checkpoint. The log retries one that fails. */
+  savingLogStartOffset: Offset;
 }
 
 /** What is new to the leader, or no longer wanted of it. */
@@ -71,6 +73,8 @@ interface Changes {
   readonly forgotten: readonly FollowedPosition[];
   /** More is ready that the leader does not know of yet. */
   readonly hasMore: boolean;
+  /** A checkpoint is in flight, so a log start offset among the positions is about to be outdated. */
+  readonly isSaving: boolean;
 }
 
 type AnsweredPartition = FetchResponse['responses'][number]['partitions'][number];
@@ -86,6 +90,8 @@ const ADDED_PER_FETCH_MAX = 500;
 const THROTTLED_MS = 100;
 /** Of who hears of a new leader before that one does; twice as long each time. */
 const PATIENCE_MS = 10;
+/** The longest wait of a fetch while a log start offset is being checkpointed: DeleteRecords waits for the next fetch. */
+const SAVING_WAIT_MAX_MS = 10;
 
 export class ReplicaFetcher {
   readonly #options: ReplicaFetcherOptions;
@@ -93,6 +99,7 @@ export class ReplicaFetcher {
   readonly #followed = new Map<string, Followed>();
   /** What the leader's session still has, and is not wanted any more. */
   readonly #left = new Map<string, FollowedPosition>();
+  #savesInFlight = 0;
   #running = false;
   #closed = false;
   #wakeTimer: TimerHandle | null = null;
@@ -121,6 +128,7 @@ export class ReplicaFetcher {
       notBeforeMs: 0,
       patienceMs: 0,
       asked: null,
+      savingLogStartOffset: -1,
     });
     this.#wakeUp();
     if (!this.#running) this.#start();
@@ -188,6 +196,7 @@ export class ReplicaFetcher {
         continue;
       }
       isAnyReady = true;
+      this.#saveLogStartOffset(followed);
       if (isFull) followed.asked = null;
       if (followed.asked === null) {
         hasMore = newLeft === 0;
@@ -201,7 +210,16 @@ export class ReplicaFetcher {
     if (!isAnyReady) return null;
     const forgotten = isFull ? [] : [...this.#left.values()];
     this.#left.clear();
-    return { positions, forgotten, hasMore };
+    return { positions, forgotten, hasMore, isSaving: this.#savesInFlight > 0 };
+  }
+
+  /** Replication continues during the checkpoint, so a slow sync does not delay producers. */
+  #saveLogStartOffset(followed: Followed): void {
+    const { logStartOffset, savedLogStartOffset } = followed.partition.log;
+    if (savedLogStartOffset === logStartOffset || followed.savingLogStartOffset === logStartOffset) return;
+    followed.savingLogStartOffset = logStartOffset;
+    this.#savesInFlight++;
+    void followed.partition.saveLogStartOffset().then(() => this.#savesInFlight--);
   }
 
   #isReady(followed: Followed, nowMs: number): boolean {
@@ -270,13 +288,14 @@ export class ReplicaFetcher {
     return true;
   }
 
-  #request({ positions, forgotten, hasMore }: Changes, apiVersion: number): InputOf<typeof fetchRequest> {
+  #request({ positions, forgotten, hasMore, isSaving }: Changes, apiVersion: number): InputOf<typeof fetchRequest> {
     const { brokerId, brokerEpoch, settings } = this.#options;
+    const waitMaxMs = isSaving ? Math.min(settings.waitMaxMs, SAVING_WAIT_MAX_MS) : settings.waitMaxMs;
     return {
       ...(apiVersion >= FIRST_VERSION_WITH_REPLICA_STATE
         ? { replicaState: { replicaId: brokerId, replicaEpoch: brokerEpoch() } }
         : { replicaId: brokerId }),
-      maxWaitMs: hasMore ? 0 : settings.waitMaxMs,
+      maxWaitMs: hasMore ? 0 : waitMaxMs,
       minBytes: settings.minBytes,
       maxBytes: settings.responseBytesMax,
       sessionId: this.#session.sessionId,
@@ -425,6 +444,8 @@ export class ReplicaFetcher {
   }
 
   async #cut(followed: Followed, cut: Promise<void>): Promise<void> {
+    // A truncation can lower the log start offset, so the same offset may need a checkpoint again.
+    followed.savingLogStartOffset = -1;
     try {
       await cut;
       this.#options.logger.info('a replica was cut to agree with its leader', {
@@ -477,7 +498,9 @@ function isWritten({ log }: Partition): boolean {
 /** Asked for again it would be the same, in the same leader epoch. */
 function isAt({ log }: Partition, { fetchOffset, lastFetchedEpoch, logStartOffset }: FollowedPosition): boolean {
   return (
-    log.logEndOffset === fetchOffset && log.latestEpoch === lastFetchedEpoch && log.logStartOffset === logStartOffset
+    log.logEndOffset === fetchOffset &&
+    log.latestEpoch === lastFetchedEpoch &&
+    log.savedLogStartOffset === logStartOffset
   );
 }
 
@@ -490,7 +513,7 @@ function positionOf(partition: Partition, currentLeaderEpoch: LeaderEpoch): Foll
     currentLeaderEpoch,
     fetchOffset: log.logEndOffset,
     lastFetchedEpoch: log.latestEpoch,
-    logStartOffset: log.logStartOffset,
+    logStartOffset: log.savedLogStartOffset,
   };
 }
 

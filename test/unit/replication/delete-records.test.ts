@@ -88,6 +88,17 @@ test('nobody waits for what all replicas have deleted before, or for a leader th
   expect(await outcome(second)).toEqual([{ error: 'NOT_LEADER_OR_FOLLOWER', lowWatermark: -1 }]);
 });
 
+test('a leader that cannot checkpoint the deletion reports a storage error, and a retry succeeds later', async () => {
+  const hosted = new Hosted();
+  await hosted.produce(1, { records: 3 });
+  hosted.log().isDiskFull = true;
+  expect(await hosted.partitions.deleteRecords([deletion(2)], 1000)).toEqual([
+    { error: 'KAFKA_STORAGE_ERROR', lowWatermark: -1 },
+  ]);
+  hosted.log().isDiskFull = false;
+  expect(await hosted.partitions.deleteRecords([deletion(2)], 1000)).toEqual([{ error: 'NONE', lowWatermark: 2 }]);
+});
+
 describe('the response waits for a replica that can be elected, although its broker is fenced or stopping', () => {
   const replicas = [1, 2, 3];
   const deleted = [{ error: 'NONE', lowWatermark: 2 }];

@@ -515,6 +515,65 @@ test('thousands of partitions are made known to a leader bit by bit, and all at 
   follower.fetchers.close();
 });
 
+describe('the log start offset that a follower reports', () => {
+  /** A follower at offsets 0 to 3, whose leader responds to each fetch when the test says so. */
+  async function following() {
+    const requests: { maxWaitMs: number; logStartOffset: number | undefined }[] = [];
+    let resolveFetch: (response: unknown) => void = () => undefined;
+    const client = {
+      send: (_exchange: unknown, { body }: { body: (apiVersion: number) => RequestBody }) => {
+        const { maxWaitMs, topics } = body(17);
+        // An incremental fetch omits a partition whose position has not changed.
+        const logStartOffset = topics[0]?.partitions[0]?.logStartOffset ?? requests.at(-1)?.logStartOffset;
+        requests.push({ maxWaitMs, logStartOffset });
+        return new Promise((resolve) => {
+          resolveFetch = resolve;
+        });
+      },
+      close: () => undefined,
+    } as unknown as NodeClient;
+    const respond = async (logStartOffset: number, records: Buffer | null = null) => {
+      const divergingEpoch = { epoch: -1, endOffset: -1 };
+      const partitions = [
+        { partitionIndex: 0, errorCode: 0, highWatermark: 3, logStartOffset, records, divergingEpoch },
+      ];
+      resolveFetch({ apiVersion: 17, body: { errorCode: 0, sessionId: 7, responses: [{ topicId, partitions }] } });
+      await allSettled();
+      return requests.at(-1)!;
+    };
+    const { follower } = new Pair({ client, waitMaxMs: 500 });
+    follower.setTopic('t', [newPartitionState({ partitionEpoch: 1, replicas: [1, 2], isr: [1, 2] })]);
+    await allSettled();
+    const batch = newBatch(3);
+    setPartitionLeaderEpoch(batch, 0, 0);
+    await respond(0, batch);
+    return { log: follower.log(), respond };
+  }
+
+  test('is the checkpointed one, and the fetches before the checkpoint do not wait long', async () => {
+    const { log, respond } = await following();
+    let finishCheckpoint = () => {};
+    log.saved = new Promise((resolve) => {
+      finishCheckpoint = resolve;
+    });
+    expect(await respond(2)).toEqual({ logStartOffset: 0, maxWaitMs: 10 });
+    expect(log.logStartOffset).toBe(2);
+    finishCheckpoint();
+    await allSettled();
+    expect(await respond(2)).toEqual({ logStartOffset: 2, maxWaitMs: 500 });
+  });
+
+  test('stays the old one while the disk is full, without a busy loop', async () => {
+    const { log, respond } = await following();
+    log.isDiskFull = true;
+    await respond(2);
+    expect(await respond(2)).toEqual({ logStartOffset: 0, maxWaitMs: 500 });
+    log.isDiskFull = false;
+    await log.saveLogStartOffset();
+    expect(await respond(2)).toEqual({ logStartOffset: 2, maxWaitMs: 500 });
+  });
+});
+
 describe('the high watermark of an earlier leader', () => {
   const replicas = [1, 2, 3];
 
