@@ -26,6 +26,8 @@ import { CurrentLeaders } from './current-leader.ts';
 import type { ConnectionContext, Handler, RequestContext } from './handler.ts';
 import type { MetadataView } from './metadata-view.ts';
 import type { ProduceVerification } from './produce-verification.ts';
+import { RejectedFirstBatches } from './rejected-first-batches.ts';
+import { rejectAllIfOneIsTooLarge, rewindsWholeRequest } from './whole-request-rewind.ts';
 
 export interface ProduceServices {
   readonly partitions: Pick<HostedPartitions, 'append'>;
@@ -50,6 +52,7 @@ type Appended = EntryResult[] | Promise<EntryResult[]>;
 export function produceHandler(services: ProduceServices): Handler<typeof produceRequest, typeof produceResponse> {
   /** Those that are not appended yet, the last of each connection. */
   const waiting = new WeakMap<ConnectionContext, Promise<unknown>>();
+  const firstBatches = new RejectedFirstBatches();
   const waitBehind = (connection: ConnectionContext, appended: Promise<unknown>): void => {
     // The settled promise of one that is done lets the next one through a moment later, which does no harm.
     const ended = appended
@@ -71,6 +74,11 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
       const { connection } = context;
       const request = withoutRepeats(asked, context.apiVersion);
       const entries = entriesOf(request, context.apiVersion, services.metadata);
+      if (entries.unknownTopicIds !== null) {
+        for (const entry of unknownEntriesOf(request, entries.unknownTopicIds)) {
+          firstBatches.rejected(connection, entry, 'UNKNOWN_TOPIC_ID');
+        }
+      }
       const verified = services.verification.verify(request.transactionalId, context.apiVersion, entries.known);
       const before = waiting.get(connection);
       const answer = (appended: readonly Appended[]) => {
@@ -81,11 +89,11 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
       };
       const appended =
         before === undefined && !(verified instanceof Promise)
-          ? append(services, request, context, verified)
+          ? append(services, firstBatches, request, context, verified)
           : Promise.all([verified, before]).then(async ([known]) => {
               // Pipelined requests are released one by another, without passing the connection's own check of the budget.
               if (services.turns.isSpent()) await services.turns.nextTurn();
-              return append(services, request, context, known);
+              return append(services, firstBatches, request, context, known);
             });
       if (!(appended instanceof Promise)) return answer(appended);
       waitBehind(connection, appended);
@@ -109,10 +117,14 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
 
 function append(
   services: ProduceServices,
+  firstBatches: RejectedFirstBatches,
   request: ProduceRequest,
   context: RequestContext,
-  entries: readonly AppendEntry[],
+  verified: readonly AppendEntry[],
 ): Appended[] | Promise<Appended[]> {
+  const { connection } = context;
+  const rewinds = rewindsWholeRequest(context.apiVersion);
+  const entries = rewinds ? rejectAllIfOneIsTooLarge(verified) : firstBatches.screen(connection, verified);
   const appendSome = (some: Iterable<AppendEntry>): Appended =>
     services.partitions.append({
       acks: request.acks,
@@ -121,6 +133,7 @@ function append(
       internalTopicsAllowed: context.clientId === adminClientId,
       nowMs: context.receivedAtMs,
       entries: some,
+      onRejected: rewinds ? undefined : (entry, error) => firstBatches.rejected(connection, entry, error),
     });
   if (entries.length <= 1) return [appendSome(entries)];
   // The size of a batch says little about its cost: it may inflate a thousandfold, or be the first of a leader epoch and write files.
@@ -189,6 +202,14 @@ function entriesOf(
     }
   }
   return { known: known ?? noEntries, unknownTopicIds };
+}
+
+function unknownEntriesOf(request: ProduceRequest, unknownTopicIds: ReadonlySet<Uuid>): AppendEntry[] {
+  return request.topicData
+    .filter(({ topicId }) => unknownTopicIds.has(topicId))
+    .flatMap(({ topicId, partitionData }) =>
+      partitionData.map(({ index, records }) => ({ topic: '', topicId, partition: index, records })),
+    );
 }
 
 function respond(

@@ -31,6 +31,8 @@ export interface AppendEntry {
   readonly records: Buffer | null;
   /** What the transaction coordinator said of a transactional batch; absent where it was not asked. */
   readonly verification?: TransactionVerification;
+  /** The caller has decided that the batch must not be appended. Errors of the batch and of the partition take precedence. */
+  readonly rejection?: { readonly error: ErrorName; readonly message: string } | undefined;
 }
 
 /** The guard goes into the append; one of a transaction that was open already never fits, lest it end meanwhile. */
@@ -49,6 +51,8 @@ export interface AppendRequest {
   readonly nowMs: number;
   /** Iterated once, and each entry is appended before the next is taken. */
   readonly entries: Iterable<AppendEntry>;
+  /** Called at once for an entry that fails without being appended; the results may still wait for other entries. */
+  readonly onRejected?: ((entry: AppendEntry, error: ErrorName) => void) | undefined;
 }
 
 /** For one entry, in the order of the entries. */
@@ -89,6 +93,7 @@ export function appendRecords(
     const admitted = admit(services.partitions, entry, request);
     if ('error' in admitted) {
       results.push(admitted);
+      request.onRejected?.(entry, admitted.error);
       continue;
     }
     const { partition, records } = admitted;
@@ -98,6 +103,7 @@ export function appendRecords(
     const appended = appendToLog(services, partition, records, request.nowMs, transaction);
     results.push(appended.result);
     if (appended.result.error !== 'NONE') countFailure(partition, appended.result.error, records);
+    if (appended.endOffset === null) request.onRejected?.(entry, appended.result.error);
     if (appended.endOffset === null || (acks === 0 && !partition.log.isLagging)) continue;
     waits ??= new OffsetWaits(results);
     waitsForReplicas ||= acks === -1 && partition.state.replicas.length > 1;
@@ -137,6 +143,7 @@ function admit(
   if (entry.topicId !== null && entry.topicId !== partition.topicId) return failedEntry('UNKNOWN_TOPIC_ID');
   const leadership = partition.checkLeadership(-1, true);
   if (leadership !== 'NONE') return failedEntry(leadership);
+  if (entry.rejection !== undefined) return failedEntry(entry.rejection.error, entry.rejection.message);
   // Only acks=all promises the replicas; acks=1 goes on with fewer.
   if (acks === -1 && !partition.hasEnoughInSyncReplicas) {
     partition.metrics.produceRequested();

@@ -1,16 +1,18 @@
 // When one partition of a Produce request fails, kafkajs rewinds the sequences of every partition in that request, including those
 // that were appended. Its next batch then looks like a duplicate, and is acknowledged without being stored. These tests cover
-// requests that Apache Kafka accepts, so no partition may fail. They also pass with OTTLA_COMPAT_SELFTEST=apache.
+// requests that Apache Kafka accepts, so no acknowledged record may be lost. They also pass with OTTLA_COMPAT_SELFTEST=apache.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs, { type Admin, type Producer } from 'kafkajs';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { DECOMPRESSED_SIZE_MAX } from '../../src/wire/records/compression.ts';
 import { sizeInBytes } from '../../src/wire/records/record-batch.ts';
 import { readRecords } from '../../src/wire/records/records.ts';
+import { selfTest } from '../support/brokers.ts';
 import { type EmbeddedBroker, startEmbedded } from '../support/embedded.ts';
 import { type Body, RawConnection } from '../support/raw-client.ts';
 
-const { Kafka, logLevel, Partitioners } = kafkajs;
+const { CompressionTypes, Kafka, logLevel, Partitioners } = kafkajs;
 const PATIENCE_MS = 20_000;
 const HOUR_MS = 3_600_000;
 
@@ -129,4 +131,21 @@ test('no record is lost when the producer state has expired in one partition of 
 
   expect(await storedValues(topic, 0)).toEqual(['o1', 'o2', 'o3']);
   expect(await storedValues(topic, 1)).toEqual(['o1', 'o2']);
+});
+
+test('no record is lost after a request with a batch that decompresses to more than 100 MiB', async () => {
+  const topic = 'inflates';
+  await createTopic(topic, 2);
+  const messages = [
+    { partition: 0, value: 'o1' },
+    { partition: 1, value: Buffer.alloc(DECOMPRESSED_SIZE_MAX + 1) },
+  ];
+  const outcome = await producer.send({ topic, messages, compression: CompressionTypes.GZIP }).then(
+    () => 'accepted',
+    (error: { type: string }) => error.type,
+  );
+  await producer.send({ topic, messages: [{ partition: 0, value: 'o2' }] });
+
+  expect(outcome).toBe(selfTest ? 'accepted' : 'MESSAGE_TOO_LARGE');
+  expect(await storedValues(topic, 0)).toEqual(selfTest ? ['o1', 'o2'] : ['o2']);
 });

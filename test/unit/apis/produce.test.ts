@@ -5,6 +5,7 @@ import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { type ProduceRequest, produceResponse } from '../../../src/wire/schema/produce.ts';
+import { batchOf } from '../../support/logs.ts';
 import { neverSpent, OneStepTurns } from '../../support/turns.ts';
 import { Hosted, newBatch, newPartitionState, outcome, topicId } from '../replication/fakes.ts';
 import { broker, contextOf, noQuotas, partition, topic, view } from './api-fakes.ts';
@@ -103,5 +104,67 @@ describe('Produce', () => {
   test('is announced from version 0 on, because old librdkafka looks there', () => {
     const handler = handlerOf(new Hosted());
     expect(handler.advertised).toEqual({ min: 0, max: 13 });
+  });
+});
+
+describe("after a producer's first batch was rejected", () => {
+  /** A broker that neither knows nor leads the partition until `lead` is called, and one connection to it. */
+  function laggingBroker(version: number) {
+    const hosted = new Hosted();
+    hosted.setTopic('t', [newPartitionState({ leader: 2, leaderEpoch: 4, partitionEpoch: 1, replicas: [1, 2] })]);
+    let known = view([broker(1), broker(2)], []);
+    const handler = produceHandler({
+      partitions: hosted.partitions,
+      get metadata() {
+        return known;
+      },
+      verification,
+      quotas: noQuotas,
+      turns: neverSpent,
+    });
+    const context = contextOf(version);
+    return {
+      lead(): void {
+        known = metadata;
+        hosted.setTopic('t', [newPartitionState({ leaderEpoch: 5, partitionEpoch: 2 })]);
+      },
+      async send(baseSequence: number, producerId = 7): Promise<string> {
+        const records = batchOf(['a', 'b'], { producerId, producerEpoch: 0, baseSequence });
+        const response = await handler.handle(newRequest(1, 't', topicId, records), context);
+        return errorName(response!.responses![0]!.partitionResponses![0]!.errorCode!);
+      },
+    };
+  }
+
+  test.each([
+    [12, 'NOT_LEADER_OR_FOLLOWER'],
+    [13, 'UNKNOWN_TOPIC_ID'],
+  ])('the batches pipelined after it are rejected too, in v%i', async (version, error) => {
+    const { lead, send } = laggingBroker(version);
+    expect([await send(0), await send(2)]).toEqual([error, error]);
+    lead();
+    for (const sequence of [4, 6]) expect(await send(sequence)).toBe('NOT_LEADER_OR_FOLLOWER');
+    for (const sequence of [0, 2, 4, 6, 8]) expect(await send(sequence)).toBe('NONE');
+  });
+
+  test('a batch is rejected only once if the first one is never retried here', async () => {
+    const { lead, send } = laggingBroker(12);
+    await send(0);
+    lead();
+    expect([await send(2), await send(2), await send(4)]).toEqual(['NOT_LEADER_OR_FOLLOWER', 'NONE', 'NONE']);
+  });
+
+  test('batches of other producers, and batches that do not follow it, are accepted', async () => {
+    const { lead, send } = laggingBroker(12);
+    await send(0);
+    lead();
+    expect([await send(2, 8), await send(40)]).toEqual(['NONE', 'NONE']);
+  });
+
+  test('nothing is rejected in the versions that kafkajs sends', async () => {
+    const { lead, send } = laggingBroker(7);
+    await send(0);
+    lead();
+    expect(await send(2)).toBe('NONE');
   });
 });
