@@ -45,6 +45,8 @@ export interface VolumeSize {
   readonly freeBytes: number;
 }
 
+export const UNKNOWN_VOLUME_SIZE: VolumeSize = { totalBytes: -1, usableBytes: -1, freeBytes: -1 };
+
 /** `read`: must exist. `write`: created when absent, never truncated, readable too. */
 export type OpenMode = 'read' | 'write';
 

@@ -13,6 +13,7 @@ import type {
 } from './file-system.ts';
 import { freeLater } from './freed-later.ts';
 import { removeFile } from './remove-file.ts';
+import { volumeSizeOf } from './volume-size.ts';
 
 /** POSIX's IOV_MAX; libuv passes longer lists on and the kernel refuses them. */
 const WRITEV_BUFFERS_MAX = 1024;
@@ -106,9 +107,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   volumeSize(path: string): VolumeSize {
-    const { bsize, blocks, bavail, bfree } = fs.statfsSync(path);
-    const isRoot = process.getuid?.() === 0;
-    return { totalBytes: blocks * bsize, usableBytes: bavail * bsize, freeBytes: (isRoot ? bfree : bavail) * bsize };
+    return volumeSizeOf(path);
   }
 
   lock(path: string): FileLock | LockRefusal {

@@ -1,0 +1,35 @@
+/** The size and free space of the file system that holds a path. */
+import * as fs from 'node:fs';
+import { UNKNOWN_VOLUME_SIZE, type VolumeSize } from './file-system.ts';
+
+/** Up to this size, Linux file systems count their blocks in units of `bsize`. */
+const PAGE_SIZE = 4096;
+
+/** By device; null where `stat` did not report it. */
+const blockSizes = new Map<number, number | null>();
+
+/** Throws if the path itself cannot be reached. Some file systems and sandboxes have no statfs, which is no failure. */
+export function volumeSizeOf(path: string): VolumeSize {
+  const { dev } = fs.statSync(path);
+  let stats: fs.StatsFs & { readonly frsize?: number };
+  try {
+    stats = fs.statfsSync(path);
+  } catch {
+    return UNKNOWN_VOLUME_SIZE;
+  }
+  const { bsize, frsize, blocks, bavail, bfree } = stats;
+  // Linux counts blocks in units of `frsize`, which older Node versions omit. On Docker Desktop `bsize` is 256 times that.
+  const unit = process.platform !== 'linux' ? bsize : frsize || (bsize <= PAGE_SIZE ? bsize : blockSizeOf(path, dev));
+  if (unit === null) return UNKNOWN_VOLUME_SIZE;
+  const isRoot = process.getuid?.() === 0;
+  return { totalBytes: blocks * unit, usableBytes: bavail * unit, freeBytes: (isRoot ? bfree : bavail) * unit };
+}
+
+function blockSizeOf(path: string, device: number): number | null {
+  if (!blockSizes.has(device)) {
+    const { spawnSync } = process.getBuiltinModule('node:child_process');
+    const { stdout } = spawnSync('stat', ['-f', '-c', '%S', '--', path], { encoding: 'latin1', timeout: 1000 });
+    blockSizes.set(device, Number(stdout) || null);
+  }
+  return blockSizes.get(device) ?? null;
+}
