@@ -2,7 +2,17 @@ import { defineConfig } from 'vitest/config';
 
 export default defineConfig({
   test: {
-    include: ['test/**/*.test.ts'],
+    projects: [
+      { extends: true, test: { name: 'all', include: ['test/**/*.test.ts'] } },
+      {
+        extends: true,
+        test: {
+          name: 'case-insensitive',
+          include: ['test/unit/log/*.test.ts'],
+          setupFiles: ['test/support/case-insensitive-disks.ts'],
+        },
+      },
+    ],
     // Ends each run with one line, and makes a skip a failure in CI.
     reporters: ['default', './test/support/summary-reporter.ts'],
     pool: 'forks',

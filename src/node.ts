@@ -23,6 +23,7 @@ import { formatListener, type Listener } from './config/listeners.ts';
 import type { NodeConfig } from './config/node-config.ts';
 import type { FileSystem } from './io/file-system.ts';
 import { MemoryFileSystem } from './io/memory-file-system.ts';
+import { ignoresCase } from './log/folder-claim.ts';
 import { InlineCompaction } from './log/inline-compaction.ts';
 import { LogDirectories, type OfflineDirectory } from './log/log-directories.ts';
 import { LogDirectory, type LogDirectoryOptions } from './log/log-directory.ts';
@@ -472,8 +473,13 @@ export class Node {
 
   async #openQuorum(metadataDirectory: LogDirectory): Promise<MetadataQuorum> {
     const config = this.#config;
+    const paths = [metadataDirectory.path, ...this.dataDirectories];
     const quorum = await MetadataQuorum.open({
-      ...quorumSettings(config, this.#brokerConfig),
+      ...quorumSettings(
+        config,
+        this.#brokerConfig,
+        paths.some((path) => ignoresCase(this.#fileSystem, path)),
+      ),
       nodeId: this.nodeId,
       clusterId: this.#clusterId,
       directoryId: this.#directoryId,

@@ -33,9 +33,10 @@ export interface AutoTopicCreation {
   /**
    * Has the topics created with the broker's defaults, internal ones with their own settings. Resolves when the local
    * image has what could be created, and soon also where no controller answers, because clients ask again anyway. Never
-   * rejects: what failed is simply not there afterwards, and logged.
+   * rejects: what failed is simply not there afterwards, and logged. Resolves with the names that the file system cannot
+   * have, so that their clients fail at once instead of waiting for the topic.
    */
-  create(topics: readonly string[], context: RequestContext): Promise<void>;
+  create(topics: readonly string[], context: RequestContext): Promise<ReadonlySet<string>>;
 }
 
 export interface MetadataServices {
@@ -56,7 +57,9 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
   const createAndRespond = (request: MetadataRequest, context: RequestContext, asked: Asked) =>
     asked.creatable.length === 0
       ? respond(request, context, asked)
-      : autoTopicCreation.create(asked.creatable, context).then(() => respond(request, context, asked));
+      : autoTopicCreation
+          .create(asked.creatable, context)
+          .then(async (refused) => withRefusals(await respond(request, context, asked), refused));
   return {
     request: metadataRequest,
     response: metadataResponse,
@@ -77,6 +80,15 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
       })),
     }),
   };
+}
+
+function withRefusals(response: Response, refused: ReadonlySet<string>): Response {
+  if (refused.size === 0) return response;
+  const invalid = errorCode('INVALID_TOPIC_EXCEPTION');
+  const topics = (response.topics ?? []).map((topic) =>
+    refused.has(topic.name ?? '') ? { ...topic, errorCode: invalid } : topic,
+  );
+  return { ...response, topics };
 }
 
 function checkTopics(request: MetadataRequest, apiVersion: number): void {

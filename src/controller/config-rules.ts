@@ -47,6 +47,8 @@ export interface ControllerSettings {
   readonly minInsyncReplicas: number;
   /** `unclean.leader.election.enable`, likewise. */
   readonly uncleanLeaderElectionEnable: boolean;
+  /** A directory of this node is on a case-insensitive file system. Brokers are assumed to have the same kind. */
+  readonly ignoresCase: boolean;
   /** All configs of a topic with these overrides, for the answer of CreateTopics. */
   effectiveTopicConfigs(overrides: ReadonlyMap<string, string>): readonly EffectiveTopicConfig[];
 }

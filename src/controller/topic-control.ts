@@ -17,6 +17,7 @@ import { removeTopicRecord } from '../wire/schema/remove-topic-record.ts';
 import { type TopicRecord, topicRecord } from '../wire/schema/topic-record.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { BrokerControl } from './broker-control.ts';
+import { CaseCollisions } from './case-collisions.ts';
 import { type ConfigControl, configOperation, isFailure } from './config-control.ts';
 import type { ControllerSettings } from './config-rules.ts';
 import {
@@ -93,12 +94,14 @@ export class TopicControl {
   readonly #topicIds: TimelineMap<string, Uuid>;
   /** Names that differ only in '.' and '_', by the name with '_' alone: their metrics would collide. */
   readonly #collisions: TimelineMap<string, readonly string[]>;
+  readonly #caseCollisions: CaseCollisions;
 
   constructor(options: TopicControlOptions) {
     this.#options = options;
     this.#topics = new TimelineMap(options.registry);
     this.#topicIds = new TimelineMap(options.registry);
     this.#collisions = new TimelineMap(options.registry);
+    this.#caseCollisions = new CaseCollisions(options.registry);
   }
 
   topicId(name: string): Uuid | undefined {
@@ -143,16 +146,21 @@ export class TopicControl {
       const refused = topics.map(({ name }) => ({ name, errorCode: errorCode('POLICY_VIOLATION'), errorMessage }));
       return { records, response: refused, append: 'atomic' };
     }
+    const { ignoresCase } = this.#options.settings();
+    const pending = new Map<string, string>();
     for (const [index, topic] of topics.entries()) {
       yield;
       const chance = { topicId: chances.topicIds[index]!, placementStart: chances.placementStart };
-      const created = yield* this.#createTopic(topic, chance, mutationQuota);
+      const collision =
+        ignoresCase && !this.#topicIds.has(topic.name) ? this.#caseCollisions.problem(topic.name, pending) : null;
+      const created = collision ?? (yield* this.#createTopic(topic, chance, mutationQuota));
       if ('error' in created) {
         response.push({ name: topic.name, errorCode: errorCode(created.error), errorMessage: created.message });
         continue;
       }
       addRecords(records, created.records);
       response.push(created.result);
+      pending.set(topic.name.toLowerCase(), topic.name);
     }
     return { records, response, append: 'atomic' };
   }
@@ -461,6 +469,7 @@ export class TopicControl {
 
   replayTopic({ name, topicId }: TopicRecord): void {
     this.#topicIds.set(name, topicId);
+    this.#caseCollisions.add(name);
     this.#topics.set(topicId, { name, topicId, partitions: new TimelineMap(this.#options.registry) });
     const collision = collisionName(name);
     if (collision !== null) this.#collisions.set(collision, [...(this.#collisions.get(collision) ?? []), name]);
@@ -492,6 +501,7 @@ export class TopicControl {
     const { name } = this.#topic(topicId);
     this.#topics.delete(topicId);
     this.#topicIds.delete(name);
+    this.#caseCollisions.remove(name);
     const collision = collisionName(name);
     if (collision !== null) {
       const others = (this.#collisions.get(collision) ?? []).filter((other) => other !== name);

@@ -1,7 +1,4 @@
-/**
- * A disk in memory: for `ephemeral` brokers and for tests. Files are lists of pages, so appending never copies what is
- * already there. Tests that crash use test/support/simulated-disk.ts.
- */
+/** A disk in memory, for `ephemeral` brokers and for tests. Tests that crash use test/support/simulated-disk.ts. */
 import {
   type FileHandle,
   type FileLock,
@@ -10,103 +7,58 @@ import {
   HELD_BY_THIS_PROCESS,
   type LockRefusal,
   type OpenMode,
+  UNKNOWN_VOLUME_SIZE,
   type VolumeSize,
 } from './file-system.ts';
-
-const PAGE_SIZE = 65_536;
-const FIRST_PAGE_SIZE_MIN = 512;
-
-class MemoryFile {
-  readonly kind = 'file';
-  pages: Buffer[] = [];
-  size = 0;
-  modifiedMs = 0;
-
-  write(data: Uint8Array, position: number): void {
-    const end = position + data.length;
-    this.#ensurePages(end);
-    let done = 0;
-    while (done < data.length) {
-      const at = position + done;
-      const offset = at % PAGE_SIZE;
-      const count = Math.min(data.length - done, PAGE_SIZE - offset);
-      this.pages[(at - offset) / PAGE_SIZE]!.set(data.subarray(done, done + count), offset);
-      done += count;
-    }
-    if (end > this.size) this.size = end;
-  }
-
-  /** Only the last page may be short: it doubles, so that ten thousand tiny files stay tiny. */
-  #ensurePages(end: number): void {
-    const lastIndex = Math.ceil(end / PAGE_SIZE) - 1;
-    while (this.pages.length - 1 < lastIndex) {
-      if (this.pages.length > 0) this.#growLastPage(PAGE_SIZE);
-      this.pages.push(Buffer.alloc(this.pages.length < lastIndex ? PAGE_SIZE : FIRST_PAGE_SIZE_MIN));
-    }
-    if (lastIndex >= 0 && lastIndex === this.pages.length - 1) this.#growLastPage(end - lastIndex * PAGE_SIZE);
-  }
-
-  #growLastPage(needed: number): void {
-    const last = this.pages.length - 1;
-    const page = this.pages[last]!;
-    if (page.length >= needed) return;
-    let capacity = page.length;
-    while (capacity < needed) capacity *= 2;
-    const grown = Buffer.alloc(Math.min(capacity, PAGE_SIZE));
-    grown.set(page);
-    this.pages[last] = grown;
-  }
-
-  read(target: Buffer, targetStart: number, length: number, position: number): number {
-    const total = Math.max(0, Math.min(length, this.size - position));
-    let done = 0;
-    while (done < total) {
-      const at = position + done;
-      const offset = at % PAGE_SIZE;
-      const count = Math.min(total - done, PAGE_SIZE - offset);
-      const page = this.pages[(at - offset) / PAGE_SIZE]!;
-      target.set(page.subarray(offset, offset + count), targetStart + done);
-      done += count;
-    }
-    return total;
-  }
-
-  truncate(size: number): void {
-    if (size < this.size) {
-      this.pages.length = Math.ceil(size / PAGE_SIZE);
-      // What a later write skips over must read as zeros.
-      if (size % PAGE_SIZE !== 0) this.pages[this.pages.length - 1]!.fill(0, size % PAGE_SIZE);
-    } else {
-      this.#ensurePages(size);
-    }
-    this.size = size;
-  }
-
-  content(): Buffer {
-    const buffer = Buffer.allocUnsafe(this.size);
-    this.read(buffer, 0, this.size, 0);
-    return buffer;
-  }
-}
+import { MemoryFile, PageAllocator } from './memory-file.ts';
+import { NameMap } from './name-map.ts';
 
 class MemoryDirectory {
   readonly kind = 'directory';
-  readonly entries = new Map<string, MemoryFile | MemoryDirectory>();
+  readonly entries: NameMap<MemoryFile | MemoryDirectory>;
   modifiedMs = 0;
+
+  constructor(ignoresCase: boolean) {
+    this.entries = new NameMap(ignoresCase);
+  }
+
+  release(): void {
+    for (const [name, entry] of this.entries) {
+      this.entries.delete(name);
+      entry.release();
+    }
+  }
 }
 
 export interface MemoryFileSystemOptions {
   /** Stamps `modifiedMs`; 0 when absent. */
   readonly nowMs?: () => number;
+  /** Spreads the freeing of large files over event-loop iterations; without it they are freed at once. */
+  readonly nextTurn?: (action: () => void) => void;
+  /** Names that differ only in case are the same, as on macOS and Windows. */
+  readonly ignoresCase?: boolean;
 }
 
 export class MemoryFileSystem implements FileSystem {
-  readonly #root = new MemoryDirectory();
-  readonly #locks = new Set<string>();
+  readonly #root: MemoryDirectory;
+  readonly #allocator: PageAllocator;
+  readonly #locks = new Set<MemoryFile | MemoryDirectory | undefined>();
   readonly #nowMs: () => number;
 
   constructor(options: MemoryFileSystemOptions = {}) {
+    this.#root = new MemoryDirectory(options.ignoresCase ?? false);
+    this.#allocator = new PageAllocator(options.nextTurn);
     this.#nowMs = options.nowMs ?? (() => 0);
+  }
+
+  /** The memory that all files occupy. */
+  get usedBytes(): number {
+    return this.#allocator.bytes;
+  }
+
+  /** Deletes everything. */
+  clear(): void {
+    this.#root.release();
   }
 
   open(path: string, mode: OpenMode): FileHandle {
@@ -114,7 +66,7 @@ export class MemoryFileSystem implements FileSystem {
     let node = parent.entries.get(name);
     if (node === undefined) {
       if (mode === 'read') throw failure('ENOENT', 'open', path);
-      node = new MemoryFile();
+      node = new MemoryFile(this.#allocator);
       node.modifiedMs = this.#nowMs();
       parent.entries.set(name, node);
     }
@@ -127,7 +79,7 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   list(path: string): string[] {
-    return [...this.#directory('scandir', path).entries.keys()].sort();
+    return this.#directory('scandir', path).entries.keys().sort();
   }
 
   stat(path: string): FileStat {
@@ -156,7 +108,7 @@ export class MemoryFileSystem implements FileSystem {
     for (const name of parts(path)) {
       let next = directory.entries.get(name);
       if (next === undefined) {
-        next = new MemoryDirectory();
+        next = new MemoryDirectory(directory.entries.ignoresCase);
         next.modifiedMs = this.#nowMs();
         directory.entries.set(name, next);
       }
@@ -171,9 +123,11 @@ export class MemoryFileSystem implements FileSystem {
     if (node === undefined) throw failure('ENOENT', 'rename', from);
     const target = this.#parent('rename', to);
     const existing = target.parent.entries.get(target.name);
-    if (existing?.kind === 'directory' && existing.entries.size > 0) throw failure('ENOTEMPTY', 'rename', to);
+    const replaced = existing === node ? undefined : existing;
+    if (replaced?.kind === 'directory' && replaced.entries.size > 0) throw failure('ENOTEMPTY', 'rename', to);
     source.parent.entries.delete(source.name);
     target.parent.entries.set(target.name, node);
+    replaced?.release();
   }
 
   async removeAsync(path: string): Promise<void> {
@@ -184,14 +138,15 @@ export class MemoryFileSystem implements FileSystem {
     const node = this.#find(path);
     if (node === undefined) return;
     if (node.kind === 'directory') throw failure('EISDIR', 'rm', path);
-    const { parent, name } = this.#parent('rm', path);
-    parent.entries.delete(name);
+    this.removeDirectory(path);
   }
 
   removeDirectory(path: string): void {
-    if (this.#find(path) === undefined) return;
+    const node = this.#find(path);
+    if (node === undefined) return;
     const { parent, name } = this.#parent('rm', path);
     parent.entries.delete(name);
+    node.release();
   }
 
   syncDirectory(path: string): void {
@@ -203,15 +158,15 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   volumeSize(): VolumeSize {
-    return { totalBytes: -1, usableBytes: -1, freeBytes: -1 };
+    return UNKNOWN_VOLUME_SIZE;
   }
 
   lock(path: string): FileLock | LockRefusal {
-    const name = parts(path).join('/');
-    if (this.#locks.has(name)) return HELD_BY_THIS_PROCESS;
     this.open(path, 'write').close();
-    this.#locks.add(name);
-    return { release: () => void this.#locks.delete(name) };
+    const file = this.#find(path);
+    if (this.#locks.has(file)) return HELD_BY_THIS_PROCESS;
+    this.#locks.add(file);
+    return { release: () => void this.#locks.delete(file) };
   }
 
   #find(path: string): MemoryFile | MemoryDirectory | undefined {
@@ -251,6 +206,7 @@ class MemoryFileHandle implements FileHandle {
   constructor(path: string, file: MemoryFile, writable: boolean, nowMs: () => number) {
     this.path = path;
     this.#file = file;
+    file.retain();
     this.#writable = writable;
     this.#nowMs = nowMs;
   }
@@ -308,6 +264,7 @@ class MemoryFileHandle implements FileHandle {
   close(): void {
     this.#check('close', false);
     this.#open = false;
+    this.#file.release();
   }
 }
 

@@ -27,6 +27,7 @@ import {
   writePartitionMetadata,
 } from './directory-files.ts';
 import { APPENDS_LEAVE, DiskRoom } from './disk-room.ts';
+import { checkFolder, FolderTakenError } from './folder-claim.ts';
 import { type CleanerOptions, LogCleaner } from './log-cleaner.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogEnvironment } from './log-environment.ts';
@@ -418,7 +419,11 @@ export class LogDirectory {
     if (this.#failure !== null) throw this.#failure;
     if (logs.has(name)) throw new Error(`log ${name} exists already in ${this.path}`);
     const directory = `${this.path}/${folder}`;
+    let existed = true;
     try {
+      // A future log gets that name when it has caught up.
+      const hasFinalName = checkFolder(this.#options.fileSystem, this.path, name, options.topicId);
+      existed = hasFinalName && folder === name;
       this.#checkpoints.forget(name);
       this.#options.fileSystem.makeDirectory(directory);
       this.#foldersMade++;
@@ -428,8 +433,9 @@ export class LogDirectory {
       logs.set(name, log);
       return log;
     } catch (error) {
+      if (error instanceof FolderTakenError) throw error;
       if (!isShortage(error)) throw this.#goOffline(error);
-      this.#removeNow(directory);
+      if (!existed) this.#removeNow(directory);
       throw new StorageError(error instanceof Error ? error.message : String(error), { cause: error });
     }
   }

@@ -41,7 +41,11 @@ export function metadataLogSettings(config: NodeConfig): LogConfig {
   });
 }
 
-export function quorumSettings(config: NodeConfig, brokerConfig: DynamicBrokerConfig): QuorumSettings {
+export function quorumSettings(
+  config: NodeConfig,
+  brokerConfig: DynamicBrokerConfig,
+  ignoresCase: boolean,
+): QuorumSettings {
   const controllerListenerName = config.controllerListenerNames[0] ?? 'CONTROLLER';
   return {
     staticVoters:
@@ -76,6 +80,7 @@ export function quorumSettings(config: NodeConfig, brokerConfig: DynamicBrokerCo
       defaultReplicationFactor: brokerConfig.current.number('default.replication.factor'),
       minInsyncReplicas: config.number('min.insync.replicas'),
       uncleanLeaderElectionEnable: config.boolean('unclean.leader.election.enable'),
+      ignoresCase,
       effectiveTopicConfigs: (overrides) => topicEntries(brokerConfig, overrides),
     }),
   };

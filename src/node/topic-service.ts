@@ -8,6 +8,7 @@ import type { AutoTopicCreation } from '../apis/metadata.ts';
 import type { CreatableTopic, TopicController } from '../apis/topic-controller.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import { DIFFERS_IN_CASE } from '../controller/case-collisions.ts';
 import type { Controller } from '../controller/controller.ts';
 import { type ErrorName, errorName, errors, KafkaError } from '../wire/errors.ts';
 import type { ClusterChanges } from './cluster-changes.ts';
@@ -68,14 +69,16 @@ export class AutoTopics implements AutoTopicCreation {
     return this.#options.enabled();
   }
 
-  async create(topics: readonly string[], context: RequestContext): Promise<void> {
+  async create(topics: readonly string[], context: RequestContext): Promise<ReadonlySet<string>> {
     const { timer, logger } = this.#options;
     try {
       await withinTimeout(timer, CREATION_TIMEOUT_MS, () => this.#create(topics, context));
     } catch (error) {
       // The answer shows what is there; the client asks again.
       logger.warn('topics could not be created automatically', { topics, error: String(error) });
+      if (error instanceof WantedTopicError && error.message.includes(DIFFERS_IN_CASE)) return new Set([error.topic]);
     }
+    return new Set();
   }
 
   async #create(topics: readonly string[], context: RequestContext): Promise<void> {
@@ -92,10 +95,12 @@ export class AutoTopics implements AutoTopicCreation {
 /** The message names the topic and the reason. */
 export class WantedTopicError extends Error {
   override name = 'WantedTopicError';
+  readonly topic: string;
   readonly error: ErrorName;
 
   constructor(topic: string, error: ErrorName, message: string) {
     super(`topic ${topic} cannot be created: ${message}`);
+    this.topic = topic;
     this.error = error;
   }
 }

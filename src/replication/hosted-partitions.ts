@@ -15,6 +15,7 @@ import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import { atOnce, inTurns, type Steps, type Turns } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
+import { FolderTakenError } from '../log/folder-claim.ts';
 import type { LogConfig } from '../log/log-config.ts';
 import { causeOf, isShortage } from '../log/storage-error.ts';
 import { TopicMetricsTable } from '../metrics/topic-metrics.ts';
@@ -131,6 +132,7 @@ export class HostedPartitions implements PartitionLookup {
   readonly #fetchServices: FetchServices;
   readonly #unopened = new Map<string, { topic: TopicIdentity; index: number; state: PartitionState }>();
   #openTimer: TimerHandle | null = null;
+  #isRetrying = false;
   readonly #waitingFetches = new Set<FetchWaiter>();
   #fetchesMayWait = true;
   #isrShrinks = 0;
@@ -486,26 +488,30 @@ export class HostedPartitions implements PartitionLookup {
         events: this.#events,
       });
     } catch (error) {
-      this.#logger.error('a log cannot be opened', { topic: topic.name, partition: index, error });
-      this.#storageFailedIn(error);
-      if (isShortage(causeOf(error))) this.#openLater(topic, index, state);
+      const isTaken = error instanceof FolderTakenError;
+      if (!(isTaken && this.#isRetrying))
+        this.#logger.error('a log cannot be opened', { topic: topic.name, partition: index, error });
+      if (!isTaken) this.#storageFailedIn(error);
+      if (isTaken || isShortage(causeOf(error))) this.#openLater(topic, index, state);
       return null;
     }
   }
 
-  /** The disk is full, or handles ran out: tried again until there is room, or the partition is gone. */
+  /** The disk is full, handles ran out, or the folder is taken: retried until that has passed or the partition is gone. */
   #openLater(topic: TopicIdentity, index: number, state: PartitionState): void {
     this.#unopened.set(`${topic.topicId}:${index}`, { topic, index, state });
     this.#openTimer ??= this.#options.timer.schedule(OPEN_RETRY_MS, () => {
       this.#openTimer = null;
       const unopened = [...this.#unopened.values()];
       this.#unopened.clear();
+      this.#isRetrying = true;
       for (const each of unopened) {
         const hosted = this.#topics.get(each.topic.name);
         if (hosted?.topicId !== each.topic.topicId || hosted.partitions.get(each.index) !== 'offline') continue;
         hosted.partitions.delete(each.index);
         this.#applyPartition(hosted, each.topic, each.index, each.state);
       }
+      this.#isRetrying = false;
     });
   }
 

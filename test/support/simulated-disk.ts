@@ -26,6 +26,7 @@ import {
   type OpenMode,
   type VolumeSize,
 } from '../../src/io/file-system.ts';
+import { NameMap } from '../../src/io/name-map.ts';
 
 export type DiskFault = 'ENOSPC' | 'EIO' | 'EMFILE' | 'EROFS' | 'EACCES';
 
@@ -52,6 +53,8 @@ export interface SimulatedDiskOptions {
   readonly seed?: number;
   /** Stamps `modifiedMs`; 0 when absent. */
   readonly nowMs?: () => number;
+  /** Names that differ only in case are the same, as on macOS and Windows. */
+  readonly ignoresCase?: boolean;
   /** Asked before each operation; an error code makes it fail. A write fails after a part of its bytes, as on a full disk. */
   readonly fault?: (operation: DiskOperation) => DiskFault | null;
 }
@@ -129,9 +132,14 @@ class SimulatedFile {
 
 class SimulatedDirectory {
   readonly kind = 'directory';
-  readonly live = new Map<string, Node>();
-  readonly durable = new Map<string, Node>();
+  readonly live: NameMap<Node>;
+  readonly durable: NameMap<Node>;
   modifiedMs = 0;
+
+  constructor({ ignoresCase = false }: SimulatedDiskOptions) {
+    this.live = new NameMap(ignoresCase);
+    this.durable = new NameMap(ignoresCase);
+  }
 }
 
 type Node = SimulatedFile | SimulatedDirectory;
@@ -148,7 +156,7 @@ interface NameChange {
   readonly to: Place | null;
 }
 
-function applyNameChange(names: (directory: SimulatedDirectory) => Map<string, Node>, change: NameChange): void {
+function applyNameChange(names: (directory: SimulatedDirectory) => NameMap<Node>, change: NameChange): void {
   const { from, to, node } = change;
   if (from !== null && names(from.directory).get(from.name) === node) names(from.directory).delete(from.name);
   if (to !== null) names(to.directory).set(to.name, node);
@@ -173,19 +181,20 @@ export class SimulatedDisk implements FileSystem {
   readonly #options: SimulatedDiskOptions;
   readonly #nextInt: (bound: number) => number;
   readonly #locks = new Set<string>();
-  #root = new SimulatedDirectory();
+  #root: SimulatedDirectory;
   #pendingNames: NameChange[] = [];
 
   constructor(options: SimulatedDiskOptions = {}) {
     this.#options = options;
+    this.#root = new SimulatedDirectory(options);
     this.#nextInt = generator(options.seed ?? 1);
     this.fault = options.fault ?? null;
   }
 
   /** The disk as the next start finds it: no locks, no open files, no faults. This one goes on as if nothing had been. */
   crashClone(kind: 'kill' | 'power-loss', loss: PowerLoss = {}): SimulatedDisk {
-    const { nowMs } = this.#options;
-    const clone = new SimulatedDisk({ seed: this.#options.seed ?? 1, ...(nowMs === undefined ? {} : { nowMs }) });
+    const { fault: _fault, ...options } = this.#options;
+    const clone = new SimulatedDisk(options);
     if (kind === 'kill') this.#copyKilled(clone);
     else this.#copyPowerLoss(clone, loss);
     return clone;
@@ -197,7 +206,8 @@ export class SimulatedDisk implements FileSystem {
     const copy = (node: Node): Node => {
       const known = copies.get(node);
       if (known !== undefined) return known;
-      const made = node.kind === 'file' ? new SimulatedFile(node.durable.view()) : new SimulatedDirectory();
+      const made =
+        node.kind === 'file' ? new SimulatedFile(node.durable.view()) : new SimulatedDirectory(this.#options);
       copies.set(node, made);
       made.modifiedMs = node.modifiedMs;
       if (node.kind === 'file' && made.kind === 'file') {
@@ -221,11 +231,12 @@ export class SimulatedDisk implements FileSystem {
 
   #copyPowerLoss(clone: SimulatedDisk, { unsynced = 'none', names = 'ordered', seed = 0 }: PowerLoss): void {
     const nextInt = generator((this.#options.seed ?? 1) * 7919 + seed);
-    const overlay = new Map<SimulatedDirectory, Map<string, Node>>();
-    const namesOf = (directory: SimulatedDirectory): Map<string, Node> => {
+    const overlay = new Map<SimulatedDirectory, NameMap<Node>>();
+    const namesOf = (directory: SimulatedDirectory): NameMap<Node> => {
       const known = overlay.get(directory);
       if (known !== undefined) return known;
-      const names = new Map(directory.durable);
+      const names = new NameMap<Node>(directory.durable.ignoresCase);
+      for (const [name, node] of directory.durable) names.set(name, node);
       overlay.set(directory, names);
       return names;
     };
@@ -246,7 +257,7 @@ export class SimulatedDisk implements FileSystem {
         if (unsynced === 'some') for (const change of node.pending) applySome(content, change, nextInt);
         made = new SimulatedFile(content.view());
       } else {
-        made = new SimulatedDirectory();
+        made = new SimulatedDirectory(this.#options);
         for (const [name, child] of namesOf(node)) {
           const childCopy = copy(child);
           made.live.set(name, childCopy);
@@ -397,7 +408,7 @@ export class SimulatedDisk implements FileSystem {
       if (next === undefined) {
         this.#maybeFail('make-directory', path);
         this.beforeChange?.(`make directory ${path}`);
-        next = new SimulatedDirectory();
+        next = new SimulatedDirectory(this.#options);
         next.modifiedMs = this.#nowMs();
         this.#rename({ node: next, from: null, to: { directory, name } });
       }

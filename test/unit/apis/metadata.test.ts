@@ -237,6 +237,7 @@ describe('Metadata', () => {
             await Promise.resolve();
             const made = topics.filter((name) => name !== 'refused').map((name) => topic(name, topicIdB));
             metadata = image([broker(1)], [topic('a', topicIdA), ...made]);
+            return new Set();
           },
         },
         turns: neverSpent,

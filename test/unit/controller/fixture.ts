@@ -28,6 +28,7 @@ export const controllerSettings: ControllerSettings = {
   defaultReplicationFactor: 1,
   minInsyncReplicas: 1,
   uncleanLeaderElectionEnable: false,
+  ignoresCase: false,
   effectiveTopicConfigs: () => [],
 };
 

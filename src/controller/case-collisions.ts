@@ -1,0 +1,44 @@
+/**
+ * Partition folders are named after their topic, so on a case-insensitive file system, the default on macOS and Windows,
+ * topics whose names differ only in case cannot both exist.
+ */
+import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
+import { isInternalTopic } from '../base/topic-name.ts';
+import { type ControlFailure, failure } from './control-record.ts';
+
+/** Part of the message, by which a broker recognises this refusal among others with the same error code. */
+export const DIFFERS_IN_CASE = 'only in case';
+
+export class CaseCollisions {
+  /** The names of all topics, by their lower-case form. */
+  readonly #names: TimelineMap<string, readonly string[]>;
+
+  constructor(registry: SnapshotRegistry) {
+    this.#names = new TimelineMap(registry);
+  }
+
+  /** `pending` has the topics that the same request creates, by their lower-case form. */
+  problem(name: string, pending: ReadonlyMap<string, string>): ControlFailure | null {
+    const key = name.toLowerCase();
+    const isReserved = isInternalTopic(key) || key === '__cluster_metadata';
+    const other = isReserved ? key : (this.#names.get(key)?.[0] ?? pending.get(key));
+    if (other === undefined || other === name) return null;
+    return failure(
+      'INVALID_TOPIC_EXCEPTION',
+      `Topic '${name}' differs from the topic '${other}' ${DIFFERS_IN_CASE}, and the data directory is on a case-insensitive ` +
+        'file system, where both would share one folder. Choose another name, or use a case-sensitive file system.',
+    );
+  }
+
+  add(name: string): void {
+    const key = name.toLowerCase();
+    this.#names.set(key, [...(this.#names.get(key) ?? []), name]);
+  }
+
+  remove(name: string): void {
+    const key = name.toLowerCase();
+    const others = (this.#names.get(key) ?? []).filter((other) => other !== name);
+    if (others.length === 0) this.#names.delete(key);
+    else this.#names.set(key, others);
+  }
+}

@@ -1,0 +1,141 @@
+/// <reference lib="es2024.arraybuffer" />
+/**
+ * The content of one file in memory, as a list of pages, so that appending never copies more than the first page.
+ *
+ * Small pages are ordinary buffers. Large ones are resizable, because shrinking such a buffer returns its memory to the
+ * kernel at once, while an ordinary one stays resident until the next garbage collection, which an idle broker never has.
+ */
+const PAGE_SIZE = 1024 * 1024;
+const SMALL_PAGE_SIZE_MIN = 512;
+const SMALL_PAGE_SIZE_MAX = 65_536;
+
+export type Page = Uint8Array<ArrayBuffer>;
+
+/** Counts the memory of all files of one file system, and gives it back. */
+export class PageAllocator {
+  #bytes = 0;
+  /** Released, and about to be shrunk. */
+  readonly #released: Page[] = [];
+  readonly #nextTurn: ((action: () => void) => void) | undefined;
+
+  constructor(nextTurn?: (action: () => void) => void) {
+    this.#nextTurn = nextTurn;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Returns a page with the content of `page` and room for `size` bytes. Throws ENOSPC if the kernel has no memory. */
+  grow(page: Page | undefined, size: number): Page {
+    const before = page?.length ?? 0;
+    let capacity = Math.max(before, SMALL_PAGE_SIZE_MIN);
+    while (capacity < size) capacity *= 2;
+    let grown: Page;
+    try {
+      if (page?.buffer.resizable === true) {
+        page.buffer.resize(capacity);
+        grown = new Uint8Array(page.buffer, 0, capacity);
+      } else {
+        const options = capacity > SMALL_PAGE_SIZE_MAX ? { maxByteLength: PAGE_SIZE } : {};
+        grown = new Uint8Array(new ArrayBuffer(capacity, options), 0, capacity);
+        if (page !== undefined) grown.set(page);
+      }
+    } catch (cause) {
+      throw Object.assign(new Error('ENOSPC: out of memory', { cause }), { code: 'ENOSPC', syscall: 'write' });
+    }
+    this.#bytes += capacity - before;
+    return grown;
+  }
+
+  release(pages: readonly Page[]): void {
+    const wasIdle = this.#released.length === 0;
+    for (const page of pages) {
+      this.#bytes -= page.length;
+      if (page.buffer.resizable) this.#released.push(page);
+    }
+    if (wasIdle) this.#shrink();
+  }
+
+  /** V8 zeroes what it gives back, which for a gigabyte would block other clients: one page per event-loop iteration. */
+  #shrink(): void {
+    do this.#released.pop()?.buffer.resize(0);
+    while (this.#nextTurn === undefined && this.#released.length > 0);
+    if (this.#released.length > 0) this.#nextTurn?.(() => this.#shrink());
+  }
+}
+
+export class MemoryFile {
+  readonly kind = 'file';
+  size = 0;
+  modifiedMs = 0;
+  readonly #allocator: PageAllocator;
+  /** Only the first page can be shorter than PAGE_SIZE, and only while it is the last: tiny files stay tiny. */
+  readonly #pages: Page[] = [];
+  /** Its name and its open handles. As on a disk, a deleted file can be read until it is closed. */
+  #references = 1;
+
+  constructor(allocator: PageAllocator) {
+    this.#allocator = allocator;
+  }
+
+  retain(): void {
+    this.#references++;
+  }
+
+  release(): void {
+    if (--this.#references === 0) this.truncate(0);
+  }
+
+  write(data: Uint8Array, position: number): void {
+    const end = position + data.length;
+    this.#ensurePages(end);
+    let done = 0;
+    while (done < data.length) {
+      const at = position + done;
+      const offset = at % PAGE_SIZE;
+      const count = Math.min(data.length - done, PAGE_SIZE - offset);
+      this.#pages[(at - offset) / PAGE_SIZE]!.set(data.subarray(done, done + count), offset);
+      done += count;
+    }
+    if (end > this.size) this.size = end;
+  }
+
+  #ensurePages(end: number): void {
+    const pages = this.#pages;
+    const firstSize = Math.min(end, PAGE_SIZE);
+    if ((pages[0]?.length ?? 0) < firstSize) pages[0] = this.#allocator.grow(pages[0], firstSize);
+    while (pages.length * PAGE_SIZE < end) pages.push(this.#allocator.grow(undefined, PAGE_SIZE));
+  }
+
+  read(target: Buffer, targetStart: number, length: number, position: number): number {
+    const total = Math.max(0, Math.min(length, this.size - position));
+    let done = 0;
+    while (done < total) {
+      const at = position + done;
+      const offset = at % PAGE_SIZE;
+      const count = Math.min(total - done, PAGE_SIZE - offset);
+      const page = this.#pages[(at - offset) / PAGE_SIZE]!;
+      target.set(page.subarray(offset, offset + count), targetStart + done);
+      done += count;
+    }
+    return total;
+  }
+
+  truncate(size: number): void {
+    if (size < this.size) {
+      this.#allocator.release(this.#pages.splice(Math.ceil(size / PAGE_SIZE)));
+      // What a later write skips over must read as zeros.
+      if (size % PAGE_SIZE !== 0) this.#pages.at(-1)!.fill(0, size % PAGE_SIZE);
+    } else {
+      this.#ensurePages(size);
+    }
+    this.size = size;
+  }
+
+  content(): Buffer {
+    const buffer = Buffer.allocUnsafe(this.size);
+    this.read(buffer, 0, this.size, 0);
+    return buffer;
+  }
+}
