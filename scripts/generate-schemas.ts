@@ -36,6 +36,20 @@ interface FactMessage {
 
 const messages: FactMessage[] = JSON.parse(readFileSync('test/golden/protocol/messages.json', 'utf8')).messages;
 
+/** The int64 fields that are decoded exactly (src/base/long.ts), by message. All others saturate. */
+const exactFields: Readonly<Record<string, string>> = {
+  DescribeProducersResponse: 'LastTimestamp',
+  LegacyOffsetCommitValue: 'Offset',
+  ListOffsetsRequest: 'Timestamp',
+  ListOffsetsResponse: 'Timestamp',
+  OffsetCommitRequest: 'CommittedOffset',
+  OffsetCommitValue: 'Offset',
+  OffsetFetchResponse: 'CommittedOffset',
+  ProduceResponse: 'LogAppendTimeMs',
+  ProducerSnapshot: 'Timestamp',
+  TxnOffsetCommitRequest: 'CommittedOffset',
+};
+
 const lowerFirst = (text: string) => text.charAt(0).toLowerCase() + text.slice(1);
 const kebab = (text: string) => text.replace(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, '-').toLowerCase();
 const quote = (text: string) => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
@@ -76,6 +90,8 @@ class SchemaFile {
   readonly imports = new Set<string>(['message']);
   readonly body: string[] = [];
   usesInt64Max = false;
+  /** The exact field of the message that is being written. */
+  #exactField: string | undefined;
 
   type(type: string, fields: FactField[] | undefined, common: Map<string, string>): string {
     if (type.startsWith('[]')) {
@@ -110,13 +126,15 @@ class SchemaFile {
     if (fact.mapKey) options.push('mapKey: true');
     if (fact.entityType !== undefined) options.push(`entityType: ${quote(fact.entityType)}`);
     if (fact.zeroCopy) options.push('zeroCopy: true');
-    const type = this.type(fact.type, fact.fields, common);
+    const isExact = fact.type === 'int64' && lowerFirst(fact.name) === lowerFirst(this.#exactField ?? '');
+    const type = this.type(isExact ? 'exactInt64' : fact.type, fact.fields, common);
     const tail = options.length === 0 ? '' : `, { ${options.join(', ')} }`;
     this.imports.add('field');
     return `field(${type}, ${quote(fact.versions)}${tail})`;
   }
 
   message(fact: FactMessage): void {
+    this.#exactField = exactFields[fact.name];
     const common = new Map<string, string>();
     for (const shared of inDependencyOrder(fact.commonStructs ?? [])) {
       const name = lowerFirst(fact.name) + shared.name;

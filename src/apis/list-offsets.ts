@@ -6,6 +6,7 @@
  * Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
  * OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE, INVALID_REQUEST, UNSUPPORTED_VERSION, KAFKA_STORAGE_ERROR.
  */
+import type { Long } from '../base/long.ts';
 import type { Turns } from '../base/steps.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import {
@@ -42,7 +43,7 @@ const firstVersionWithLeaderEpoch = 4;
 const firstVersionWithOffsetNotAvailable = 5;
 
 /** First version in which a client may ask for the place that a negative time stands for. */
-const firstVersionOf: ReadonlyMap<number, number> = new Map([
+const firstVersionOf: ReadonlyMap<Long, number> = new Map([
   [latestTimestamp, 1],
   [earliestTimestamp, 1],
   [maxTimestamp, 7],

@@ -7,6 +7,7 @@
  * NOT_ENOUGH_REPLICAS, REQUEST_TIMED_OUT, INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED, KAFKA_STORAGE_ERROR.
  */
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
+import { isSaturated } from '../wire/int64.ts';
 import { NO_PRODUCER_ID } from '../wire/records/record-batch.ts';
 import { writeTxnMarkersRequest, writeTxnMarkersResponse } from '../wire/schema/write-txn-markers.ts';
 import type { Handler } from './handler.ts';
@@ -39,6 +40,9 @@ export function writeTxnMarkersHandler(
       // In the log it would be the end of nobody's transaction, and what the partition knows of that producer.
       if (request.markers.some(({ producerId, producerEpoch }) => producerId === NO_PRODUCER_ID || producerEpoch < 0)) {
         throw new KafkaError('INVALID_REQUEST', 'A marker needs a producer id and its epoch');
+      }
+      if (request.markers.some(({ producerId }) => isSaturated(producerId))) {
+        throw new KafkaError('INVALID_REQUEST', 'The producer id of a marker must be below 2^53-1');
       }
       const markers = await Promise.all(
         request.markers.map(async ({ topics, transactionResult: committed, ...producer }) => {

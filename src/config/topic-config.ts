@@ -3,6 +3,7 @@
  *
  *     topic  >  broker (dynamic, cluster default, static; `log.retention.ms` before `.minutes` before `.hours`)  >  default
  */
+import { type Long, toLong } from '../base/long.ts';
 import {
   type BrokerSettings,
   logFlushIntervalMs,
@@ -16,7 +17,7 @@ import { type TopicConfigName, topicConfigSynonyms, topicConfigs } from './topic
 
 export type CompressionSetting = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
-/** The effective configuration of a topic, in plain numbers; it has everything that `log`'s `LogConfig` asks for. */
+/** The effective configuration of a topic, already parsed; it has everything that `log`'s `LogConfig` asks for. */
 export interface TopicConfig {
   readonly segmentBytes: number;
   readonly segmentMs: number;
@@ -27,8 +28,8 @@ export interface TopicConfig {
   readonly compressionType: CompressionSetting;
   readonly compressionLevels: { readonly gzip: number; readonly lz4: number; readonly zstd: number };
   readonly messageTimestampType: 'CreateTime' | 'LogAppendTime';
-  readonly messageTimestampBeforeMaxMs: number;
-  readonly messageTimestampAfterMaxMs: number;
+  readonly messageTimestampBeforeMaxMs: Long;
+  readonly messageTimestampAfterMaxMs: Long;
   readonly cleanupPolicy: { readonly compact: boolean; readonly delete: boolean };
   readonly flushMessages: number;
   readonly flushMs: number;
@@ -37,7 +38,7 @@ export interface TopicConfig {
   /** -1 without limit */
   readonly retentionBytes: number;
   readonly fileDeleteDelayMs: number;
-  readonly deleteRetentionMs: number;
+  readonly deleteRetentionMs: Long;
   readonly minCompactionLagMs: number;
   readonly maxCompactionLagMs: number;
   readonly minCleanableDirtyRatio: number;
@@ -122,15 +123,15 @@ export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): 
     },
     messageTimestampType:
       get<'STRING'>(configs, 'message.timestamp.type') === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime',
-    messageTimestampBeforeMaxMs: get<'LONG'>(configs, 'message.timestamp.before.max.ms'),
-    messageTimestampAfterMaxMs: get<'LONG'>(configs, 'message.timestamp.after.max.ms'),
+    messageTimestampBeforeMaxMs: getExact(configs, 'message.timestamp.before.max.ms'),
+    messageTimestampAfterMaxMs: getExact(configs, 'message.timestamp.after.max.ms'),
     cleanupPolicy: { compact: policy.includes('compact'), delete: policy.includes('delete') },
     flushMessages: get<'LONG'>(configs, 'flush.messages'),
     flushMs: get<'LONG'>(configs, 'flush.ms'),
     retentionMs: get<'LONG'>(configs, 'retention.ms'),
     retentionBytes: get<'LONG'>(configs, 'retention.bytes'),
     fileDeleteDelayMs: get<'LONG'>(configs, 'file.delete.delay.ms'),
-    deleteRetentionMs: get<'LONG'>(configs, 'delete.retention.ms'),
+    deleteRetentionMs: getExact(configs, 'delete.retention.ms'),
     minCompactionLagMs: get<'LONG'>(configs, 'min.compaction.lag.ms'),
     maxCompactionLagMs: get<'LONG'>(configs, 'max.compaction.lag.ms'),
     minCleanableDirtyRatio: get<'DOUBLE'>(configs, 'min.cleanable.dirty.ratio'),
@@ -156,6 +157,13 @@ function get<Type extends ConfigType>(
   const value = getOrNull<Type>(configs, name);
   if (value === null) throw new TypeError(`${name} has no value`);
   return value;
+}
+
+/** For a value that is stored in a batch or compared with a record's timestamp, where saturation would change the result. */
+function getExact(configs: ReadonlyMap<string, ParsedValue>, name: TopicNamesOfType<'LONG'>): Long {
+  const text = configs.get(name)?.text;
+  if (text === undefined || text === null) throw new TypeError(`${name} has no value`);
+  return toLong(BigInt(text));
 }
 
 /**
@@ -188,7 +196,7 @@ export function validateTopicConfigs(
 function validateTogether(configs: ReadonlyMap<string, ParsedValue>, existing: Configs): string | null {
   const minLag = configs.get('min.compaction.lag.ms');
   const maxLag = configs.get('max.compaction.lag.ms');
-  if (Number(minLag?.value) > Number(maxLag?.value)) {
+  if (getExact(configs, 'min.compaction.lag.ms') > getExact(configs, 'max.compaction.lag.ms')) {
     return `conflict topic config setting min.compaction.lag.ms (${minLag?.text}) > max.compaction.lag.ms (${maxLag?.text})`;
   }
   if (get<'BOOLEAN'>(configs, 'remote.storage.enable')) {

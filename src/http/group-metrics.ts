@@ -103,10 +103,10 @@ async function addOffsets(
       if (count === room) return room + 1;
       count++;
       const labels = { consumergroup: groupId, topic: name, partition };
-      samples.add('kafka_consumergroup_current_offset', committedOffset, labels);
+      samples.add('kafka_consumergroup_current_offset', Number(committedOffset), labels);
       const found = partitions.find(name, partition);
       if (typeof found === 'string' || !found.isLeader) continue;
-      samples.add('kafka_consumergroup_lag', Math.max(0, found.highWatermark - committedOffset), labels);
+      samples.add('kafka_consumergroup_lag', Math.max(0, found.highWatermark - Number(committedOffset)), labels);
     }
   }
   return count;

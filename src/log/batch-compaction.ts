@@ -6,9 +6,9 @@
  * more, it writes into the batch from when on these may go; only a later cleaning after that time removes them, so that
  * every consumer that is not slower than `delete.retention.ms` has seen them.
  */
+import { addLongs, type Long, subtractLongs } from '../base/long.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import { RecordCursor } from '../wire/records/record-cursor.ts';
-import { RecordError } from '../wire/records/record-error.ts';
 import { RecordWriter } from '../wire/records/record-writer.ts';
 import { checkedRecordCount, ensureNoneRemaining, ensureValidBatch, recordBytes } from '../wire/records/records.ts';
 
@@ -23,7 +23,7 @@ export interface BatchRule {
 
 export interface RecordRule {
   readonly nowMs: number;
-  readonly deleteRetentionMs: number;
+  readonly deleteRetentionMs: Long;
   /** Of a data batch: is this the record to keep for its key? Tombstones are judged here. */
   readonly isLatest: (
     records: Buffer,
@@ -65,12 +65,18 @@ export function compactBatch(buffer: Buffer, position: number, batchRule: BatchR
   ensureNoneRemaining(cursor);
 
   if (keptCount === 0) return batchRule.keepEmpty ? emptied(buffer, position) : EMPTY;
-  const setsHorizon = deleteHorizonMs === null && (hasTombstone || batchRule.markerMayGo);
-  if (keptCount === recordCount && !setsHorizon) {
+  const needsHorizon = deleteHorizonMs === null && (hasTombstone || batchRule.markerMayGo);
+  const horizonMs = needsHorizon ? newDeleteHorizon(rule) : deleteHorizonMs;
+  if (keptCount === recordCount && horizonMs === deleteHorizonMs) {
     return buffer.subarray(position, position + batch.sizeInBytes(buffer, position));
   }
-  const horizonMs = setsHorizon ? rule.nowMs + rule.deleteRetentionMs : deleteHorizonMs;
   return rebuilt(buffer, position, records, kept, horizonMs);
+}
+
+/** Null if the sum overflows. As in Kafka, the batch then gets no horizon, and its tombstones stay. */
+function newDeleteHorizon({ nowMs, deleteRetentionMs }: RecordRule): Long | null {
+  const horizonMs = addLongs(nowMs, deleteRetentionMs);
+  return horizonMs < 0 ? null : horizonMs;
 }
 
 /** Only the records that are `kept`, byte for byte but for their timestamps, which are relative to another base. */
@@ -79,7 +85,7 @@ function rebuilt(
   position: number,
   records: Buffer,
   kept: Uint8Array,
-  deleteHorizonMs: number | null,
+  deleteHorizonMs: Long | null,
 ): Buffer {
   // A new checksum must not hide that the old one was wrong.
   ensureValidBatch(buffer, position);
@@ -90,17 +96,15 @@ function rebuilt(
   const cursor = new RecordCursor(records, 0, records.length);
   const writer = new RecordWriter(records.length + 16);
   let baseTimestamp = deleteHorizonMs;
-  let maxTimestamp = batch.NO_TIMESTAMP;
+  let maxTimestamp: Long = batch.NO_TIMESTAMP;
   for (let i = 0; i < kept.length; i++) {
     cursor.next();
     if (kept[i] === 0) continue;
     const timestamp = isLogAppendTime ? oldMaxTimestamp : batch.timestampAt(oldBaseTimestamp, cursor.timestampDelta);
-    if (timestamp === Number.MAX_SAFE_INTEGER) {
-      throw new RecordError('invalid-record', 'a timestamp of 2^53-1 or more cannot be written anew');
-    }
     baseTimestamp ??= timestamp;
     if (timestamp > maxTimestamp) maxTimestamp = timestamp;
-    writer.appendEncoded(timestamp - baseTimestamp, cursor.offsetDelta, records, cursor.keyLengthPosition, cursor.end);
+    const timestampDelta = subtractLongs(timestamp, baseTimestamp);
+    writer.appendEncoded(timestampDelta, cursor.offsetDelta, records, cursor.keyLengthPosition, cursor.end);
   }
   return writer.close({
     ...keptHeader(buffer, position),
@@ -129,7 +133,7 @@ function keptHeader(buffer: Buffer, position: number) {
     partitionLeaderEpoch: batch.partitionLeaderEpoch(buffer, position),
     compressionLevel: null,
     timestampType: batch.timestampType(attributes),
-    producerId: batch.producerId(buffer, position),
+    producerId: batch.exactProducerId(buffer, position),
     producerEpoch: batch.producerEpoch(buffer, position),
     baseSequence: batch.baseSequence(buffer, position),
     transactional: batch.isTransactional(attributes),

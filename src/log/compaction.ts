@@ -9,7 +9,9 @@
  *
  * Offsets are stable. The walk gives steps: after each piece of I/O (the runner may stop, wait or go on) and per group.
  */
+
 import type { Offset } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import { RecordCursor } from '../wire/records/record-cursor.ts';
@@ -54,7 +56,7 @@ export interface CompactionJob {
   readonly segmentBytes: number;
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
-  readonly deleteRetentionMs: number;
+  readonly deleteRetentionMs: Long;
   readonly nowMs: number;
   /** `log.cleaner.dedupe.buffer.size` */
   readonly dedupeBufferSize: number;

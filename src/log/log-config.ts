@@ -2,6 +2,8 @@
  * What one partition's log obeys: the topic configs that concern storage, already resolved (topic override, then broker
  * default). `config/` fills it; a log takes a new one whole through `PartitionLog.updateConfig`. Defaults live in `config/`.
  */
+import type { Long } from '../base/long.ts';
+
 export interface LogConfig {
   /** `segment.bytes` */
   readonly segmentBytes: number;
@@ -22,9 +24,9 @@ export interface LogConfig {
   /** `message.timestamp.type` */
   readonly messageTimestampType: 'CreateTime' | 'LogAppendTime';
   /** `message.timestamp.before.max.ms` */
-  readonly messageTimestampBeforeMaxMs: number;
+  readonly messageTimestampBeforeMaxMs: Long;
   /** `message.timestamp.after.max.ms` */
-  readonly messageTimestampAfterMaxMs: number;
+  readonly messageTimestampAfterMaxMs: Long;
   /** `cleanup.policy` */
   readonly cleanupPolicy: { readonly compact: boolean; readonly delete: boolean };
   /** `flush.messages`: an append that leaves this many records unsynced is synced before it counts as written. */
@@ -38,7 +40,7 @@ export interface LogConfig {
   /** `file.delete.delay.ms` */
   readonly fileDeleteDelayMs: number;
   /** `delete.retention.ms` */
-  readonly deleteRetentionMs: number;
+  readonly deleteRetentionMs: Long;
   /** `min.compaction.lag.ms` */
   readonly minCompactionLagMs: number;
   /** `max.compaction.lag.ms` */

@@ -1,5 +1,7 @@
 /** Reads of a log that its tail in memory cannot serve: one positional read of the file per fetch, and searches by timestamp. */
+
 import type { Offset } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import { readRecords } from '../wire/records/records.ts';
 import { scanBatches } from './batch-scanner.ts';
@@ -115,7 +117,7 @@ function collect(
 
 export interface FoundRecord {
   readonly offset: Offset;
-  readonly timestampMs: number;
+  readonly timestampMs: Long;
   readonly leaderEpoch: number;
 }
 
@@ -123,7 +125,7 @@ export interface FoundRecord {
 export function findTimestamp(
   files: OpenFiles,
   segment: LogSegment,
-  timestampMs: number,
+  timestampMs: Long,
   startOffset: Offset,
 ): FoundRecord | null {
   segment.checkedIndexes();
@@ -158,7 +160,7 @@ function scan(
 function recordOf(
   buffer: Buffer,
   position: number,
-  condition: (record: { offset: number; timestamp: number }) => boolean,
+  condition: (record: { offset: number; timestamp: Long }) => boolean,
 ): FoundRecord | null {
   const records = readRecords(buffer.subarray(position, position + batch.sizeInBytes(buffer, position)));
   for (const record of records) {

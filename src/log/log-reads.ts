@@ -4,6 +4,7 @@
  */
 
 import type { Offset } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import { PackageLoadError } from '../base/packages.ts';
 import type { LogState } from './log-state.ts';
 import type { FailedRead, LogReadResult, ReadOptions, TimestampOffset } from './log-types.ts';
@@ -75,12 +76,12 @@ export class LogReads {
   }
 
   /** As `PartitionLog.offsetForTimestamp`, but from `startOffset` on, and in what is written. */
-  offsetForTimestamp(timestampMs: number, startOffset: Offset): TimestampOffset | null {
+  offsetForTimestamp(timestampMs: Long, startOffset: Offset): TimestampOffset | null {
     return this.#search(() => this.#log.segments.findTimestamp(timestampMs, startOffset));
   }
 
   /** Of all that is appended; -1 where no record has a timestamp. */
-  maxTimestampMs(): number {
+  maxTimestampMs(): Long {
     return this.#search(() => this.#log.segments.maxTimestampMs);
   }
 

@@ -4,7 +4,9 @@
  *
  * Only the last segment of a log is active, that is, grows. `size` counts appended bytes, `writtenSize` those in the file.
  */
+
 import type { FilePosition, Offset } from '../base/flavor.ts';
+import { clampLong, type Long, subtractLongs } from '../base/long.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import { scanBatches } from './batch-scanner.ts';
@@ -19,6 +21,9 @@ import { TransactionIndex } from './transaction-index.ts';
 
 /** An index entry has an offset as an int32 behind the segment's base offset. */
 export const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
+
+/** Earlier releases wrote this into the time index for every larger timestamp, so an index that ends with it is rebuilt. */
+const SATURATED_TIMESTAMP = Number.MAX_SAFE_INTEGER;
 
 /** A batch that ends at `lastOffset` is in no segment that begins at `logEndOffset`: it begins one itself, behind the gap. */
 export function isBehindWideGap(logEndOffset: Offset, lastOffset: Offset): boolean {
@@ -58,11 +63,11 @@ export class LogSegment {
   readonly #rollJitterMs: number;
   #bytesSinceLastIndexEntry = 0;
   /** Null until the time index is asked. */
-  #maxTimestampMs: number | null = null;
+  #maxTimestampMs: Long | null = null;
   /** Last offset of the batch with that timestamp. */
   #offsetOfMaxTimestamp: Offset = -1;
   /** Largest timestamp of the first batch, which `segment.ms` counts from; null until the file is asked. */
-  #firstTimestampMs: number | null = null;
+  #firstTimestampMs: Long | null = null;
 
   constructor(options: LogSegmentOptions) {
     const { fileSystem, directory, baseOffset } = options;
@@ -102,22 +107,25 @@ export class LogSegment {
     this.#hasFile = true;
   }
 
-  get maxTimestampMs(): number {
-    if (this.#maxTimestampMs === null) {
-      // A search by time looks at every segment, and to load and check an index takes milliseconds.
-      const last = this.timeIndex.peekLast();
-      if (last !== null) {
-        this.#offsetOfMaxTimestamp = last.offset;
-        this.#maxTimestampMs = last.timestampMs;
-        return last.timestampMs;
-      }
-      this.checkedIndexes();
-      this.#maxTimestampMs = this.timeIndex.lastTimestampMs();
-      this.#offsetOfMaxTimestamp = this.timeIndex.lastOffset();
-      // An idle log keeps no index in memory for its age.
-      this.unloadIndexes();
-    }
+  get maxTimestampMs(): Long {
+    this.#maxTimestampMs ??= this.#loadMaxTimestamp();
     return this.#maxTimestampMs;
+  }
+
+  #loadMaxTimestamp(): Long {
+    // A search by time looks at every segment, and to load and check an index takes milliseconds.
+    const last = this.timeIndex.peekLast();
+    if (last !== null && last.timestampMs !== SATURATED_TIMESTAMP) {
+      this.#offsetOfMaxTimestamp = last.offset;
+      return last.timestampMs;
+    }
+    this.checkedIndexes();
+    if (this.timeIndex.lastTimestampMs() === SATURATED_TIMESTAMP) this.rebuildIndexes(DEFAULT_INDEX_INTERVAL_BYTES);
+    const timestampMs = this.timeIndex.lastTimestampMs();
+    this.#offsetOfMaxTimestamp = this.timeIndex.lastOffset();
+    // An idle log keeps no index in memory for its age.
+    this.unloadIndexes();
+    return timestampMs;
   }
 
   get offsetOfMaxTimestamp(): Offset {
@@ -128,13 +136,13 @@ export class LogSegment {
   get firstTimestampMs(): number {
     this.#loadFirstTimestamp();
     return this.#firstTimestampMs !== null && this.#firstTimestampMs >= 0
-      ? this.#firstTimestampMs
+      ? clampLong(this.#firstTimestampMs)
       : Number.POSITIVE_INFINITY;
   }
 
   /** Of all records; where none has a timestamp, when the file was last written. */
   get largestTimestampMs(): number {
-    return this.maxTimestampMs >= 0 ? this.maxTimestampMs : this.modifiedMs;
+    return this.maxTimestampMs >= 0 ? clampLong(this.maxTimestampMs) : this.modifiedMs;
   }
 
   get modifiedMs(): number {
@@ -142,13 +150,7 @@ export class LogSegment {
   }
 
   /** Must a new segment begin before an append of this size, largest timestamp and last offset? */
-  shouldRoll(
-    config: LogConfig,
-    sizeInBytes: number,
-    maxTimestampMs: number,
-    lastOffset: Offset,
-    nowMs: number,
-  ): boolean {
+  shouldRoll(config: LogConfig, sizeInBytes: number, maxTimestampMs: Long, lastOffset: Offset, nowMs: number): boolean {
     if (lastOffset - this.baseOffset > RELATIVE_OFFSET_MAX) return true;
     if (this.size === 0) return false;
     return (
@@ -166,10 +168,10 @@ export class LogSegment {
       : config.segmentMs;
   }
 
-  #timeWaitedMs(nowMs: number, timestampMs: number): number {
+  #timeWaitedMs(nowMs: number, timestampMs: Long): number {
     this.#loadFirstTimestamp();
     const first = this.#firstTimestampMs ?? -1;
-    return first >= 0 ? timestampMs - first : nowMs - this.#createdMs;
+    return first >= 0 ? clampLong(subtractLongs(timestampMs, first)) : nowMs - this.#createdMs;
   }
 
   #loadFirstTimestamp(): void {
@@ -324,10 +326,12 @@ export class LogSegment {
 
   /** Cuts the batch that holds `offset` and all that follows; gives the next offset. All appended bytes must be written. */
   truncateTo(offset: Offset, nowMs: number): Offset {
+    // This repairs a saturated time index, which the largest timestamp is taken from below.
+    void this.maxTimestampMs;
     this.checkedIndexes();
     let nextOffset = this.baseOffset;
     let cut = this.writtenSize;
-    let maxTimestampMs = -1;
+    let maxTimestampMs: Long = -1;
     let offsetOfMaxTimestamp = this.baseOffset;
     const handle = this.#files.acquire(this.file);
     try {

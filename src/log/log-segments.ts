@@ -1,6 +1,8 @@
 /** The segments of one log in the order of their offsets; at least one, of which the last is active. */
+
 import { assert } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import { type FileRead, findTimestamp, type ReadEnvironment, readSegment } from './log-reader.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { InactiveSegment, ReadOptions, TimestampOffset } from './log-types.ts';
@@ -86,7 +88,7 @@ export class LogSegments {
         baseOffset: segment.baseOffset,
         endOffset: this.#segments[i + 1]!.baseOffset,
         sizeInBytes: segment.size,
-        largestTimestampMs: segment.maxTimestampMs >= 0 ? segment.maxTimestampMs : segment.modifiedMs,
+        largestTimestampMs: segment.largestTimestampMs,
       });
     }
     return found;
@@ -126,7 +128,7 @@ export class LogSegments {
   }
 
   /** The first record at or behind `startOffset` whose timestamp is at least `timestampMs`. */
-  findTimestamp(timestampMs: number, startOffset: Offset): TimestampOffset | null {
+  findTimestamp(timestampMs: Long, startOffset: Offset): TimestampOffset | null {
     for (const segment of this.#segments) {
       if (segment.maxTimestampMs < timestampMs) continue;
       const found = findTimestamp(this.#environment.files, segment, timestampMs, startOffset);
@@ -136,8 +138,8 @@ export class LogSegments {
   }
 
   /** Of all records; -1 where none has a timestamp. */
-  get maxTimestampMs(): number {
-    let largest = -1;
+  get maxTimestampMs(): Long {
+    let largest: Long = -1;
     for (const { maxTimestampMs } of this.#segments) if (maxTimestampMs > largest) largest = maxTimestampMs;
     return largest;
   }

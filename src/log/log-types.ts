@@ -1,6 +1,8 @@
 /** What a log is asked and what it answers. */
+
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { AppendOrigin } from './log-validator.ts';
 
@@ -47,7 +49,7 @@ export interface Appended {
   /** -1 where the topic's timestamp type is CreateTime. */
   readonly logAppendTimeMs: number;
   readonly logStartOffset: Offset;
-  readonly maxTimestampMs: number;
+  readonly maxTimestampMs: Long;
   readonly recordCount: number;
   /** Bytes as stored. */
   readonly sizeInBytes: number;
@@ -68,7 +70,7 @@ export interface DuplicateAppend {
   /** The batch's largest timestamp, whatever the timestamp type: Kafka answers so. */
   readonly logAppendTimeMs: number;
   readonly logStartOffset: Offset;
-  readonly maxTimestampMs: number;
+  readonly maxTimestampMs: Long;
   /** As in Appended: the original may still be on its way to the file. */
   readonly written: Promise<void>;
 }
@@ -116,7 +118,7 @@ export interface ReadOptions {
 
 export interface TimestampOffset {
   readonly offset: Offset;
-  readonly timestampMs: number;
+  readonly timestampMs: Long;
   /** -1 when not known. */
   readonly leaderEpoch: LeaderEpoch;
 }
@@ -133,7 +135,7 @@ export interface ActiveProducer {
   readonly producerId: number;
   readonly producerEpoch: ProducerEpoch;
   readonly lastSequence: number;
-  readonly lastTimestampMs: number;
+  readonly lastTimestampMs: Long;
   /** -1 when no marker was seen. */
   readonly coordinatorEpoch: number;
   /** -1 when no transaction is open. */

@@ -1,4 +1,6 @@
+import { addLongs, type Long, subtractLongs } from '../base/long.ts';
 import type { ErrorName } from '../wire/errors.ts';
+import { isSaturated } from '../wire/int64.ts';
 import type { CompressionType, TimestampType } from '../wire/records/record-batch.ts';
 import * as header from '../wire/records/record-batch.ts';
 import { RecordCursor } from '../wire/records/record-cursor.ts';
@@ -30,8 +32,8 @@ export interface ValidationOptions {
   readonly compressionType: 'producer' | 'uncompressed' | Exclude<CompressionType, 'none'>;
   readonly compressionLevels: { readonly gzip: number; readonly lz4: number; readonly zstd: number };
   readonly timestampType: TimestampType;
-  readonly timestampBeforeMaxMs: number;
-  readonly timestampAfterMaxMs: number;
+  readonly timestampBeforeMaxMs: Long;
+  readonly timestampAfterMaxMs: Long;
   /** Of one batch, before and after recompression. Raft's own batches have no limit. */
   readonly maxMessageBytes: number;
   readonly partitionLeaderEpoch: number;
@@ -47,7 +49,7 @@ export interface ValidBatch {
   readonly lastOffset: number;
   readonly recordCount: number;
   /** -1 where no record has a timestamp. */
-  readonly maxTimestampMs: number;
+  readonly maxTimestampMs: Long;
   /** -1 where the timestamp type is CreateTime. */
   readonly logAppendTimeMs: number;
   readonly producerId: number;
@@ -205,8 +207,14 @@ function validateHeader(records: Buffer, size: number, options: ValidationOption
   const delta = header.lastOffsetDelta(records, 0);
   if (delta + 1 !== count) return invalidRecord(`last offset delta ${delta}, but ${count} records`);
   if (header.isControl(header.attributes(records, 0))) return invalidRecord('clients may not write control records');
-  if (header.producerId(records, 0) >= 0 && header.baseSequence(records, 0) < 0) {
-    return invalidRecord(`sequence ${header.baseSequence(records, 0)} of producer ${header.producerId(records, 0)}`);
+  const producerId = header.producerId(records, 0);
+  // Two such producers would share one state, and the batches of one would be dropped as duplicates of the other's.
+  if (isSaturated(producerId)) {
+    const message = `Producer id ${header.exactProducerId(records, 0)} is out of range. Use an id from InitProducerId.`;
+    return invalid('INVALID_RECORD', message, message);
+  }
+  if (producerId >= 0 && header.baseSequence(records, 0) < 0) {
+    return invalidRecord(`sequence ${header.baseSequence(records, 0)} of producer ${producerId}`);
   }
   return null;
 }
@@ -230,7 +238,7 @@ function targetCompression(options: ValidationOptions, source: CompressionType):
 class RecordWalk {
   readonly count: number;
   /** -1 where no record has one. */
-  maxTimestamp = header.NO_TIMESTAMP;
+  maxTimestamp: Long = header.NO_TIMESTAMP;
 
   readonly #batch: Buffer;
   readonly #nowMs: number;
@@ -262,7 +270,7 @@ class RecordWalk {
     const baseTimestamp = header.baseTimestamp(this.#batch, 0);
     const batchTimestamp = header.maxTimestamp(this.#batch, 0);
     const cursor = new RecordCursor(bytes, start, bytes.length);
-    let maxTimestamp = header.NO_TIMESTAMP;
+    let maxTimestamp: Long = header.NO_TIMESTAMP;
     let deltasCount = true;
     for (let i = 0; i < this.count; i++) {
       cursor.next();
@@ -274,7 +282,7 @@ class RecordWalk {
       if (compactedTopic && cursor.keySize < 0) {
         this.#refuseKey(i);
       } else if (createTime && timestamp !== header.NO_TIMESTAMP) {
-        if (nowMs - timestamp > timestampBeforeMaxMs || timestamp - nowMs > timestampAfterMaxMs) {
+        if (isOutOfRange(timestamp, nowMs, timestampBeforeMaxMs, timestampAfterMaxMs)) {
           this.#refuseTimestamp(i, timestamp, cursor);
         }
       } else if (fromClientLogAppendTime) {
@@ -299,12 +307,12 @@ class RecordWalk {
     );
   }
 
-  #refuseTimestamp(batchIndex: number, timestamp: number, cursor: RecordCursor): void {
+  #refuseTimestamp(batchIndex: number, timestamp: Long, cursor: RecordCursor): void {
     this.#timestampRefused = true;
     const { timestampBeforeMaxMs, timestampAfterMaxMs } = this.#options;
     const offset = header.baseOffset(this.#batch, 0) + cursor.offsetDelta;
-    const earliest = sumAsLong(this.#nowMs, -timestampBeforeMaxMs);
-    const latest = sumAsLong(this.#nowMs, timestampAfterMaxMs);
+    const earliest = subtractLongs(this.#nowMs, timestampBeforeMaxMs);
+    const latest = addLongs(this.#nowMs, timestampAfterMaxMs);
     this.#refuse(
       batchIndex,
       `Timestamp ${timestamp} of message with offset ${offset} is out of range. ` +
@@ -312,7 +320,7 @@ class RecordWalk {
     );
   }
 
-  #refuseTimestampType(batchIndex: number, timestamp: number, cursor: RecordCursor): void {
+  #refuseTimestampType(batchIndex: number, timestamp: Long, cursor: RecordCursor): void {
     this.#timestampRefused = true;
     const offset = header.baseOffset(this.#batch, 0) + cursor.offsetDelta;
     const partial = this.#recordClass === 'PartialDefaultRecord';
@@ -345,7 +353,7 @@ class RecordWalk {
 function patch(
   batch: Buffer,
   lastOffset: number,
-  recordsMaxTimestamp: number,
+  recordsMaxTimestamp: Long,
   nowMs: number,
   options: ValidationOptions,
 ): Buffer {
@@ -369,7 +377,7 @@ interface Rebuild {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly nowMs: number;
-  readonly maxTimestamp: number;
+  readonly maxTimestamp: Long;
   readonly target: CompressionType;
 }
 
@@ -393,14 +401,13 @@ function rebuild(batch: Buffer, bytes: Buffer, to: Rebuild, options: ValidationO
   const count = header.recordCount(batch, 0);
   const writer = new RecordWriter(bytes.length + 16 * Math.min(count, bytes.length));
   const cursor = new RecordCursor(bytes, to.recordsStart, bytes.length);
-  let baseTimestamp = 0;
+  let baseTimestamp: Long = 0;
   for (let i = 0; i < count; i++) {
     cursor.next();
     const timestamp = fromClientLogAppendTime ? batchTimestamp : header.timestampAt(sourceBase, cursor.timestampDelta);
     if (timestamp < 0 && timestamp !== header.NO_TIMESTAMP) throw refusedByBuilder(`negative timestamp ${timestamp}`);
-    if (timestamp === Number.MAX_SAFE_INTEGER) throw refusedByBuilder('a timestamp of 2^53-1 or more');
     if (i === 0) baseTimestamp = timestamp;
-    writer.appendEncoded(timestamp - baseTimestamp, i, bytes, cursor.keyLengthPosition, cursor.end);
+    writer.appendEncoded(subtractLongs(timestamp, baseTimestamp), i, bytes, cursor.keyLengthPosition, cursor.end);
   }
   const level = to.target === 'none' || to.target === 'snappy' ? null : options.compressionLevels[to.target];
   return writer.close({
@@ -425,19 +432,13 @@ function refusedByBuilder(reason: string): RecordError {
   return new RecordError('invalid-record', reason);
 }
 
-/** As Java adds longs, for messages: the limits may be Long.MAX_VALUE, and overflow. */
-function sumAsLong(a: number, b: number): string {
-  const long = (value: number) => {
-    const exact = BigInt(value);
-    const max = 2n ** 63n - 1n;
-    // Config numbers that are not safe integers stand for Long.MAX_VALUE.
-    return exact > max || value >= Number.MAX_SAFE_INTEGER
-      ? max
-      : exact < -max || -value >= Number.MAX_SAFE_INTEGER
-        ? -max
-        : exact;
-  };
-  return BigInt.asIntN(64, long(a) + long(b)).toString();
+/** Kafka's check, overflow included. The default limit is a bigint, and ordinary timestamps are never compared with one. */
+function isOutOfRange(timestamp: Long, nowMs: number, beforeMaxMs: Long, afterMaxMs: Long): boolean {
+  const ageMs = subtractLongs(nowMs, timestamp);
+  if (typeof ageMs === 'bigint') return ageMs > beforeMaxMs || subtractLongs(0, ageMs) > afterMaxMs;
+  return (
+    (typeof beforeMaxMs === 'number' && ageMs > beforeMaxMs) || (typeof afterMaxMs === 'number' && -ageMs > afterMaxMs)
+  );
 }
 
 function tooLarge(size: number, { topic, partition, maxMessageBytes }: ValidationOptions): InvalidBatch {

@@ -10,8 +10,10 @@
  *
  * An error of the file system is final for the whole log directory: appends and reads answer KAFKA_STORAGE_ERROR.
  */
+
 import { assert } from '../base/assert.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
+import { clampLong, type Long } from '../base/long.ts';
 import type { Turns } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -176,7 +178,7 @@ export class PartitionLog {
           kind: 'duplicate',
           firstOffset: lastOffset - offsetDelta,
           lastOffset,
-          logAppendTimeMs: timestampMs,
+          logAppendTimeMs: clampLong(timestampMs),
           logStartOffset: this.#state.logStartOffset,
           maxTimestampMs: timestampMs,
           written: lastOffset < this.#state.writer.writtenEndOffset ? DONE : this.#state.writer.drained(),
@@ -409,7 +411,7 @@ export class PartitionLog {
    * The first record (by offset) whose timestamp is at least `timestampMs`; null when there is none. Rejects with StorageError.
    * `turns`: of whoever asks many logs at once.
    */
-  async offsetForTimestamp(timestampMs: number, turns?: Turns): Promise<TimestampOffset | null> {
+  async offsetForTimestamp(timestampMs: Long, turns?: Turns): Promise<TimestampOffset | null> {
     await this.#readyForSearch(turns);
     return this.#reader().offsetForTimestamp(timestampMs, this.logStartOffset);
   }

@@ -9,7 +9,9 @@
  *
  * and while it is in one of the two it holds back the last stable offset.
  */
+
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
+import { clampLong, type Long } from '../base/long.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import { bumpsEpoch, readEndTransactionMarker } from '../wire/records/control-batch.ts';
 import * as batch from '../wire/records/record-batch.ts';
@@ -29,7 +31,7 @@ export interface ProducerBatch {
   lastOffset: Offset;
   /** lastOffset - firstOffset, and lastSequence - firstSequence. */
   offsetDelta: number;
-  timestampMs: number;
+  timestampMs: Long;
 }
 
 export class ProducerEntry {
@@ -37,7 +39,7 @@ export class ProducerEntry {
   /** -1: this log has no data of the producer any more, any sequence may follow. */
   producerEpoch: ProducerEpoch = NO_EPOCH;
   coordinatorEpoch = -1;
-  lastTimestampMs = -1;
+  lastTimestampMs: Long = -1;
   /** -1 when no transaction is open. */
   currentTransactionFirstOffset: Offset = -1;
   /** Oldest first, at most five. */
@@ -79,7 +81,7 @@ export class ProducerEntry {
     lastSequence: number,
     lastOffset: Offset,
     offsetDelta: number,
-    timestampMs: number,
+    timestampMs: Long,
     leaderEpoch: LeaderEpoch = -1,
   ): void {
     const count = offsetDelta + 1;
@@ -576,7 +578,7 @@ export class ProducerState {
   }
 
   #isExpired(entry: ProducerEntry, nowMs: number): boolean {
-    return entry.currentTransactionFirstOffset < 0 && nowMs - entry.lastTimestampMs >= this.#expirationMs();
+    return entry.currentTransactionFirstOffset < 0 && nowMs - clampLong(entry.lastTimestampMs) >= this.#expirationMs();
   }
 
   #name(): string {
@@ -588,7 +590,7 @@ export class ProducerState {
 function readMarker(
   buffer: Buffer,
   position: number,
-): { aborted: boolean; coordinatorEpoch: number; timestampMs: number } | null {
+): { aborted: boolean; coordinatorEpoch: number; timestampMs: Long } | null {
   const record = readRecords(buffer.subarray(position, position + batch.sizeInBytes(buffer, position)))[0];
   const marker = record === undefined ? null : readEndTransactionMarker(record);
   if (marker === null) return null;

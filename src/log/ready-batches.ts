@@ -1,5 +1,7 @@
 /** Checks batches that carry their offsets and epochs already: what a follower fetched, what the raft leader made. */
+
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import { isBehindWideGap, RELATIVE_OFFSET_MAX } from './log-segment.ts';
 
@@ -11,7 +13,7 @@ export interface ReadyBatches {
   /** Exclusive; the log end when empty. */
   readonly nextOffset: Offset;
   readonly recordCount: number;
-  readonly maxTimestampMs: number;
+  readonly maxTimestampMs: Long;
 }
 
 export interface BadBatches {
@@ -37,7 +39,7 @@ export function checkReadyBatches(
   /** Where a segment would begin for them. */
   let segmentStart: Offset = logEndOffset;
   let recordCount = 0;
-  let maxTimestampMs = -1;
+  let maxTimestampMs: Long = -1;
   while (end + batch.RECORD_BATCH_OVERHEAD <= records.length) {
     const size = batch.sizeInBytes(records, end);
     if (size < batch.RECORD_BATCH_OVERHEAD || batch.magic(records, end) !== batch.CURRENT_MAGIC) {
@@ -65,7 +67,8 @@ export function checkReadyBatches(
     } else if (lastOffset - segmentStart > RELATIVE_OFFSET_MAX) break;
     nextOffset = batch.nextOffset(records, end);
     recordCount += batch.recordCount(records, end);
-    maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp(records, end));
+    const timestampMs = batch.maxTimestamp(records, end);
+    if (timestampMs > maxTimestampMs) maxTimestampMs = timestampMs;
     end += size;
   }
   const bytes = end === records.length ? records : records.subarray(0, end);

@@ -1,5 +1,7 @@
 /** Segments come and go: rolls at the end of a log, retention at its beginning; and the producer snapshots that go with them. */
+
 import type { Offset } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from './log-files.ts';
 import { rollJitterMs, snapshotOffsets } from './log-loader.ts';
 import { isBehindWideGap, LogSegment } from './log-segment.ts';
@@ -10,7 +12,7 @@ import { deletableSegmentCount } from './retention.ts';
 export function rollIfNeeded(
   log: LogState,
   sizeInBytes: number,
-  maxTimestampMs: number,
+  maxTimestampMs: Long,
   firstOffset: Offset,
   lastOffset: Offset,
   nowMs: number,

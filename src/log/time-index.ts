@@ -3,9 +3,11 @@
  * base offset; it says that no record up to this offset is younger than the timestamp. Timestamps ascend strictly. The
  * last entry of an inactive segment holds the segment's largest timestamp.
  */
+
 import type { Offset } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import type { FileSystem } from '../io/file-system.ts';
-import { readInt64, writeInt64 } from '../wire/int64.ts';
+import { readLong, writeInt64 } from '../wire/int64.ts';
 import { IndexFile } from './index-file.ts';
 import { type SegmentPlace, TIME_INDEX_SUFFIX } from './log-files.ts';
 import { CorruptIndexError } from './storage-error.ts';
@@ -23,10 +25,10 @@ export class TimeIndex extends IndexFile {
   }
 
   protected override check(entries: Buffer, count: number): void {
-    let timestampMs = Number.NEGATIVE_INFINITY;
+    let timestampMs: Long = Number.NEGATIVE_INFINITY;
     let offset = -1;
     for (let i = 0; i < count; i++) {
-      const nextTimestampMs = readInt64(entries, i * ENTRY_SIZE);
+      const nextTimestampMs = readLong(entries, i * ENTRY_SIZE);
       const nextOffset = entries.readInt32BE(i * ENTRY_SIZE + 8);
       if (nextTimestampMs <= timestampMs || nextOffset < offset || nextOffset < 0) {
         throw new CorruptIndexError(`${this.path}: entry ${i} does not ascend`);
@@ -42,7 +44,7 @@ export class TimeIndex extends IndexFile {
   }
 
   /** Does nothing when `timestampMs` is not above the last entry's (-1 when there is none). */
-  maybeAppend(timestampMs: number, offset: Offset): void {
+  maybeAppend(timestampMs: Long, offset: Offset): void {
     if (timestampMs <= this.lastTimestampMs()) return;
     const at = this.extend();
     const entries = this.loaded();
@@ -51,10 +53,10 @@ export class TimeIndex extends IndexFile {
   }
 
   /** The last entry, where the end of the file is enough to know it; else null. */
-  peekLast(): { timestampMs: number; offset: Offset } | null {
+  peekLast(): { timestampMs: Long; offset: Offset } | null {
     const entry = this.lastOfFile();
     if (entry === null) return null;
-    const timestampMs = readInt64(entry, 0);
+    const timestampMs = readLong(entry, 0);
     const relativeOffset = entry.readInt32BE(8);
     return timestampMs < 0 || relativeOffset < 0
       ? null
@@ -62,9 +64,9 @@ export class TimeIndex extends IndexFile {
   }
 
   /** -1 when there is no entry. */
-  lastTimestampMs(): number {
+  lastTimestampMs(): Long {
     const count = this.entryCount;
-    return count === 0 ? -1 : readInt64(this.loaded(), (count - 1) * ENTRY_SIZE);
+    return count === 0 ? -1 : readLong(this.loaded(), (count - 1) * ENTRY_SIZE);
   }
 
   /** The base offset when there is no entry. */
@@ -73,23 +75,23 @@ export class TimeIndex extends IndexFile {
     return count === 0 ? this.place.baseOffset : this.entry(count - 1).offset;
   }
 
-  entry(index: number): { timestampMs: number; offset: Offset } {
+  entry(index: number): { timestampMs: Long; offset: Offset } {
     const entries = this.loaded();
     return {
-      timestampMs: readInt64(entries, index * ENTRY_SIZE),
+      timestampMs: readLong(entries, index * ENTRY_SIZE),
       offset: this.place.baseOffset + entries.readInt32BE(index * ENTRY_SIZE + 8),
     };
   }
 
   /** An offset that no record at or above `timestampMs` precedes: the last entry's below it, or the base offset. */
-  lookup(timestampMs: number): Offset {
+  lookup(timestampMs: Long): Offset {
     const entries = this.loaded();
     let low = -1;
     let high = this.entryCount - 1;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       // Strictly below: a batch that holds the searched timestamp may end at the entry that has the same one.
-      if (readInt64(entries, middle * ENTRY_SIZE) < timestampMs) low = middle;
+      if (readLong(entries, middle * ENTRY_SIZE) < timestampMs) low = middle;
       else high = middle - 1;
     }
     return low < 0 ? this.place.baseOffset : this.entry(low).offset;

@@ -2,8 +2,10 @@
  * What the log has, as far as this replica goes by it: each batch, when it is loaded, fetched or appended, is told to the listener's
  * delivery, and what it says of the quorum counts at once, committed or not (KIP-853). What is cut from the log is taken back.
  */
+
 import { assert } from '../base/assert.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
+import { clampLong } from '../base/long.ts';
 import * as header from '../wire/records/record-batch.ts';
 import { batches, ensureValidBatch, readRecords } from '../wire/records/records.ts';
 import type { CommitDelivery } from './commit-delivery.ts';
@@ -75,7 +77,10 @@ export class EnteredBatches {
     const isControl = header.isControl(header.attributes(batch, 0));
     const change = isControl ? readQuorumChange(records) : {};
     const data = isControl ? [] : records.flatMap(({ value }) => (value === null ? [] : [value]));
-    const origin = { leaderEpoch: header.partitionLeaderEpoch(batch, 0), nowMs: header.maxTimestamp(batch, 0) };
+    const origin = {
+      leaderEpoch: header.partitionLeaderEpoch(batch, 0),
+      nowMs: clampLong(header.maxTimestamp(batch, 0)),
+    };
     this.#entered(batch, { origin, change, data });
   }
 

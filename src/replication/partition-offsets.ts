@@ -3,6 +3,7 @@
  */
 
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import type { Turns } from '../base/steps.ts';
 import { StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -26,7 +27,7 @@ export interface ListOffsetQuery {
   readonly topic: string;
   readonly partition: number;
   /** Milliseconds, or one of the above. */
-  readonly timestamp: number;
+  readonly timestamp: Long;
   readonly currentLeaderEpoch: LeaderEpoch;
   /** What the asker may see; `replica` sees all. */
   readonly visibility: 'uncommitted' | 'committed' | 'replica';
@@ -36,7 +37,7 @@ export interface ListOffsetQuery {
 /** An offset of -1 without an error: no such record. */
 export interface ListedOffset {
   readonly error: ErrorName;
-  readonly timestamp: number;
+  readonly timestamp: Long;
   readonly offset: Offset;
   readonly leaderEpoch: LeaderEpoch;
 }
@@ -101,7 +102,7 @@ export function listOffset(
 /** An error is this partition's alone: others of the request may lie in other directories. */
 async function findRecord(
   partition: Partition,
-  timestamp: number,
+  timestamp: Long,
   turns: Turns,
 ): Promise<TimestampOffset | null | ErrorName> {
   const { log } = partition;

@@ -209,6 +209,7 @@ function readSource(file: SourceFile, shape: FieldShape, version: number): strin
     const body = arrayDecoder(file, shape, 'a', version).join('\n');
     return file.inSteps ? `(yield* (function* () { ${body} return a; })())` : `(() => { ${body} return a; })()`;
   }
+  if (type.exact) return 'r.exactInt64()';
   return `r.${methodOf(type.kind, nullable, flexible)}()`;
 }
 

@@ -1,8 +1,11 @@
 /**
- * The only file that knows that an int64 has two halves. Everywhere else it is a `number`.
+ * The only file that knows that an int64 has two halves. Everywhere else it is a `number` or a `Long` (base/long.ts).
  *
- * Reading saturates at ±(2^53-1): a client's Long.MAX_VALUE still compares rightly. Writing takes safe integers only.
+ * `readInt64` saturates at ±(2^53-1), so a client's Long.MAX_VALUE still compares correctly with an offset or the clock.
+ * `readLong` is exact. Writing never rounds.
  */
+import { type Long, toLong } from '../base/long.ts';
+
 const TWO_32 = 4_294_967_296;
 /** High halves beyond these hold magnitudes of 2^53 and more. */
 const HIGH_MAX = 0x1f_ffff;
@@ -28,8 +31,22 @@ export function readInt64(buffer: Uint8Array, position: number): number {
   return Math.max(high * TWO_32 + low, Number.MIN_SAFE_INTEGER);
 }
 
-/** Throws RangeError when `value` is neither a safe integer nor INT64_MAX. */
-export function writeInt64(buffer: Uint8Array, position: number, value: number): void {
+export function readLong(buffer: Buffer, position: number): Long {
+  const value = readInt64(buffer, position);
+  return isSaturated(value) ? toLong(buffer.readBigInt64BE(position)) : value;
+}
+
+/** Whether a result of `readInt64` may stand for a value of greater magnitude. */
+export function isSaturated(value: number): boolean {
+  return Math.abs(value) >= Number.MAX_SAFE_INTEGER;
+}
+
+/** Throws RangeError for a number that is neither a safe integer nor INT64_MAX, and for a bigint of more than 64 bits. */
+export function writeInt64(buffer: Buffer, position: number, value: Long): void {
+  if (typeof value === 'bigint') {
+    buffer.writeBigInt64BE(value, position);
+    return;
+  }
   if (value === INT64_MAX) {
     buffer.fill(0xff, position, position + 8);
     buffer[position] = 0x7f;

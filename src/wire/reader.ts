@@ -1,5 +1,6 @@
+import type { Long } from '../base/long.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
-import { readInt64 } from './int64.ts';
+import { readInt64, readLong } from './int64.ts';
 import { WireError } from './wire-error.ts';
 
 /** No message of Kafka's comes near these; a listed deviation (docs/deviations.md). */
@@ -66,6 +67,10 @@ export class Reader {
 
   int64(): number {
     return readInt64(this.buffer, this.#take(8));
+  }
+
+  exactInt64(): Long {
+    return readLong(this.buffer, this.#take(8));
   }
 
   float64(): number {

@@ -7,6 +7,7 @@
  *
  * Versions are text as Kafka writes them: '3+', '0-12', '5', 'none'.
  */
+import type { Long } from '../base/long.ts';
 
 export type PrimitiveName =
   | 'bool'
@@ -24,7 +25,7 @@ export type PrimitiveName =
 
 /** `Value` is what decoding gives, `Input` what encoding takes; both exist only for the compiler. */
 export type Type<Value = unknown, Input = unknown> = (
-  | { readonly kind: PrimitiveName }
+  | { readonly kind: PrimitiveName; readonly exact?: true }
   | { readonly kind: 'array'; readonly element: Type }
   | { readonly kind: 'struct'; readonly name: string; readonly fields: Fields; readonly versions?: string }
 ) & { readonly __value?: Value; readonly __input?: Input };
@@ -85,6 +86,8 @@ export const int32: Type<number, number> = { kind: 'int32' };
 export const uint32: Type<number, number> = { kind: 'uint32' };
 /** A `number`: decoding saturates at ±(2^53-1), encoding asserts a safe integer. See int64.ts. */
 export const int64: Type<number, number> = { kind: 'int64' };
+/** The same bytes, decoded without saturation. See base/long.ts. */
+export const exactInt64: Type<Long, Long> = { kind: 'int64', exact: true };
 export const float64: Type<number, number> = { kind: 'float64' };
 export const string: Type<string, string> = { kind: 'string' };
 /** 22 characters of base64url, see base/uuid.ts. */

@@ -1,3 +1,4 @@
+import type { Long } from '../base/long.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { writeInt64 } from './int64.ts';
 import { WireError } from './wire-error.ts';
@@ -97,7 +98,7 @@ export class Writer {
     this.int32(value | 0);
   }
 
-  int64(value: number): void {
+  int64(value: Long): void {
     const p = this.#take(8);
     writeInt64(this.#chunk, p, value);
   }

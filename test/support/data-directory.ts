@@ -109,7 +109,8 @@ export function lastMetadataMs(fileSystem: MemoryFileSystem, path: string): numb
   let latest = 0;
   for (const name of fileSystem.list(folder).filter((each) => each.endsWith('.log'))) {
     const records = fileSystem.readFile(`${folder}/${name}`);
-    for (const { position } of batches(records)) latest = Math.max(latest, header.maxTimestamp(records, position));
+    for (const { position } of batches(records))
+      latest = Math.max(latest, Number(header.maxTimestamp(records, position)));
   }
   return latest;
 }

@@ -1,4 +1,5 @@
 // The JSON form that the golden vectors have: Kafka's own converter's, with bytes as base64 text.
+import { clampLong } from '../../src/base/long.ts';
 import { isDefault } from '../../src/wire/defaults.ts';
 import type { Field, Fields, MessageSchema, Type } from '../../src/wire/schema.ts';
 import { includesVersion } from '../../src/wire/versions.ts';
@@ -38,7 +39,7 @@ function valueToJson(type: Type, version: number, value: unknown): unknown {
     case 'records':
       return (value as Buffer).toString('base64');
     default:
-      return value;
+      return typeof value === 'bigint' ? clampLong(value) : value;
   }
 }
 

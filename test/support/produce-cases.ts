@@ -236,8 +236,8 @@ export function describeBatch(buffer: Buffer, position: number): GoldenBatch {
     partitionLeaderEpoch: header.partitionLeaderEpoch(buffer, position),
     ...(type === null ? {} : { codec: type }),
     timestampType: header.timestampType(attributes),
-    baseTimestamp: header.baseTimestamp(buffer, position),
-    maxTimestamp: header.maxTimestamp(buffer, position),
+    baseTimestamp: Number(header.baseTimestamp(buffer, position)),
+    maxTimestamp: Number(header.maxTimestamp(buffer, position)),
     producerId: header.producerId(buffer, position),
     producerEpoch: header.producerEpoch(buffer, position),
     baseSequence: header.baseSequence(buffer, position),
@@ -245,6 +245,6 @@ export function describeBatch(buffer: Buffer, position: number): GoldenBatch {
     transactional: header.isTransactional(attributes),
     control: header.isControl(attributes),
     count: header.recordCount(buffer, position),
-    ...(horizon === null ? {} : { deleteHorizonMs: horizon }),
+    ...(horizon === null ? {} : { deleteHorizonMs: Number(horizon) }),
   };
 }

@@ -3,7 +3,8 @@
  *
  * Every answer is a value: `error` is 'NONE' or the error of the whole group; nothing here rejects.
  */
-import type { Offset } from '../../base/flavor.ts';
+
+import type { Long } from '../../base/long.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { TransactionGuard } from '../partition-writer.ts';
@@ -150,7 +151,7 @@ export interface LeaveGroupResult {
 
 export interface OffsetToCommit {
   readonly partition: number;
-  readonly committedOffset: Offset;
+  readonly committedOffset: Long;
   /** -1 when unknown. */
   readonly committedLeaderEpoch: number;
   readonly metadata: string | null;
@@ -200,7 +201,7 @@ export interface OffsetCommitResult {
 export interface FetchedOffset {
   readonly partition: number;
   /** -1 when nothing is committed. */
-  readonly committedOffset: Offset;
+  readonly committedOffset: Long;
   readonly committedLeaderEpoch: number;
   readonly metadata: string;
   readonly error: ErrorName;

@@ -101,8 +101,6 @@ export class GroupOffsets {
     if (partition.metadata !== null && partition.metadata.length > this.#config.offsetMetadataSizeMax) {
       return 'OFFSET_METADATA_TOO_LARGE';
     }
-    // Decoding saturates there: the number that was meant is not known, and must not be stored as another one.
-    if (Math.abs(partition.committedOffset) >= Number.MAX_SAFE_INTEGER) return 'INVALID_COMMIT_OFFSET_SIZE';
     return 'NONE';
   }
 

@@ -4,7 +4,9 @@
  * Offsets that a transaction commits are pending until its marker is replayed, and then count only if no younger
  * ordinary commit has passed them (compaction may have brought them out of order otherwise).
  */
+
 import type { Offset } from '../../base/flavor.ts';
+import type { Long } from '../../base/long.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { RecordOrigin } from '../shard.ts';
@@ -13,7 +15,7 @@ import type { OffsetCommitRecord } from './group-records.ts';
 export interface CommittedOffset {
   /** Where the record stands in the log. */
   readonly recordOffset: Offset;
-  readonly committedOffset: Offset;
+  readonly committedOffset: Long;
   /** -1 when unknown. */
   readonly leaderEpoch: number;
   readonly metadata: string;

@@ -1,5 +1,6 @@
+import { addLongs, type Long } from '../../base/long.ts';
 import { crc32c } from '../crc32c.ts';
-import { readInt64, writeInt64 } from '../int64.ts';
+import { readInt64, readLong, writeInt64 } from '../int64.ts';
 
 /**
  * The header of a record batch of magic 2, read and patched in place. A batch is named by the buffer that holds it and the
@@ -115,28 +116,33 @@ export function nextOffset(buffer: Buffer, position: number): number {
 }
 
 /** Milliseconds; what record timestamps are relative to. Holds the delete horizon where `hasDeleteHorizon`. */
-export function baseTimestamp(buffer: Buffer, position: number): number {
-  return readInt64(buffer, position + BASE_TIMESTAMP_POSITION);
+export function baseTimestamp(buffer: Buffer, position: number): Long {
+  return readLong(buffer, position + BASE_TIMESTAMP_POSITION);
 }
 
-/** Of a record, from the batch's base timestamp and its own delta; saturates as `readInt64` does: some clients send nanoseconds. */
-export function timestampAt(baseTimestamp: number, delta: number): number {
-  return Math.min(baseTimestamp + delta, Number.MAX_SAFE_INTEGER);
+/** Of a record, from the batch's base timestamp and its own delta. It is exact because some clients send nanoseconds. */
+export function timestampAt(baseTimestamp: Long, delta: Long): Long {
+  return addLongs(baseTimestamp, delta);
 }
 
 /** Milliseconds; of every record, where the timestamp type is LogAppendTime. */
-export function maxTimestamp(buffer: Buffer, position: number): number {
-  return readInt64(buffer, position + MAX_TIMESTAMP_POSITION);
+export function maxTimestamp(buffer: Buffer, position: number): Long {
+  return readLong(buffer, position + MAX_TIMESTAMP_POSITION);
 }
 
 /** When the tombstones and markers of this batch may go (KIP-534), or null. */
-export function deleteHorizonMs(buffer: Buffer, position: number): number | null {
+export function deleteHorizonMs(buffer: Buffer, position: number): Long | null {
   return hasDeleteHorizon(attributes(buffer, position)) ? baseTimestamp(buffer, position) : null;
 }
 
 /** -1: none. */
 export function producerId(buffer: Buffer, position: number): number {
   return readInt64(buffer, position + PRODUCER_ID_POSITION);
+}
+
+/** For copying and for messages: `producerId` saturates. */
+export function exactProducerId(buffer: Buffer, position: number): Long {
+  return readLong(buffer, position + PRODUCER_ID_POSITION);
 }
 
 export function producerEpoch(buffer: Buffer, position: number): number {
@@ -225,15 +231,15 @@ export function setLastOffsetDelta(buffer: Buffer, position: number, value: numb
   writeInt32(buffer, position + LAST_OFFSET_DELTA_POSITION, value);
 }
 
-export function setBaseTimestamp(buffer: Buffer, position: number, value: number): void {
+export function setBaseTimestamp(buffer: Buffer, position: number, value: Long): void {
   writeInt64(buffer, position + BASE_TIMESTAMP_POSITION, value);
 }
 
-export function setMaxTimestamp(buffer: Buffer, position: number, value: number): void {
+export function setMaxTimestamp(buffer: Buffer, position: number, value: Long): void {
   writeInt64(buffer, position + MAX_TIMESTAMP_POSITION, value);
 }
 
-export function setProducerId(buffer: Buffer, position: number, value: number): void {
+export function setProducerId(buffer: Buffer, position: number, value: Long): void {
   writeInt64(buffer, position + PRODUCER_ID_POSITION, value);
 }
 

@@ -1,3 +1,4 @@
+import { type Long, toLong } from '../../base/long.ts';
 import { RecordError } from './record-error.ts';
 
 /**
@@ -11,7 +12,7 @@ import { RecordError } from './record-error.ts';
  * varint: zigzag, at most 5 bytes; varlong: zigzag, at most 10. Source: KIP-98.
  */
 export class RecordCursor {
-  timestampDelta = 0;
+  timestampDelta: Long = 0;
   offsetDelta = 0;
   /** Of the whole record with its length. */
   start = 0;
@@ -137,8 +138,7 @@ export class RecordCursor {
     throw invalid('a varint of more than 5 bytes');
   }
 
-  /** Saturates at ±(2^53-1). */
-  #varlong(end: number): number {
+  #varlong(end: number): Long {
     const buffer = this.#buffer;
     let at = this.#at;
     let value = 0;
@@ -157,7 +157,7 @@ export class RecordCursor {
   }
 
   /** 8 to 10 bytes: more than a double holds. */
-  #longVarlong(end: number): number {
+  #longVarlong(end: number): Long {
     let value = 0n;
     for (let count = 0n; count < 10n; count++) {
       if (this.#at >= end) throw invalid('a record is cut');
@@ -165,10 +165,7 @@ export class RecordCursor {
       value |= BigInt(byte & 0x7f) << (7n * count);
       if (byte < 0x80) {
         const bits = BigInt.asUintN(64, value);
-        const signed = bits & 1n ? -(bits >> 1n) - 1n : bits >> 1n;
-        if (signed > BigInt(Number.MAX_SAFE_INTEGER)) return Number.MAX_SAFE_INTEGER;
-        if (signed < BigInt(Number.MIN_SAFE_INTEGER)) return Number.MIN_SAFE_INTEGER;
-        return Number(signed);
+        return toLong(bits & 1n ? -(bits >> 1n) - 1n : bits >> 1n);
       }
     }
     throw invalid('a varlong of more than 10 bytes');

@@ -1,3 +1,4 @@
+import type { Long } from '../../base/long.ts';
 import { compress } from './compression.ts';
 import * as header from './record-batch.ts';
 
@@ -12,9 +13,9 @@ export interface BatchHeader {
   readonly compressionLevel: number | null;
   readonly timestampType: header.TimestampType;
   /** What the written timestamp deltas are relative to; the delete horizon where `hasDeleteHorizon`. */
-  readonly baseTimestamp: number;
-  readonly maxTimestamp: number;
-  readonly producerId: number;
+  readonly baseTimestamp: Long;
+  readonly maxTimestamp: Long;
+  readonly producerId: Long;
   readonly producerEpoch: number;
   readonly baseSequence: number;
   readonly transactional: boolean;
@@ -38,7 +39,7 @@ export class RecordWriter {
   }
 
   append(
-    timestampDelta: number,
+    timestampDelta: Long,
     offsetDelta: number,
     key: Buffer | null,
     value: Buffer | null,
@@ -63,7 +64,7 @@ export class RecordWriter {
   }
 
   /** A record whose key, value and headers are taken over as the bytes `source[start, end)` (`RecordCursor.keyLengthPosition`). */
-  appendEncoded(timestampDelta: number, offsetDelta: number, source: Buffer, start: number, end: number): void {
+  appendEncoded(timestampDelta: Long, offsetDelta: number, source: Buffer, start: number, end: number): void {
     this.#begin(1 + varlongSize(timestampDelta) + varintSize(offsetDelta) + end - start, timestampDelta, offsetDelta);
     source.copy(this.#buffer, this.#position, start, end);
     this.#position += end - start;
@@ -103,7 +104,7 @@ export class RecordWriter {
     return batch;
   }
 
-  #begin(size: number, timestampDelta: number, offsetDelta: number): void {
+  #begin(size: number, timestampDelta: Long, offsetDelta: number): void {
     const needed = this.#position + varintSize(size) + size;
     if (needed > this.#buffer.length) {
       const grown = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2));
@@ -137,8 +138,8 @@ export class RecordWriter {
     this.#buffer[this.#position++] = rest;
   }
 
-  #varlong(value: number): void {
-    if (value >= -0x4000_0000 && value < 0x4000_0000) {
+  #varlong(value: Long): void {
+    if (typeof value === 'number' && value >= -0x4000_0000 && value < 0x4000_0000) {
       this.#varint(value);
       return;
     }
@@ -151,7 +152,7 @@ export class RecordWriter {
   }
 }
 
-function zigzag(value: number): bigint {
+function zigzag(value: Long): bigint {
   const wide = BigInt(value);
   return wide >= 0n ? wide << 1n : (-wide << 1n) - 1n;
 }
@@ -166,8 +167,8 @@ function varintSize(value: number): number {
   return Math.ceil((32 - Math.clz32(rest | 1)) / 7);
 }
 
-function varlongSize(value: number): number {
-  if (value >= -0x4000_0000 && value < 0x4000_0000) return varintSize(value);
+function varlongSize(value: Long): number {
+  if (typeof value === 'number' && value >= -0x4000_0000 && value < 0x4000_0000) return varintSize(value);
   let size = 1;
   for (let rest = zigzag(value); rest >= 0x80n; rest >>= 7n) size++;
   return size;

@@ -1,3 +1,4 @@
+import { type Long, subtractLongs } from '../../base/long.ts';
 import type { Steps } from '../../base/steps.ts';
 import { DECOMPRESSED_SIZE_MAX, decompress } from './compression.ts';
 import * as header from './record-batch.ts';
@@ -16,7 +17,7 @@ export interface RecordHeader {
 
 export interface Record {
   readonly offset: number;
-  readonly timestamp: number;
+  readonly timestamp: Long;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly headers: readonly RecordHeader[];
@@ -156,7 +157,7 @@ export function readRecords(batch: Buffer): Record[] {
 
 export interface RecordInput {
   /** Milliseconds; `nowMs` of the batch when absent. */
-  readonly timestamp?: number;
+  readonly timestamp?: Long;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly headers?: readonly RecordHeader[];
@@ -178,11 +179,11 @@ export interface BatchOptions {
   readonly transactional?: boolean;
   readonly control?: boolean;
   /** KIP-534; record timestamps are then stored relative to it. */
-  readonly deleteHorizonMs?: number;
+  readonly deleteHorizonMs?: Long;
   /** Inclusive; where the batch covers more offsets than its records have. */
   readonly lastOffset?: number;
   /** Where it is not the greatest of the records': compaction keeps it. */
-  readonly maxTimestamp?: number;
+  readonly maxTimestamp?: Long;
   readonly nowMs: number;
   /** None: a batch that compaction has emptied; `lastOffset` and `maxTimestamp` say what it covered. */
   readonly records: readonly RecordInput[];
@@ -209,10 +210,10 @@ export function* buildBatchInSteps(options: BatchOptions, recordsPerStep: number
 interface BatchBuilding {
   readonly writer: RecordWriter;
   readonly baseOffset: number;
-  readonly baseTimestamp: number;
+  readonly baseTimestamp: Long;
   /** Of the records written so far. */
   lastOffset: number;
-  maxTimestamp: number;
+  maxTimestamp: Long;
 }
 
 function beginBatch(options: BatchOptions): BatchBuilding {
@@ -240,7 +241,7 @@ function appendRecords(building: BatchBuilding, { records, nowMs }: BatchOptions
     const timestamp = record.timestamp ?? nowMs;
     if (timestamp > maxTimestamp) maxTimestamp = timestamp;
     writer.append(
-      timestamp - baseTimestamp,
+      subtractLongs(timestamp, baseTimestamp),
       lastOffset - baseOffset,
       record.key,
       record.value,

@@ -1,4 +1,4 @@
-import { array, field, int16, int32, int64, message, string, struct, type ValueOf } from '../schema.ts';
+import { array, exactInt64, field, int16, int32, int64, message, string, struct, type ValueOf } from '../schema.ts';
 
 export const describeProducersRequest = message({
   name: 'DescribeProducersRequest',
@@ -46,7 +46,7 @@ export const describeProducersResponse = message({
                       producerId: field(int64, '0+', { entityType: 'producerId' }),
                       producerEpoch: field(int32, '0+'),
                       lastSequence: field(int32, '0+', { default: -1 }),
-                      lastTimestamp: field(int64, '0+', { default: -1 }),
+                      lastTimestamp: field(exactInt64, '0+', { default: -1 }),
                       coordinatorEpoch: field(int32, '0+'),
                       currentTxnStartOffset: field(int64, '0+', { default: -1 }),
                     }),

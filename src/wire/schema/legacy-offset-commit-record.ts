@@ -1,4 +1,4 @@
-import { field, int32, int64, message, string, type ValueOf } from '../schema.ts';
+import { exactInt64, field, int32, int64, message, string, type ValueOf } from '../schema.ts';
 
 export const legacyOffsetCommitKey = message({
   name: 'LegacyOffsetCommitKey',
@@ -22,7 +22,7 @@ export const legacyOffsetCommitValue = message({
   versions: '0',
   flexibleVersions: 'none',
   fields: () => ({
-    offset: field(int64, '0'),
+    offset: field(exactInt64, '0'),
     metadata: field(string, '0'),
     commitTimestamp: field(int64, '0'),
   }),

@@ -1,4 +1,16 @@
-import { array, field, int8, int16, int32, int64, message, string, struct, type ValueOf } from '../schema.ts';
+import {
+  array,
+  exactInt64,
+  field,
+  int8,
+  int16,
+  int32,
+  int64,
+  message,
+  string,
+  struct,
+  type ValueOf,
+} from '../schema.ts';
 
 export const listOffsetsRequest = message({
   name: 'ListOffsetsRequest',
@@ -19,7 +31,7 @@ export const listOffsetsRequest = message({
               struct('ListOffsetsPartition', {
                 partitionIndex: field(int32, '0+'),
                 currentLeaderEpoch: field(int32, '4+', { default: -1, ignorable: true }),
-                timestamp: field(int64, '0+'),
+                timestamp: field(exactInt64, '0+'),
               }),
             ),
             '0+',
@@ -51,7 +63,7 @@ export const listOffsetsResponse = message({
               struct('ListOffsetsPartitionResponse', {
                 partitionIndex: field(int32, '0+'),
                 errorCode: field(int16, '0+'),
-                timestamp: field(int64, '1+', { default: -1 }),
+                timestamp: field(exactInt64, '1+', { default: -1 }),
                 offset: field(int64, '1+', { default: -1 }),
                 leaderEpoch: field(int32, '4+', { default: -1 }),
               }),

@@ -1,4 +1,4 @@
-import { field, int32, int64, message, string, uuid, type ValueOf } from '../schema.ts';
+import { exactInt64, field, int32, int64, message, string, uuid, type ValueOf } from '../schema.ts';
 
 export const offsetCommitKey = message({
   name: 'OffsetCommitKey',
@@ -22,7 +22,7 @@ export const offsetCommitValue = message({
   versions: '0-4',
   flexibleVersions: '4+',
   fields: () => ({
-    offset: field(int64, '0+'),
+    offset: field(exactInt64, '0+'),
     leaderEpoch: field(int32, '3+', { default: -1, ignorable: true }),
     metadata: field(string, '0+'),
     commitTimestamp: field(int64, '0+'),

@@ -1,4 +1,16 @@
-import { array, field, int16, int32, int64, message, string, struct, uuid, type ValueOf } from '../schema.ts';
+import {
+  array,
+  exactInt64,
+  field,
+  int16,
+  int32,
+  int64,
+  message,
+  string,
+  struct,
+  uuid,
+  type ValueOf,
+} from '../schema.ts';
 
 export const offsetCommitRequest = message({
   name: 'OffsetCommitRequest',
@@ -22,7 +34,7 @@ export const offsetCommitRequest = message({
             array(
               struct('OffsetCommitRequestPartition', {
                 partitionIndex: field(int32, '0+'),
-                committedOffset: field(int64, '0+'),
+                committedOffset: field(exactInt64, '0+'),
                 committedLeaderEpoch: field(int32, '6+', { default: -1, ignorable: true }),
                 committedMetadata: field(string, '0+', { nullable: '0+' }),
               }),

@@ -1,4 +1,16 @@
-import { array, bool, field, int16, int32, int64, message, string, struct, uuid, type ValueOf } from '../schema.ts';
+import {
+  array,
+  bool,
+  exactInt64,
+  field,
+  int16,
+  int32,
+  message,
+  string,
+  struct,
+  uuid,
+  type ValueOf,
+} from '../schema.ts';
 
 export const offsetFetchRequest = message({
   name: 'OffsetFetchRequest',
@@ -62,7 +74,7 @@ export const offsetFetchResponse = message({
             array(
               struct('OffsetFetchResponsePartition', {
                 partitionIndex: field(int32, '0-7'),
-                committedOffset: field(int64, '0-7'),
+                committedOffset: field(exactInt64, '0-7'),
                 committedLeaderEpoch: field(int32, '5-7', { default: -1, ignorable: true }),
                 metadata: field(string, '0-7', { nullable: '0-7' }),
                 errorCode: field(int16, '0-7'),
@@ -88,7 +100,7 @@ export const offsetFetchResponse = message({
                   array(
                     struct('OffsetFetchResponsePartitions', {
                       partitionIndex: field(int32, '8+'),
-                      committedOffset: field(int64, '8+'),
+                      committedOffset: field(exactInt64, '8+'),
                       committedLeaderEpoch: field(int32, '8+', { default: -1, ignorable: true }),
                       metadata: field(string, '8+', { nullable: '8+' }),
                       errorCode: field(int16, '8+'),

@@ -1,4 +1,17 @@
-import { array, field, int16, int32, int64, message, records, string, struct, uuid, type ValueOf } from '../schema.ts';
+import {
+  array,
+  exactInt64,
+  field,
+  int16,
+  int32,
+  int64,
+  message,
+  records,
+  string,
+  struct,
+  uuid,
+  type ValueOf,
+} from '../schema.ts';
 
 export const produceRequest = message({
   name: 'ProduceRequest',
@@ -52,7 +65,7 @@ export const produceResponse = message({
                 index: field(int32, '0+'),
                 errorCode: field(int16, '0+'),
                 baseOffset: field(int64, '0+'),
-                logAppendTimeMs: field(int64, '2+', { default: -1, ignorable: true }),
+                logAppendTimeMs: field(exactInt64, '2+', { default: -1, ignorable: true }),
                 logStartOffset: field(int64, '5+', { default: -1, ignorable: true }),
                 recordErrors: field(
                   array(

@@ -1,4 +1,4 @@
-import { array, field, int16, int32, int64, message, struct, uint32, type ValueOf } from '../schema.ts';
+import { array, exactInt64, field, int16, int32, int64, message, struct, uint32, type ValueOf } from '../schema.ts';
 
 export const producerSnapshot = message({
   name: 'ProducerSnapshot',
@@ -15,7 +15,7 @@ export const producerSnapshot = message({
           lastSequence: field(int32, '1'),
           lastOffset: field(int64, '1'),
           offsetDelta: field(int32, '1'),
-          timestamp: field(int64, '1'),
+          timestamp: field(exactInt64, '1'),
           coordinatorEpoch: field(int32, '1'),
           currentTxnFirstOffset: field(int64, '1'),
         }),

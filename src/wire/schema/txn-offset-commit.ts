@@ -1,4 +1,4 @@
-import { array, field, int16, int32, int64, message, string, struct, type ValueOf } from '../schema.ts';
+import { array, exactInt64, field, int16, int32, int64, message, string, struct, type ValueOf } from '../schema.ts';
 
 export const txnOffsetCommitRequest = message({
   name: 'TxnOffsetCommitRequest',
@@ -23,7 +23,7 @@ export const txnOffsetCommitRequest = message({
             array(
               struct('TxnOffsetCommitRequestPartition', {
                 partitionIndex: field(int32, '0+'),
-                committedOffset: field(int64, '0+'),
+                committedOffset: field(exactInt64, '0+'),
                 committedLeaderEpoch: field(int32, '2+', { default: -1, ignorable: true }),
                 committedMetadata: field(string, '0+', { nullable: '0+' }),
               }),

@@ -74,5 +74,5 @@ export async function committedOffset(client: Client, group: string, partition: 
       return found.topics[0]?.partitions[0]?.errorCode;
     },
   );
-  return answer.groups[0]?.topics[0]?.partitions[0]?.committedOffset ?? -1;
+  return Number(answer.groups[0]?.topics[0]?.partitions[0]?.committedOffset ?? -1);
 }

@@ -7,6 +7,7 @@
  *   one in which it had it already (KIP-1251);
  * - a committed offset never falls.
  */
+import type { Long } from '../../../src/base/long.ts';
 import {
   decodeCoordinatorKey,
   decodeCoordinatorValue,
@@ -107,13 +108,13 @@ export class GroupWatch {
     this.#members.set(memberId, { memberEpoch, partitions });
   }
 
-  #committed(partition: number, { offset, metadata }: { readonly offset: number; readonly metadata: string }): void {
+  #committed(partition: number, { offset, metadata }: { readonly offset: Long; readonly metadata: string }): void {
     const { memberId, generation } = readCommitter(metadata);
     const before = this.#offsets.get(partition) ?? -1;
     if (offset < before) {
       this.#violated(`the offset of ${partition} falls from ${before} to ${offset}, by ${memberId} in ${generation}`);
     }
-    this.#offsets.set(partition, offset);
+    this.#offsets.set(partition, Number(offset));
     const wrong =
       this.#generation === null ? this.#wrongEpoch(memberId, partition, generation) : this.#wrongGeneration(generation);
     if (wrong !== null) this.#violated(`a commit of ${memberId} for ${partition} in ${generation} is taken: ${wrong}`);

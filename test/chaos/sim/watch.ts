@@ -290,7 +290,7 @@ export class Watch {
     if (topic !== TOPIC) return;
     const name = `${group}/${partition}`;
     const offsets = this.#offsets.get(name) ?? new Set();
-    this.#offsets.set(name, offsets.add(decodeCoordinatorValue(offsetCommitValue, value).value.offset));
+    this.#offsets.set(name, offsets.add(Number(decodeCoordinatorValue(offsetCommitValue, value).value.offset)));
   }
 
   #checkCommits(): void {

@@ -2,10 +2,12 @@
  * Produce requests whose answers an official broker gave (test/golden/README.md), through the handler down to a log on
  * the in-memory file system, with a transaction coordinator beside it. Null records are a listed deviation.
  */
+
 import { describe, expect, test } from 'vitest';
 import { produceHandler } from '../../../src/apis/produce.ts';
 import { ProduceVerification } from '../../../src/apis/produce-verification.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
+import { LONG_MAX, toLong } from '../../../src/base/long.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
@@ -95,8 +97,10 @@ function configFrom(configs: Readonly<Record<string, string>>): LogConfig {
     compressionType: (configs['compression.type'] ?? 'producer') as LogConfig['compressionType'], // from a golden file
     maxMessageBytes: number('max.message.bytes', logConfig.maxMessageBytes),
     messageTimestampType: configs['message.timestamp.type'] === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime',
-    messageTimestampBeforeMaxMs: number('message.timestamp.before.max.ms', logConfig.messageTimestampBeforeMaxMs),
-    messageTimestampAfterMaxMs: number('message.timestamp.after.max.ms', logConfig.messageTimestampAfterMaxMs),
+    messageTimestampBeforeMaxMs: toLong(BigInt(configs['message.timestamp.before.max.ms'] ?? LONG_MAX)),
+    messageTimestampAfterMaxMs: toLong(
+      BigInt(configs['message.timestamp.after.max.ms'] ?? logConfig.messageTimestampAfterMaxMs),
+    ),
     retentionMs: number('retention.ms', logConfig.retentionMs),
   };
 }

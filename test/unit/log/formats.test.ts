@@ -1,8 +1,10 @@
 // docs/formats.md and the code agree: files are written as the page's tables say and read by the code; the page's examples are what the
 // code writes.
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import type { Long } from '../../../src/base/long.ts';
 import {
   readLeaderEpochCheckpoint,
   readOffsetCheckpoint,
@@ -108,7 +110,7 @@ describe('docs/formats.md', () => {
     expect(sizeOf(fields)).toBe(batch.RECORD_BATCH_OVERHEAD);
     const values = Object.fromEntries(fields.map(({ name }, index) => [name, 100 + index]));
     const bytes = written(fields, values);
-    const readers: { [field: string]: (buffer: Buffer, position: number) => number } = {
+    const readers: { [field: string]: (buffer: Buffer, position: number) => Long } = {
       ...{ baseOffset: batch.baseOffset, batchLength: batch.batchLength, magic: batch.magic, crc: batch.crc },
       ...{ partitionLeaderEpoch: batch.partitionLeaderEpoch, attributes: batch.attributes },
       ...{ lastOffsetDelta: batch.lastOffsetDelta, baseTimestamp: batch.baseTimestamp },

@@ -21,7 +21,7 @@ function official(path: string, deleteRetentionMs: number): { files: Map<string,
     if (!name.endsWith('.log')) continue;
     for (let at = 0; at < bytes.length; at += header.sizeInBytes(bytes, at)) {
       const horizonMs = header.deleteHorizonMs(bytes, at);
-      if (horizonMs !== null) cleanedMs = horizonMs - deleteRetentionMs;
+      if (horizonMs !== null) cleanedMs = Number(horizonMs) - deleteRetentionMs;
     }
   }
   return { files, cleanedMs };

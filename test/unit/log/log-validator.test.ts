@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { LONG_MAX, toLong } from '../../../src/base/long.ts';
 import {
   type InvalidBatch,
   type ValidationOptions,
@@ -28,7 +29,7 @@ function options(overrides: Partial<ValidationOptions> = {}): ValidationOptions 
     compressionType: 'producer',
     compressionLevels: { gzip: -1, lz4: 9, zstd: 3 },
     timestampType: 'CreateTime',
-    timestampBeforeMaxMs: 2 ** 63,
+    timestampBeforeMaxMs: LONG_MAX,
     timestampAfterMaxMs: HOUR_MS,
     maxMessageBytes: 1_048_588,
     partitionLeaderEpoch: 0,
@@ -86,8 +87,8 @@ function optionsOf(topic: string, config: { readonly [config: string]: string })
     // The cases have valid values.
     compressionType: (config['compression.type'] ?? 'producer') as ValidationOptions['compressionType'],
     timestampType: config['message.timestamp.type'] === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime',
-    timestampBeforeMaxMs: number('message.timestamp.before.max.ms', 2 ** 63),
-    timestampAfterMaxMs: number('message.timestamp.after.max.ms', HOUR_MS),
+    timestampBeforeMaxMs: toLong(BigInt(config['message.timestamp.before.max.ms'] ?? LONG_MAX)),
+    timestampAfterMaxMs: toLong(BigInt(config['message.timestamp.after.max.ms'] ?? HOUR_MS)),
     maxMessageBytes: number('max.message.bytes', 1_048_588),
   });
 }
@@ -247,7 +248,7 @@ describe('validateAndAssignOffsets', () => {
       header.updateCrc(batch, 0);
       return batch;
     };
-    const anyTime = { timestampAfterMaxMs: 2 ** 63 };
+    const anyTime = { timestampAfterMaxMs: LONG_MAX };
     const expected = sent();
     header.setPartitionLeaderEpoch(expected, 0, 0);
     expect(validateAndAssignOffsets(sent(), 0, nowMs, options(anyTime))).toMatchObject({
@@ -255,7 +256,8 @@ describe('validateAndAssignOffsets', () => {
       records: expected,
     });
     const recompressed = validateAndAssignOffsets(sent(), 0, nowMs, options({ ...anyTime, compressionType: 'gzip' }));
-    expect(recompressed).toMatchObject({ kind: 'invalid', error: 'INVALID_RECORD' });
+    if (recompressed.kind !== 'valid') throw new Error(recompressed.reason);
+    expect(readRecords(recompressed.records)).toEqual(readRecords(expected));
   });
 
   test('the compression level of the topic is used', () => {

@@ -2,6 +2,7 @@
  * Each setting of a log is changed while the log is open: by its topic's config, and by the broker's own setting of that name, for
  * this broker and as the default of the cluster. What the log does before and after tells that the change was noticed.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { type TopicConfigName, topicConfigSynonyms } from '../../../src/config/topic-configs.ts';
 import { InlineCompaction } from '../../../src/log/inline-compaction.ts';
@@ -197,7 +198,7 @@ const rows: readonly Row[] = [
       await send(scene, { records: [{ timestamp: scene.time.nowMs(), key, value: null }] });
       scene.log.roll();
       await letClean(scene.time);
-      return batch.deleteHorizonMs((await readBatches(scene.log)).at(-1)!, 0)! - scene.time.nowMs();
+      return Number(batch.deleteHorizonMs((await readBatches(scene.log)).at(-1)!, 0)) - scene.time.nowMs();
     },
   },
   {
@@ -359,7 +360,7 @@ test('each setting of a log is in the table above', async () => {
     settings.set('the topic', name, to);
     const after = settings.current;
     for (const field of Object.keys(config) as (keyof LogConfig)[]) {
-      if (JSON.stringify(before[field]) !== JSON.stringify(after[field])) fields.add(field);
+      if (!isDeepStrictEqual(before[field], after[field])) fields.add(field);
     }
   }
   // Of the partition's leader and of elections, not of the log.

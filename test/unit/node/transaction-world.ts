@@ -277,7 +277,7 @@ export class World {
     const { error, topics: found } = await this.groups.fetchOffsets(asked);
     const fetched = found[0]?.partitions[0];
     if (error !== 'NONE' || fetched === undefined) return error;
-    return fetched.error === 'NONE' ? fetched.committedOffset : fetched.error;
+    return fetched.error === 'NONE' ? Number(fetched.committedOffset) : fetched.error;
   }
 
   state(transactionalId: string): string {

@@ -284,7 +284,9 @@ export class FakeLog implements ReplicaLog {
   }
 
   async maxTimestampOffset(): Promise<TimestampOffset | null> {
-    const [first] = [...this.#batches].sort((a, b) => maxTimestamp(b.bytes, 0) - maxTimestamp(a.bytes, 0));
+    const [first] = [...this.#batches].sort(
+      (a, b) => Number(maxTimestamp(b.bytes, 0)) - Number(maxTimestamp(a.bytes, 0)),
+    );
     return first === undefined ? null : this.#timeOf(first);
   }
 

@@ -17,6 +17,13 @@ interface Vector {
   unknownTags?: { tag: number; hex: string }[];
 }
 
+/** The values beyond ±(2^53-1) of fields that are decoded exactly. */
+function bigintsIn(value: unknown): bigint[] {
+  if (typeof value === 'bigint') return [value];
+  if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return [];
+  return Object.values(value).flatMap(bigintsIn);
+}
+
 interface Frame {
   name: string;
   type: 'request' | 'response';
@@ -48,6 +55,7 @@ describe('golden vectors of the official classes', () => {
       const unknown = vector.unknownTags?.map(({ tag, hex }) => ({ tag, data: Buffer.from(hex, 'hex') }));
       expect(value.unknownTaggedFields, label).toEqual(unknown);
       const saturated = JSON.stringify(saturateInt64s(vector.json)) !== JSON.stringify(vector.json);
+      for (const exact of bigintsIn(value)) expect(JSON.stringify(vector.json), label).toContain(`"${exact}"`);
       if (saturated) continue; // its exact bytes are what the number policy gives up
       expect(encode(schema, vector.version, value).toString('hex'), label).toBe(vector.hex);
       const fromJson = { ...messageFromJson(schema, vector.version, vector.json), unknownTaggedFields: unknown };

@@ -153,7 +153,7 @@ describe('committing', () => {
 
   test.each([
     ['metadata that is too long', { metadata: 'x'.repeat(4097) }, 'OFFSET_METADATA_TOO_LARGE'],
-    ['an offset that a number cannot hold', { committedOffset: Number.MAX_SAFE_INTEGER }, 'INVALID_COMMIT_OFFSET_SIZE'],
+    ['an offset that a number cannot hold, as Kafka does', { committedOffset: 2n ** 63n - 1n }, 'NONE'],
     ['a negative offset, as Kafka does', { committedOffset: -7 }, 'NONE'],
   ])('answers %s', (_name, offset, error) => {
     const f = new ShardFixture();

@@ -132,7 +132,7 @@ const commands: Commands<Fixture, OffsetCommand> = {
     })),
     'a stranger': commit(({ generation }) => ({ memberId: 'x', generationIdOrMemberEpoch: generation })),
     'a generation without member': commit(({ generation }) => ({ generationIdOrMemberEpoch: generation })),
-    'offsets that cannot be, and one below zero': commit(({ memberId, generation }) => ({
+    'a huge offset, too much metadata, and an offset below zero': commit(({ memberId, generation }) => ({
       memberId: memberId === 'stranger' ? '' : memberId,
       generationIdOrMemberEpoch: memberId === 'stranger' ? -1 : generation,
       topics: topics(

@@ -157,6 +157,6 @@ describe('who may commit in a transaction (KIP-447)', () => {
     expect(await commit(fixture, 1, { memberId, generationId: generationId + 1 })).toBe('ILLEGAL_GENERATION');
     expect(await commit(fixture, 1, { memberId: 'other', generationId })).toBe('UNKNOWN_MEMBER_ID');
     expect(await commit(fixture, 1, { groupId: '' })).toBe('INVALID_GROUP_ID');
-    expect(await commit(fixture, 2 ** 53)).toBe('INVALID_COMMIT_OFFSET_SIZE');
+    expect(await commit(fixture, Number.MAX_SAFE_INTEGER)).toBe('NONE');
   });
 });
