@@ -114,6 +114,11 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./offsets.ts')).benchOffsets(options),
     isLong: true,
   },
+  stalls: {
+    title: 'stalls: the longest wait of a second client during long work (not part of all)',
+    run: async (options) => (await import('./stalls.ts')).benchStalls(options),
+    isLong: true,
+  },
   transactions: {
     title: 'transactions: of 100 records each, by the official client, beside Apache Kafka',
     run: async (options) => (await import('./transactions.ts')).benchTransactions(options),

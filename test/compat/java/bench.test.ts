@@ -67,6 +67,7 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('benches beside Apache Kafka
     'log',
     'failover',
     'cluster-partitions',
+    'stalls',
   ])('%s runs', { timeout: 600_000 }, async (name) => {
     const rows = await smokeRows(name, '--alone');
     expect(rows).not.toEqual([]);
