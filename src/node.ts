@@ -27,6 +27,7 @@ import { ignoresCase } from './log/folder-claim.ts';
 import { InlineCompaction } from './log/inline-compaction.ts';
 import { LogDirectories, type OfflineDirectory } from './log/log-directories.ts';
 import { LogDirectory, type LogDirectoryOptions } from './log/log-directory.ts';
+import type { MemoryLimit } from './log/memory-limit.ts';
 import type { PartitionLog } from './log/partition-log.ts';
 import { StorageError } from './log/storage-error.ts';
 import { METADATA_VERSION, supportedFeatures } from './metadata/features.ts';
@@ -43,6 +44,7 @@ import { ControllerChannel } from './node/controller-channel.ts';
 import { ControllerDuties } from './node/controller-duties.ts';
 import { DirectoryReports } from './node/directory-reports.ts';
 import { DispatchGate } from './node/dispatch-gate.ts';
+import { newMemoryFileSystem, newMemoryLimit } from './node/ephemeral-storage.ts';
 import type { FormatOptions } from './node/format.ts';
 import { LoggerLevelTable, leveledLogger } from './node/leveled-logger.ts';
 import { MetadataQuorum, type RegistrationTime } from './node/metadata-quorum.ts';
@@ -89,6 +91,7 @@ export class Node {
   readonly #longWorkTurns: TurnBudget;
   readonly #platform: Platform;
   readonly #fileSystem: FileSystem;
+  readonly #memoryLimit: MemoryLimit | undefined;
   readonly #monitoring: Monitoring;
   readonly #requestMonitor: RequestMonitor;
   readonly #clientQuotas: ClientQuotas;
@@ -134,9 +137,12 @@ export class Node {
     this.nodeId = config.nodeId;
     this.ephemeral = options.ephemeral;
     this.dataDirectories = [...new Set(config.logDirs.map((directory) => this.#absolute(directory)))];
-    this.#fileSystem =
-      options.fileSystem ??
-      (options.ephemeral ? new MemoryFileSystem({ nowMs: () => platform.clock.nowMs() }) : platform.fileSystem);
+    this.#fileSystem = options.fileSystem ?? (options.ephemeral ? newMemoryFileSystem(platform) : platform.fileSystem);
+    if (options.ephemeral && this.#fileSystem instanceof MemoryFileSystem) {
+      const memory = this.#fileSystem;
+      this.#memoryLimit = newMemoryLimit(memory, config, this.#logger.child('log'));
+      if (options.fileSystem === undefined) this.#started.push({ name: 'memory', stop: () => memory.clear() });
+    }
     this.#monitoring = new Monitoring({
       endpoint: config.metricsEndpoint,
       nodeId: config.nodeId,
@@ -397,6 +403,7 @@ export class Node {
       tailCacheBytesMax: TAIL_CACHE_BYTES_MAX,
       tailCacheBytesMaxPerLog: TAIL_CACHE_BYTES_MAX_PER_LOG,
       openFilesMax: OPEN_FILES_MAX,
+      memoryLimit: this.#memoryLimit,
       endOfTurn: together(this.#platform.nextTurn),
       hasDiskBacklog: this.#fileSystem === this.#platform.fileSystem ? this.#platform.hasDiskBacklog : undefined,
       ...(hasThreads(this.#fileSystem)

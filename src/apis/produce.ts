@@ -30,6 +30,8 @@ import { RejectedFirstBatches } from './rejected-first-batches.ts';
 import { rejectAllIfOneIsTooLarge, rewindsWholeRequest } from './whole-request-rewind.ts';
 
 export interface ProduceServices {
+  /** Why the broker has no room for records now; null or absent if it has. */
+  readonly produceRefusal?: () => string | null;
   readonly partitions: Pick<HostedPartitions, 'append'>;
   readonly verification: Pick<ProduceVerification, 'verify'>;
   readonly metadata: MetadataView;
@@ -124,7 +126,13 @@ function append(
 ): Appended[] | Promise<Appended[]> {
   const { connection } = context;
   const rewinds = rewindsWholeRequest(context.apiVersion);
-  const entries = rewinds ? rejectAllIfOneIsTooLarge(verified) : firstBatches.screen(connection, verified);
+  const screened = rewinds ? rejectAllIfOneIsTooLarge(verified) : firstBatches.screen(connection, verified);
+  // Decided once for the whole request: see `rewindsWholeRequest`.
+  const message = services.produceRefusal?.() ?? null;
+  const entries: readonly AppendEntry[] =
+    message === null
+      ? screened
+      : screened.map((entry) => ({ ...entry, rejection: { error: 'KAFKA_STORAGE_ERROR', message } }));
   const appendSome = (some: Iterable<AppendEntry>): Appended =>
     services.partitions.append({
       acks: request.acks,

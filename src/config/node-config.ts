@@ -129,6 +129,10 @@ export class NodeConfig extends BrokerSettings {
   readonly metricsEndpoint: Endpoint | null;
   /** How many groups and committed offsets a scrape shows. */
   readonly groupMetricsLimits: { readonly groups: number; readonly offsets: number };
+  /** `ottla.ephemeral.max.bytes`; null: derived from the available memory. */
+  readonly ephemeralMaxBytes: number | null;
+  /** How many brokers were started together with this one, itself included. */
+  readonly clusterSize: number;
   /** Set names that Kafka does not know either; a warning, as in Kafka. */
   readonly unknownNames: readonly string[];
   /** Set names that are accepted but have no effect here; said once at start. */
@@ -177,6 +181,9 @@ export class NodeConfig extends BrokerSettings {
       groups: Number(resolve(ottlaConfigs, 'ottla.metrics.max.groups', this.settings).value),
       offsets: Number(resolve(ottlaConfigs, 'ottla.metrics.max.group.offsets', this.settings).value),
     };
+    const ephemeralMaxBytes = resolve(ottlaConfigs, 'ottla.ephemeral.max.bytes', this.settings).value;
+    this.ephemeralMaxBytes = ephemeralMaxBytes === null ? null : Number(ephemeralMaxBytes);
+    this.clusterSize = clusterSize;
     this.#refuseWhatIsNotEnforced();
     assertConsistent(this);
   }

@@ -5,6 +5,11 @@
 import { type ConfigTable, key } from './config-key.ts';
 
 export const ottlaConfigs = {
+  'ottla.ephemeral.max.bytes': key('LONG', null, 'MEDIUM', 'read-only', {
+    valid: '[1048576,...]',
+    acts: true,
+    doc: 'Most data that an ephemeral broker keeps in memory; beyond it producers get KAFKA_STORAGE_ERROR. By default it is derived from the memory available to the process.',
+  }),
   'ottla.metrics.host': key('STRING', '127.0.0.1', 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'Address on which metrics and health are served; 0.0.0.0 or :: for every address.',

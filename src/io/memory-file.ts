@@ -70,7 +70,7 @@ export class MemoryFile {
   size = 0;
   modifiedMs = 0;
   readonly #allocator: PageAllocator;
-  /** Only the first page can be shorter than PAGE_SIZE, and only while it is the last: tiny files stay tiny. */
+  /** Only the last page can be shorter than PAGE_SIZE. It doubles, so that ten thousand tiny files stay tiny. */
   readonly #pages: Page[] = [];
   /** Its name and its open handles. As on a disk, a deleted file can be read until it is closed. */
   #references = 1;
@@ -103,9 +103,11 @@ export class MemoryFile {
 
   #ensurePages(end: number): void {
     const pages = this.#pages;
-    const firstSize = Math.min(end, PAGE_SIZE);
-    if ((pages[0]?.length ?? 0) < firstSize) pages[0] = this.#allocator.grow(pages[0], firstSize);
-    while (pages.length * PAGE_SIZE < end) pages.push(this.#allocator.grow(undefined, PAGE_SIZE));
+    for (let index = Math.max(0, pages.length - 1); index * PAGE_SIZE < end; index++) {
+      const size = Math.min(end - index * PAGE_SIZE, PAGE_SIZE);
+      if ((pages[index]?.length ?? 0) >= size) continue;
+      pages[index] = this.#allocator.grow(pages[index], index === 0 ? size : Math.max(size, 2 * SMALL_PAGE_SIZE_MAX));
+    }
   }
 
   read(target: Buffer, targetStart: number, length: number, position: number): number {

@@ -23,6 +23,7 @@ import {
   type RetentionOptions,
 } from './log-directory.ts';
 import { partitionDirectoryName } from './log-files.ts';
+import type { TopicPartition } from './log-types.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { isDiskError, StorageError } from './storage-error.ts';
 
@@ -375,6 +376,15 @@ export class LogDirectories {
 
   startRetention(options: RetentionOptions): void {
     for (const directory of this.live) directory.startRetention(options);
+  }
+
+  checkMemoryRetention(log: TopicPartition): void {
+    for (const directory of this.#directories) directory.checkMemoryRetention(log);
+  }
+
+  /** Why an ephemeral broker refuses producers now; null while it does not. */
+  produceRefusal(): string | null {
+    return this.#options.memoryLimit?.refusal() ?? null;
   }
 
   /** Each directory has a cleaner; the buffer for keys is shared out among them. */

@@ -44,6 +44,8 @@ import type { RecoveryThreads } from './log-recovery.ts';
 import { TailBudget } from './log-tail.ts';
 import type { TopicPartition } from './log-types.ts';
 import { type FoundFolder, LogsOpening } from './logs-opening.ts';
+import type { MemoryLimit } from './memory-limit.ts';
+import { MemoryRetention } from './memory-retention.ts';
 import { OpenFiles } from './open-files.ts';
 import { PartitionLog } from './partition-log.ts';
 import { PendingRemovals } from './pending-removals.ts';
@@ -78,6 +80,8 @@ export interface LogDirectoryOptions extends SegmentWritesOptions {
   readonly endOfTurn?: (action: () => void) => void;
   /** Walks over what a crash left go to these; into the event loop when absent. */
   readonly recovery?: RecoveryThreads;
+  /** Of an ephemeral broker, which also frees deleted data at once. */
+  readonly memoryLimit?: MemoryLimit | undefined;
   /** A read or write failed: every log of this directory now answers KAFKA_STORAGE_ERROR. Called once. */
   readonly onOffline?: (error: Error) => void;
   /** The disk is full, or no file handle is left: what was appended to the log waits, and cannot be acknowledged for now. */
@@ -131,6 +135,7 @@ export class LogDirectory {
   /** From the start of `loadLogs` on. */
   #opening: LogsOpening | null = null;
   #retention: RetentionRounds | null = null;
+  #memoryRetention: MemoryRetention | null = null;
   #cleaner: LogCleaner | null = null;
   #failure: StorageError | null = null;
   #closed = false;
@@ -150,7 +155,7 @@ export class LogDirectory {
       logs: () => [...this.#releasedLogs, ...this.#futureLogs, ...this.#logs],
       onFailure: (error) => this.#goOffline(error),
     });
-    this.#pendingRemovals = new PendingRemovals(options);
+    this.#pendingRemovals = new PendingRemovals({ ...options, skipsDelay: options.memoryLimit !== undefined });
     const writes = new SegmentWrites(options);
     this.#environment = {
       fileSystem,
@@ -166,11 +171,16 @@ export class LogDirectory {
       endOfTurn: options.endOfTurn ?? queueMicrotask,
       producerIdExpirationMs: options.producerIdExpirationMs,
       storageFailed: (error) => this.#goOffline(error),
-      takeRoom: (bytes) => this.#room.take(bytes, writes.bytesUnderWay),
+      takeRoom: (bytes, log) => {
+        this.checkMemoryRetention(log);
+        options.memoryLimit?.checkWrite(log.topic);
+        this.#room.take(bytes, writes.bytesUnderWay);
+      },
       writesHeld: (log, error) => this.#writesHeld(log, error),
       syncFolders: () => this.#syncFolders(),
       checkpointOutdated: () => this.#checkpoints.later(options.recoveryPointCheckpointIntervalMs),
-      logStartOffsetAdvanced: () => {
+      logStartOffsetAdvanced: (log) => {
+        this.checkMemoryRetention(log);
         const { logStartOffsetCheckpointIntervalMs = LOG_START_CHECKPOINT_DELAY_MS } = options;
         this.#checkpoints.later(Math.min(LOG_START_CHECKPOINT_DELAY_MS, logStartOffsetCheckpointIntervalMs));
       },
@@ -555,6 +565,20 @@ export class LogDirectory {
     const isOurs = (log: PartitionLog) => !log.config.cleanupPolicy.compact;
     this.#retention = new RetentionRounds({ ...options, timer, logger, isOurs, logs: () => this.#logs.values() });
     this.#retention.start();
+    if (this.#options.memoryLimit !== undefined) this.#memoryRetention = new MemoryRetention({ ...options, timer });
+  }
+
+  /** Has an ephemeral broker free what the log no longer keeps. */
+  checkMemoryRetention({ topic, partition }: TopicPartition): void {
+    const log = this.#memoryRetention === null ? undefined : this.log(topic, partition);
+    if (log !== undefined) this.#memoryRetention?.check(log);
+  }
+
+  #stopTimers(): void {
+    this.#checkpoints.end();
+    this.#retention?.stop();
+    this.#memoryRetention?.stop();
+    this.#pendingRemovals.cancel();
   }
 
   /** From now on compacted topics are compacted; until `close`. */
@@ -606,9 +630,7 @@ export class LogDirectory {
         : new StorageError(cause instanceof Error ? cause.message : String(cause), { cause });
     this.#failure = error;
     this.#options.logger.error('the log directory goes offline', { directory: this.path, reason: error.message });
-    this.#checkpoints.end();
-    this.#retention?.stop();
-    this.#pendingRemovals.cancel();
+    this.#stopTimers();
     this.#opening?.abandon();
     this.#cleaner?.abandon();
     for (const log of this.#everyLog()) log.stop(error);
@@ -624,9 +646,7 @@ export class LogDirectory {
   async close(options: { readonly brokerEpoch: number }): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    this.#checkpoints.end();
-    this.#retention?.stop();
-    this.#pendingRemovals.cancel();
+    this.#stopTimers();
     try {
       await this.#opening?.stop();
       await this.#cleaner?.stop();
@@ -653,9 +673,7 @@ export class LogDirectory {
   abandon(): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#checkpoints.end();
-    this.#retention?.stop();
-    this.#pendingRemovals.cancel();
+    this.#stopTimers();
     this.#opening?.abandon();
     this.#cleaner?.abandon();
     const error = new StorageError('the log directory was abandoned');

@@ -28,7 +28,7 @@ export interface LogEnvironment {
   /** The disk failed. The directory goes offline and stops all its logs, the caller included. */
   storageFailed(error: StorageError): void;
   /** Before that many bytes of records are written. Throws as a full disk does: what is left is for the broker's own files. */
-  takeRoom(bytes: number): void;
+  takeRoom(bytes: number, log: TopicPartition): void;
   /** The log's writes wait for room on the disk, or go on again (null). */
   writesHeld(log: TopicPartition, error: StorageError | null): void;
   /** Makes the folders of new logs durable: one sync for all that were made since the last. */
@@ -36,7 +36,7 @@ export interface LogEnvironment {
   /** A recovery point moved forward: its checkpoint is behind, which is safe. */
   checkpointOutdated(): void;
   /** Records were deleted: until the checkpoint says so, a crash would bring them back. */
-  logStartOffsetAdvanced(): void;
+  logStartOffsetAdvanced(log: TopicPartition): void;
   /** Resolves when no crash brings them back. Never rejects: on a full disk it is later. */
   saveLogStartOffsets(): Promise<void>;
   /** The log was cut, or began anew, at `logEndOffset`: no checkpoint of cleaning may lie beyond. */

@@ -109,7 +109,7 @@ export class LogState {
     if (offset <= this.logStartOffset) return false;
     this.logStartOffset = offset;
     this.leaderEpochs.truncateFromStart(offset);
-    this.environment.logStartOffsetAdvanced();
+    this.environment.logStartOffsetAdvanced(this.topicPartition);
     return true;
   }
 

@@ -208,7 +208,8 @@ export class LogWriter {
       let acquired = false;
       try {
         // The quorum's own log is among the files that the last room is for.
-        if (this.#topicPartition.topic !== CLUSTER_METADATA_TOPIC) this.#environment.takeRoom(group.size);
+        if (this.#topicPartition.topic !== CLUSTER_METADATA_TOPIC)
+          this.#environment.takeRoom(group.size, this.#topicPartition);
         if (group.segment === this.#syncBefore) this.#syncEarlier(group.segment);
         const handle = this.#environment.files.acquire(group.segment.file);
         acquired = true;

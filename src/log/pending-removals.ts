@@ -6,16 +6,26 @@ import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { FileSystem } from '../io/file-system.ts';
 
+export interface PendingRemovalsOptions {
+  readonly fileSystem: FileSystem;
+  readonly timer: Timer;
+  readonly logger: Logger;
+  /** Files in memory are removed at once. */
+  readonly skipsDelay: boolean;
+}
+
 export class PendingRemovals {
   readonly #fileSystem: FileSystem;
   readonly #timer: Timer;
   readonly #logger: Logger;
+  readonly #skipsDelay: boolean;
   readonly #timers = new Set<TimerHandle>();
   /** One after the other: large files take seconds, and the threads that remove them also read, write and sync. */
   #lastRemoval: Promise<void> = Promise.resolve();
   #cancelled = false;
 
-  constructor(options: { readonly fileSystem: FileSystem; readonly timer: Timer; readonly logger: Logger }) {
+  constructor(options: PendingRemovalsOptions) {
+    this.#skipsDelay = options.skipsDelay;
     this.#fileSystem = options.fileSystem;
     this.#timer = options.timer;
     this.#logger = options.logger;
@@ -46,7 +56,7 @@ export class PendingRemovals {
 
   /** `remove` never rejects. */
   #later(delayMs: number, remove: () => Promise<void>): void {
-    const handle = this.#timer.schedule(delayMs, () => {
+    const handle = this.#timer.schedule(this.#skipsDelay ? 0 : delayMs, () => {
       this.#timers.delete(handle);
       this.#lastRemoval = this.#lastRemoval.then(remove);
     });

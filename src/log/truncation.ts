@@ -84,7 +84,7 @@ function startAnew(log: LogState, offset: Offset): void {
   log.writer.restarted(offset);
   // A log start offset that is lower than the log's beginning may stay for a while, a higher one would hide what is appended.
   if (isLower) log.environment.checkpointNow();
-  else log.environment.logStartOffsetAdvanced();
+  else log.environment.logStartOffsetAdvanced(log.topicPartition);
 }
 
 function ended(log: LogState, logEndOffset: Offset): void {

@@ -17,6 +17,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { Controller } from '../controller/controller.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
+import type { LogDirectories } from '../log/log-directories.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
 import { type MetadataImage, NO_LEADER } from '../metadata/metadata-image.ts';
 import type { Dispatch } from '../net/connection.ts';
@@ -42,6 +43,7 @@ export interface BrokerApisOptions {
   readonly advertisesDialledAddress: boolean;
   /** How large an answer may become, between two bounds: less, the more other clients have not read yet. */
   readonly roomForResponse: (bytesMin: number, bytesMax: number) => number;
+  readonly logDirectories: LogDirectories;
   readonly controller: Controller;
   /** Of this node; a leader answers for the quorum. */
   readonly quorum: QuorumReplica;
@@ -136,6 +138,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
         brokerConfig.current.number('fetch.max.bytes'),
         options.roomForResponse(FETCH_RESPONSE_BYTES_MIN, FETCH_RESPONSE_BYTES_MAX),
       ),
+    produceRefusal: () => options.logDirectories.produceRefusal(),
     transactions,
     transactionsAnywhere,
     transactionSettings,

@@ -5,7 +5,7 @@
  *        └──isolate──> isolated ──heal──> running
  */
 import type { Logger } from '../base/logger.ts';
-import { systemClock, systemRandom } from '../base/system.ts';
+import { systemRandom } from '../base/system.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
 import type { Policies } from '../controller/policies.ts';
 import type { FileSystem } from '../io/file-system.ts';
@@ -25,6 +25,7 @@ import {
   refuseMemberSettings,
 } from './cluster-layout.ts';
 import { createTopicsAt } from './cluster-topics.ts';
+import { newMemoryFileSystem } from './ephemeral-storage.ts';
 import type { MetadataQuorum } from './metadata-quorum.ts';
 import { systemPlatform } from './platform.ts';
 import type { TopicSpec } from './topic-spec.ts';
@@ -77,7 +78,7 @@ export class LocalCluster {
           nodeId,
           port: ports[index]!,
           // In memory each has a disk of its own, which outlives its runs.
-          fileSystem: options.dataDir === null ? newMemory() : new NodeFileSystem(),
+          fileSystem: options.dataDir === null ? newMemoryFileSystem(systemPlatform) : new NodeFileSystem(),
           network: new SeverableNetwork(systemPlatform),
           node: null,
           quorum: null,
@@ -96,7 +97,7 @@ export class LocalCluster {
     const freePorts = new FreePorts(systemRandom);
     const ports = port === 0 ? await freePorts.take(brokers) : wanted;
     const directory = await ClusterDirectory.open({
-      fileSystem: dataDir === null ? newMemory() : new NodeFileSystem(),
+      fileSystem: dataDir === null ? new MemoryFileSystem() : new NodeFileSystem(),
       path: dataDir ?? 'cluster',
       brokers,
       freePorts: (count, except) => freePorts.take(count, [...ports, ...except]),
@@ -194,6 +195,7 @@ export class LocalCluster {
     // While there is a quorum to say it to, all say that they leave.
     await Promise.all(nodes.map((node) => node.leaveCluster()));
     await Promise.all(nodes.map((node) => node.stop()));
+    for (const { fileSystem } of members) if (fileSystem instanceof MemoryFileSystem) fileSystem.clear();
     this.#directory.close();
     this.#freePorts.release();
   }
@@ -255,8 +257,4 @@ export class LocalCluster {
       node === null || quorum === null || isIsolated ? [] : [{ nodeId, quorum }],
     );
   }
-}
-
-function newMemory(): MemoryFileSystem {
-  return new MemoryFileSystem({ nowMs: () => systemClock.nowMs() });
 }

@@ -222,7 +222,9 @@ export class HostedPartitions implements PartitionLookup {
   configsChanged(topic: string): void {
     const config = this.#options.logConfig(topic);
     for (const partition of this.#topics.get(topic)?.partitions.values() ?? []) {
-      if (partition instanceof Partition) partition.configsChanged(config);
+      if (!(partition instanceof Partition)) continue;
+      partition.configsChanged(config);
+      this.#options.logs.checkMemoryRetention?.(partition);
     }
   }
 

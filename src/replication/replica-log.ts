@@ -49,7 +49,8 @@ export type ReplicaLog = Pick<
 
 /** The logs of all directories of this broker. */
 export interface ReplicaLogs
-  extends Pick<LogDirectories, 'deleteLog' | 'checkpointedHighWatermark' | 'checkpointHighWatermarks' | 'misplacedIn'> {
+  extends Pick<LogDirectories, 'deleteLog' | 'checkpointedHighWatermark' | 'checkpointHighWatermarks' | 'misplacedIn'>,
+    Partial<Pick<LogDirectories, 'checkMemoryRetention'>> {
   log(topic: string, partition: number): ReplicaLog | undefined;
   createLog(options: Parameters<LogDirectories['createLog']>[0]): ReplicaLog;
 }

@@ -1,0 +1,20 @@
+/** How much memory this process may use before the kernel refuses more or kills it. */
+import * as fs from 'node:fs';
+import { totalmem } from 'node:os';
+
+/** The least of the machine's memory, the cgroup's limit and what is left of `ulimit -d`. */
+export function availableMemoryBytes(): number {
+  return Math.min(totalmem(), process.constrainedMemory?.() || Number.POSITIVE_INFINITY, dataSegmentLeft());
+}
+
+/** Thread stacks and heaps count against this limit even while they are not resident. */
+function dataSegmentLeft(): number {
+  try {
+    const limit = /^Max data size\s+(\d+)/m.exec(fs.readFileSync('/proc/self/limits', 'latin1'));
+    if (limit === null) return Number.POSITIVE_INFINITY;
+    const usedKib = /^VmData:\s+(\d+)/m.exec(fs.readFileSync('/proc/self/status', 'latin1'))?.[1] ?? 0;
+    return Math.max(0, Number(limit[1]) - Number(usedKib) * 1024);
+  } catch {
+    return Number.POSITIVE_INFINITY;
+  }
+}
