@@ -1,0 +1,71 @@
+/**
+ * Writes the data fixtures of a release into test/release/<name>, using the CLI of a built checkout of that release:
+ *
+ *     npm run build && node dist/scripts/write-release-fixtures.js <checkout> <name>
+ */
+import { deepStrictEqual, strictEqual } from 'node:assert';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { packDirectory } from '../test/release/archive.ts';
+import { CliProcess, cliOf, eventually, shiftedClock } from '../test/release/cli-process.ts';
+import { ClusterClient } from '../test/release/cluster-client.ts';
+import { type Expectation, fixtureKinds, startArguments } from '../test/release/fixture.ts';
+import { readStoredState } from '../test/release/stored-state.ts';
+import { WORKLOAD_ARGUMENTS, Workload } from '../test/release/workload.ts';
+import { repositoryPath, temporaryFolder } from '../test/support/processes.ts';
+
+/** The data is years old from the start, so a test that depends on today's date fails at once and not some day. */
+const WRITTEN_AT_MS = Date.UTC(2020, 0, 1);
+/** With this the directory has metadata snapshots as well as a metadata log. */
+const SNAPSHOT_ARGUMENTS = ['--override', 'metadata.log.max.record.bytes.between.snapshots=4096'];
+
+async function writeFixture(checkout: string, target: string, brokers: number, isKilled: boolean): Promise<void> {
+  const folder = temporaryFolder('release-fixture');
+  const shiftMs = WRITTEN_AT_MS - Date.now();
+  const args = [...startArguments(brokers, folder.path), ...WORKLOAD_ARGUMENTS, ...SNAPSHOT_ARGUMENTS];
+  const cli = new CliProcess(args, { checkout, env: shiftedClock(shiftMs) });
+  try {
+    const client = await ClusterClient.connect(await cli.bootstrapServers(brokers));
+    const sessions = await new Workload(client, WRITTEN_AT_MS).writeEverything();
+    // Transaction markers and metadata reach the brokers asynchronously.
+    const state = await eventually(async () => {
+      const before = await readStoredState(client);
+      await sleep(500);
+      deepStrictEqual(await readStoredState(client), before);
+      return before;
+    });
+    client.close();
+    if (isKilled) await cli.kill();
+    else strictEqual(await cli.stop(), 0);
+    const expectation: Expectation = { brokers, endedAtMs: Date.now() + shiftMs, sessions, state };
+    writeFileSync(`${target}.br`, packDirectory(folder.path, shiftMs));
+    writeFileSync(`${target}.json`, `${JSON.stringify(expectation, null, 2)}\n`);
+  } finally {
+    await cli.kill();
+    folder.remove();
+  }
+}
+
+async function main([checkout, release]: readonly string[]): Promise<string | null> {
+  if (checkout === undefined || release === undefined)
+    return 'Usage: write-release-fixtures.js <built checkout> <name>';
+  if (!existsSync(join(checkout, 'package.json')) || !existsSync(cliOf(checkout))) {
+    return `${checkout} is not a built checkout of Ottla. Run "npm ci && npm run build" there.`;
+  }
+  const folder = join(repositoryPath, 'test/release', release);
+  mkdirSync(folder, { recursive: true });
+  for (const { name, brokers, isKilled } of fixtureKinds) {
+    const target = join(folder, name);
+    const isKept = existsSync(`${target}.br`);
+    if (!isKept) await writeFixture(resolve(checkout), target, brokers, isKilled);
+    console.log(`${target}.br ${isKept ? 'exists and is left as it is' : 'was written'}`);
+  }
+  return null;
+}
+
+const problem = await main(process.argv.slice(2));
+if (problem !== null) {
+  console.error(problem);
+  process.exitCode = 1;
+}

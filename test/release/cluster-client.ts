@@ -1,0 +1,71 @@
+/** Sends single requests to a cluster. It does no routing: a request goes to each broker in turn until one accepts it. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ErrorName, errorName } from '../../src/wire/errors.ts';
+import { type Body, RawConnection } from '../support/raw-client.ts';
+
+const PATIENCE_MS = 60_000;
+
+/** The request had no effect, and another broker or a later attempt may succeed. */
+const RETRIED: ReadonlySet<ErrorName> = new Set<ErrorName>([
+  'NOT_LEADER_OR_FOLLOWER',
+  'LEADER_NOT_AVAILABLE',
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'OFFSET_NOT_AVAILABLE',
+  'NOT_ENOUGH_REPLICAS',
+  'NOT_COORDINATOR',
+  'COORDINATOR_NOT_AVAILABLE',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'CONCURRENT_TRANSACTIONS',
+]);
+
+export const listIn = (body: Body, field: string): Body[] => (body[field] ?? []) as Body[];
+
+/** Descends into the first element of each named array. */
+export const firstIn = (body: Body, ...fields: string[]): Body =>
+  fields.reduce((outer, field) => listIn(outer, field)[0]!, body);
+
+function errorsIn(value: unknown): ErrorName[] {
+  if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return [];
+  return Object.entries(value).flatMap(([field, inner]) =>
+    /^(errorCode|partitionErrorCode)$/.test(field) && inner !== 0 ? [errorName(inner as number)] : errorsIn(inner),
+  );
+}
+
+export class ClusterClient {
+  readonly #connections: readonly RawConnection[];
+
+  private constructor(connections: readonly RawConnection[]) {
+    this.#connections = connections;
+  }
+
+  static async connect(bootstrapServers: string): Promise<ClusterClient> {
+    const ports = bootstrapServers.split(',').map((address) => Number(address.split(':').at(-1)));
+    return new ClusterClient(await Promise.all(ports.map((port) => RawConnection.open({ host: '127.0.0.1', port }))));
+  }
+
+  get brokerCount(): number {
+    return this.#connections.length;
+  }
+
+  /** Returns a response without any error code, or throws. `nodeId` restricts the request to that broker. */
+  async send(api: string, version: number, body: Body, nodeId?: number): Promise<Body> {
+    const connections = nodeId === undefined ? this.#connections : [this.#connections[nodeId - 1]!];
+    const deadlineMs = performance.now() + PATIENCE_MS;
+    for (;;) {
+      for (const connection of connections) {
+        const response = await connection.send({ api, version, body, clientId: 'release-test' });
+        if (response.kind !== 'answer') throw new Error(`${api} got no response: ${response.kind}`);
+        const errors = errorsIn(response.body);
+        if (errors.length === 0) return response.body;
+        if (!errors.every((error) => RETRIED.has(error)) || performance.now() > deadlineMs) {
+          throw new Error(`${api} failed with ${errors.join(', ')}: ${JSON.stringify(response.body)}`);
+        }
+      }
+      await sleep(20);
+    }
+  }
+
+  close(): void {
+    for (const connection of this.#connections) connection.close();
+  }
+}

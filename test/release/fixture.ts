@@ -1,0 +1,29 @@
+/** A fixture is a data directory that a release wrote (`<name>.br`), and what that release served from it (`<name>.json`). */
+import { readdirSync } from 'node:fs';
+import type { StoredState } from './stored-state.ts';
+import type { Sessions } from './workload.ts';
+
+export interface Expectation {
+  readonly brokers: number;
+  /** When the brokers ended, by their own clock. */
+  readonly endedAtMs: number;
+  readonly sessions: Sessions;
+  readonly state: StoredState;
+}
+
+/** Each release has a folder here. */
+export const releases = readdirSync(import.meta.dirname, { withFileTypes: true })
+  .filter((entry) => entry.isDirectory())
+  .map(({ name }) => name);
+
+export const fixtureKinds = [
+  { name: 'one-broker-stopped', brokers: 1, isKilled: false },
+  { name: 'one-broker-killed', brokers: 1, isKilled: true },
+  { name: 'three-brokers-stopped', brokers: 3, isKilled: false },
+  { name: 'three-brokers-killed', brokers: 3, isKilled: true },
+] as const;
+
+export const startArguments = (brokers: number, dataDir: string): string[] => [
+  ...['--host', '127.0.0.1', '--port', '0'],
+  ...['--brokers', String(brokers), '--data-dir', dataDir],
+];

@@ -1,0 +1,95 @@
+/**
+ * Data stored by a release opens whole in every later one. Each fixture is opened with the broker's clock set to a minute after
+ * it was written, so no record, offset, producer or transaction expires however old the fixture gets.
+ */
+import { readFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:net';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { isFree } from '../../src/net/free-ports.ts';
+import { temporaryFolder } from '../support/processes.ts';
+import { unpackDirectory } from './archive.ts';
+import { CliProcess, eventually, shiftedClock } from './cli-process.ts';
+import { ClusterClient } from './cluster-client.ts';
+import { type Expectation, fixtureKinds, releases, startArguments } from './fixture.ts';
+import { readLog, readOffsets, readStoredState } from './stored-state.ts';
+import { Workload } from './workload.ts';
+
+const DOWNTIME_MS = 60_000;
+
+/**
+ * A cluster needs the controller ports that its quorum has stored. This waits until they are free, and holds the port after each,
+ * which keeps the clusters of other tests from choosing them (see FreePorts).
+ */
+async function reserveControllerPorts(dataDir: string): Promise<void> {
+  const { controllers } = JSON.parse(readFileSync(join(dataDir, 'cluster.json'), 'utf8')) as {
+    controllers: { port: number }[];
+  };
+  for (const { port } of controllers) {
+    const guard = await eventually(
+      () =>
+        new Promise<Server>((resolve, reject) => {
+          const server = createServer().once('error', reject);
+          server.listen(port + 1, '127.0.0.1', () => resolve(server));
+        }),
+    );
+    onTestFinished(() => void guard.close());
+    await eventually(async () => expect(await isFree(port), `the fixture needs port ${port} to be free`).toBe(true));
+  }
+}
+
+/** The clients of the release carry on where they were, and new ones begin. */
+async function writeMore(client: ClusterClient, { sessions, state }: Expectation, nowMs: number): Promise<void> {
+  const workload = new Workload(client, nowMs);
+  const { idempotent, open, classicMember, consumerMember } = sessions;
+  const offsetOf = async (...args: Parameters<Workload['produce']>) => (await workload.produce(...args))['baseOffset'];
+
+  // A retry of the last stored batch is recognized as a duplicate.
+  expect(await offsetOf('orders', 2, ['once=1'], { ...idempotent, baseSequence: 1 })).toBe(1);
+  expect(await offsetOf('orders', 2, ['once=2'], { ...idempotent, baseSequence: 2 })).toBe(2);
+  expect(await offsetOf('trimmed', 0, ['d=new'])).toBe(3);
+  expect(await offsetOf('compacted', 0, ['e=new'])).toBe(6);
+
+  expect(await offsetOf('payments', 0, ['open=2'], { ...open, baseSequence: 1 })).toBe(5);
+  await client.send('EndTxn', 5, { ...open, committed: true });
+  await eventually(async () => {
+    const log = await readLog(client, 'payments', 0);
+    expect(log[0]).toBe('logStartOffset=0 lastStableOffset=7 highWatermark=7');
+    expect(log.slice(1)).toEqual(expect.arrayContaining(state['log payments-0']!.slice(1)));
+    expect(log.filter((line) => line.startsWith('aborted'))).toHaveLength(1);
+    expect(await readOffsets(client, 'processor')).toEqual([expect.stringContaining('committedOffset=2 ')]);
+  });
+  const { producerId } = await workload.initProducer(null);
+  expect(JSON.stringify(state)).not.toContain(`producerId=${producerId} `);
+
+  await client.send('Heartbeat', 3, classicMember);
+  await workload.commitOffset(classicMember, classicMember.generationId, 7);
+  await client.send('ConsumerGroupHeartbeat', 1, consumerMember);
+  await workload.commitOffset(consumerMember, consumerMember.memberEpoch, 7);
+  for (const { groupId } of [classicMember, consumerMember]) {
+    expect(await readOffsets(client, groupId)).toEqual(Array(2).fill(expect.stringContaining('committedOffset=7 ')));
+  }
+
+  await workload.createTopic('deleted', 1);
+  expect(await offsetOf('deleted', 0, ['a=new'])).toBe(0);
+}
+
+describe.each(releases)('data stored by release %s', (release) => {
+  test.each(fixtureKinds)('$name opens whole and accepts more', async ({ name }) => {
+    const fixture = join(import.meta.dirname, release, name);
+    const expectation = JSON.parse(readFileSync(`${fixture}.json`, 'utf8')) as Expectation;
+    const { brokers, endedAtMs, state } = expectation;
+    const folder = temporaryFolder('release-data');
+    onTestFinished(() => folder.remove());
+    unpackDirectory(readFileSync(`${fixture}.br`), folder.path);
+    if (brokers > 1) await reserveControllerPorts(folder.path);
+
+    const nowMs = endedAtMs + DOWNTIME_MS;
+    await using cli = new CliProcess(startArguments(brokers, folder.path), { env: shiftedClock(nowMs - Date.now()) });
+    const client = await ClusterClient.connect(await cli.bootstrapServers(brokers));
+    onTestFinished(() => client.close());
+    // Followers rejoin the ISR, and coordinators load, after the brokers serve. Subjects added since the release are not compared.
+    await eventually(async () => expect(await readStoredState(client)).toMatchObject(state));
+    await writeMore(client, expectation, nowMs);
+  });
+});
