@@ -6,6 +6,8 @@
  * has not followed yet).
  */
 import type { Offset } from '../base/flavor.ts';
+import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import type { DeletedRecords } from '../replication/delete-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { errorCode } from '../wire/errors.ts';
 import {
@@ -17,6 +19,7 @@ import type { Handler } from './handler.ts';
 
 export interface DeleteRecordsServices {
   readonly partitions: Pick<HostedPartitions, 'deleteRecords'>;
+  readonly turns: Turns;
 }
 
 export function deleteRecordsHandler(
@@ -26,12 +29,10 @@ export function deleteRecordsHandler(
     request: deleteRecordsRequest,
     response: deleteRecordsResponse,
 
-    async handle(request) {
+    async handle(request, { usage }) {
       const asked = askedOffsets(request);
-      const deletions = [...asked].flatMap(([topic, offsets]) =>
-        Array.from(offsets, ([partition, beforeOffset]) => ({ topic, partition, beforeOffset })),
-      );
-      const results = await services.partitions.deleteRecords(deletions, request.timeoutMs);
+      const begun = await inTurns(usage.charged(deleteInSteps(services, asked, request.timeoutMs)), services.turns);
+      const results = (await Promise.all(begun)).flat();
       let next = 0;
       return {
         topics: Array.from(asked, ([name, offsets]) => ({
@@ -57,6 +58,22 @@ export function deleteRecordsHandler(
       };
     },
   };
+}
+
+/** One partition per step, because moving a log start offset may rewrite the leader epoch checkpoint. All wait for their replicas together. */
+function* deleteInSteps(
+  { partitions }: DeleteRecordsServices,
+  asked: ReadonlyMap<string, ReadonlyMap<number, Offset>>,
+  timeoutMs: number,
+): Steps<(DeletedRecords[] | Promise<DeletedRecords[]>)[]> {
+  const begun: (DeletedRecords[] | Promise<DeletedRecords[]>)[] = [];
+  for (const [topic, offsets] of asked) {
+    for (const [partition, beforeOffset] of offsets) {
+      if (begun.length > 0) yield;
+      begun.push(partitions.deleteRecords([{ topic, partition, beforeOffset }], timeoutMs));
+    }
+  }
+  return begun;
 }
 
 /** By topic and partition; of a partition that is named twice the last offset counts. */

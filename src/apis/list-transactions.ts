@@ -23,8 +23,8 @@ export function listTransactionsHandler(
     request: listTransactionsRequest,
     response: listTransactionsResponse,
 
-    handle(request) {
-      const { error, unknownStates, transactions } = services.transactions.listTransactions({
+    async handle(request) {
+      const { error, unknownStates, transactions } = await services.transactions.listTransactions({
         states: request.stateFilters,
         producerIds: request.producerIdFilters,
         durationMs: request.durationFilter,

@@ -12,9 +12,10 @@
 import type { Clock, Timer } from '../base/clock.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
+import { CHEAP_ITEMS_PER_STEP, type Steps } from '../base/steps.ts';
 import { SnapshotRegistry } from '../base/timeline-map.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
-import { KafkaError } from '../wire/errors.ts';
+import { type ErrorName, KafkaError } from '../wire/errors.ts';
 import { readEndTransactionMarker } from '../wire/records/control-batch.ts';
 import {
   attributes,
@@ -151,6 +152,28 @@ export class CoordinatorRuntime<
     const slot = this.#slots.get(partition);
     if (slot?.state !== 'active' || slot.host === null || slot.shard === null) return notServing(slot?.state);
     return { kind: 'done', value: query(slot.shard, slot.host.committedOffset) };
+  }
+
+  /**
+   * Visits the keys of every shard, a few per step, each as it is committed when its step runs. A partition that has gone to another
+   * broker is skipped; one that is loading has keys that cannot be reported yet, and its error is returned.
+   */
+  *readInSteps(
+    keysOf: (shard: Shard, committedOffset: Offset) => readonly string[],
+    visit: (shard: Shard, committedOffset: Offset, keys: readonly string[]) => unknown,
+  ): Steps<ErrorName> {
+    for (const partition of this.partitions()) {
+      const found = this.read(partition, keysOf);
+      const keys = found.kind === 'done' ? found.value : [];
+      let outcome: Outcome<unknown> = found;
+      for (let start = 0; start < keys.length && outcome.kind === 'done'; start += CHEAP_ITEMS_PER_STEP) {
+        const some = keys.slice(start, start + CHEAP_ITEMS_PER_STEP);
+        outcome = this.read(partition, (shard, committedOffset) => visit(shard, committedOffset, some));
+        yield;
+      }
+      if (outcome.kind === 'failed' && outcome.error !== 'NOT_COORDINATOR') return outcome.error;
+    }
+    return 'NONE';
   }
 
   /** Partitions of the topic for which this broker has a shard, also one that is loading. */

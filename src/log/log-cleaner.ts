@@ -13,6 +13,7 @@ import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
+import { inTurns, type Steps, type Turns } from '../base/steps.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { readOffsetCheckpoint, writeOffsetCheckpoint } from './checkpoint-file.ts';
 import type { CleanablePart } from './cleanable-part.ts';
@@ -61,6 +62,8 @@ export interface CleanerOptions {
   readonly runner: CompactionRunner;
   /** Of the partition that the log belongs to; null while nobody serves it. */
   readonly highWatermark: (log: PartitionLog) => Offset | null;
+  /** The budget of long work, for the retention of compacted logs. */
+  readonly turns: Turns;
 }
 
 /** What the cleaner needs of its log directory. */
@@ -174,6 +177,9 @@ export class LogCleaner {
    * would only come to nothing again. Rejects when the disk fails.
    */
   async cleanOne(): Promise<boolean> {
+    const retention = inTurns(this.#deleteOldSegments(), this.#options.turns, () => !this.#stopped);
+    if (retention instanceof Promise) await retention;
+    if (this.#stopped) return false;
     const due = this.#mostDue();
     if (due === null || this.#stopped) return false;
     const { path, random, clock } = this.#directory;
@@ -223,13 +229,22 @@ export class LogCleaner {
     }
   }
 
+  /** Retention of compacted logs runs between two cleanings, because it would abort one. */
+  *#deleteOldSegments(): Steps<void> {
+    const { highWatermark } = this.#options;
+    for (const log of [...this.#directory.logs()]) {
+      if (!log.config.cleanupPolicy.compact || highWatermark(log) === null) continue;
+      yield* log.deleteOldSegmentsInSteps(() => highWatermark(log));
+      yield;
+    }
+  }
+
   #mostDue(): DueLog | null {
     let most: DueLog | null = null;
     for (const log of this.#directory.logs()) {
       if (!log.config.cleanupPolicy.compact || log.offline) continue;
       const highWatermark = this.#options.highWatermark(log);
       if (highWatermark === null) continue;
-      log.deleteOldSegments(highWatermark);
       if (this.#isUncleanable(log)) continue;
       const name = partitionDirectoryName(log.topicPartition.topic, log.topicPartition.partition);
       const part = log.cleanablePart(this.#checkpoints.get(name) ?? null, highWatermark);

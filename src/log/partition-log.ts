@@ -14,7 +14,7 @@
 import { assert } from '../base/assert.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
 import { clampLong, type Long } from '../base/long.ts';
-import type { Turns } from '../base/steps.ts';
+import { atOnce, type Steps, type Turns } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import * as batch from '../wire/records/record-batch.ts';
@@ -42,13 +42,8 @@ import type {
 } from './log-types.ts';
 import { type AppendOrigin, type ValidationOptions, validateAndAssignOffsets } from './log-validator.ts';
 import { checkReadyBatches } from './ready-batches.ts';
-import {
-  deleteOldSegments,
-  deleteSegmentsBefore,
-  roll,
-  rollIfNeeded,
-  takeProducerSnapshot,
-} from './segment-changes.ts';
+import { deleteSegmentsBefore, roll, rollIfNeeded, takeProducerSnapshot } from './segment-changes.ts';
+import { deleteOldSegments } from './segment-deletion.ts';
 import type { StorageError } from './storage-error.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
 import { truncateFullyAndStartAt, truncateTo } from './truncation.ts';
@@ -344,6 +339,11 @@ export class PartitionLog {
    * first. Gives the number of segments.
    */
   deleteOldSegments(highWatermark: Offset): number {
+    return atOnce(this.deleteOldSegmentsInSteps(() => highWatermark));
+  }
+
+  /** `deleteOldSegments`, one segment per step. `highWatermark` returns null while nobody serves the log. */
+  deleteOldSegmentsInSteps(highWatermark: () => Offset | null): Steps<number> {
     return deleteOldSegments(this.#state, highWatermark);
   }
 
@@ -412,21 +412,21 @@ export class PartitionLog {
    * `turns`: of whoever asks many logs at once.
    */
   async offsetForTimestamp(timestampMs: Long, turns?: Turns): Promise<TimestampOffset | null> {
-    await this.#readyForSearch(turns);
-    return this.#reader().offsetForTimestamp(timestampMs, this.logStartOffset);
+    return this.#search(turns, () => this.#reader().offsetForTimestamp(timestampMs, this.logStartOffset));
   }
 
   /** The first record with the largest timestamp; null when there is none. Otherwise as `offsetForTimestamp`. */
   async maxTimestampOffset(turns?: Turns): Promise<TimestampOffset | null> {
     // Looked up before the wait: what is appended meanwhile may not be in the file behind it.
     const timestampMs = this.#reader().maxTimestampMs();
-    await this.#readyForSearch(turns);
-    return timestampMs < 0 ? null : this.#reader().offsetForTimestamp(timestampMs, 0);
+    return this.#search(turns, () => (timestampMs < 0 ? null : this.#reader().offsetForTimestamp(timestampMs, 0)));
   }
 
-  async #readyForSearch(turns: Turns | undefined): Promise<void> {
+  /** The search follows the check of the budget directly: otherwise many searches would all pass it before the first one runs. */
+  async #search(turns: Turns | undefined, find: () => TimestampOffset | null): Promise<TimestampOffset | null> {
     await this.#state.writer.settled();
     if (turns?.isSpent()) await turns.nextTurn();
+    return find();
   }
 
   #reader(): LogReads {

@@ -5,6 +5,7 @@
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
+import { inTurns, type Steps, type Turns } from '../base/steps.ts';
 import { partitionDirectoryName } from './log-files.ts';
 import type { PartitionLog } from './partition-log.ts';
 
@@ -17,6 +18,8 @@ export interface RetentionOptions {
   readonly producerExpirationCheckIntervalMs: number;
   /** Of the partition that the log belongs to; null while nobody serves it. */
   readonly highWatermark: (log: PartitionLog) => Offset | null;
+  /** The budget of long work: neither ten thousand logs nor ten thousand segments of one may block requests. */
+  readonly turns: Turns;
 }
 
 interface RetentionRoundsOptions extends RetentionOptions {
@@ -27,23 +30,23 @@ interface RetentionRoundsOptions extends RetentionOptions {
   readonly isOurs: (log: PartitionLog) => boolean;
 }
 
-/** Ten thousand logs must not hold up requests. */
-const LOGS_PER_TURN = 100;
-
 export class RetentionRounds {
   readonly #rounds: readonly Rounds[];
 
   constructor(options: RetentionRoundsOptions) {
-    const { timer, logs, checkIntervalMs, initialDelayMs, producerExpirationCheckIntervalMs } = options;
+    const { timer, turns, logs, checkIntervalMs, initialDelayMs, producerExpirationCheckIntervalMs } = options;
     this.#rounds = [
       new Rounds({
-        ...{ timer, logs, initialDelayMs, intervalMs: checkIntervalMs },
+        ...{ timer, turns, logs, initialDelayMs, intervalMs: checkIntervalMs },
         visit: (log) => deleteOldSegments(log, options),
       }),
       new Rounds({
-        ...{ timer, logs, initialDelayMs: producerExpirationCheckIntervalMs },
+        ...{ timer, turns, logs, initialDelayMs: producerExpirationCheckIntervalMs },
         intervalMs: producerExpirationCheckIntervalMs,
-        visit: (log) => log.removeExpiredProducers(),
+        visit: (log) => {
+          log.removeExpiredProducers();
+          return [];
+        },
       }),
     ];
   }
@@ -57,11 +60,9 @@ export class RetentionRounds {
   }
 }
 
-function deleteOldSegments(log: PartitionLog, { highWatermark, isOurs, logger }: RetentionRoundsOptions): void {
-  if (!isOurs(log)) return;
-  const below = highWatermark(log);
-  if (below === null) return;
-  const segmentCount = log.deleteOldSegments(below);
+function* deleteOldSegments(log: PartitionLog, { highWatermark, isOurs, logger }: RetentionRoundsOptions): Steps<void> {
+  if (!isOurs(log) || highWatermark(log) === null) return;
+  const segmentCount = yield* log.deleteOldSegmentsInSteps(() => highWatermark(log));
   if (segmentCount === 0) return;
   const { topic, partition } = log.topicPartition;
   logger.info('old segments are deleted', {
@@ -76,7 +77,9 @@ interface RoundsOptions {
   readonly initialDelayMs: number;
   readonly intervalMs: number;
   readonly logs: () => Iterable<PartitionLog>;
-  readonly visit: (log: PartitionLog) => void;
+  readonly turns: Turns;
+  /** Returns the steps that are left to do for this log. */
+  readonly visit: (log: PartitionLog) => Iterable<void>;
 }
 
 class Rounds {
@@ -100,17 +103,17 @@ class Rounds {
 
   #schedule(delayMs: number): void {
     this.#timer = this.#options.timer.schedule(delayMs, () => {
-      this.#turn([...this.#options.logs()], 0);
+      // A disk that fails in a visit ends the rounds.
+      void inTurns(this.#pass(), this.#options.turns, () => !this.#stopped);
     });
   }
 
-  #turn(logs: readonly PartitionLog[], from: number): void {
-    const { intervalMs, timer, visit } = this.#options;
-    const to = Math.min(from + LOGS_PER_TURN, logs.length);
-    // A disk that fails in a visit ends the rounds.
-    for (let index = from; index < to && !this.#stopped; index++) visit(logs[index]!);
-    if (this.#stopped) return;
-    if (to === logs.length) this.#schedule(intervalMs);
-    else this.#timer = timer.schedule(0, () => this.#turn(logs, to));
+  *#pass(): Steps<void> {
+    const { logs, visit, intervalMs } = this.#options;
+    for (const log of [...logs()]) {
+      yield* visit(log);
+      yield;
+    }
+    this.#schedule(intervalMs);
   }
 }

@@ -1,4 +1,4 @@
-/** Segments come and go: rolls at the end of a log, retention at its beginning; and the producer snapshots that go with them. */
+/** Segments come and go: rolls at the end of a log, removals at either end, and their producer snapshots. Retention is segment-deletion.ts. */
 
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
@@ -7,7 +7,6 @@ import { rollJitterMs, snapshotOffsets } from './log-loader.ts';
 import { isBehindWideGap, LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { encodeProducerSnapshot, keepRecentSnapshot } from './producer-snapshot.ts';
-import { deletableSegmentCount } from './retention.ts';
 
 export function rollIfNeeded(
   log: LogState,
@@ -113,31 +112,6 @@ export function takeProducerSnapshot(log: LogState): void {
 export function deleteSegmentsBefore(log: LogState, offset: Offset): number {
   if (log.offline) return 0;
   return deleteSegments(log, log.segments.takeBefore(Math.min(offset, log.writer.writtenEndOffset)));
-}
-
-/**
- * Removes what retention no longer keeps, as the config is now; where that is everything, the active segment is closed
- * first. Gives the number of segments.
- */
-export function deleteOldSegments(log: LogState, highWatermark: Offset): number {
-  if (log.offline) return 0;
-  try {
-    const count = deletableSegmentCount({
-      segments: log.segments.all(),
-      config: log.config,
-      logStartOffset: log.logStartOffset,
-      logEndOffset: log.logEndOffset,
-      // A quorum commits by its majority, maybe before the write here has ended.
-      highWatermark: Math.min(highWatermark, log.writer.writtenEndOffset),
-      nowMs: log.environment.clock.nowMs(),
-    });
-    if (count === 0) return 0;
-    if (count === log.segments.count) roll(log);
-    return deleteSegments(log, log.segments.takeOldest(count));
-  } catch (error) {
-    log.diskFailed(error);
-    return 0;
-  }
 }
 
 function deleteSegments(log: LogState, segments: readonly LogSegment[]): number {

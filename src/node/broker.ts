@@ -150,18 +150,20 @@ export class BrokerParts {
     if (this.#stopped) return;
     this.#partitions.start();
     this.#moves.resume();
-    const { config, brokerConfig } = this.#options;
+    const { config, brokerConfig, turns } = this.#options;
     const highWatermark = (log: PartitionLog) => this.#highWatermarkOf(log);
     logDirectories.startRetention({
       checkIntervalMs: config.number('log.retention.check.interval.ms'),
       initialDelayMs: config.number('log.initial.task.delay.ms'),
       producerExpirationCheckIntervalMs: config.number('producer.id.expiration.check.interval.ms'),
       highWatermark,
+      turns,
     });
     if (!config.boolean('log.cleaner.enable')) return;
     logDirectories.startCleaner({
       settings: () => cleanerSettings(brokerConfig.current),
       runner: this.#options.compactionRunner,
+      turns,
       highWatermark,
     });
   }

@@ -82,8 +82,6 @@ type AnsweredPartition = FetchResponse['responses'][number]['partitions'][number
 /** The first version with topic ids; it can say where logs part. */
 const FETCH_VERSION_MIN = 13;
 const FIRST_VERSION_WITH_REPLICA_STATE = 15;
-/** Taken from an answer before anybody looks how long this turn has taken: the first records of a leader epoch write files. */
-const APPENDS_PER_LOOK = 16;
 /** New to the leader in one fetch: thousands would keep the event loop of either side for tens of milliseconds. */
 const ADDED_PER_FETCH_MAX = 500;
 /** How long a fetcher that is held back by its throttle waits before it looks again. */
@@ -324,7 +322,8 @@ export class ReplicaFetcher {
     let taken = 0;
     for (const { topicId, partitions } of answer.responses) {
       for (const data of partitions) {
-        if (++taken % APPENDS_PER_LOOK === 0 && turns.isSpent()) await turns.nextTurn();
+        // Any append may take long: the first records of a leader epoch write files.
+        if (taken++ > 0 && turns.isSpent()) await turns.nextTurn();
         const followed = this.#followed.get(followedKey({ topicId, partition: data.partitionIndex }));
         // One that came while the fetch was under way was not asked for.
         if (followed === undefined || followed.asked === null) continue;

@@ -9,6 +9,7 @@ import { readEndTransactionMarker } from '../../src/wire/records/control-batch.t
 import * as batch from '../../src/wire/records/record-batch.ts';
 import { type Record, readRecords } from '../../src/wire/records/records.ts';
 import { readBatches, type VirtualTime } from './logs.ts';
+import { neverSpent } from './turns.ts';
 
 export const CLEANER_BACKOFF_MS = 1000;
 
@@ -30,6 +31,7 @@ export function startCleaner(
     settings: () => cleanerSettings,
     runner: new InlineCompaction(fileSystem, time),
     highWatermark: (log) => log.writtenEndOffset,
+    turns: neverSpent,
     ...options,
   });
 }

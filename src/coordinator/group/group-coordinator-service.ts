@@ -5,7 +5,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
-import { CHEAP_ITEMS_PER_STEP, inTurns, mapInSteps, type Steps } from '../../base/steps.ts';
+import { inTurns, mapInSteps } from '../../base/steps.ts';
 import type { TurnBudget } from '../../base/turn-budget.ts';
 import { randomUuid, type Uuid } from '../../base/uuid.ts';
 import type { ErrorName } from '../../wire/errors.ts';
@@ -328,28 +328,14 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     const isWanted = (group: ListedGroup): boolean =>
       (states.size === 0 || states.has(group.groupState.toLowerCase())) &&
       (types.size === 0 || types.has(group.groupType));
-    return inTurns(this.#listInSteps(isWanted), this.#options.turns);
-  }
-
-  /** Each group is listed as it is when its step runs. */
-  *#listInSteps(isWanted: (group: ListedGroup) => boolean): Steps<ListGroupsResult> {
     const groups: ListedGroup[] = [];
-    for (const partition of this.#runtime.partitions()) {
-      if (!this.#active) break;
-      const found = this.#runtime.read(partition, (shard, committed) => shard.groupIds(committed));
-      let error: ErrorName = found.kind === 'failed' ? found.error : 'NONE';
-      const groupIds = found.kind === 'done' ? found.value : [];
-      for (let start = 0; start < groupIds.length && error === 'NONE'; start += CHEAP_ITEMS_PER_STEP) {
-        const some = groupIds.slice(start, start + CHEAP_ITEMS_PER_STEP);
-        const listed = this.#runtime.read(partition, (shard, committed) => shard.list(committed, some));
-        if (listed.kind === 'failed') error = listed.error;
-        else groups.push(...listed.value.filter(isWanted));
-        yield;
-      }
-      // A partition that went away has no groups here; one that loads has some that cannot be told yet.
-      if (error !== 'NONE' && error !== 'NOT_COORDINATOR') return { error: toGroupError(error), groups: [] };
-    }
-    return this.#active ? { error: 'NONE', groups } : { error: 'COORDINATOR_NOT_AVAILABLE', groups: [] };
+    const listing = this.#runtime.readInSteps(
+      (shard, committed) => shard.groupIds(committed),
+      (shard, committed, groupIds) => groups.push(...shard.list(committed, groupIds).filter(isWanted)),
+    );
+    const error = await inTurns(listing, this.#options.turns);
+    if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', groups: [] };
+    return error === 'NONE' ? { error, groups } : { error: toGroupError(error), groups: [] };
   }
 
   async deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {

@@ -7,6 +7,7 @@
  */
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { inTurns } from '../../base/steps.ts';
 import type { TurnBudget } from '../../base/turn-budget.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { CoordinatorCounters } from '../counters.ts';
@@ -187,20 +188,18 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     );
   }
 
-  listTransactions(filters: TransactionFilters): ListTransactionsResult {
-    if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', unknownStates: [], transactions: [] };
-    const known: readonly string[] = transactionStates;
-    const unknownStates = filters.states.filter((state) => !known.includes(state));
+  async listTransactions(filters: TransactionFilters): Promise<ListTransactionsResult> {
     const transactions: ListedTransaction[] = [];
     const nowMs = this.#options.clock.nowMs();
-    for (const partition of this.#runtime.partitions()) {
-      const outcome = this.#runtime.read(partition, (shard, committed) => shard.list(filters, committed, nowMs));
-      if (outcome.kind === 'done') transactions.push(...outcome.value);
-      else if (outcome.error !== 'NOT_COORDINATOR') {
-        return { error: outcome.error, unknownStates: [], transactions: [] };
-      }
-    }
-    return { error: 'NONE', unknownStates, transactions };
+    const listing = this.#runtime.readInSteps(
+      (shard, committed) => shard.transactionalIds(committed),
+      (shard, committed, ids) => transactions.push(...shard.list(filters, committed, nowMs, ids)),
+    );
+    const error = await inTurns(listing, this.#options.turns);
+    if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', unknownStates: [], transactions: [] };
+    if (error !== 'NONE') return { error, unknownStates: [], transactions: [] };
+    const known: readonly string[] = transactionStates;
+    return { error, unknownStates: filters.states.filter((state) => !known.includes(state)), transactions };
   }
 
   describeTransaction(transactionalId: string): DescribedTransaction {

@@ -91,7 +91,7 @@ export interface TransactionCoordinator {
   /** Changes nothing: is each partition in the producer's open transaction (KIP-890)? */
   verifyPartitions(input: VerifyPartitionsInput): Promise<readonly PartitionVerification[]>;
   endTransaction(input: EndTransactionInput): Promise<ProducerIdResult>;
-  listTransactions(filters: TransactionFilters): ListTransactionsResult;
+  listTransactions(filters: TransactionFilters): Promise<ListTransactionsResult>;
   describeTransaction(transactionalId: string): DescribedTransaction;
 }
 

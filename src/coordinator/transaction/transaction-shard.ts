@@ -433,11 +433,23 @@ export class TransactionShard
 
   // ---- reads of the committed state
 
-  list(filters: TransactionFilters, committedOffset: Offset, nowMs: number): readonly ListedTransaction[] {
+  transactionalIds(committedOffset: Offset): string[] {
+    return [...this.#transactions.keys(committedOffset)];
+  }
+
+  /** Those of `transactionalIds` that exist and pass the filters. */
+  list(
+    filters: TransactionFilters,
+    committedOffset: Offset,
+    nowMs: number,
+    transactionalIds: readonly string[] = this.transactionalIds(committedOffset),
+  ): readonly ListedTransaction[] {
     const found: ListedTransaction[] = [];
     const producerIds = new Set(filters.producerIds);
     const states = new Set(filters.states);
-    for (const [transactionalId, metadata] of this.#transactions.entries(committedOffset)) {
+    for (const transactionalId of transactionalIds) {
+      const metadata = this.#transactions.get(transactionalId, committedOffset);
+      if (metadata === undefined) continue;
       const { producerId, state, startTimestampMs } = metadata;
       if (producerIds.size > 0 && !producerIds.has(producerId)) continue;
       if (states.size > 0 && !states.has(state)) continue;

@@ -3,6 +3,7 @@ import { deleteRecordsHandler } from '../../../src/apis/delete-records.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { deleteRecordsRequest, deleteRecordsResponse } from '../../../src/wire/schema/delete-records.ts';
+import { neverSpent } from '../../support/turns.ts';
 import { Hosted, settle } from '../replication/fakes.ts';
 import { contextOf } from './api-fakes.ts';
 
@@ -14,7 +15,10 @@ test('answers each partition on its own, in every version', async () => {
     const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, offset: 2 }));
     const asked = { topics: [{ name: 't', partitions }], timeoutMs: 1000 };
     const request = decode(deleteRecordsRequest, version, encode(deleteRecordsRequest, version, asked));
-    const response = await deleteRecordsHandler({ partitions: hosted.partitions }).handle(request, contextOf(version));
+    const response = await deleteRecordsHandler({ partitions: hosted.partitions, turns: neverSpent }).handle(
+      request,
+      contextOf(version),
+    );
     const { topics } = decode(deleteRecordsResponse, version, encode(deleteRecordsResponse, version, response!));
     expect(topics[0]!.partitions.map((each) => [each.lowWatermark, errorName(each.errorCode)])).toEqual([
       [2, 'NONE'],

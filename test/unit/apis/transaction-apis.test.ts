@@ -281,7 +281,7 @@ describe('administration (KIP-664)', () => {
     const asked: TransactionFilters[] = [];
     const handler = listTransactionsHandler({
       transactions: {
-        listTransactions: (filters) => {
+        listTransactions: async (filters) => {
           asked.push(filters);
           return {
             error: 'NONE',

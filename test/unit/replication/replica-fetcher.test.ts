@@ -263,7 +263,7 @@ describe('a follower', () => {
     );
     await allSettled();
     expect(partitions.map((partition) => follower.log('t', partition).logEndOffset)).toEqual(partitions.map(() => 1));
-    expect(turns.count).toBe(2);
+    expect(turns.count).toBe(partitions.length - 1);
   });
 
   test('names its partitions once; after a lost connection once more, in a new session', async () => {

@@ -40,7 +40,7 @@ test('each transactional id is in the state that official clients saw', async ()
     log.highWatermark = log.logEndOffset;
     const { service } = await new ServiceFixture({ log }).load(1);
     const all = { states: [], producerIds: [], durationMs: -1, matches: null };
-    for (const { transactionalId, state } of service.listTransactions(all).transactions)
+    for (const { transactionalId, state } of (await service.listTransactions(all)).transactions)
       states.set(transactionalId, state);
   }
   const expected = readExpectedDirectory('main');

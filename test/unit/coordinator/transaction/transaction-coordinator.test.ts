@@ -545,17 +545,17 @@ describe('listing', () => {
     await fixture.init({}, 'y');
     await fixture.time.pass(5000);
     const none = { states: [], producerIds: [], durationMs: -1, matches: null };
-    const ids = (filters: Partial<Parameters<typeof fixture.service.listTransactions>[0]>) =>
-      fixture.service
-        .listTransactions({ ...none, ...filters })
-        .transactions.map(({ transactionalId }) => transactionalId);
-    expect(ids({})).toEqual(['x', 'y']);
-    expect(ids({ states: ['Ongoing'] })).toEqual(['x']);
-    expect(ids({ producerIds: [101] })).toEqual(['y']);
-    expect(ids({ states: ['Ongoing'], durationMs: 4999 })).toEqual(['x']);
-    expect(ids({ states: ['Ongoing'], durationMs: 5000 })).toEqual([]);
-    expect(ids({ matches: (id) => id === 'y' })).toEqual(['y']);
-    expect(fixture.service.listTransactions({ ...none, states: ['Ongoing', 'Nonsense'] })).toMatchObject({
+    const ids = async (filters: Partial<Parameters<typeof fixture.service.listTransactions>[0]>) =>
+      (await fixture.service.listTransactions({ ...none, ...filters })).transactions.map(
+        ({ transactionalId }) => transactionalId,
+      );
+    expect(await ids({})).toEqual(['x', 'y']);
+    expect(await ids({ states: ['Ongoing'] })).toEqual(['x']);
+    expect(await ids({ producerIds: [101] })).toEqual(['y']);
+    expect(await ids({ states: ['Ongoing'], durationMs: 4999 })).toEqual(['x']);
+    expect(await ids({ states: ['Ongoing'], durationMs: 5000 })).toEqual([]);
+    expect(await ids({ matches: (id) => id === 'y' })).toEqual(['y']);
+    expect(await fixture.service.listTransactions({ ...none, states: ['Ongoing', 'Nonsense'] })).toMatchObject({
       error: 'NONE',
       unknownStates: ['Nonsense'],
       transactions: [{ transactionalId: 'x', producerId: 100, state: 'Ongoing' }],
@@ -572,9 +572,9 @@ describe('listing', () => {
       open = resolve;
     });
     const loading = fixture.load(1);
-    expect(fixture.service.listTransactions({ states: [], producerIds: [], durationMs: -1, matches: null }).error).toBe(
-      'COORDINATOR_LOAD_IN_PROGRESS',
-    );
+    expect(
+      (await fixture.service.listTransactions({ states: [], producerIds: [], durationMs: -1, matches: null })).error,
+    ).toBe('COORDINATOR_LOAD_IN_PROGRESS');
     open();
     await loading;
     expect(fixture.state()).toBe('TRANSACTIONAL_ID_NOT_FOUND');
