@@ -56,6 +56,8 @@ export class PendingRemovals {
 
   /** `remove` never rejects. */
   #later(delayMs: number, remove: () => Promise<void>): void {
+    // Retention that was interrupted by a stop hands in its files afterwards.
+    if (this.#cancelled) return;
     const handle = this.#timer.schedule(this.#skipsDelay ? 0 : delayMs, () => {
       this.#timers.delete(handle);
       this.#lastRemoval = this.#lastRemoval.then(remove);
