@@ -68,7 +68,7 @@ export interface DuplicateAppend {
   readonly firstOffset: Offset;
   readonly lastOffset: Offset;
   /** The batch's largest timestamp, whatever the timestamp type: Kafka answers so. */
-  readonly logAppendTimeMs: number;
+  readonly logAppendTimeMs: Long;
   readonly logStartOffset: Offset;
   readonly maxTimestampMs: Long;
   /** As in Appended: the original may still be on its way to the file. */

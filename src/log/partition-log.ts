@@ -13,7 +13,7 @@
 
 import { assert } from '../base/assert.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
-import { clampLong, type Long } from '../base/long.ts';
+import type { Long } from '../base/long.ts';
 import { atOnce, type Steps, type Turns } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -173,7 +173,7 @@ export class PartitionLog {
           kind: 'duplicate',
           firstOffset: lastOffset - offsetDelta,
           lastOffset,
-          logAppendTimeMs: clampLong(timestampMs),
+          logAppendTimeMs: timestampMs,
           logStartOffset: this.#state.logStartOffset,
           maxTimestampMs: timestampMs,
           written: lastOffset < this.#state.writer.writtenEndOffset ? DONE : this.#state.writer.drained(),

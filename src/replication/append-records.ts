@@ -12,6 +12,7 @@
 
 import type { Timer } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
+import type { Long } from '../base/long.ts';
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { Uuid } from '../base/uuid.ts';
 import { validateProduceRecords } from '../log/log-validator.ts';
@@ -62,7 +63,7 @@ export interface EntryResult {
   readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[];
   /** -1 where nothing was appended. */
   readonly baseOffset: Offset;
-  readonly logAppendTimeMs: number;
+  readonly logAppendTimeMs: Long;
   readonly logStartOffset: Offset;
 }
 

@@ -169,7 +169,7 @@ describe('Produce', () => {
     await client.produce('t', batch());
     await stop();
     await start(ANY_TIME, 'disk');
-    expect(await client.produce('t', batch())).toMatchObject({ baseOffset: 0 });
+    expect(await client.produce('t', batch())).toMatchObject({ baseOffset: 0, logAppendTimeMs: NANOS + 1n });
     const described = await client.send('DescribeProducers', 0, { topics: [{ name: 't', partitionIndexes: [0] }] });
     expect(first(described, 'topics', 'partitions', 'activeProducers')).toMatchObject({ lastTimestamp: NANOS + 1n });
   });
