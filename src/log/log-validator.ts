@@ -266,6 +266,9 @@ class RecordWalk {
     const { compactedTopic, timestampType, timestampBeforeMaxMs, timestampAfterMaxMs } = this.#options;
     const nowMs = this.#nowMs;
     const createTime = timestampType === 'CreateTime';
+    // Timestamps between these two are in range for certain, which spares ordinary records the exact check.
+    const earliestMs = typeof timestampBeforeMaxMs === 'number' ? nowMs - timestampBeforeMaxMs : 0;
+    const latestMs = nowMs + (typeof timestampAfterMaxMs === 'number' ? Math.min(timestampAfterMaxMs, nowMs) : nowMs);
     const fromClientLogAppendTime = header.isLogAppendTime(header.attributes(this.#batch, 0));
     const baseTimestamp = header.baseTimestamp(this.#batch, 0);
     const batchTimestamp = header.maxTimestamp(this.#batch, 0);
@@ -282,7 +285,8 @@ class RecordWalk {
       if (compactedTopic && cursor.keySize < 0) {
         this.#refuseKey(i);
       } else if (createTime && timestamp !== header.NO_TIMESTAMP) {
-        if (isOutOfRange(timestamp, nowMs, timestampBeforeMaxMs, timestampAfterMaxMs)) {
+        const isUnusual = timestamp < earliestMs || timestamp > latestMs;
+        if (isUnusual && isOutOfRange(timestamp, nowMs, timestampBeforeMaxMs, timestampAfterMaxMs)) {
           this.#refuseTimestamp(i, timestamp, cursor);
         }
       } else if (fromClientLogAppendTime) {
@@ -432,13 +436,10 @@ function refusedByBuilder(reason: string): RecordError {
   return new RecordError('invalid-record', reason);
 }
 
-/** Kafka's check, overflow included. The default limit is a bigint, and ordinary timestamps are never compared with one. */
+/** Kafka's check, overflow included. */
 function isOutOfRange(timestamp: Long, nowMs: number, beforeMaxMs: Long, afterMaxMs: Long): boolean {
   const ageMs = subtractLongs(nowMs, timestamp);
-  if (typeof ageMs === 'bigint') return ageMs > beforeMaxMs || subtractLongs(0, ageMs) > afterMaxMs;
-  return (
-    (typeof beforeMaxMs === 'number' && ageMs > beforeMaxMs) || (typeof afterMaxMs === 'number' && -ageMs > afterMaxMs)
-  );
+  return ageMs > beforeMaxMs || subtractLongs(0, ageMs) > afterMaxMs;
 }
 
 function tooLarge(size: number, { topic, partition, maxMessageBytes }: ValidationOptions): InvalidBatch {
