@@ -87,6 +87,7 @@ describe.each(kinds)('%s configs', (kind, table, rows) => {
             broker: { ...probe.broker, ...end.with, ...(kind === 'broker' ? { [name]: value } : {}) },
             topic: kind === 'topic' ? { [name]: value } : {},
             isCluster: probe.isCluster ?? false,
+            isEphemeral: probe.isEphemeral ?? false,
             expected: end.outcome,
           });
           try {

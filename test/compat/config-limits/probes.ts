@@ -10,6 +10,7 @@ export interface Probe {
   /** Broker settings that the feature needs, mostly short intervals. The setting under test takes precedence. */
   readonly broker?: Texts;
   readonly isCluster?: true;
+  readonly isEphemeral?: true;
   /** The setting may keep every client out, so DescribeConfigs is not tried. */
   readonly isLockedOut?: true;
   run(scene: Scene): Promise<string>;
@@ -86,6 +87,14 @@ export const produceAt = (timestamp: bigint): Probe => ({
     return (await scene.client.listOffset(TOPIC, 0)).timestamp === timestamp ? 'stored' : 'lost';
   },
 });
+
+export const fillMemory: Probe = {
+  isEphemeral: true,
+  async run(scene) {
+    for (let count = 0; count < 8; count++) await append(scene, 1n, 'k', 'v'.repeat(500_000));
+    return 'stored';
+  },
+};
 
 export const roll: Probe = {
   async run(scene) {

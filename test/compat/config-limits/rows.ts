@@ -168,6 +168,7 @@ const requestRows: Rows = {
   'max.incremental.fetch.session.cache.slots': [probes.fetchSession, 'no session', 'session'],
   'max.request.partition.size.limit': [probes.partitionPages, 'paged', 'one page'],
   'num.partitions': [probes.topicCreation, 'created', 'POLICY_VIOLATION'],
+  'ottla.ephemeral.max.bytes': [probes.fillMemory, 'KAFKA_STORAGE_ERROR', 'stored'],
   'ottla.metrics.max.group.offsets': [probes.groupMetrics, 'omitted', 'shown'],
   'ottla.metrics.max.groups': [probes.groupMetrics, 'omitted', 'shown'],
   // Tests bind no fixed port, so the maximum is only parsed.

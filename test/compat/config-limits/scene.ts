@@ -20,6 +20,7 @@ export interface SceneOptions {
   readonly broker: Texts;
   readonly topic: Texts;
   readonly isCluster: boolean;
+  readonly isEphemeral: boolean;
   /** The outcome that `settled` waits for. */
   readonly expected: string;
 }
@@ -52,7 +53,7 @@ export class Scene {
   }
 
   async start(): Promise<void> {
-    const { broker, topic, isCluster } = this.#options;
+    const { broker, topic, isCluster, isEphemeral } = this.#options;
     this.#isStopping = false;
     const logger = {
       error: (message: string, fields?: object) => {
@@ -65,9 +66,9 @@ export class Scene {
       const flags = new Map(Object.entries({ listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dirs': DATA }));
       this.#running = await Node.start({
         config: loadNodeConfig({ flags, overrides: new Map(Object.entries(broker)) }),
-        ephemeral: false,
+        ephemeral: isEphemeral,
         format: true,
-        fileSystem: this.#fileSystem,
+        ...(isEphemeral ? {} : { fileSystem: this.#fileSystem }),
         topics: [{ name: TOPIC, partitions: 1, replicationFactor: 1, configs: new Map(Object.entries(topic)) }],
         logger: loggerTo(logger),
         onFatal: (error) => this.errors.push(error.message),
