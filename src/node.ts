@@ -35,7 +35,9 @@ import type { MetadataImage } from './metadata/metadata-image.ts';
 import type { Dispatch } from './net/connection.ts';
 import type { SocketServer } from './net/socket-server.ts';
 import { BrokerParts } from './node/broker.ts';
+import { presenceClientId } from './node/broker-connections.ts';
 import { BrokerLifecycle } from './node/broker-lifecycle.ts';
+import { BrokerPresence } from './node/broker-presence.ts';
 import { BrokerWatch } from './node/broker-watch.ts';
 import { CLUSTER_FILE } from './node/cluster-layout.ts';
 import { CompactionThread } from './node/compaction-thread.ts';
@@ -241,7 +243,7 @@ export class Node {
     const logDirectories = this.#openLogDirectories();
     const quorum = await this.#openQuorum(this.#identifyDirectories(logDirectories));
     this.#monitoring.watchNode({ servers: [server, controllerServer], quorum, logDirectories });
-    controllerGate.open(this.#newControllerDispatch(quorum));
+    controllerGate.open(this.#newControllerDispatch(quorum), (peer) => quorum.brokerConnections.closed(peer));
     controllerServer.open();
     this.#started.push({
       name: 'controller connections',
@@ -295,6 +297,7 @@ export class Node {
     this.#options.observer?.brokerMade(broker);
     this.#monitoring.watchBroker({ quorum, logDirectories, broker });
     await Promise.all([quorum.registerController(), lifecycle.register()]);
+    this.#startPresence(quorum, lifecycle.brokerEpoch);
     // In earlier images it may still lead as its last run did: in the same epoch, and with a log that has lost its end.
     await quorum.knowsRegistration(lifecycle.brokerEpoch);
     // A log that this image does not know is set aside.
@@ -357,7 +360,7 @@ export class Node {
   }
 
   #newServer(listeners: NodeConfig['listeners'], gate: DispatchGate): SocketServer {
-    const server = this.#sockets.server(listeners, gate.dispatch);
+    const server = this.#sockets.server(listeners, gate);
     this.#started.push({ name: 'sockets', stop: () => server.stop(0) });
     return server;
   }
@@ -631,8 +634,23 @@ export class Node {
   #isLastBroker({ brokers }: MetadataImage): boolean {
     return [...brokers.values()].every(
       ({ brokerId, fenced, inControlledShutdown }) =>
-        brokerId === this.nodeId || fenced || inControlledShutdown || this.#brokerWatch?.isDown(brokerId) === true,
+        brokerId === this.nodeId || fenced || inControlledShutdown || this.#brokerWatch?.isRefusing(brokerId) === true,
     );
+  }
+
+  #startPresence(quorum: MetadataQuorum, brokerEpoch: number): void {
+    const presence = new BrokerPresence({
+      nodeId: this.nodeId,
+      voters: () => quorum.raft.voters.voters,
+      listenerName: quorum.controllerListenerName,
+      clients: this.#nodeClients({
+        clientId: presenceClientId({ brokerId: this.nodeId, brokerEpoch }),
+        requestTimeoutMs: this.#config.number('controller.quorum.request.timeout.ms'),
+        logger: this.#logger.child('net'),
+      }),
+      timer: this.#platform.timer,
+    });
+    this.#started.push({ name: 'presence connections', stop: () => presence.close() });
   }
 
   #startDuties(quorum: MetadataQuorum): void {
@@ -654,6 +672,7 @@ export class Node {
       nodeId: this.nodeId,
       listenerName: this.#config.interBrokerListenerName,
       openSocket: this.#platform.openSocket,
+      connections: quorum.brokerConnections,
       isDown: (broker) => {
         quorum.controller.brokerIsDown(broker).catch((error: unknown) => {
           // Another controller is active by now, and sees it, too.
@@ -668,7 +687,7 @@ export class Node {
     quorum.onImage(({ changedBrokers }, image) => {
       if (changedBrokers.length > 0) watch.update(image);
     });
-    quorum.onActivation(() => watch.tellAgain());
+    quorum.onActivation(() => watch.controllerActivated());
     this.#started.push({ name: 'broker watch', stop: () => watch.close() });
   }
 

@@ -61,6 +61,8 @@ export interface ControllerOptions {
   readonly logger: Logger;
   /** `broker.session.timeout.ms` */
   readonly brokerSessionTimeoutMs: number;
+  /** Whether that incarnation has an open connection to this controller, and so may be alive. */
+  readonly isBrokerConnected: (broker: BrokerOfEpoch) => boolean;
   readonly rules: ConfigRules;
   readonly policies: Policies;
   readonly settings: () => ControllerSettings;
@@ -282,6 +284,8 @@ export class Controller {
     const previous = this.#machine.brokers.broker(brokerId);
     if (previous === undefined || previous.brokerEpoch === previousBrokerEpoch) return true;
     if (this.#sessions.wasHeard(brokerId) || previous.logDirs.length === 0) return false;
+    // A newly elected controller has had no heartbeat yet, even from a live broker.
+    if (this.#options.isBrokerConnected(previous)) return false;
     return previous.logDirs.every((directoryId) => logDirs.includes(directoryId));
   }
 

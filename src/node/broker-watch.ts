@@ -1,17 +1,20 @@
 /**
- * Sees the end of a broker's process when it comes, not when the broker's session has passed: each controller keeps a connection to every
- * broker, over which nothing is said.
+ * Detects the end of a broker's process without waiting for its session to expire. Each controller keeps an idle connection to every
+ * broker's advertised port. When a process ends, the kernel closes all its sockets and refuses new connections, so a broker counts as
+ * down only when both of these hold:
  *
- *     connecting --accepted--> up --closed--> connecting --refused--> down, and told so, once
+ * 1. Its port, which accepted a connection before, refuses one.
+ * 2. The connections that this incarnation opened to this controller have all closed (broker-connections.ts).
  *
- * The machine closes the sockets of a process that ends, and refuses whoever knocks again. A broker that is slow or stopped, or has lost
- * a connection, refuses nobody, and a machine without power says nothing: of those the session alone tells. So it is where no connection
- * came up before, as where the controller has no way to the brokers' listener.
+ * Either sign alone has harmless causes: a proxy in front of the port restarts, or a connection is reset. A broker that is slow, paused
+ * or cut off, or whose machine lost power, shows neither sign, and is fenced only when its session expires.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerOfEpoch } from '../controller/commands.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeSocket, NodeSocketFactory } from '../net/node-socket.ts';
+import type { BrokerConnection, BrokerConnections } from './broker-connections.ts';
+import { PRESENCE_CHECK_MS } from './broker-presence.ts';
 import type { NodeAddress } from './controller-channel.ts';
 
 export interface BrokerWatchOptions {
@@ -20,6 +23,7 @@ export interface BrokerWatchOptions {
   /** Of the listener by which brokers reach each other. */
   readonly listenerName: string;
   readonly openSocket: NodeSocketFactory;
+  readonly connections: Pick<BrokerConnections, 'isConnected' | 'onClosed'>;
   readonly isDown: (broker: BrokerOfEpoch) => void;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -27,6 +31,8 @@ export interface BrokerWatchOptions {
 
 const RETRY_MS = 20;
 const RETRY_MAX_MS = 1000;
+/** Enough for a live Ottla broker to reopen its presence connection. */
+const RECONNECT_GRACE_MS = 2 * PRESENCE_CHECK_MS;
 
 export class BrokerWatch {
   readonly #options: BrokerWatchOptions;
@@ -35,6 +41,10 @@ export class BrokerWatch {
 
   constructor(options: BrokerWatchOptions) {
     this.#options = options;
+    options.connections.onClosed(({ brokerId, brokerEpoch, kind }) => {
+      const watched = this.#watched.get(brokerId);
+      if (watched?.broker.brokerEpoch === brokerEpoch) watched.connectionClosed(kind);
+    });
   }
 
   update({ brokers }: MetadataImage): void {
@@ -53,14 +63,14 @@ export class BrokerWatch {
     }
   }
 
-  /** This run of the broker has been told down. */
-  isDown(brokerId: number): boolean {
-    return this.#watched.get(brokerId)?.isDown === true;
+  /** Whether the broker's port refuses connections, so that it could not take over a partition now. */
+  isRefusing(brokerId: number): boolean {
+    return this.#watched.get(brokerId)?.isRefusing === true;
   }
 
-  /** Once more, to a controller that has become the active one. */
-  tellAgain(): void {
-    for (const { broker, isDown } of [...this.#watched.values()]) if (isDown) this.#options.isDown(broker);
+  /** Reports the brokers that went down while this controller was a standby. */
+  controllerActivated(): void {
+    for (const watched of [...this.#watched.values()]) watched.controllerActivated();
   }
 
   close(): void {
@@ -72,10 +82,13 @@ export class BrokerWatch {
 
 class WatchedBroker {
   readonly broker: BrokerOfEpoch;
-  isDown = false;
+  isRefusing = false;
   readonly #address: NodeAddress;
   readonly #options: BrokerWatchOptions;
   #wasUp = false;
+  #lostHeartbeats = false;
+  #lostPresence = false;
+  #grace: TimerHandle | null = null;
   #retryMs = RETRY_MS;
   #socket: NodeSocket | null = null;
   #retry: TimerHandle | null = null;
@@ -89,7 +102,34 @@ class WatchedBroker {
 
   close(): void {
     this.#retry?.cancel();
+    this.#grace?.cancel();
     this.#socket?.destroy();
+  }
+
+  /**
+   * If the port was already refusing, the two signs have separate causes, and the broker gets time to reconnect. A broker without a
+   * presence connection reconnects only for its next heartbeat, at an interval unknown here, so it keeps its whole session.
+   */
+  connectionClosed(kind: BrokerConnection['kind']): void {
+    if (kind === 'presence') this.#lostPresence = true;
+    else this.#lostHeartbeats = !this.isRefusing;
+    if (!this.isRefusing) return;
+    this.#grace?.cancel();
+    this.#grace = this.#options.timer.schedule(RECONNECT_GRACE_MS, () => {
+      this.#grace = null;
+      this.#reportIfDown();
+    });
+  }
+
+  controllerActivated(): void {
+    // A live broker closes its heartbeat connection when another controller becomes active.
+    this.#lostHeartbeats = false;
+    this.#reportIfDown();
+  }
+
+  #reportIfDown(): void {
+    if (!this.isRefusing || this.#grace !== null || !(this.#lostHeartbeats || this.#lostPresence)) return;
+    if (!this.#options.connections.isConnected(this.broker)) this.#options.isDown(this.broker);
   }
 
   #connect(): void {
@@ -99,7 +139,7 @@ class WatchedBroker {
       connected: () => {
         upMs = clock.monotonicMs();
         this.#wasUp = true;
-        this.isDown = false;
+        this.isRefusing = false;
       },
       data: () => undefined,
       closed: (_reason, isRefused) => {
@@ -107,9 +147,9 @@ class WatchedBroker {
         this.#retryMs =
           clock.monotonicMs() - upMs >= RETRY_MAX_MS ? RETRY_MS : Math.min(RETRY_MAX_MS, 2 * this.#retryMs);
         this.#retry = timer.schedule(this.#retryMs, () => this.#connect());
-        if (!isRefused || !this.#wasUp || this.isDown) return;
-        this.isDown = true;
-        this.#options.isDown(this.broker);
+        if (!isRefused || !this.#wasUp || this.isRefusing) return;
+        this.isRefusing = true;
+        this.#reportIfDown();
       },
     });
   }

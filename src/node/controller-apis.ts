@@ -89,7 +89,11 @@ export function newControllerDispatch(options: ControllerDispatchOptions): Dispa
     quorumFetchMaxBytes,
     quorumFetchSnapshotMaxBytes,
   });
-  return createDispatch({ ...options, table, quotas: noTimeQuota });
+  const dispatch = createDispatch({ ...options, table, quotas: noTimeQuota });
+  return (frame, peer) => {
+    quorum.brokerConnections.received(frame, peer);
+    return dispatch(frame, peer);
+  };
 }
 
 const FRAME_SIZE_BYTES = 4;

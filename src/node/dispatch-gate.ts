@@ -6,10 +6,15 @@ import type { Dispatch, Peer, Reply } from '../net/connection.ts';
  */
 export class DispatchGate {
   #dispatch: Dispatch | null = null;
+  #onClosed: ((peer: Peer) => void) | undefined;
 
-  open(dispatch: Dispatch): void {
+  /** `onClosed` is called for each connection that closes from now on. */
+  open(dispatch: Dispatch, onClosed?: (peer: Peer) => void): void {
     this.#dispatch = dispatch;
+    this.#onClosed = onClosed;
   }
+
+  readonly closed = (peer: Peer): void => this.#onClosed?.(peer);
 
   readonly dispatch = (frame: Buffer, peer: Peer): Reply | Promise<Reply> =>
     this.#dispatch === null ? { close: 'the broker is starting' } : this.#dispatch(frame, peer);

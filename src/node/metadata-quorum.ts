@@ -40,6 +40,7 @@ import {
   controllerRegistrationResponse,
 } from '../wire/schema/controller-registration.ts';
 import { noOpRecord } from '../wire/schema/no-op-record.ts';
+import { BrokerConnections } from './broker-connections.ts';
 import { ControllerRegistrations } from './controller-registration.ts';
 import { readBootstrapRecords } from './format.ts';
 import { SnapshotSchedule, type SnapshotSettings } from './metadata-snapshots.ts';
@@ -127,6 +128,8 @@ const NO_LEADER_HEARD =
   '(controller.quorum.voters) says';
 
 export class MetadataQuorum {
+  /** The connections that brokers have open to this node's controller listener. */
+  readonly brokerConnections = new BrokerConnections();
   readonly #options: MetadataQuorumOptions;
   readonly #loader: MetadataLoader;
   readonly #leaderListeners: ((active: ActiveController | null) => void)[] = [];
@@ -183,6 +186,10 @@ export class MetadataQuorum {
 
   get clusterId(): string {
     return this.#options.clusterId;
+  }
+
+  get controllerListenerName(): string {
+    return this.#options.controllerListenerName;
   }
 
   /** This node is all of the quorum: its controller is always the active one. */
@@ -262,6 +269,7 @@ export class MetadataQuorum {
       random,
       logger: this.#options.logger.child('controller'),
       brokerSessionTimeoutMs: this.#options.brokerSessionTimeoutMs,
+      isBrokerConnected: (broker) => this.brokerConnections.isConnected(broker),
       rules: this.#options.rules,
       policies: this.#options.policies,
       settings: this.#options.settings,

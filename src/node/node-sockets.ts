@@ -4,11 +4,11 @@ import { TurnBudget } from '../base/turn-budget.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
-import type { Dispatch } from '../net/connection.ts';
 import { RequestGathering } from '../net/request-gathering.ts';
 import { ServerMemory } from '../net/server-memory.ts';
 import { SocketServer } from '../net/socket-server.ts';
 import { ConnectionSettings } from './connection-settings.ts';
+import type { DispatchGate } from './dispatch-gate.ts';
 import type { Platform } from './platform.ts';
 
 export interface NodeSocketsOptions {
@@ -51,7 +51,7 @@ export class NodeSockets {
   }
 
   /** For `SocketServer.bind`. */
-  server(listeners: NodeConfig['listeners'], dispatch: Dispatch): SocketServer {
+  server(listeners: NodeConfig['listeners'], { dispatch, closed }: DispatchGate): SocketServer {
     const { config, platform, onDisconnected, logger } = this.#options;
     const limits = this.#settings.newLimits(
       listeners.map(({ name }) => name),
@@ -73,7 +73,10 @@ export class NodeSockets {
       buffers: platform.readBuffers,
       dispatch: this.#gathering === null ? dispatch : this.#gathering.before(dispatch),
       gather: this.#gathering?.gather,
-      onDisconnected: ({ connectionId }) => onDisconnected(connectionId),
+      onDisconnected: (peer) => {
+        onDisconnected(peer.connectionId);
+        closed(peer);
+      },
       clock: platform.clock,
       timer: platform.timer,
       logger,

@@ -366,6 +366,7 @@ export class SimulatedNetwork {
   readonly #random: Random;
   readonly #isPunctual: (host: string) => boolean;
   readonly #ports = new Map<string, Port>();
+  readonly #refusing = new Set<string>();
   readonly #powerless = new Set<string>();
   readonly #blocked = new Set<string>();
   readonly #slowness = new Map<string, number>();
@@ -407,7 +408,8 @@ export class SimulatedNetwork {
 
   listenerAt(host: string, port: number): { readonly state: 'up' | 'powerless'; readonly port: Port | null } {
     if (this.#powerless.has(host)) return { state: 'powerless', port: null };
-    const found = this.#ports.get(`${host}:${port}`);
+    const key = `${host}:${port}`;
+    const found = this.#refusing.has(key) ? undefined : this.#ports.get(key);
     return { state: 'up', port: found === undefined || found.life.isOver ? null : found };
   }
 
@@ -421,6 +423,21 @@ export class SimulatedNetwork {
   hostIsBack(host: string): void {
     if (!this.#powerless.delete(host)) return;
     for (const connection of this.#of(host)) connection.hostIsBack(host);
+  }
+
+  /** Acts like a failed proxy in front of a port: its connections break, and new ones are refused. Returns the repair. */
+  refuse(host: string, port: number): () => void {
+    const key = `${host}:${port}`;
+    this.#refusing.add(key);
+    for (const connection of this.#of(host)) {
+      if (connection.serverHost === host && connection.serverPort === port) connection.break();
+    }
+    return () => this.#refusing.delete(key);
+  }
+
+  /** Resets every connection that `host` has opened. */
+  breakOutgoing(host: string): void {
+    for (const connection of this.#of(host)) if (connection.clientHost === host) connection.break();
   }
 
   block(from: string, to: string): void {

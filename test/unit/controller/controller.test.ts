@@ -53,6 +53,7 @@ async function activeController(time: Clock & Timer = new VirtualTime()) {
     turns: turnsOf(time, (action) => time.schedule(0, action)),
     random: seededRandom(),
     brokerSessionTimeoutMs: 9000,
+    isBrokerConnected: () => false,
     logger: silentLogger,
     policies: {},
     rules: permissiveRules,

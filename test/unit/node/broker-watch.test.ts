@@ -1,7 +1,12 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { BrokerImage } from '../../../src/metadata/metadata-image.ts';
 import type { SocketEvents } from '../../../src/net/node-socket.ts';
+import { BrokerConnections, presenceClientId } from '../../../src/node/broker-connections.ts';
 import { BrokerWatch } from '../../../src/node/broker-watch.ts';
+import { encodeInto } from '../../../src/wire/codec.ts';
+import { brokerHeartbeatRequest } from '../../../src/wire/schema/broker-heartbeat.ts';
+import { requestHeader } from '../../../src/wire/schema/request-header.ts';
+import { Writer } from '../../../src/wire/writer.ts';
 import { broker as brokerImage, image } from '../apis/api-fakes.ts';
 import { FakeTime } from '../replication/fakes.ts';
 
@@ -15,7 +20,23 @@ const broker = (brokerId: number, change: Partial<BrokerImage> = {}): BrokerImag
     ...change,
   });
 
+function heartbeatFrame(brokerEpoch: number): Buffer {
+  const writer = new Writer();
+  encodeInto(requestHeader, 2, { requestApiKey: 63, requestApiVersion: 1, correlationId: 1, clientId: '2' }, writer);
+  const heartbeat = { brokerId: 2, brokerEpoch, currentMetadataOffset: 0, wantFence: false, wantShutDown: false };
+  encodeInto(brokerHeartbeatRequest, 1, heartbeat, writer);
+  return writer.toBuffer();
+}
+
+function presenceFrame(brokerEpoch: number): Buffer {
+  const writer = new Writer();
+  const clientId = presenceClientId({ brokerId: 2, brokerEpoch });
+  encodeInto(requestHeader, 1, { requestApiKey: 18, requestApiVersion: 0, correlationId: 1, clientId }, writer);
+  return writer.toBuffer();
+}
+
 class World {
+  readonly connections = new BrokerConnections();
   readonly time = new FakeTime();
   /** By port. */
   readonly open = new Map<number, SocketEvents>();
@@ -27,6 +48,7 @@ class World {
       this.open.set(port, events);
       return { write: () => undefined, destroy: () => this.open.delete(port) };
     },
+    connections: this.connections,
     isDown: ({ brokerEpoch }) => this.down.push(brokerEpoch),
     clock: this.time,
     timer: this.time,
@@ -42,6 +64,13 @@ class World {
     events.closed('', isRefused);
   }
 
+  /** A connection to the controller on which `frame` arrives. Returns the function that closes it. */
+  inbound(frame: Buffer): () => void {
+    const peer = {};
+    this.connections.received(frame, peer);
+    return () => this.connections.closed(peer);
+  }
+
   /** Until it tries again. */
   again(port: number): SocketEvents {
     this.time.advance(1000);
@@ -49,11 +78,12 @@ class World {
   }
 }
 
-test('a broker is down when its port refuses those that it let in before', () => {
+test('a broker is down when its connection has closed and its port, which accepted before, refuses', () => {
   const world = new World();
   world.update(broker(1), broker(2), broker(3, { fenced: true }));
   expect([...world.open.keys()]).toEqual([9002]);
   world.open.get(9002)!.connected();
+  world.inbound(presenceFrame(12))();
   // A connection that is lost says nothing.
   world.close(9002, false);
   world.again(9002).connected();
@@ -65,13 +95,13 @@ test('a broker is down when its port refuses those that it let in before', () =>
   world.again(9002);
   world.close(9002, true);
   expect(world.down).toEqual([12]);
-  world.watch.tellAgain();
+  world.watch.controllerActivated();
   expect(world.down).toEqual([12, 12]);
-  expect([2, 3].map((brokerId) => world.watch.isDown(brokerId))).toEqual([true, false]);
+  expect([2, 3].map((brokerId) => world.watch.isRefusing(brokerId))).toEqual([true, false]);
   // It was another machine's fault: the broker is there.
   world.again(9002).connected();
-  expect(world.watch.isDown(2)).toBe(false);
-  world.watch.tellAgain();
+  expect(world.watch.isRefusing(2)).toBe(false);
+  world.watch.controllerActivated();
   expect(world.down).toEqual([12, 12]);
   world.watch.close();
   expect(world.open.size).toBe(0);
@@ -80,10 +110,11 @@ test('a broker is down when its port refuses those that it let in before', () =>
 test('a port that never let this node in says nothing of its broker', () => {
   const world = new World();
   world.update(broker(2));
+  world.inbound(presenceFrame(12))();
   world.close(9002, true);
   world.again(9002);
   world.close(9002, true);
-  world.watch.tellAgain();
+  world.watch.controllerActivated();
   expect(world.down).toEqual([]);
   world.watch.close();
   expect(world.time.scheduled).toBe(0);
@@ -94,6 +125,7 @@ test('each run of a broker is looked at anew, and one that is fenced not at all'
   world.update(broker(2));
   world.open.get(9002)!.connected();
   world.update(broker(2, { brokerEpoch: 20 }));
+  world.inbound(presenceFrame(20))();
   world.close(9002, true);
   expect(world.down).toEqual([]);
   world.again(9002).connected();
@@ -102,4 +134,54 @@ test('each run of a broker is looked at anew, and one that is fenced not at all'
   world.watch.close();
   world.update(broker(2, { brokerEpoch: 30 }));
   expect(world.open.size).toBe(0);
+});
+
+describe("a broker with only a heartbeat connection, like Apache Kafka's,", () => {
+  function watched() {
+    const world = new World();
+    world.update(broker(2));
+    world.open.get(9002)!.connected();
+    const refuse = () => {
+      world.close(9002, true);
+      world.time.advance(5000);
+    };
+    return { world, refuse };
+  }
+
+  test('is down when that connection has closed and its port refuses', () => {
+    const { world, refuse } = watched();
+    world.inbound(heartbeatFrame(12))();
+    refuse();
+    expect(world.down).toEqual([12]);
+  });
+
+  test('is not down while it is connected, nor when the connection is reset during an outage of its port', () => {
+    const { world, refuse } = watched();
+    world.inbound(heartbeatFrame(12))();
+    const reset = world.inbound(heartbeatFrame(12));
+    refuse();
+    reset();
+    world.time.advance(5000);
+    expect(world.down).toEqual([]);
+  });
+
+  test('is not down for a controller that it left, and that becomes active again', () => {
+    const { world, refuse } = watched();
+    world.inbound(heartbeatFrame(12))();
+    world.watch.controllerActivated();
+    refuse();
+    expect(world.down).toEqual([]);
+  });
+
+  test('is not kept alive by another incarnation, a malformed request or a request of a closed connection', () => {
+    const { world, refuse } = watched();
+    world.inbound(heartbeatFrame(12))();
+    world.inbound(heartbeatFrame(11));
+    for (const length of [1, 9, 20]) world.inbound(heartbeatFrame(12).subarray(0, length));
+    const peer = {};
+    world.connections.closed(peer);
+    world.connections.received(heartbeatFrame(12), peer);
+    refuse();
+    expect(world.down).toEqual([12]);
+  });
 });
