@@ -522,8 +522,9 @@ export class Controller {
       const appended = log.append(prepared, leaderEpoch);
       assert(appended.baseOffset === baseOffset, `appended at ${appended.baseOffset}, replayed at ${baseOffset}`);
       // The quorum deactivates this controller when an append is lost; commands then fail through #waiting.
+      // That is routine when a leader stops or is replaced. A failure of the quorum itself is logged where it is detected.
       appended.committed.catch((error: unknown) => {
-        this.#options.logger.error('records were not committed', { baseOffset, error: String(error) });
+        this.#options.logger.info('records were not committed', { baseOffset, error: String(error) });
       });
     } catch (error) {
       this.#machine.revertTo(baseOffset);
