@@ -111,3 +111,24 @@ test('thousands who wait are all served in order, without a callback for each of
   expect(done).toEqual(all);
   expect(callbacks).toBeLessThan(4 * all.length);
 });
+
+test('a request that arrives during a very long piece runs before the next piece', async () => {
+  const { budget, turns, done, work } = world();
+  const loop = async (): Promise<void> => {
+    for (const name of ['first', 'second']) {
+      if (budget.isSpent()) await budget.nextTurn();
+      for (let i = 0; i < 25; i++) work(name);
+    }
+  };
+  const ended = loop();
+  // The callbacks of this iteration run before the sockets are polled again.
+  turns.run();
+  await null;
+  budget.later(() => work('request'));
+  while (turns.isDue) {
+    turns.run();
+    await null;
+  }
+  await ended;
+  expect([...new Set(done)]).toEqual(['first', 'request', 'second']);
+});

@@ -1,5 +1,6 @@
 // A transaction coordinator over one partition in memory, on virtual time, with partitions that only note their markers.
 import { silentLogger } from '../../../../src/base/logger.ts';
+import type { TurnBudget } from '../../../../src/base/turn-budget.ts';
 import type { MarkerResult } from '../../../../src/coordinator/transaction/transaction-coordinator.ts';
 import { TransactionCoordinatorService } from '../../../../src/coordinator/transaction/transaction-coordinator-service.ts';
 import type { TopicPartitions } from '../../../../src/coordinator/transaction/transaction-metadata.ts';
@@ -30,6 +31,7 @@ export class ServiceFixture {
       readonly log?: MemoryPartitions;
       readonly time?: VirtualTime;
       readonly firstProducerId?: number;
+      readonly turns?: TurnBudget;
     } = {},
   ) {
     this.time = options.time ?? new VirtualTime();
@@ -56,7 +58,7 @@ export class ServiceFixture {
       timer: this.time,
       logger: silentLogger,
       loadBufferSize: 1 << 20,
-      turns: turnsOf(this.time),
+      turns: options.turns ?? turnsOf(this.time),
       writeTimeoutMs: 5000,
       queueCountMax: 1000,
     });

@@ -5,6 +5,7 @@ import {
   transactionRecordCodec,
 } from '../../../../src/coordinator/transaction/transaction-records.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
+import { turnsOf } from '../../../support/turns.ts';
 import { MemoryPartitions, settle } from '../support.ts';
 import { ServiceFixture } from './service-fixture.ts';
 
@@ -538,6 +539,26 @@ describe('after a crash at any step', () => {
 });
 
 describe('listing', () => {
+  test('of many transactional ids leaves the event loop to others', async () => {
+    // Each look at the clock takes 6 ms of an iteration's 10.
+    let nowMs = 0;
+    const fixture = await ready({ turns: turnsOf({ nowMs: () => 0, monotonicMs: () => (nowMs += 6) }, setImmediate) });
+    const ids = Array.from({ length: 1000 }, (_, index) => `id-${index}`);
+    for (const id of ids) await fixture.init({}, id);
+    let [matched, matchedBeforeOthers] = [0, 0];
+    setImmediate(() => {
+      matchedBeforeOthers = matched;
+    });
+    const { transactions } = await fixture.service.listTransactions({
+      states: [],
+      producerIds: [],
+      durationMs: -1,
+      matches: () => ++matched > 0,
+    });
+    expect(transactions.map(({ transactionalId }) => transactionalId)).toEqual(ids);
+    expect(matchedBeforeOthers).toSatisfy((count) => count > 0 && count < ids.length);
+  });
+
   test('filters by state, producer id, duration and pattern', async () => {
     const fixture = await ready();
     await fixture.init();
