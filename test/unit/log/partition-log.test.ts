@@ -43,7 +43,7 @@ function observed(): { fileSystem: FileSystem; counted: Counted; holdSyncs: () =
     });
     return () => release();
   };
-  const failure = (code: string) => Object.assign(new Error(code), { code });
+  const failure = (code: string) => Object.assign(new Error(code), { code, syscall: 'io' });
   const wrap = (handle: FileHandle): FileHandle => ({
     path: handle.path,
     size: () => handle.size(),
