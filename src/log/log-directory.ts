@@ -18,6 +18,7 @@ import type { Random } from '../base/random.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { type FileLock, type FileSystem, isRefusal, lockRefusalMessage, type VolumeSize } from '../io/file-system.ts';
 import { makeDirectoryDurable } from '../io/make-directory.ts';
+import { AppendAdmission } from './append-admission.ts';
 import { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import {
   readCleanShutdownMarker,
@@ -171,6 +172,13 @@ export class LogDirectory {
       endOfTurn: options.endOfTurn ?? queueMicrotask,
       producerIdExpirationMs: options.producerIdExpirationMs,
       storageFailed: (error) => this.#goOffline(error),
+      admission: new AppendAdmission({
+        path: options.path,
+        volumeSize: () => this.volumeSize(),
+        bytesInFlight: () => writes.bytesUnderWay,
+        clock: options.clock,
+        logger: options.logger,
+      }),
       takeRoom: (bytes, log) => {
         this.checkMemoryRetention(log);
         options.memoryLimit?.checkWrite(log.topic);
