@@ -13,10 +13,11 @@
 import type { Timer } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
+import { PackageLoadError } from '../base/packages.ts';
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { Uuid } from '../base/uuid.ts';
 import { validateProduceRecords } from '../log/log-validator.ts';
-import { StorageError } from '../log/storage-error.ts';
+import { isDiskError, isShortage, StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import { OffsetWaits } from './offset-waits.ts';
 import type { Partition } from './partition.ts';
@@ -225,14 +226,16 @@ function appendToLog(
       }
     }
   } catch (error) {
+    // Nothing was appended, and the other partitions of the request are not affected.
+    if (error instanceof PackageLoadError)
+      return { result: failedEntry('UNKNOWN_SERVER_ERROR', error.message), endOffset: null };
     if (!isStorageFailure(error)) throw error;
     services.storageFailed(error);
     return { result: failedEntry('KAFKA_STORAGE_ERROR'), endOffset: null };
   }
 }
 
-/** What the file system throws has Node's `code` (ENOSPC, EIO, …); everything else is a bug of ours. */
+/** A `code` alone proves nothing: the errors of zlib, of the module loader and of argument checks have one too. */
 function isStorageFailure(error: unknown): boolean {
-  if (error instanceof StorageError) return true;
-  return error instanceof Error && 'code' in error && typeof error.code === 'string';
+  return error instanceof StorageError || isDiskError(error) || isShortage(error);
 }

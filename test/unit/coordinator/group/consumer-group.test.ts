@@ -1,5 +1,7 @@
 // KIP-848 groups: given members, when a heartbeat comes, expect the answer and exactly these records.
+
 import { describe, expect, test } from 'vitest';
+import { PackageLoadError } from '../../../../src/base/packages.ts';
 import { SnapshotRegistry } from '../../../../src/base/timeline-map.ts';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import {
@@ -291,6 +293,23 @@ describe('subscriptions', () => {
     f.joins('n', [], { subscribedTopicNames: null, subscribedTopicRegex: 'b.' });
     f.fire('consumer regex g');
     expect(f.beat({ memberId: 'n', memberEpoch: 2 })).toMatchObject({ assignment: owned('b1', 0) });
+  });
+
+  test('members keep the topics of their expression while the package that matches it cannot be loaded', () => {
+    let isLoadable = true;
+    const compileRegex = (expression: string) => {
+      if (!isLoadable) throw new PackageLoadError('re2js');
+      return (name: string) => new RegExp(expression).test(name);
+    };
+    const f = new ConsumerGroupFixture(imageOf({ name: 'a1', partitionCount: 1 }), { compileRegex });
+    f.joins('m', [], { subscribedTopicNames: null, subscribedTopicRegex: 'a.' });
+    f.fire('consumer regex g');
+    f.nowMs += 3_600_000;
+    isLoadable = false;
+    f.beat({ memberId: 'm', memberEpoch: 1 });
+    f.written.length = 0;
+    f.fire('consumer regex g');
+    expect(brief(f)).toEqual(['regex a. a1']);
   });
 
   test('an expression that does not compile is refused', () => {
