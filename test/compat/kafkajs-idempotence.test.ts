@@ -74,7 +74,7 @@ async function storedValues(topic: string, partition = 0): Promise<string[]> {
 }
 
 async function createTopic(topic: string, numPartitions = 1): Promise<void> {
-  await admin.createTopics({ topics: [{ topic, numPartitions }] });
+  await admin.createTopics({ topics: [{ topic, numPartitions }], waitForLeaders: false });
   while ((await fetchPartition(topic, numPartitions - 1))['errorCode'] !== 0) await sleep(10);
 }
 
