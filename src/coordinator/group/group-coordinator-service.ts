@@ -93,8 +93,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   /** Joins and syncs that are not answered yet. */
   readonly #joins = new Map<number, (result: JoinGroupResult) => void>();
   readonly #syncs = new Map<number, (result: SyncGroupResult) => void>();
-  /** Deleted topics whose offsets are still being removed. */
-  readonly #deletions = new Set<DeletedTopics>();
+  /** Deleted topics whose offsets are still being removed, each with the groups whose removal was moved ahead. */
+  readonly #deletions = new Map<DeletedTopics, Map<string, Promise<Outcome<null>>>>();
   #lastRequestId = 0;
   #active = true;
 
@@ -146,9 +146,10 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     if (topics.length > 0) void this.#removeOffsetsOf(topics);
   }
 
-  /** Groups are served meanwhile. What they commit for a new topic of the same name has another topic id, and stays. */
+  /** Groups are served meanwhile. An ordinary commit for a new topic of the same name has another topic id, and stays. */
   async #removeOffsetsOf(topics: DeletedTopics): Promise<void> {
-    this.#deletions.add(topics);
+    const early = new Map<string, Promise<Outcome<null>>>();
+    this.#deletions.set(topics, early);
     // Commits that are queued already run first, so that their groups are seen below.
     await null;
     let pending: Promise<Outcome<null>>[] = [];
@@ -156,14 +157,30 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       const found = this.#runtime.read(partition, (shard) => shard.groupIdsWithOffsets());
       if (found.kind === 'failed') continue;
       const submit = (groupIds: readonly string[]) =>
-        this.#submitTo(partition, { kind: 'topicsDeleted', topics, groupIds });
+        this.#submitTo(partition, {
+          kind: 'topicsDeleted',
+          topics,
+          groupIds: groupIds.filter((groupId) => !early.has(groupId)),
+        });
       pending = pending.concat(await this.#submitInPieces(partition, found.value, submit));
     }
     const outcomes = await Promise.all(pending);
     this.#deletions.delete(topics);
+    for (const removal of early.values()) outcomes.push(await removal);
     for (const error of new Set(outcomes.flatMap((outcome) => (outcome.kind === 'failed' ? [outcome.error] : [])))) {
       if (this.#active) this.#options.logger.error('offsets of deleted topics could not be removed', { error });
     }
+  }
+
+  /** Queues the outstanding removals for one group ahead of its next command. They are not repeated for that group. */
+  #removeOffsetsEarly(groupId: string): Promise<unknown>[] {
+    return Array.from(this.#deletions, ([topics, early]) => {
+      const removal =
+        early.get(groupId) ??
+        this.#submitTo(this.partitionFor(groupId), { kind: 'topicsDeleted', topics, groupIds: [groupId] });
+      early.set(groupId, removal);
+      return removal;
+    });
   }
 
   /** Answers everything that waits; requests fail with COORDINATOR_NOT_AVAILABLE from now on. */
@@ -270,6 +287,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   async commitTransactionalOffsets(input: TransactionalOffsetCommitInput): Promise<OffsetCommitResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', topics: [] };
     if (input.groupId === '') return { error: 'INVALID_GROUP_ID', topics: [] };
+    // These offsets carry no topic id, so a later removal would take them for those of a deleted topic of the same name.
+    if (this.#deletions.size > 0) this.#removeOffsetsEarly(input.groupId);
     const outcome = await this.#submit({ kind: 'commitTransactionalOffsets', input });
     return outcome.kind === 'done' ? outcome.value : { error: toGroupError(outcome.error), topics: [] };
   }
@@ -282,13 +301,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
 
   async fetchOffsets(input: OffsetFetchInput): Promise<OffsetFetchResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', topics: [] };
-    if (this.#deletions.size > 0) {
-      // The removal may not have reached this group yet, and a deleted topic must not be reported.
-      const [partition, groupIds] = [this.partitionFor(input.groupId), [input.groupId]];
-      await Promise.all(
-        [...this.#deletions].map((topics) => this.#submitTo(partition, { kind: 'topicsDeleted', topics, groupIds })),
-      );
-    }
+    // The removal may not have reached this group yet, and a deleted topic must not be reported.
+    if (this.#deletions.size > 0) await Promise.all(this.#removeOffsetsEarly(input.groupId));
     if (input.requireStable) {
       // As a command, so that the answer waits until every commit before it is committed.
       const outcome = await this.#submit({ kind: 'fetchOffsets', input });

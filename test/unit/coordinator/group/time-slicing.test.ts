@@ -102,3 +102,19 @@ test('ListGroups lists over several iterations, and leaves out a group that is d
   await deleted;
   expect((await listed).groups.map(({ groupId }) => groupId)).toEqual(groupIds.slice(0, -1));
 });
+
+test('transactional offsets of a new topic of the same name stay, although they carry no topic id', async () => {
+  const { f, runToEnd } = await withGroups();
+  f.service.topicsDeleted(deletedTopics);
+  await allSettled();
+  const partitions = [{ partition: 0, committedOffset: 1, committedLeaderEpoch: -1, metadata: null }];
+  const producer = { producerId: 7, producerEpoch: 0 };
+  await f.service.commitTransactionalOffsets({
+    ...{ groupId: 'g1999', generationId: -1, memberId: '', groupInstanceId: null, ...producer },
+    topics: [{ name: 't', topicId: 'zzzzzzzzzzzzzzzzzzzzzA', partitions }],
+  });
+  await f.service.endTransaction(0, { ...producer, coordinatorEpoch: 0, transactionVersion: 0, committed: true });
+  expect(await f.committed('g1999')).toBe('t-0:1');
+  await runToEnd();
+  expect(await f.committed('g1999')).toBe('t-0:1');
+});
