@@ -673,6 +673,10 @@ export class Node {
       listenerName: this.#config.interBrokerListenerName,
       openSocket: this.#platform.openSocket,
       connections: quorum.brokerConnections,
+      voterAddress: (nodeId) => {
+        const endpoints = quorum.raft.voters.voters.find(({ voterId }) => voterId === nodeId)?.endpoints ?? [];
+        return endpoints.find(({ name }) => name === quorum.controllerListenerName) ?? endpoints[0] ?? null;
+      },
       isDown: (broker) => {
         quorum.controller.brokerIsDown(broker).catch((error: unknown) => {
           // Another controller is active by now, and sees it, too.

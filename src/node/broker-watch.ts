@@ -4,7 +4,8 @@
  * down only when both of these hold:
  *
  * 1. Its port, which accepted a connection before, refuses one.
- * 2. The connections that this incarnation opened to this controller have all closed (broker-connections.ts).
+ * 2. The connections that this incarnation opened to this controller have all closed (broker-connections.ts). If it has opened
+ *    none yet and its node is a voter, that node's controller port must refuse connections too.
  *
  * Either sign alone has harmless causes: a proxy in front of the port restarts, or a connection is reset. A broker that is slow, paused
  * or cut off, or whose machine lost power, shows neither sign, and is fenced only when its session expires.
@@ -24,6 +25,8 @@ export interface BrokerWatchOptions {
   readonly listenerName: string;
   readonly openSocket: NodeSocketFactory;
   readonly connections: Pick<BrokerConnections, 'isConnected' | 'onClosed'>;
+  /** The controller listener of that node; null unless it is a voter. */
+  readonly voterAddress: (nodeId: number) => NodeAddress | null;
   readonly isDown: (broker: BrokerOfEpoch) => void;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -89,6 +92,8 @@ class WatchedBroker {
   #lostHeartbeats = false;
   #lostPresence = false;
   #grace: TimerHandle | null = null;
+  /** The pending check of the node's controller port. */
+  #probe: TimerHandle | null = null;
   #retryMs = RETRY_MS;
   #socket: NodeSocket | null = null;
   #retry: TimerHandle | null = null;
@@ -103,6 +108,7 @@ class WatchedBroker {
   close(): void {
     this.#retry?.cancel();
     this.#grace?.cancel();
+    this.#probe?.cancel();
     this.#socket?.destroy();
   }
 
@@ -127,9 +133,35 @@ class WatchedBroker {
     this.#reportIfDown();
   }
 
+  get #isSuspect(): boolean {
+    return this.isRefusing && this.#grace === null && !this.#options.connections.isConnected(this.broker);
+  }
+
   #reportIfDown(): void {
-    if (!this.isRefusing || this.#grace !== null || !(this.#lostHeartbeats || this.#lostPresence)) return;
-    if (!this.#options.connections.isConnected(this.broker)) this.#options.isDown(this.broker);
+    if (!this.#isSuspect) return;
+    if (this.#lostHeartbeats || this.#lostPresence) this.#options.isDown(this.broker);
+    else this.#probeControllerPort();
+  }
+
+  /** A node can die before it has connected to a controller that has just started or joined the quorum. */
+  #probeControllerPort(): void {
+    const { voterAddress, openSocket, timer, isDown } = this.#options;
+    const address = voterAddress(this.broker.brokerId);
+    if (address === null || this.#probe !== null) return;
+    this.#probe = timer.schedule(RECONNECT_GRACE_MS, () => {
+      const socket = openSocket(address, {
+        connected: () => {
+          this.#probe = null;
+          socket.destroy();
+        },
+        data: () => undefined,
+        closed: (_reason, isRefused) => {
+          this.#probe = null;
+          if (isRefused && this.#isSuspect) isDown(this.broker);
+        },
+      });
+      this.#probe = { cancel: () => socket.destroy() };
+    });
   }
 
   #connect(): void {

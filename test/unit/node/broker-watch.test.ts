@@ -49,6 +49,7 @@ class World {
       return { write: () => undefined, destroy: () => this.open.delete(port) };
     },
     connections: this.connections,
+    voterAddress: (nodeId) => (nodeId === 3 ? { host: 'broker', port: 9103 } : null),
     isDown: ({ brokerEpoch }) => this.down.push(brokerEpoch),
     clock: this.time,
     timer: this.time,
@@ -184,4 +185,21 @@ describe("a broker with only a heartbeat connection, like Apache Kafka's,", () =
     refuse();
     expect(world.down).toEqual([12]);
   });
+});
+
+test.each([
+  { controllerPort: 'refuses', down: [13] },
+  { controllerPort: 'accepts', down: [] },
+])('a voter that never connected is down only if its controller port refuses too: it $controllerPort', (row) => {
+  const world = new World();
+  world.update(broker(3));
+  world.open.get(9003)!.connected();
+  world.close(9003, true);
+  expect(world.down).toEqual([]);
+  const probe = world.again(9103);
+  if (row.controllerPort === 'refuses') world.close(9103, true);
+  else probe.connected();
+  expect(world.down).toEqual(row.down);
+  world.watch.close();
+  expect([world.open.size, world.time.scheduled]).toEqual([0, 0]);
 });
