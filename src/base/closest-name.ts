@@ -1,0 +1,27 @@
+/** The candidate that a mistyped name most likely means; null if none is close. Case is ignored. */
+export function closestName(name: string, candidates: Iterable<string>): string | null {
+  const typed = name.toLowerCase();
+  let best: string | null = null;
+  let bestDistance = Math.min(3, Math.max(1, Math.floor(typed.length / 4))) + 1;
+  for (const candidate of candidates) {
+    if (Math.abs(candidate.length - typed.length) >= bestDistance) continue;
+    const distance = editDistance(typed, candidate.toLowerCase());
+    if (distance < bestDistance) [best, bestDistance] = [candidate, distance];
+  }
+  return best;
+}
+
+/** Insertions, deletions, substitutions and swaps of neighbours each count as one edit. */
+function editDistance(a: string, b: string): number {
+  const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, j) => j)];
+  for (let i = 1; i <= a.length; i++) {
+    const [row, above] = [[i], rows[i - 1]!];
+    for (let j = 1; j <= b.length; j++) {
+      const isSwap = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      const substitution = above[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
+      row[j] = Math.min(above[j]! + 1, row[j - 1]! + 1, substitution, isSwap ? rows[i - 2]![j - 2]! + 1 : substitution);
+    }
+    rows.push(row);
+  }
+  return rows[a.length]![b.length]!;
+}
