@@ -4,6 +4,8 @@
  * The rows are the one source: `DescribeConfigs`, parsing, validation, `docs/configuration.md` and the typed getters all
  * read them. A test compares every field with the repository's copy of `configs.json` (Apache Kafka 4.3.1).
  */
+import { OttlaError } from '../base/ottla-error.ts';
+
 export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD';
 
 export type Importance = 'HIGH' | 'MEDIUM' | 'LOW';
@@ -76,8 +78,9 @@ export function findKey(table: ConfigTable, name: string): ConfigKey | undefined
 }
 
 /** A setting that cannot be accepted; the message names key and value in Kafka's words. */
-export class ConfigError extends Error {
+export class ConfigError extends OttlaError {
   override name = 'ConfigError';
+  readonly code = 'OTTLA_INVALID_CONFIG';
 
   /** `value` as a Java program prints it. */
   static invalid(name: string, value: string | null, reason: string): ConfigError {
