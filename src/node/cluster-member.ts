@@ -117,7 +117,7 @@ async function start(member: MemberStart): Promise<Node> {
     clusterId,
     quorum,
     topics: [],
-    logger: createLogger({ pretty, fields: { node: nodeId } }),
+    logger: createLogger({ pretty, isTerminal: pretty, fields: { node: nodeId } }),
     platform: { ...systemPlatform, machine: ownMachine() },
     onFatal: () => process.exit(1),
   });

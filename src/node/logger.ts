@@ -1,10 +1,10 @@
 // pino behind our Logger interface: readable lines on a terminal, JSON lines otherwise.
 
+import { isatty } from 'node:tty';
 import { type DestinationStream, type Level, type Logger as PinoLogger, pino } from 'pino';
-import type pinoPretty from 'pino-pretty';
 import type { Logger } from '../base/logger.ts';
-import { loadPackage, logPackageFailures } from '../base/packages.ts';
-import { requireFrom } from '../base/require.ts';
+import { printable } from '../base/printable.ts';
+import { formatForTerminal, type LogEntry, usesColour } from './terminal-format.ts';
 
 export const STDOUT = 1;
 export const STDERR = 2;
@@ -13,6 +13,8 @@ const UNWRITTEN_BYTES_MAX = 1 << 20;
 export interface LoggerOptions {
   /** Readable lines instead of JSON. */
   readonly pretty: boolean;
+  /** Whether the lines end up on a terminal; by default, whether standard output is one. */
+  readonly isTerminal?: boolean;
   /** On each JSON line. */
   readonly fields?: Readonly<Record<string, unknown>>;
 }
@@ -21,39 +23,19 @@ export interface LoggerOptions {
 export function createLogger(options: LoggerOptions): Logger {
   const settings = {
     level: 'trace',
-    base: options.fields ?? null,
+    base: options.pretty ? null : (options.fields ?? null),
+    timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: (label: string) => ({ level: label }) },
     // To JSON an Error is an empty object.
     serializers: { error: (error: unknown) => (error instanceof Error ? error.stack : error) },
   };
   const output = openOutput(STDOUT);
-  const json = wrap(pino({ ...settings, timestamp: pino.stdTimeFunctions.isoTime }, output));
-  const pretty = options.pretty ? loadPretty(json) : null;
-  if (pretty === null) return json;
-  const readable = pretty.prettyFactory({
-    ignore: ['name', ...Object.keys(options.fields ?? {})].join(','),
-    messageFormat: '{if name}{name}: {end}{msg}',
-    translateTime: 'SYS:HH:MM:ss.l',
-    singleLine: true,
-    // With its line breaks.
-    customPrettifiers: { error: String },
-  });
-  return wrap(pino(settings, { write: (line) => output.write(readable(line)) }));
-}
-
-/** Loaded only where it is used, because it would slow every start. Returns null, after a warning, if it cannot be loaded. */
-function loadPretty(logger: Logger): typeof pinoPretty | null {
-  const stopLogging = logPackageFailures(logger);
-  try {
-    return loadPackage(
-      { name: 'pino-pretty', consequence: 'the log is written as JSON', hasFallback: true },
-      () => requireFrom(import.meta.url)('pino-pretty') as typeof pinoPretty,
-    );
-  } catch {
-    return null;
-  } finally {
-    stopLogging();
-  }
+  const colour = usesColour(options.isTerminal ?? isatty(STDOUT), process.env);
+  const format = options.pretty
+    ? (line: string): string => formatForTerminal(JSON.parse(line) as LogEntry, { colour })
+    : // JSON leaves some control characters unescaped, and a pipe often ends in a terminal.
+      (line: string): string => `${printable(line.trimEnd())}\n`;
+  return wrap(pino(settings, { write: (line) => output.write(format(line)) }));
 }
 
 /**

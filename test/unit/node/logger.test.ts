@@ -16,14 +16,13 @@ function printed(options: { readonly pretty: boolean }): string {
 
 test('on a terminal a line of the log is one line, and an error has its stack below', () => {
   const lines = printed({ pretty: true })
-    .replace(/^\[.*?\] /gm, '')
+    .replace(/^[\d:.]+ /gm, '')
     .split('\n');
-  expect(lines.slice(0, 3)).toEqual([
-    'INFO: net: serving {"port":9092,"data":["/a"]}',
-    'ERROR: net: failed {"port":9092}',
-    '    error: Error: no room',
+  expect(lines.slice(0, 2)).toEqual([
+    'INFO  net: serving  port=9092 data=["/a"]',
+    'ERROR net: failed  port=9092 error="Error: no room"',
   ]);
-  expect(lines[3]).toMatch(/^ +at /);
+  expect(lines[2]).toMatch(/^ +at /);
 });
 
 test('a JSON line says what an error was', () => {
