@@ -19,14 +19,17 @@ import { type LogSink, loggerTo } from './base/logger.ts';
 import { ConfigError } from './config/config-key.ts';
 import { loadNodeConfig, unknownNames } from './config/node-config.ts';
 import type { Policies } from './controller/policies.ts';
-import { checkOptions, type OptionType } from './node/checked-options.ts';
+import { checkOptions, invalidOption, type OptionType } from './node/checked-options.ts';
+import { rejectClusterChange, rejectStart } from './node/coded-rejection.ts';
 import { LocalCluster } from './node/local-cluster.ts';
-import { StartError } from './node/node-options.ts';
 import type { TopicSpec } from './node/topic-spec.ts';
 import { Node } from './node.ts';
 
 export type { LogSink } from './base/logger.ts';
+export { OttlaError, type OttlaErrorCode } from './base/ottla-error.ts';
+export { ConfigError } from './config/config-key.ts';
 export type { ChangedConfigs, NewTopic, Policies } from './controller/policies.ts';
+export { ClusterError, StartError, WantedTopicError } from './node/public-errors.ts';
 
 /** By Kafka's names; what is undefined is not set. */
 export type Settings = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -111,8 +114,8 @@ export class Broker implements AsyncDisposable {
   /**
    * Starts a broker; resolves when it serves.
    *
-   * Rejects with an error whose message is a sentence for the user: the port is taken, the directory is in use by another
-   * broker or belongs to another cluster, a setting is invalid.
+   * Rejects with an `OttlaError`, whose `code` says what is wrong: the port is in use, another broker has locked the directory,
+   * a setting is invalid.
    *
    * With `brokers`, starts that many, joined to a cluster, and gives what a test can do to them.
    */
@@ -121,13 +124,13 @@ export class Broker implements AsyncDisposable {
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
     checkOptions('Broker.start', options, OPTION_TYPES);
     if (options.ephemeral === true && options.dataDir !== undefined) {
-      throw new StartError('ephemeral and dataDir exclude each other: an ephemeral broker writes no files');
+      throw invalidOption('ephemeral and dataDir exclude each other: an ephemeral broker writes no files');
     }
-    if (!('brokers' in options) || options.brokers === undefined) return Broker.#start(options);
+    if (!('brokers' in options) || options.brokers === undefined) return Broker.#start(options).catch(rejectStart);
     if ('metricsPort' in options && options.metricsPort !== undefined) {
-      throw new StartError('metricsPort is for a single broker, not for several of one process');
+      throw invalidOption('metricsPort is for a single broker, not for several of one process');
     }
-    return startCluster(options);
+    return startCluster(options).catch(rejectStart);
   }
 
   static async #start(options: BrokerOptions): Promise<Broker> {
@@ -234,26 +237,26 @@ export class Cluster implements AsyncDisposable {
    * (`broker.session.timeout.ms`, 3 s here). Harmless where it is down.
    */
   kill(nodeId: number): Promise<void> {
-    return this.#cluster.kill(nodeId);
+    return this.#cluster.kill(nodeId).catch(rejectClusterChange);
   }
 
   /** Starts a broker that is down, with the data that it had; one that runs is stopped cleanly before. Resolves when it serves. */
   restart(nodeId: number): Promise<void> {
-    return this.#cluster.restart(nodeId);
+    return this.#cluster.restart(nodeId).catch(rejectClusterChange);
   }
 
   /** Cuts a broker off: it reaches no other and nobody reaches it, clients included, until `heal`. It runs on meanwhile. */
   isolate(nodeId: number): Promise<void> {
-    return this.#cluster.isolate(nodeId);
+    return this.#cluster.isolate(nodeId).catch(rejectClusterChange);
   }
 
   heal(nodeId: number): Promise<void> {
-    return this.#cluster.heal(nodeId);
+    return this.#cluster.heal(nodeId).catch(rejectClusterChange);
   }
 
   /** Stops all cleanly. Harmless when called again. */
   stop(): Promise<void> {
-    return this.#cluster.stop();
+    return this.#cluster.stop().catch(rejectClusterChange);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -262,10 +265,10 @@ export class Cluster implements AsyncDisposable {
 }
 
 function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
-  if (!Array.isArray(topics)) throw new StartError("'topics' has to be an array, such as [{ name: 'orders' }]");
+  if (!Array.isArray(topics)) throw invalidOption("'topics' has to be an array, such as [{ name: 'orders' }]");
   return topics.map((topic: BrokerTopic) => {
     checkOptions('a topic', topic, TOPIC_OPTION_TYPES);
-    if (topic.name === undefined) throw new StartError('a topic needs a name');
+    if (topic.name === undefined) throw invalidOption('a topic needs a name');
     const { name, partitions = -1, replicas = -1, configs } = topic;
     return { name, partitions, replicationFactor: replicas, configs: textOf(configs) };
   });

@@ -6,6 +6,8 @@ export type OttlaErrorCode =
   | 'OTTLA_DIRECTORY_LOCKED'
   | 'OTTLA_TOPIC_NOT_CREATED'
   | 'OTTLA_START_FAILED'
+  | 'OTTLA_NO_SUCH_BROKER'
+  | 'OTTLA_NOT_RUNNING'
   | 'OTTLA_CLUSTER_FAILED';
 
 /** The base class of the errors that the library rejects with. Programs test `code`; the message is for people and may change. */

@@ -397,7 +397,9 @@ function bindError(listener: ListenerOptions, port: number, error: unknown): Bin
   const where = `port ${port} for listener ${listener.name} (${listener.addresses.join(', ') || 'all addresses'})`;
   switch (codeOf(error)) {
     case 'EADDRINUSE':
-      return new BindError(`Cannot listen on ${where}: the port is already in use. Is another broker running?`);
+      return new BindError(`Cannot listen on ${where}: the port is already in use. Is another broker running?`, {
+        cause: error,
+      });
     case 'EACCES':
       return new BindError(
         `Cannot listen on ${where}: ${process.platform === 'win32' ? RESERVED : 'this user may not use the port.'}`,

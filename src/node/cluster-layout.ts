@@ -14,6 +14,7 @@ import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusa
 import { META_PROPERTIES } from '../log/directory-files.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type Voter } from '../raft/voter-set.ts';
 import type { FormatOptions } from './format.ts';
+import { ClusterError } from './public-errors.ts';
 
 export const CLUSTER_FILE = 'cluster.json';
 const LOCK_FILE = '.lock';
@@ -23,10 +24,7 @@ const CONTROLLERS_MAX = 3;
 const PORT_MAX = 65_535;
 export const BROKERS_MAX = 1000;
 
-/** A cluster that cannot be started so; the message is a sentence for the user. */
-export class ClusterError extends Error {
-  override name = 'ClusterError';
-}
+export { ClusterError };
 
 export interface ClusterController {
   readonly nodeId: number;
@@ -114,16 +112,21 @@ export function refuseMemberSettings(names: Iterable<string>): void {
   throw new ClusterError(
     `${own.join(', ')} cannot be set for a cluster of several brokers, each of which has its own. Leave it out, or start each ` +
       'broker by itself with a server.properties of its own.',
+    { code: 'OTTLA_INVALID_CONFIG' },
   );
 }
 
 /** The ports of brokers: counted up from the first one, or all of them 0. */
 export function brokerPorts(first: number, brokers: number): number[] {
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
-    throw new ClusterError(`A cluster has 1 to ${BROKERS_MAX} brokers, not ${brokers}.`);
+    throw new ClusterError(`A cluster has 1 to ${BROKERS_MAX} brokers, not ${brokers}.`, {
+      code: 'OTTLA_INVALID_OPTION',
+    });
   }
   if (first + brokers - 1 > PORT_MAX) {
-    throw new ClusterError(`${brokers} brokers from port ${first} on need ports above ${PORT_MAX}.`);
+    throw new ClusterError(`${brokers} brokers from port ${first} on need ports above ${PORT_MAX}.`, {
+      code: 'OTTLA_INVALID_OPTION',
+    });
   }
   return Array.from({ length: brokers }, (_, index) => (first === 0 ? 0 : first + index));
 }
@@ -173,6 +176,7 @@ export class ClusterDirectory {
         lock.isCertain
           ? `The cluster in ${path} is running already. Stop it first, or choose another directory for a second one. It is held by ${lock.holder}.`
           : lockRefusalMessage(path, `${path}/${LOCK_FILE}`, lock),
+        { code: 'OTTLA_DIRECTORY_LOCKED' },
       );
     }
     try {

@@ -169,7 +169,8 @@ export class LocalCluster {
   /** Resolves at once. */
   isolate(nodeId: number): Promise<void> {
     return this.#change(nodeId, async (member) => {
-      if (member.node === null) throw new ClusterError(`Broker ${nodeId} is down, it cannot be isolated.`);
+      if (member.node === null)
+        throw new ClusterError(`Broker ${nodeId} is down, it cannot be isolated.`, { code: 'OTTLA_NOT_RUNNING' });
       member.isIsolated = true;
       member.network.cut();
     });
@@ -203,9 +204,14 @@ export class LocalCluster {
   #change(nodeId: number, action: (member: Member) => Promise<void>): Promise<void> {
     const member = this.#members.get(nodeId);
     if (member === undefined) {
-      return Promise.reject(new ClusterError(`There is no broker ${nodeId}: they are ${this.nodeIds.join(', ')}.`));
+      return Promise.reject(
+        new ClusterError(`There is no broker ${nodeId}: they are ${this.nodeIds.join(', ')}.`, {
+          code: 'OTTLA_NO_SUCH_BROKER',
+        }),
+      );
     }
-    if (this.#stopping !== null) return Promise.reject(new ClusterError('The cluster has been stopped.'));
+    if (this.#stopping !== null)
+      return Promise.reject(new ClusterError('The cluster has been stopped.', { code: 'OTTLA_NOT_RUNNING' }));
     const changed = member.change.then(() => action(member));
     member.change = changed.catch(() => undefined);
     return changed;

@@ -136,7 +136,9 @@ export class Monitoring {
     } catch (error) {
       view.close();
       const reason = error instanceof Error ? error.message : String(error);
-      throw new MonitoringPortError(`Cannot serve metrics on ${endpoint.host}, port ${endpoint.port}: ${reason}`);
+      throw new MonitoringPortError(`Cannot serve metrics on ${endpoint.host}, port ${endpoint.port}: ${reason}`, {
+        cause: error,
+      });
     }
     logger.info('serving metrics and health', { host: endpoint.host, port: this.#server.port });
   }

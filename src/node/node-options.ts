@@ -1,6 +1,7 @@
 /** What a node is started with, and how a start fails that its user can do something about. */
 
 import type { Logger } from '../base/logger.ts';
+import type { OttlaErrorCode } from '../base/ottla-error.ts';
 import { PackageLoadError } from '../base/packages.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Policies } from '../controller/policies.ts';
@@ -14,8 +15,8 @@ import { FormatError, type FormatOptions } from './format.ts';
 import { type MetadataQuorum, RegistrationError } from './metadata-quorum.ts';
 import { MonitoringPortError } from './monitoring.ts';
 import type { Platform } from './platform.ts';
+import { StartError, WantedTopicError } from './public-errors.ts';
 import { QuorumStorageError } from './quorum-storage.ts';
-import { WantedTopicError } from './topic-service.ts';
 import type { TopicSpec } from './topic-spec.ts';
 
 export interface NodeObserver {
@@ -50,10 +51,7 @@ export interface NodeOptions {
   readonly onFatal?: (error: Error) => void;
 }
 
-/** A start that failed for a reason the user can act on; the message is a sentence. */
-export class StartError extends Error {
-  override name = 'StartError';
-}
+export { StartError };
 
 /** Failures that a user can act on become StartError; anything else stays what it is. */
 export function startError(error: unknown): unknown {
@@ -74,5 +72,13 @@ export function startError(error: unknown): unknown {
     error instanceof DuplicateLogError ||
     error instanceof RegistrationError ||
     error instanceof WantedTopicError;
-  return isForUser ? new StartError(error.message, { cause: error }) : error;
+  return isForUser ? new StartError(error.message, { code: codeOf(error), cause: error }) : error;
+}
+
+function codeOf(error: Error): OttlaErrorCode {
+  if (error instanceof LogDirectoryLockedError) return 'OTTLA_DIRECTORY_LOCKED';
+  if (error instanceof WantedTopicError) return error.code;
+  const isBindFailure = error instanceof BindError || error instanceof MonitoringPortError;
+  const isInUse = isBindFailure && (error.cause as NodeJS.ErrnoException | undefined)?.code === 'EADDRINUSE';
+  return isInUse ? 'OTTLA_PORT_IN_USE' : 'OTTLA_START_FAILED';
 }

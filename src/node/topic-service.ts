@@ -10,8 +10,9 @@ import type { Clock, Timer } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { DIFFERS_IN_CASE } from '../controller/case-collisions.ts';
 import type { Controller } from '../controller/controller.ts';
-import { type ErrorName, errorName, errors, KafkaError } from '../wire/errors.ts';
+import { errorName, errors, KafkaError } from '../wire/errors.ts';
 import type { ClusterChanges } from './cluster-changes.ts';
+import { WantedTopicError } from './public-errors.ts';
 import type { TopicSpec } from './topic-spec.ts';
 import { withinTimeout } from './within-timeout.ts';
 
@@ -92,18 +93,7 @@ export class AutoTopics implements AutoTopicCreation {
   }
 }
 
-/** The message names the topic and the reason. */
-export class WantedTopicError extends Error {
-  override name = 'WantedTopicError';
-  readonly topic: string;
-  readonly error: ErrorName;
-
-  constructor(topic: string, error: ErrorName, message: string) {
-    super(`topic ${topic} cannot be created: ${message}`);
-    this.topic = topic;
-    this.error = error;
-  }
-}
+export { WantedTopicError };
 
 /** How long whoever starts is willing to wait for an active controller: brokers that start together may keep each other waiting. */
 const PATIENCE_MS = 30_000;

@@ -14,6 +14,14 @@ const program = `import { Broker, type BrokerOptions, type Cluster } from 'ottla
     await cluster.stop();
     const broker: Broker = await Broker.start(options);
     return broker.bootstrapServers;
+  }
+  import { ClusterError, ConfigError, OttlaError, type OttlaErrorCode, StartError, WantedTopicError } from 'ottla';
+  export function describe(error: unknown): OttlaErrorCode | { topic: string } | null {
+    if (error instanceof WantedTopicError) return { topic: error.topic };
+    if (error instanceof ConfigError || error instanceof StartError || error instanceof ClusterError) return error.code;
+    // @ts-expect-error A misspelled code does not compile.
+    if (error instanceof OttlaError && error.code === 'OTTLA_PORT_INUSE') return null;
+    return error instanceof OttlaError ? error.code : null;
   }`;
 let folder: string;
 
