@@ -39,14 +39,15 @@ import { presenceClientId } from './node/broker-connections.ts';
 import { BrokerLifecycle } from './node/broker-lifecycle.ts';
 import { BrokerPresence } from './node/broker-presence.ts';
 import { BrokerWatch } from './node/broker-watch.ts';
-import { CLUSTER_FILE } from './node/cluster-layout.ts';
 import { CompactionThread } from './node/compaction-thread.ts';
 import { newControllerDispatch, quorumReplica } from './node/controller-apis.ts';
 import { ControllerChannel } from './node/controller-channel.ts';
 import { ControllerDuties } from './node/controller-duties.ts';
+import { CLUSTER_FILE } from './node/directory-contents.ts';
 import { DirectoryReports } from './node/directory-reports.ts';
 import { DispatchGate } from './node/dispatch-gate.ts';
 import { newMemoryFileSystem, newMemoryLimit } from './node/ephemeral-storage.ts';
+import { FirstStart } from './node/first-start.ts';
 import type { FormatOptions } from './node/format.ts';
 import { LoggerLevelTable, leveledLogger } from './node/leveled-logger.ts';
 import { MetadataQuorum, type RegistrationTime } from './node/metadata-quorum.ts';
@@ -110,6 +111,9 @@ export class Node {
   /** What else there is to do when one of several directories fails. */
   #onDirectoryFailure: (failed: OfflineDirectory) => void = (failed) => void this.#failedEarly.push(failed);
   #onWritesHeld: (log: PartitionLog) => void = () => {};
+  /** Null if the directories were formatted before, or belong to a local cluster, which undoes its own start. */
+  #firstStart: FirstStart | null = null;
+  #quorum: MetadataQuorum | null = null;
   #stopping: Promise<void> | null = null;
   /** Why it stopped by itself. */
   #failure: Error | null = null;
@@ -173,6 +177,7 @@ export class Node {
       await node.stop();
       // Where it was stopped before, by a disk that failed, the start had gone on for a while.
       await node.#started.end('stop');
+      node.#undoFirstStart();
       throw startError(node.#failure ?? error);
     }
     return node;
@@ -225,6 +230,15 @@ export class Node {
   #stop(): Promise<void> {
     this.#monitoring.state = 'SHUTTING_DOWN';
     return this.#started.end('stop');
+  }
+
+  /** A node that other nodes may have heard from keeps its data: they count on its votes and its replicas. */
+  #undoFirstStart(): void {
+    const quorum = this.#quorum;
+    const isAlone =
+      quorum === null || (quorum.isLone && [...quorum.image.brokers.keys()].every((id) => id === this.nodeId));
+    if (this.#logDirectories === null) this.#firstStart?.removeEmptyDirectories();
+    else if (isAlone) this.#firstStart?.undo();
   }
 
   async #start(): Promise<void> {
@@ -374,6 +388,10 @@ export class Node {
         `${ofCluster} holds a cluster. Start it as one, with --brokers (in a program, \`brokers\`), or choose another directory.`,
       );
     }
+    if (this.#options.quorum === undefined) {
+      const metadataPath = this.#absolute(this.#config.metadataLogDir);
+      this.#firstStart = FirstStart.begin(this.#fileSystem, [...this.dataDirectories, metadataPath]);
+    }
     const logDirectories = LogDirectories.open({
       ...this.#directoryOptions(),
       paths: this.dataDirectories,
@@ -510,6 +528,7 @@ export class Node {
       logger: this.#logger,
       onFatal: (error) => this.#fatal(error),
     });
+    this.#quorum = quorum;
     this.#options.observer?.quorumOpened(quorum);
     this.#started.push({ name: 'quorum', stop: () => quorum.stop(), kill: () => quorum.abandon() });
     return quorum;

@@ -1,10 +1,13 @@
 /** `ottla format`: what `kafka-storage.sh format` does, with its arguments and its words. */
 
+import { printable } from '../base/printable.ts';
 import type { Random } from '../base/random.ts';
 import { isUuid, type Uuid } from '../base/uuid.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { FileSystem } from '../io/file-system.ts';
+import { META_PROPERTIES } from '../log/directory-files.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type Voter, type VoterEndpoint } from '../raft/voter-set.ts';
+import { foreignEntries, NON_EMPTY_WARNING } from './directory-contents.ts';
 import { FormatError, type FormatOptions, formatStorage } from './format.ts';
 import { parseScramArgument } from './scram-argument.ts';
 
@@ -30,14 +33,21 @@ export function formatNode(
     readonly fileSystem: FileSystem;
     readonly random: Random;
     readonly nowMs: number;
+    /** Receives the warnings, which are not among the lines that `kafka-storage.sh` prints. */
+    readonly warn?: (line: string) => void;
   },
 ): string[] {
   const { config, fileSystem, random, nowMs } = options;
   const lines: string[] = [];
+  const directories = [...new Set([...config.logDirs, config.metadataLogDir])];
+  const nonEmpty = directories.filter(
+    (path) =>
+      !fileSystem.exists(`${path}/${META_PROPERTIES}`) && foreignEntries(fileSystem, path, directories).length > 0,
+  );
   const formatted = formatStorage({
     fileSystem,
     nodeId: config.nodeId,
-    directories: [...new Set([...config.logDirs, config.metadataLogDir])],
+    directories,
     metadataDirectory: config.metadataLogDir,
     clusterId: command.clusterId,
     quorum: quorumOf(command, config),
@@ -49,6 +59,7 @@ export function formatNode(
     nowMs,
     onFormatting: (line) => lines.push(line),
   });
+  for (const path of nonEmpty) options.warn?.(`ottla: ${printable(path)}: ${NON_EMPTY_WARNING}`);
   if (lines.length === 0 && formatted.directoryIds.size > 0) {
     lines.push('All of the log directories are already formatted.');
   }

@@ -34,7 +34,7 @@ import {
 } from '../wire/schema/user-scram-credential-record.ts';
 import { METADATA_DIRECTORY, snapshotFileName } from './quorum-storage.ts';
 
-const BOOTSTRAP_CHECKPOINT = 'bootstrap.checkpoint';
+export const BOOTSTRAP_CHECKPOINT = 'bootstrap.checkpoint';
 
 /** The user can act on it; the message is a sentence. */
 export class FormatError extends Error {

@@ -13,6 +13,7 @@ import type { FileSystem } from '../io/file-system.ts';
 import { META_PROPERTIES, readMetaProperties, writeMetaProperties } from '../log/directory-files.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
 import { isDiskError } from '../log/storage-error.ts';
+import { warnOfForeignEntries } from './directory-contents.ts';
 import { FormatError, type FormatOptions, formatStorage, readFormattedDirectories } from './format.ts';
 import { METADATA_DIRECTORY } from './quorum-storage.ts';
 
@@ -104,12 +105,14 @@ function formatAll(options: NodeDirectoriesOptions) {
         'with `ottla format --cluster-id <id> --config <server.properties>`, or set CLUSTER_ID.',
     );
   }
+  const paths = live.map(({ path }) => path);
+  for (const path of paths) warnOfForeignEntries(options, path, paths);
   const formatted = formatStorage({
     ...(clusterId === undefined ? {} : { clusterId }),
     fileSystem,
     nodeId,
     // The one of the metadata log first: without it, the others look as if it had been lost.
-    directories: [...new Set([metadataPath, ...live.map(({ path }) => path)])],
+    directories: [...new Set([metadataPath, ...paths])],
     metadataDirectory: metadataPath,
     quorum,
     random,
@@ -124,6 +127,11 @@ function addDirectory(options: NodeDirectoriesOptions, path: string, clusterId: 
   if (!options.format) {
     throw new FormatError(`${path} is not formatted, and --no-format is set. Is its disk mounted?`);
   }
+  warnOfForeignEntries(
+    options,
+    path,
+    options.live.map((directory) => directory.path),
+  );
   const directoryId = randomUuid(random);
   writeMetaProperties(fileSystem, path, { version: 1, clusterId, nodeId, directoryId });
   // Of a topic without other replicas, what lay here is gone.
