@@ -1,17 +1,27 @@
 import { defineConfig } from 'vitest/config';
+import { findSuites } from './test/support/suites.ts';
+
+const suites = findSuites(import.meta.dirname);
+/** Makes test/support/toolchain.ts refuse to look for Java, Python, Go or kcat. */
+const env = { OTTLA_TEST_NODE_ONLY: '1' };
 
 export default defineConfig({
   test: {
+    // `npm run test:compat` runs the project `compat`, and `npm test` runs the others.
     projects: [
-      { extends: true, test: { name: 'all', include: ['test/**/*.test.ts'] } },
+      { extends: true, test: { name: 'shared', include: suites.shared, env, isolate: false } },
+      { extends: true, test: { name: 'isolated', include: suites.isolated, env } },
       {
         extends: true,
         test: {
           name: 'case-insensitive',
-          include: ['test/unit/log/*.test.ts'],
+          include: suites.caseInsensitive,
+          env,
+          isolate: false,
           setupFiles: ['test/support/case-insensitive-disks.ts'],
         },
       },
+      { extends: true, test: { name: 'compat', include: suites.compat } },
     ],
     // Ends each run with one line, and makes a skip a failure in CI.
     reporters: ['default', './test/support/summary-reporter.ts'],

@@ -1,5 +1,6 @@
 // A setup file: every in-memory and simulated disk of a test ignores case, as the disks of macOS and Windows do.
-import { vi } from 'vitest';
+import { expect, vi } from 'vitest';
+import { MemoryFileSystem } from '../../src/io/memory-file-system.ts';
 
 vi.mock('../../src/io/name-map.ts', async (importOriginal) => {
   const { NameMap } = await importOriginal<typeof import('../../src/io/name-map.ts')>();
@@ -11,3 +12,8 @@ vi.mock('../../src/io/name-map.ts', async (importOriginal) => {
     },
   };
 });
+
+// Test files share a worker and its modules, so check before each file that the mock is still in effect.
+const disk = new MemoryFileSystem();
+disk.writeFile('/Name', '');
+expect(disk.exists('/name')).toBe(true);

@@ -1,37 +1,68 @@
 // Ends a test run with one line, `N passed, N failed`, over everything that ran. A suite or file that breaks outside of its tests counts
 // as a failure, and with CI=true so does a test that was skipped: there, everything has to run.
+// If OTTLA_TEST_SUMMARY names a file, the counts and the failed files are written there as JSON for .ci/tests.js.
 
 import { writeFileSync } from 'node:fs';
-import type { Reporter, TestModule, TestSuite } from 'vitest/node';
+import type { Reporter, TestModule } from 'vitest/node';
+import { mayRerun } from './reruns.ts';
 
 const ci = process.env['CI'] === 'true';
 
+interface FileResult {
+  readonly file: string;
+  readonly passed: number;
+  /** The number of failures, which with CI=true includes skipped tests. */
+  readonly failed: number;
+  readonly failedTests: readonly string[];
+  /** Suites whose hooks failed; the file itself has an empty name. */
+  readonly brokenSuites: readonly string[];
+  readonly skippedTests: readonly string[];
+  readonly mayRerun: boolean;
+}
+
+function resultOf(module: TestModule): FileResult {
+  const file = module.relativeModuleId;
+  const brokenSuites = [...module.children.allSuites()]
+    .filter((suite) => suite.errors().length > 0)
+    .map((suite) => suite.fullName);
+  if (module.errors().length > 0) brokenSuites.unshift('');
+  let passed = 0;
+  const failedTests: string[] = [];
+  const skippedTests: string[] = [];
+  for (const test of module.children.allTests()) {
+    const { state } = test.result();
+    if (state === 'passed') passed++;
+    else (state === 'failed' ? failedTests : skippedTests).push(test.fullName);
+  }
+  const failures = [...brokenSuites, ...failedTests];
+  return {
+    file,
+    passed,
+    failed: failures.length + (ci ? skippedTests.length : 0),
+    failedTests,
+    brokenSuites,
+    skippedTests,
+    mayRerun: failures.length > 0 && failures.every((name) => mayRerun(file, name)),
+  };
+}
+
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
-    let passed = 0;
-    let failed = unhandledErrors.length;
-    const skipped: string[] = [];
-    for (const module of modules) {
-      for (const part of [module, ...module.children.allSuites()] satisfies (TestModule | TestSuite)[]) {
-        if (part.errors().length > 0) failed++;
-      }
-      for (const test of module.children.allTests()) {
-        const { state } = test.result();
-        if (state === 'passed') passed++;
-        else if (state === 'failed') failed++;
-        else skipped.push(`${module.relativeModuleId} > ${test.fullName}`);
-      }
-    }
+    const results = modules.map(resultOf);
+    const passed = results.reduce((sum, result) => sum + result.passed, 0);
+    const failed = results.reduce((sum, result) => sum + result.failed, unhandledErrors.length);
+    const skipped = results.flatMap(({ file, skippedTests }) => skippedTests.map((name) => `${file} > ${name}`));
     if (skipped.length > 0) {
       console.log(`${skipped.length} tests were skipped${ci ? ', which counts as a failure here' : ''}:`);
       for (const name of skipped) console.log(`  ${name}`);
-      if (ci) failed += skipped.length;
     }
-    const line = `${passed} passed, ${failed} failed`;
     const path = process.env['OTTLA_TEST_SUMMARY'];
-    if (path !== undefined) writeFileSync(path, `${line}\n`);
+    if (path !== undefined) {
+      const failedFiles = results.filter((result) => result.failed > 0);
+      writeFileSync(path, JSON.stringify({ passed, failed, failedFiles }));
+    }
     if (failed > 0) process.exitCode = 1;
     // Behind whatever the other reporters and vitest itself still have to say.
-    process.once('exit', () => process.stdout.write(`${line}\n`));
+    process.once('exit', () => process.stdout.write(`${passed} passed, ${failed} failed\n`));
   }
 }

@@ -36,6 +36,11 @@ async function succeeds(command: string, args: readonly string[]): Promise<boole
 async function firstMissing(
   requirements: readonly { what: string; command: string; args: readonly string[] }[],
 ): Promise<string | null> {
+  if (process.env['OTTLA_TEST_NODE_ONLY'] === '1' && process.env['OTTLA_COMPAT_SELFTEST'] === undefined) {
+    throw new Error(
+      `This test needs ${requirements[0]?.what}, but npm test may need only Node.js. Assign its file to test:compat in test/support/suites.ts.`,
+    );
+  }
   for (const { what, command, args } of requirements) {
     if (await succeeds(command, args)) continue;
     if (ci)
