@@ -21,8 +21,11 @@ import { isInstalled } from './is-installed.js';
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const stamp = join(root, 'dist', '.built');
 
-/** Less to read at each start; names stay, for stack traces. */
-const minify = { compress: true, mangle: false, codegen: { removeWhitespace: true } };
+/** Names and lines stay, one statement to a line: Node prints the line that threw an uncaught error, and then the stack. */
+const readable = {
+  minify: { compress: { joinVars: false, sequences: false }, mangle: false, codegen: { removeWhitespace: false } },
+  comments: false,
+};
 
 /** Loaded at each start, as many small files. */
 const BUNDLED_DEPENDENCIES = /^(commander|pino)$/;
@@ -139,7 +142,7 @@ async function build() {
     external: (id) => isInstalled(id),
     logLevel: 'warn',
   });
-  await worker.write({ dir: bundles, format: 'esm', sourcemap: true, minify });
+  await worker.write({ dir: bundles, format: 'esm', ...readable });
   await worker.close();
   // Library and command, in the form that the code cache takes: one script, with the dependencies that every start needs inside.
   const bundle = await rolldown({
@@ -154,8 +157,7 @@ async function build() {
   const { output } = await bundle.write({
     dir: bundles,
     format: 'cjs',
-    sourcemap: true,
-    minify,
+    ...readable,
     entryFileNames: '[name]-[hash].cjs',
     codeSplitting: false,
   });

@@ -7,7 +7,8 @@ const { join } = require('node:path');
 const { constants, Script } = require('node:vm');
 
 // The name has a hash of the content, and the cache its name: V8 itself would take the cache of another source of the same length.
-const file = join(__dirname, 'BUNDLE_FILE');
+const name = 'BUNDLE_FILE';
+const file = join(__dirname, name);
 const cacheFile = `${file}.${process.version}-${process.platform}-${process.arch}.cache`;
 
 function readCache() {
@@ -21,7 +22,8 @@ function readCache() {
 const cachedData = readCache();
 // One function, in ASCII.
 const script = new Script(readFileSync(file, 'latin1'), {
-  filename: file,
+  // The name in stack traces. The cache keeps it, so a full path would be that of the machine where the package was built.
+  filename: `ottla/dist/bundle/${name}`,
   cachedData,
   importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
 });
