@@ -1,20 +1,12 @@
 // The real clock, timer and random. Only node.ts and main.ts import this file (test/unit/tidy.test.ts).
 import type { Clock, Timer } from './clock.ts';
 import type { Random } from './random.ts';
+import { realImmediate, realMonotonicClock, realTimeout, realWallClock } from './real-timers.ts';
 
-// Taken before a test replaces them by fake ones: its time is not that of the broker it has started, or nothing would come out of that.
-const { setTimeout, clearTimeout, setImmediate } = globalThis;
-const { now } = Date;
-const { hrtime } = process;
+const startTimeout = realTimeout();
+const startImmediate = realImmediate();
 
-export const systemClock: Clock = {
-  nowMs: now,
-  // As fast as `performance.now()`, which would load nine modules of Node's at each start.
-  monotonicMs() {
-    const [seconds, nanoseconds] = hrtime();
-    return seconds * 1000 + nanoseconds / 1e6;
-  },
-};
+export const systemClock: Clock = { nowMs: realWallClock(), monotonicMs: realMonotonicClock() };
 
 /** `setTimeout` runs at once what has a longer delay. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
@@ -27,14 +19,13 @@ export const systemTimer: Timer = {
       });
       return { cancel: () => rest.cancel() };
     }
-    const handle = setTimeout(action, delayMs);
-    return { cancel: () => clearTimeout(handle) };
+    return startTimeout(action, delayMs);
   },
 };
 
 /** Once whatever else has come in meanwhile has had its turn. */
 export function nextTurn(action: () => void): void {
-  setImmediate(action);
+  startImmediate(action);
 }
 
 const crypto = () => process.getBuiltinModule('node:crypto');

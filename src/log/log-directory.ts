@@ -14,6 +14,7 @@ import { assert } from '../base/assert.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
+import { microtask } from '../base/microtask.ts';
 import type { Random } from '../base/random.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { type FileLock, type FileSystem, isRefusal, lockRefusalMessage, type VolumeSize } from '../io/file-system.ts';
@@ -169,7 +170,7 @@ export class LogDirectory {
       tailBudget: new TailBudget(options.tailCacheBytesMax),
       tailCacheBytesMaxPerLog: options.tailCacheBytesMaxPerLog,
       writes,
-      endOfTurn: options.endOfTurn ?? queueMicrotask,
+      endOfTurn: options.endOfTurn ?? microtask,
       producerIdExpirationMs: options.producerIdExpirationMs,
       storageFailed: (error) => this.#goOffline(error),
       admission: new AppendAdmission({

@@ -1,4 +1,6 @@
 /** A node's network that can be cut, in both directions and at once, and mended: for tests of what others do then. */
+
+import { microtask } from '../base/microtask.ts';
 import type { ClientSocket, Listen } from './listening-socket.ts';
 import type { NodeSocket, NodeSocketFactory, SocketEvents } from './node-socket.ts';
 
@@ -73,7 +75,7 @@ export class SeverableNetwork {
 /** Tells so later, as a socket does: whoever opens it has it in hand by then. */
 function severed(events: SocketEvents): NodeSocket {
   let isDestroyed = false;
-  queueMicrotask(() => {
+  microtask(() => {
     if (!isDestroyed) events.closed(REASON, false);
   });
   return {

@@ -1,3 +1,5 @@
+import { microtask } from '../base/microtask.ts';
+
 /**
  * Requests to other brokers that may carry many questions at once. Their answers wait for replicas, and a broker answers the requests of a connection one
  * after the other: so each broker is asked one request at a time, and what comes up meanwhile goes together in the next one. Where one gets
@@ -36,7 +38,7 @@ export class GatheredRequests<Question, Answer> {
       }
       this.#waiting.set(brokerId, [{ question, resolve }]);
       // What else this turn of the event loop brings goes with it.
-      queueMicrotask(() => void this.#askAll(brokerId));
+      microtask(() => void this.#askAll(brokerId));
     });
   }
 

@@ -6,7 +6,8 @@ const RESOLUTION_MS = 10;
 /** Measures the event loop until `close`. */
 export function openProcessView(): ProcessView & { close(): void } {
   // Loaded with the metrics, not with the bundle that holds this file.
-  const { monitorEventLoopDelay } = process.getBuiltinModule('node:perf_hooks');
+  // The global `performance` may be a test's fake.
+  const { monitorEventLoopDelay, performance } = process.getBuiltinModule('node:perf_hooks');
   const delays = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   delays.enable();
   // Node measures from one tick of its timer to the next, so the timer's own interval is in there.

@@ -48,7 +48,7 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:http': ['http/', 'console/'],
   'node:child_process': ['main.ts', 'node/', 'io/'],
   'node:timers': [],
-  'node:timers/promises': [],
+  'node:timers/promises': ['base/real-timers.ts'],
   pino: ['main.ts', 'node.ts', 'node/'],
 };
 
@@ -61,7 +61,8 @@ const forbiddenCalls: readonly RegExp[] = [
   /\bset(Timeout|Interval)\(/,
   /\brandom(Bytes|Int|UUID)\(/,
 ];
-const mayCall = new Set(['base/system.ts', 'main.ts']);
+const realOnes = new Set(['base/system.ts', 'base/real-timers.ts']);
+const mayCall = new Set([...realOnes, 'main.ts']);
 
 interface Import {
   readonly specifier: string;
@@ -132,7 +133,7 @@ describe('tidy:', () => {
         const path = target(file, specifier);
         if (path === null) continue;
         const other = folderOf(path);
-        if ((other !== folder && !rule.includes(other)) || path === 'base/system.ts')
+        if ((other !== folder && !rule.includes(other)) || (realOnes.has(path) && !realOnes.has(file.path)))
           wrong.push(`${file.path} imports ${path}`);
       }
     }

@@ -1,0 +1,67 @@
+/**
+ * Finds the real timers and clocks in a process whose test runner may have replaced them. A broker cannot run on a test's fake
+ * time, in which no timeout expires. Fakes installed later are harmless, because `system.ts` takes its functions at import. Fakes
+ * installed earlier are detected by their behaviour, and replaced by functions that Vitest, Jest and node:test leave alone.
+ */
+import type { TimerHandle } from './clock.ts';
+
+/** Whether the timer that `start` makes is known to the event loop. */
+function isReal<Handle>(start: () => Handle, cancel: (handle: Handle) => void): boolean {
+  const before = process.getActiveResourcesInfo().length;
+  const handle = start();
+  const after = process.getActiveResourcesInfo().length;
+  cancel(handle);
+  return after > before;
+}
+
+const nothing = (): void => undefined;
+
+/** The runners also replace the functions of `node:timers`, and node:test shadows `scheduler.wait`, but not on the prototype. */
+function realScheduler() {
+  const { scheduler } = process.getBuiltinModule('node:timers/promises');
+  const { wait, yield: yieldOnce } = Object.getPrototypeOf(scheduler) as typeof scheduler;
+  return { wait: wait.bind(scheduler), yield: yieldOnce.bind(scheduler) };
+}
+
+export function realTimeout(): (action: () => void, delayMs: number) => TimerHandle {
+  const { setTimeout: start, clearTimeout: cancel } = globalThis;
+  if (isReal(() => start(nothing, 1), cancel)) {
+    return (action, delayMs) => {
+      const handle = start(action, delayMs);
+      return { cancel: () => cancel(handle) };
+    };
+  }
+  const { wait } = realScheduler();
+  return (action, delayMs) => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    void wait(delayMs, { signal }).then(() => signal.aborted || action(), nothing);
+    return { cancel: () => controller.abort() };
+  };
+}
+
+export function realImmediate(): (action: () => void) => void {
+  const { setImmediate: start, clearImmediate: cancel } = globalThis;
+  // Jest's jsdom environment has no such function.
+  if (typeof start === 'function' && isReal(() => start(nothing), cancel)) return start;
+  const scheduler = realScheduler();
+  return (action) => void scheduler.yield().then(action);
+}
+
+export function realWallClock(): () => number {
+  const { now } = Date;
+  if (Function.prototype.toString.call(now) === 'function now() { [native code] }') return now;
+  return process.getBuiltinModule('node:vm').runInNewContext('Date.now');
+}
+
+/** `hrtime` is as fast as `performance.now()`, which would load nine of Node's modules at each start. `uptime` is slower. */
+export function realMonotonicClock(): () => number {
+  const { hrtime, uptime } = process;
+  const monotonicMs = (): number => {
+    const [seconds, nanoseconds] = hrtime();
+    return seconds * 1000 + nanoseconds / 1e6;
+  };
+  // A fake clock stands still. If a coarse real one seems to, only some speed is lost.
+  const firstMs = monotonicMs();
+  return monotonicMs() > firstMs ? monotonicMs : () => uptime() * 1000;
+}
