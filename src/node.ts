@@ -13,6 +13,7 @@
 import { resolve } from 'node:path';
 import type { ClientQuotas } from './apis/client-quotas.ts';
 import { RequestMonitor } from './apis/request-monitor.ts';
+import { EventLog } from './base/event-log.ts';
 import type { Logger } from './base/logger.ts';
 import { logPackageFailures } from './base/packages.ts';
 import { together } from './base/together.ts';
@@ -88,6 +89,7 @@ export class Node {
   readonly #options: NodeOptions;
   readonly #config: NodeConfig;
   readonly #logger: Logger;
+  readonly #events: EventLog;
   readonly #loggerLevels = new LoggerLevelTable();
   readonly #brokerConfig: DynamicBrokerConfig;
   readonly #sockets: NodeSockets;
@@ -126,6 +128,8 @@ export class Node {
     this.#config = config;
     this.#logger = leveledLogger(options.logger, this.#loggerLevels);
     this.#started = new StartedParts(this.#logger);
+    this.#events = new EventLog({ logger: this.#logger, clock: platform.clock, timer: platform.timer });
+    this.#started.push({ name: 'event log', stop: () => this.#events.close() });
     this.#addresses = new NodeAddresses(config, platform.hostname);
     this.#brokerConfig = new DynamicBrokerConfig(config);
     this.#longWorkTurns = new TurnBudget({
@@ -138,7 +142,7 @@ export class Node {
       brokerConfig: this.#brokerConfig,
       platform,
       onDisconnected: (connectionId) => this.#monitoring.telemetry?.disconnected(connectionId),
-      logger: this.#logger.child('net'),
+      logger: this.#events.limitedLogger('net'),
     });
     this.nodeId = config.nodeId;
     this.ephemeral = options.ephemeral;
@@ -539,6 +543,7 @@ export class Node {
       quorum,
       brokerConfig: this.#brokerConfig,
       loggerLevels: this.#loggerLevels,
+      events: this.#events,
       timer: this.#platform.timer,
       turns: this.#sockets.turns,
       quorumFetchMaxBytes: this.#config.number('controller.quorum.fetch.max.bytes'),
@@ -614,6 +619,7 @@ export class Node {
       random: this.#platform.random,
       logger: this.#logger,
       loggerLevels: this.#loggerLevels,
+      events: this.#events,
       requestMonitor: this.#requestMonitor,
       quotas: this.#clientQuotas,
       telemetry: this.#monitoring.telemetry,

@@ -9,6 +9,7 @@
  * a request that is answered with UNKNOWN_SERVER_ERROR was logged with what it asked. What an answer says of
  * throttling is the longest of the handler's own quota and that of the request's time, and `net` holds the connection up so long.
  */
+
 import { inspect } from 'node:util';
 import { AssertionError } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
@@ -31,6 +32,7 @@ import { loggableMessage } from './loggable-message.ts';
 import type { RequestMonitor } from './request-monitor.ts';
 import { RequestUsage } from './request-usage.ts';
 import { errorCodesOf } from './response-errors.ts';
+import type { ResponseObserver } from './response-observer.ts';
 
 /**
  * Chunks of one whole response frame; null: no response is due; `close`: why the connection must end, `error` where a handler
@@ -73,6 +75,7 @@ export interface Surroundings {
   readonly monitor: RequestMonitor | null;
   /** Null: every message is decoded and encoded in one piece. */
   readonly turns: Turns | null;
+  readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
   /** Where unexpected exceptions go. */
   unexpected(error: unknown, apiName: string, request: unknown, context: RequestContext): void;
 }
@@ -83,6 +86,8 @@ export interface DispatchOptions {
   readonly quotas: TimeQuota;
   readonly logger: Logger;
   readonly monitor?: RequestMonitor;
+  /** By API key; each sees the responses of its API before they are encoded. */
+  readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
   /** The requests' budget, for very large messages. */
   readonly turns?: Turns;
   /** A broken invariant came up in a handler: the node should stop (STYLE, Errors). */
@@ -103,6 +108,7 @@ export function createDispatch(
     quotas: options.quotas,
     monitor,
     turns: options.turns ?? null,
+    observers: options.observers,
     unexpected(error, apiName, request, context) {
       options.logger.error(`${apiName} failed unexpectedly`, {
         apiVersion: context.apiVersion,
@@ -236,6 +242,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     };
     try {
       const failed = handler.failed(body, errorName, message, context);
+      if (failed !== null) surroundings.observers?.get(apiKey)?.(body, failed, context);
       const reply = failed === null ? close : answer(failed, context, surroundings);
       return reply instanceof Promise ? reply.catch(failedAgain) : reply;
     } catch (second) {
@@ -250,6 +257,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     surroundings: Surroundings,
   ): Reply | Promise<Reply> => {
     try {
+      if (body !== null) surroundings.observers?.get(apiKey)?.(asked, body, context);
       const reply = answer(body, context, surroundings);
       return reply instanceof Promise
         ? reply.catch((error: unknown) => fail(error, asked, context, surroundings))

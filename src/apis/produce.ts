@@ -13,6 +13,7 @@
  * batches yields to the event loop between two of them when its time is spent; then every later request of its connection waits until all of it is appended.
  * acks=0 has no response: an error closes the connection, which is how the client learns of it.
  */
+
 import { inTurns, slicesInSteps, type Turns } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import { type AppendEntry, type EntryResult, failedEntry } from '../replication/append-records.ts';
@@ -25,6 +26,7 @@ import type { ClientQuotas } from './client-quotas.ts';
 import { CurrentLeaders } from './current-leader.ts';
 import type { ConnectionContext, Handler, RequestContext } from './handler.ts';
 import type { MetadataView } from './metadata-view.ts';
+import type { RejectedBatch } from './produce-events.ts';
 import type { ProduceVerification } from './produce-verification.ts';
 import { RejectedFirstBatches } from './rejected-first-batches.ts';
 import { rejectAllIfOneIsTooLarge, rewindsWholeRequest } from './whole-request-rewind.ts';
@@ -32,6 +34,8 @@ import { rejectAllIfOneIsTooLarge, rewindsWholeRequest } from './whole-request-r
 export interface ProduceServices {
   /** Why the broker has no room for records now; null or absent if it has. */
   readonly produceRefusal?: () => string | null;
+  /** Called for each batch that is not acknowledged, for the log. */
+  readonly onBatchRejected?: (batch: RejectedBatch, context: RequestContext) => void;
   readonly partitions: Pick<HostedPartitions, 'append'>;
   readonly verification: Pick<ProduceVerification, 'verify'>;
   readonly metadata: MetadataView;
@@ -85,8 +89,13 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
       const before = waiting.get(connection);
       const answer = (appended: readonly Appended[]) => {
         const results = joined(appended);
-        const told = (known: readonly EntryResult[]) =>
-          respond(services, request, context, entries.unknownTopicIds, known);
+        const told = (known: readonly EntryResult[]) => {
+          for (let i = 0; i < known.length; i++) {
+            const result = known[i]!;
+            if (result.error !== 'NONE') services.onBatchRejected?.({ ...entries.known[i]!, result }, context);
+          }
+          return respond(services, request, context, entries.unknownTopicIds, known);
+        };
         return results instanceof Promise ? results.then(told) : told(results);
       };
       const appended =

@@ -155,7 +155,7 @@ export class Controller {
     this.restartSessions();
     const records = this.#machine.activationRecords(this.#options.bootstrapRecords);
     if (records.length > 0) {
-      this.#options.logger.info('the controller is active and writes its first records', { records: records.length });
+      this.#options.logger.debug('the controller is active and writes its first records', { records: records.length });
       await atOnce(this.#appendSteps({ records, append: 'atomic', response: null }, {})).published;
     }
   }
@@ -524,7 +524,7 @@ export class Controller {
       // The quorum deactivates this controller when an append is lost; commands then fail through #waiting.
       // That is routine when a leader stops or is replaced. A failure of the quorum itself is logged where it is detected.
       appended.committed.catch((error: unknown) => {
-        this.#options.logger.info('records were not committed', { baseOffset, error: String(error) });
+        this.#options.logger.debug('records were not committed', { baseOffset, error: String(error) });
       });
     } catch (error) {
       this.#machine.revertTo(baseOffset);

@@ -9,7 +9,9 @@
  * commands; requests are answered COORDINATOR_LOAD_IN_PROGRESS meanwhile and NOT_COORDINATOR where there is no shard; an
  * election of an older leader epoch than the shard's is ignored.
  */
+
 import type { Clock, Timer } from '../base/clock.ts';
+import type { EventSink } from '../base/event-log.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../base/steps.ts';
@@ -41,6 +43,7 @@ export interface RuntimeOptions<LogRecord, Reply, Shard> {
   readonly clock: Clock;
   readonly timer: Timer;
   readonly logger: Logger;
+  readonly events?: EventSink | undefined;
   /** Of the batches written (`offsets.topic.compression.codec`). */
   readonly compression: CompressionType;
   /** Bytes of log read at a time while loading (`offsets.load.buffer.size`). */
@@ -247,6 +250,7 @@ export class CoordinatorRuntime<
       timer: this.#options.timer,
       turns,
       logger,
+      events: this.#options.events,
       compression: this.#options.compression,
       writeTimeoutMs: this.#options.writeTimeoutMs,
       appendLingerMs: this.#options.appendLingerMs ?? -1,
@@ -276,7 +280,7 @@ export class CoordinatorRuntime<
     this.counters.loadedPartitions++;
     this.counters.loadMs += ms;
     this.counters.loadMsMax = Math.max(this.counters.loadMsMax, ms);
-    logger.info('coordinator partition loaded', { topic, partition, leaderEpoch: slot.leaderEpoch, nextOffset, ms });
+    logger.debug('coordinator partition loaded', { topic, partition, leaderEpoch: slot.leaderEpoch, nextOffset, ms });
   }
 }
 

@@ -9,8 +9,10 @@
  * the queue's owner yields, or when its linger time has passed, and that of a transaction at once; a failed append puts the maps back to `lastWritten` and fails every command of that batch;
  * an answer leaves only when everything written before it is committed, effects leave at once.
  */
+
 import { assert } from '../base/assert.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import type { BrokerEvent, EventSink } from '../base/event-log.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { SnapshotRegistry } from '../base/timeline-map.ts';
@@ -43,6 +45,7 @@ export interface ShardHostOptions<Command, Response, LogRecord, Reply> {
   /** For long work, of all partitions together. */
   readonly turns: TurnBudget;
   readonly logger: Logger;
+  readonly events?: EventSink | undefined;
   readonly compression: CompressionType;
   /** `offsets.commit.timeout.ms`: a write that is not committed by then fails with REQUEST_TIMED_OUT. */
   readonly writeTimeoutMs: number;
@@ -78,6 +81,7 @@ interface Waiting<Command, Response> {
   readonly response: Response;
   readonly answer: Answer<Response> | null;
   readonly settled: ((error: ErrorName | null) => Command) | undefined;
+  readonly events?: readonly BrokerEvent[] | undefined;
 }
 
 interface ScheduledTimer<Command> {
@@ -318,6 +322,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
       response: decision.response as Response,
       answer: answer as Answer<Response> | null,
       settled: decision.settled,
+      events: decision.events,
     };
   }
 
@@ -448,7 +453,9 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     if (this.#closed) return 'NOT_COORDINATOR'; // The append itself may have told that leadership is lost.
     if (result.kind === 'failed') {
       counters.failedWrites++;
-      this.#options.logger.warn('coordinator append failed', { ...partition, error: result.error });
+      // The writer reports too few in-sync replicas itself, with the setting involved.
+      const level = result.error === 'NOT_ENOUGH_REPLICAS' ? 'debug' : 'warn';
+      this.#options.logger[level]('coordinator append failed', { ...partition, error: result.error });
       this.#dropBatch(result.error);
       return result.error;
     }
@@ -503,12 +510,19 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     for (const waiting of this.#waiting.splice(0, released)) this.#release(waiting);
   }
 
+  #report({ events }: Waiting<Command, Response>): void {
+    if (events !== undefined) for (const event of events) this.#options.events?.report(event);
+  }
+
   #release(waiting: Waiting<Command, Response>): void {
+    this.#report(waiting);
     if (waiting.settled !== undefined) this.#run(waiting.settled(null), null);
     waiting.answer?.({ kind: 'done', value: waiting.response });
   }
 
   #fail(waiting: Waiting<Command, Response>, error: ErrorName): void {
+    // A write that timed out is still in the log, and its state is not rolled back.
+    if (error === 'REQUEST_TIMED_OUT') this.#report(waiting);
     if (waiting.settled !== undefined) this.#run(waiting.settled(error), null);
     waiting.answer?.({ kind: 'failed', error });
   }

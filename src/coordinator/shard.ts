@@ -6,6 +6,7 @@
  * recovered from the log. What a shard keeps beside that (members that wait, timers) is soft: it is lost with the shard,
  * as Kafka's is, and clients come again. No clock, randomness, I/O or `await` inside: times and ids come with the command.
  */
+import type { BrokerEvent } from '../base/event-log.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { TransactionGuard } from './partition-writer.ts';
@@ -30,6 +31,8 @@ export interface Decision<Command, Response, LogRecord, Reply> {
   /** Released when `records`, and everything written before, are committed. */
   readonly response: Response;
   readonly effects: readonly Effect<Command, Reply>[];
+  /** What happened, for the log. Reported once the records are written, and never by `replay`. */
+  readonly events?: readonly BrokerEvent[];
   /** A command to run once the records are committed (`null`) or have failed with an error. */
   readonly settled?: (error: ErrorName | null) => Command;
   /** The records need not stand in one batch (clean-up of many offsets). */

@@ -65,7 +65,7 @@ function* deleteOldSegments(log: PartitionLog, { highWatermark, isOurs, logger }
   const segmentCount = yield* log.deleteOldSegmentsInSteps(() => highWatermark(log));
   if (segmentCount === 0) return;
   const { topic, partition } = log.topicPartition;
-  logger.info('old segments are deleted', {
+  logger.info('retention deleted old segments', {
     log: partitionDirectoryName(topic, partition),
     segmentCount,
     logStartOffset: log.logStartOffset,

@@ -492,7 +492,10 @@ export class Connection implements SlowReader {
     this.#giveReserved();
     if (this.#socketGone) return;
     if (this.#inputEnded && !this.#decoder.betweenFrames) {
-      this.#logger.info('a client closed its connection inside a request, which is lost', this.#facts());
+      this.#logger.info(
+        'a client closed its connection in the middle of a request, which was discarded',
+        this.#facts(),
+      );
     }
     // Where both sides are done, there is nothing to wait for.
     if (this.#inputEnded && this.#socket.writableLength === 0) this.#socket.destroy();

@@ -194,7 +194,7 @@ export class SocketServer {
             server = await this.#listen(listener, { host: address, port }, connected);
           } catch (error) {
             if (servers.length > 0 && isAddressMissing(error)) {
-              this.#options.logger.info(`listener ${listener.name}: this machine has no address ${address}, left out`);
+              this.#options.logger.debug(`listener ${listener.name}: this machine has no address ${address}, left out`);
               continue;
             }
             throw error;

@@ -1,14 +1,19 @@
 /** What the requests of a broker's clients come to: the table of its APIs, over its parts and the controller. */
+
 import type { ClientQuotas } from '../apis/client-quotas.ts';
 import type { ReplicaSelector } from '../apis/fetch.ts';
 import { configsView, createApiTable, createDispatch } from '../apis/index.ts';
 import type { LoggerLevels } from '../apis/logger-levels.ts';
 import type { MetadataView } from '../apis/metadata-view.ts';
+import { reportRejectedBatch } from '../apis/produce-events.ts';
 import { ProduceVerification } from '../apis/produce-verification.ts';
 import type { QuorumReplica } from '../apis/quorum-replica.ts';
+import { rejectionObservers } from '../apis/rejection-events.ts';
 import type { RequestMonitor } from '../apis/request-monitor.ts';
+import { metadataObserver, topicObservers } from '../apis/topic-events.ts';
 import type { AssertionError } from '../base/assert.ts';
 import type { Clock, Timer } from '../base/clock.ts';
+import type { EventLog } from '../base/event-log.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Turns } from '../base/steps.ts';
 import { isInternalTopic } from '../base/topic-name.ts';
@@ -52,6 +57,7 @@ export interface BrokerApisOptions {
   /** Of requests: what they do in a turn of the event loop. */
   readonly requestTurns: Turns;
   readonly logger: Logger;
+  readonly events: EventLog;
   readonly loggerLevels: LoggerLevels;
   readonly requestMonitor: RequestMonitor;
   /** Of this node, as broker and as controller. */
@@ -82,7 +88,7 @@ const FETCH_RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
 const FETCH_RESPONSE_BYTES_MIN = 64 * 1024;
 
 export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingParts): Dispatch {
-  const { config, brokerConfig, controller, clock, timer, logger } = options;
+  const { config, brokerConfig, controller, clock, timer, logger, events } = options;
   const { image, changes, coordinators } = parts;
   const { groups, transactions } = coordinators;
   const internalTopics = coordinators.internalTopics(changes);
@@ -124,7 +130,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
       quotas: options.quotas,
       createInternal: (topic, context) => internalTopics.create(topic, context),
       timer,
-      logger: logger.child('apis'),
+      logger: events.limitedLogger('apis'),
     }),
     limits: { maxRequestPartitionSizeLimit: config.number('max.request.partition.size.limit') },
     partitions: parts.partitions,
@@ -138,6 +144,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
         brokerConfig.current.number('fetch.max.bytes'),
         options.roomForResponse(FETCH_RESPONSE_BYTES_MIN, FETCH_RESPONSE_BYTES_MAX),
       ),
+    onBatchRejected: (batch, client) => reportRejectedBatch({ events, partitions: parts.partitions }, batch, client),
     produceRefusal: () => options.logDirectories.produceRefusal(),
     transactions,
     transactionsAnywhere,
@@ -171,6 +178,11 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
   });
   return createDispatch({
     table,
+    observers: new Map([
+      ...topicObservers({ events, image }),
+      metadataObserver(events, () => brokerConfig.current.boolean('auto.create.topics.enable')),
+      ...rejectionObservers({ events, limitOf: (setting) => config.number(setting) }),
+    ]),
     clock,
     quotas: options.quotas,
     monitor: options.requestMonitor,

@@ -8,7 +8,7 @@ import {
   transactionTopicConfigs,
 } from '../apis/internal-topic-creation.ts';
 import type { Clock, Timer } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
+import type { EventLog } from '../base/event-log.ts';
 import type { Random } from '../base/random.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
@@ -21,7 +21,6 @@ import { coordinatorMetrics, groupMetrics } from '../http/group-metrics.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
-import { CoordinatorPartitions } from '../replication/coordinator-partitions.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { Partition } from '../replication/partition.ts';
 import { ProducerIds } from '../replication/producer-ids.ts';
@@ -29,6 +28,7 @@ import type { BrokerPeers } from './broker-peers.ts';
 import type { ClusterChanges } from './cluster-changes.ts';
 import { consumerGroupConfig } from './consumer-group-settings.ts';
 import type { ControllerChannel } from './controller-channel.ts';
+import { newCoordinatorWriter } from './coordinator-writer.ts';
 import { RemoteMarkers } from './remote-markers.ts';
 import { TransactionMarkers } from './transaction-markers.ts';
 
@@ -43,7 +43,7 @@ export interface BrokerCoordinatorsOptions {
   /** For long work. */
   readonly turns: TurnBudget;
   readonly random: Random;
-  readonly logger: Logger;
+  readonly events: EventLog;
 }
 
 const COORDINATOR_QUEUE_COUNT_MAX = 10_000;
@@ -124,7 +124,7 @@ export class BrokerCoordinators {
   }
 
   #newTransactions(): TransactionCoordinatorService {
-    const { config, channel, clock, timer, turns, logger } = this.#options;
+    const { config, channel, clock, timer, turns, events } = this.#options;
     return new TransactionCoordinatorService({
       config: {
         abortTimedOutIntervalMs: config.number('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
@@ -140,10 +140,10 @@ export class BrokerCoordinators {
         channel.allocateProducerIds({ brokerId: config.nodeId, brokerEpoch: this.#options.brokerEpoch() }),
       ),
       markers: this.markers,
-      writer: new CoordinatorPartitions(this.#partitions, clock),
+      writer: newCoordinatorWriter(this.#partitions, this.#options),
       clock,
       timer,
-      logger: logger.child('coordinator'),
+      logger: events.limitedLogger('coordinator'),
       loadBufferSize: config.number('transaction.state.log.load.buffer.size'),
       turns,
       writeTimeoutMs: config.number('request.timeout.ms'),
@@ -152,7 +152,7 @@ export class BrokerCoordinators {
   }
 
   #newGroups(): GroupCoordinatorService {
-    const { config, clock, timer, turns, random, logger } = this.#options;
+    const { config, clock, timer, turns, random, events } = this.#options;
     return new GroupCoordinatorService({
       config: {
         minSessionTimeoutMs: config.number('group.min.session.timeout.ms'),
@@ -168,11 +168,12 @@ export class BrokerCoordinators {
       partitionCount: () =>
         this.#image().topicsByName.get(GROUP_METADATA_TOPIC)?.partitions.size ??
         config.number('offsets.topic.num.partitions'),
-      writer: new CoordinatorPartitions(this.#partitions, clock),
+      writer: newCoordinatorWriter(this.#partitions, this.#options),
       clock,
       timer,
       random,
-      logger: logger.child('coordinator'),
+      logger: events.limitedLogger('coordinator'),
+      events,
       compression: COMPRESSION_TYPES[config.number('offsets.topic.compression.codec')] ?? 'none',
       loadBufferSize: config.number('offsets.load.buffer.size'),
       turns,

@@ -151,7 +151,7 @@ export class BrokerLifecycle {
     this.#wantShutDown = true;
     const isLetGo = await Promise.race([this.#untilLetGo(), this.#untilAbandoned()]);
     if (!isLetGo && !this.#stopped) {
-      this.#options.logger.warn('no controller let the broker go in time: it stops all the same');
+      this.#options.logger.warn('controlled shutdown timed out; stopping anyway');
     }
     this.close();
   }

@@ -102,7 +102,7 @@ export class BrokerParts {
     this.#coordinators = new BrokerCoordinators(options, { partitions, peers, image });
     const coordinators = this.#coordinators;
     const forwarding = new ForwardedRequests({ channel, clock, timer, timeoutMs });
-    const changes = new ClusterChanges({ forwarding, image, timer });
+    const changes = new ClusterChanges({ forwarding, image, timer, events: options.events });
     this.changes = changes;
     const parts = { image, changes, forwarding, peers, partitions, fetchSessions, moves, coordinators };
     this.dispatch = newBrokerDispatch(options, parts);

@@ -1,10 +1,13 @@
 /** Creates topics that no client asked for by CreateTopics, and changes configs, at the active controller wherever it is. */
+
 import type { AlterConfigsController } from '../apis/alter-configs.ts';
 import type { AlterConfigsResult } from '../apis/alter-configs-preprocess.ts';
 import { showsCreated } from '../apis/create-topics.ts';
 import type { IncrementalAlterConfigsController } from '../apis/incremental-alter-configs.ts';
 import type { ShownTopics, TopicController } from '../apis/topic-controller.ts';
+import { type CreationOrigin, reportCreation } from '../apis/topic-events.ts';
 import type { Timer } from '../base/clock.ts';
+import type { EventSink } from '../base/event-log.ts';
 import type { Controller } from '../controller/controller.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { errorName } from '../wire/errors.ts';
@@ -27,6 +30,7 @@ export interface ClusterChangesOptions {
   readonly forwarding: ForwardedRequests;
   readonly image: () => MetadataImage;
   readonly timer: Timer;
+  readonly events?: EventSink;
 }
 
 type CreateTopics = TopicController['createTopics'];
@@ -45,8 +49,8 @@ export class ClusterChanges implements ShownTopics {
   }
 
   /** Resolves when this broker's image has the topics, as far as they could be created. */
-  createTopics({ client, ...command }: CreateTopicsCommand): ReturnType<CreateTopics> {
-    const { forwarding } = this.#options;
+  async createTopics({ client, ...command }: CreateTopicsCommand): ReturnType<CreateTopics> {
+    const { forwarding, events, image } = this.#options;
     const here = (controller: Controller) => controller.createTopics(command);
     const elsewhere = async () => {
       const exchange = { request: createTopicsRequest, response: createTopicsResponse };
@@ -55,7 +59,12 @@ export class ClusterChanges implements ShownTopics {
       await this.untilShown((image) => showsCreated(image, topics));
       return topics;
     };
-    return forwarding.atActiveController({ here, elsewhere }, command.timeoutMs);
+    const results = await forwarding.atActiveController({ here, elsewhere }, command.timeoutMs);
+    if (events !== undefined && !command.validateOnly) {
+      const origin: CreationOrigin = client === undefined ? { cause: 'broker' } : { cause: 'implicit', client };
+      reportCreation({ events, image }, command.topics, results, origin);
+    }
+    return results;
   }
 
   async untilShown(isShown: (image: MetadataImage) => boolean): Promise<void> {

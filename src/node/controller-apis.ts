@@ -1,4 +1,5 @@
 /** What a controller answers on its own listener, and what brokers send on to it. */
+
 import { type ClientQuotas, noTimeQuota } from '../apis/client-quotas.ts';
 import {
   configsView,
@@ -9,7 +10,9 @@ import {
 } from '../apis/index.ts';
 import type { LoggerLevels } from '../apis/logger-levels.ts';
 import type { QuorumReplica } from '../apis/quorum-replica.ts';
+import { topicObservers } from '../apis/topic-events.ts';
 import type { Timer } from '../base/clock.ts';
+import type { EventSink } from '../base/event-log.ts';
 import type { Turns } from '../base/steps.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
@@ -26,6 +29,7 @@ export interface ControllerDispatchOptions extends Omit<DispatchOptions, 'table'
   readonly brokerConfig: DynamicBrokerConfig;
   readonly loggerLevels: LoggerLevels;
   readonly timer: Timer;
+  readonly events: EventSink;
   /** Of requests. */
   readonly turns: Turns;
   /** Of this node: what its own broker hears and what others send on counts together. */
@@ -89,7 +93,9 @@ export function newControllerDispatch(options: ControllerDispatchOptions): Dispa
     quorumFetchMaxBytes,
     quorumFetchSnapshotMaxBytes,
   });
-  const dispatch = createDispatch({ ...options, table, quotas: noTimeQuota });
+  // Only for clients of this listener: a forwarded request is reported by the broker that received it.
+  const observers = new Map(topicObservers({ events: options.events, image: () => quorum.image }));
+  const dispatch = createDispatch({ ...options, table, observers, quotas: noTimeQuota });
   return (frame, peer) => {
     quorum.brokerConnections.received(frame, peer);
     return dispatch(frame, peer);

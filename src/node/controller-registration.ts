@@ -59,7 +59,7 @@ export class ControllerRegistrations {
     send(registration)
       .then(
         ({ error, message }) => {
-          if (error !== 'NONE') logger.info('the controller is not registered', { error, message });
+          if (error !== 'NONE') logger.debug('the controller is not registered', { error, message });
         },
         (error: unknown) => logger.debug('the controller is not registered yet', { error: String(error) }),
       )

@@ -460,7 +460,7 @@ export class MetadataQuorum {
       const state = { id, lastContainedLogTimestampMs: highestTimestampMs, records: imageRecords(image) };
       const written = await inTurns(this.#driver.writeSnapshot(state), turns, () => !this.#stopped);
       if (written === null) return;
-      if (written) logger.child('raft').info('a snapshot of the metadata was written', id);
+      if (written) logger.child('raft').debug('a snapshot of the metadata was written', id);
       this.#driver.clean(snapshots.retention);
     } catch (error) {
       const cause = error instanceof Error ? error : new Error(String(error));

@@ -57,6 +57,7 @@ export interface AutoTopicsOptions {
 
 /** The client waits for the other topics that it named, too, and for no longer than its own `request.timeout.ms`. */
 const CREATION_TIMEOUT_MS = 2000;
+const LOGGED_TOPICS_MAX = 10;
 
 /** Creates topics with the broker's defaults when a client names them. */
 export class AutoTopics implements AutoTopicCreation {
@@ -76,7 +77,12 @@ export class AutoTopics implements AutoTopicCreation {
       await withinTimeout(timer, CREATION_TIMEOUT_MS, () => this.#create(topics, context));
     } catch (error) {
       // The answer shows what is there; the client asks again.
-      logger.warn('topics could not be created automatically', { topics, error: String(error) });
+      // A rejection has been reported as an event, with the setting involved.
+      const level = error instanceof WantedTopicError && !isTransient(error) ? 'debug' : 'warn';
+      logger[level]('topics could not be created automatically', {
+        topics: topics.slice(0, LOGGED_TOPICS_MAX),
+        error: String(error),
+      });
       if (error instanceof WantedTopicError && error.message.includes(DIFFERS_IN_CASE)) return new Set([error.topic]);
     }
     return new Set();

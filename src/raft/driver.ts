@@ -519,7 +519,7 @@ export class RaftDriver {
 
   #leaderChanged(leaderId: number | null, leaderEpoch: LeaderEpoch): void {
     const { logger, listener, self } = this.#options;
-    logger.info('the quorum leader changed', { leaderId, leaderEpoch });
+    logger.debug('the quorum leader changed', { leaderId, leaderEpoch });
     this.#incoming = null;
     if (leaderId !== self.replicaId && this.#leading !== null) {
       this.#leading = null;

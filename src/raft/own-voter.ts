@@ -92,7 +92,9 @@ export class OwnVoterUpkeep {
     if (change === null) return;
     this.#asking = true;
     change
-      .catch((error: unknown) => logger.info('the leader did not change the voters', { error: String(error) }))
+      .catch((error: unknown) =>
+        logger.info('the quorum leader did not apply the voter change; retrying', { error: String(error) }),
+      )
       .finally(() => {
         // Not with each fetch: the record must first come back with one.
         timer.schedule(requestTimeoutMs, () => {

@@ -5,7 +5,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import { type ErrorName, KafkaError } from '../wire/errors.ts';
-import type { PartitionListener } from './partition.ts';
+import type { Partition, PartitionListener } from './partition.ts';
 import type { PartitionLookup } from './partition-lookup.ts';
 import type { TopicPartition, TransactionGuard, TransactionOptions } from './replica-log.ts';
 import { NEVER_VERIFIED } from './transactions.ts';
@@ -17,10 +17,12 @@ export type CoordinatorAppendResult =
 export class CoordinatorPartitions {
   readonly #partitions: PartitionLookup;
   readonly #clock: Clock;
+  readonly #onTooFewReplicas: ((partition: Partition) => void) | undefined;
 
-  constructor(partitions: PartitionLookup, clock: Clock) {
+  constructor(partitions: PartitionLookup, clock: Clock, onTooFewReplicas?: (partition: Partition) => void) {
     this.#partitions = partitions;
     this.#clock = clock;
+    this.#onTooFewReplicas = onTooFewReplicas;
   }
 
   /** Appends one batch; `leaderEpoch` is the one in which the coordinator loaded, another one is refused. */
@@ -35,7 +37,10 @@ export class CoordinatorPartitions {
     if (!partition.isLeader || partition.leaderEpoch !== leaderEpoch) {
       return { kind: 'failed', error: 'NOT_LEADER_OR_FOLLOWER', message: null };
     }
-    if (!partition.hasEnoughInSyncReplicas) return { kind: 'failed', error: 'NOT_ENOUGH_REPLICAS', message: null };
+    if (!partition.hasEnoughInSyncReplicas) {
+      this.#onTooFewReplicas?.(partition);
+      return { kind: 'failed', error: 'NOT_ENOUGH_REPLICAS', message: null };
+    }
     const appended = partition.append(batch, 'coordinator', this.#clock.nowMs(), transaction);
     switch (appended.kind) {
       case 'appended':

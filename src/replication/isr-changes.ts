@@ -141,7 +141,7 @@ export class IsrChanges {
       return true;
     }
     if (!refusals.has(error) && !outdated.has(error)) return false;
-    news.add(partition, 'the controller refused other in-sync replicas', { isr, error });
+    news.add(partition, 'the controller rejected an ISR change', { isr, error });
     if (refusals.has(error)) partition.isrChangeRefused();
     return true;
   }

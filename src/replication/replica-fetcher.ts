@@ -269,7 +269,7 @@ export class ReplicaFetcher {
       this.#session.failed();
       if (!this.#closed) {
         const { leaderId, logger } = this.#options;
-        logger.info('a leader cannot be fetched from', { leaderId, error: String(error) });
+        logger.debug('a leader cannot be fetched from', { leaderId, error: String(error) });
       }
       return false;
     }
@@ -447,7 +447,7 @@ export class ReplicaFetcher {
     followed.savingLogStartOffset = -1;
     try {
       await cut;
-      this.#options.logger.info('a replica was cut to agree with its leader', {
+      this.#options.logger.info('truncated a replica to match its leader', {
         ...nameOf(followed.partition),
         logEndOffset: followed.partition.log.logEndOffset,
       });

@@ -142,7 +142,7 @@ export class ReplicaMoves {
 
   #cancel({ topic, partition }: Partition, future: PartitionLog): void {
     this.#moves.get(future)?.stop();
-    this.#options.logger.info('a move between log directories is cancelled', { topic, partition });
+    this.#options.logger.info('a move between log directories was cancelled', { topic, partition });
     this.#options.directories.deleteFutureLog(topic, partition);
   }
 
@@ -218,7 +218,7 @@ class ReplicaMove {
     this.#current = options.directories.log(topic, index)!;
     // A compaction in between would leave the copy with other records than the log.
     this.#current.pauseCleaning();
-    options.logger.info('a log is moved to another directory', {
+    options.logger.info('moving a log to another directory', {
       topic,
       partition: index,
       from: this.#current.directory,
@@ -387,7 +387,7 @@ class ReplicaMove {
       this.#waitsForRoom = !hasRoom;
       const { topic, partition } = this.#partition;
       const details = { topic, partition, to: this.#target.path, usableBytes: volume?.usableBytes };
-      if (hasRoom) this.#options.logger.info('a move between log directories goes on', details);
+      if (hasRoom) this.#options.logger.info('a move between log directories resumed', details);
       else this.#options.logger.warn('a move between log directories waits for room on the disk', details);
     }
     return hasRoom;
@@ -482,6 +482,6 @@ class ReplicaMove {
     // What waits for room there is in the copy.
     await current.settled();
     source.discard(current);
-    logger.info('a log has been moved', { topic, partition, directory: future.directory });
+    logger.info('moved a log to another directory', { topic, partition, directory: future.directory });
   }
 }

@@ -64,7 +64,7 @@ test('a broker that stops by itself says so, where nobody reads its log', async 
 test('log lines go to whatever has the methods of console', async () => {
   const lines: unknown[][] = [];
   await start({ port: 0, ephemeral: true, logger: { info: (...line: unknown[]) => void lines.push(line) } });
-  expect(lines).toContainEqual(['raft: the quorum leader changed', { leaderId: 1, leaderEpoch: 1 }]);
+  expect(lines).toContainEqual(['node: serving', expect.objectContaining({ nodeId: 1 })]);
   await broker?.stop();
   broker = await Broker.start({ port: 0, ephemeral: true, logger: { ...console, info: () => undefined } });
 });

@@ -169,7 +169,7 @@ export class ClassicGroups {
       group.transitionTo('Stable', turn.nowMs);
     } else {
       this.rebalance.failSyncs(group, command.error, turn);
-      this.rebalance.maybePrepareOrCompleteJoin(group, turn);
+      this.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'assignment-not-written' }, turn);
     }
   }
 
@@ -208,9 +208,10 @@ export class ClassicGroups {
       return { error: 'NONE', members: leaving.map((member) => left(member, 'UNKNOWN_MEMBER_ID')) };
     }
     const members = leaving.map((member) => left(member, this.#leaveOne(group, member, turn)));
-    if (members.some((member) => member.error === 'NONE')) {
+    const first = members.find((member) => member.error === 'NONE');
+    if (first !== undefined) {
       if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
-        this.rebalance.maybePrepareOrCompleteJoin(group, turn);
+        this.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-left', memberId: first.memberId }, turn);
       } else if (group.state === 'PreparingRebalance') {
         this.rebalance.maybeCompleteJoin(group, turn);
       }
@@ -219,12 +220,12 @@ export class ClassicGroups {
   }
 
   #leaveOne(group: ClassicGroup, leaving: LeavingMember, turn: Turn): ErrorName {
-    const { memberId, groupInstanceId } = leaving;
+    const { memberId, groupInstanceId, reason } = leaving;
     if (memberId === '') {
       // KIP-345: an administrator removes a static member by its instance id.
       const staticMemberId = groupInstanceId === null ? undefined : group.staticMembers.get(groupInstanceId);
       if (staticMemberId === undefined) return 'UNKNOWN_MEMBER_ID';
-      this.#remove(group, staticMemberId, turn);
+      this.#remove(group, { memberId: staticMemberId, reason }, turn);
       return 'NONE';
     }
     if (group.pendingJoinMembers.has(memberId)) {
@@ -233,14 +234,14 @@ export class ClassicGroups {
       return 'NONE';
     }
     const error = group.checkMember(memberId, groupInstanceId);
-    if (error === 'NONE') this.#remove(group, memberId, turn);
+    if (error === 'NONE') this.#remove(group, leaving, turn);
     return error;
   }
 
-  #remove(group: ClassicGroup, memberId: string, turn: Turn): void {
+  #remove(group: ClassicGroup, { memberId, reason }: Pick<LeavingMember, 'memberId' | 'reason'>, turn: Turn): void {
     this.rebalance.cancelSession(group, memberId, turn);
     const member = group.members.get(memberId);
-    if (member !== undefined) this.rebalance.removeMember(group, member, turn);
+    if (member !== undefined) this.rebalance.removeMember(group, member, { cause: 'left', reason }, turn);
   }
 
   /** After loading: every member must show itself within its session timeout. */
@@ -250,7 +251,8 @@ export class ClassicGroups {
       const group = this.get(groupId)!;
       for (const member of group.members.values()) this.rebalance.scheduleSession(group, member, turn);
       // `group.max.size` may have become smaller since.
-      if (group.members.size > this.#config.groupSizeMax) this.rebalance.prepare(group, turn);
+      if (group.members.size > this.#config.groupSizeMax)
+        this.rebalance.prepare(group, { cause: 'group-too-large' }, turn);
     }
     this.#loaded = true;
   }

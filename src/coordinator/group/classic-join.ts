@@ -1,10 +1,12 @@
 /**
  * JoinGroup on a classic group, as Kafka decides it, for new and known, dynamic (KIP-394) and static (KIP-345) members.
  */
+
 import { type ClassicGroup, type ClassicMember, sameProtocols } from './classic-group.ts';
 import { type JoinGroupCommand, joinGroupFailure, type StaticMemberWrittenCommand, type Turn } from './commands.ts';
 import type { GroupConfig } from './group-config.ts';
 import type { JoinGroupInput } from './group-coordinator.ts';
+import { memberJoined } from './group-events.ts';
 import { newGroupMetadataRecord } from './group-records.ts';
 import type { Rebalance } from './rebalance.ts';
 
@@ -113,7 +115,8 @@ function joinExisting(
   }
   updateMember(group, member, input, turn);
   member.awaitingJoin = requestId;
-  parts.rebalance.maybePrepareOrCompleteJoin(group, turn);
+  // Changed metadata is no proof of a new subscription: it also holds the partitions that the member owns.
+  parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-rejoined', memberId, reason: input.reason }, turn);
 }
 
 function addMember(
@@ -140,10 +143,11 @@ function addMember(
   };
   if (group.state === 'PreparingRebalance' && group.previousState === 'Empty') group.newMemberAdded = true;
   group.add(member);
+  turn.events.push(memberJoined(group.groupId, member));
   // It does not know its id, so it sends no heartbeats, and a client that went away and tries again would leave a dead
   // member behind each time: the first join has a time limit of its own.
   parts.rebalance.scheduleSession(group, member, turn, parts.config.newMemberJoinTimeoutMs);
-  parts.rebalance.maybePrepareOrCompleteJoin(group, turn);
+  parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-joined', memberId }, turn);
 }
 
 /** The earlier request of the member, if one waits, is left to its client: it cannot be listening any more. */
@@ -165,6 +169,7 @@ function returnAsStaticMember(
   const { input, requestId } = command;
   const oldLeader = group.leaderId;
   const member = group.replaceStaticMember(ids, turn);
+  turn.events.push(memberJoined(group.groupId, member, ids.oldMemberId));
   rebalance.scheduleSession(group, member, turn);
   const before = {
     oldRebalanceTimeoutMs: member.rebalanceTimeoutMs,
@@ -176,7 +181,7 @@ function returnAsStaticMember(
   switch (group.state) {
     case 'Stable':
       if (group.protocolName !== group.selectProtocol()) {
-        rebalance.maybePrepareOrCompleteJoin(group, turn);
+        rebalance.maybePrepareOrCompleteJoin(group, { cause: 'assignor-changed', memberId: member.memberId }, turn);
         return;
       }
       // Nothing that the others depend on has changed: only the new id is written down, nobody rebalances.
@@ -194,7 +199,7 @@ function returnAsStaticMember(
       return;
     case 'CompletingRebalance':
       // The leader may be assigning to the old id right now.
-      rebalance.prepare(group, turn);
+      rebalance.prepare(group, { cause: 'member-joined', memberId: member.memberId }, turn);
       return;
     case 'PreparingRebalance':
     case 'Empty':

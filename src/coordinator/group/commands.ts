@@ -2,6 +2,7 @@
  * Everything that can happen to the groups of one shard, as data: requests, timers, and the fate of written records.
  * Ids and times come with the command or with `nowMs`; `requestId` names a request whose answer may have to wait.
  */
+import type { BrokerEvent } from '../../base/event-log.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { Decision, Effect } from '../shard.ts';
@@ -123,7 +124,13 @@ export type GroupCommand =
       readonly createdAtVersion: number | null;
     }
   // Timers.
-  | { readonly kind: 'consumerMemberExpired'; readonly groupId: string; readonly memberId: string }
+  | {
+      readonly kind: 'consumerMemberExpired';
+      readonly groupId: string;
+      readonly memberId: string;
+      /** Absent for the session timeout. A classic member also expires when it does not join or sync in time. */
+      readonly cause?: 'rebalance-timeout';
+    }
   | {
       readonly kind: 'consumerRebalanceExpired';
       readonly groupId: string;
@@ -214,6 +221,7 @@ export class Turn {
   readonly nowMs: number;
   readonly records: GroupRecord[] = [];
   readonly effects: GroupEffect[] = [];
+  readonly events: BrokerEvent[] = [];
   settled: ((error: ErrorName | null) => GroupCommand) | undefined;
 
   constructor(nowMs: number) {
@@ -245,6 +253,7 @@ export class Turn {
   forget(): void {
     this.records.length = 0;
     this.effects.length = 0;
+    this.events.length = 0;
     this.settled = undefined;
   }
 
@@ -253,6 +262,7 @@ export class Turn {
       records: this.records,
       response,
       effects: this.effects,
+      ...(this.events.length === 0 ? {} : { events: this.events }),
       ...(this.settled === undefined ? {} : { settled: this.settled }),
       ...(divisible === undefined ? {} : { divisible }),
     };

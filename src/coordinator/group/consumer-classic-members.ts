@@ -175,6 +175,7 @@ export class ConsumerClassicMembers {
       kind: 'consumerMemberExpired',
       groupId,
       memberId,
+      cause: 'rebalance-timeout',
     });
   }
 
@@ -215,7 +216,7 @@ export class ConsumerClassicMembers {
         return { memberId, groupInstanceId, error: error.error };
       }
     });
-    this.#groups.removeMembers(group, left, turn);
+    this.#groups.removeMembers(group, left, { cause: 'left', reason: leaving[0]?.reason ?? null }, turn);
     return { error: 'NONE', members };
   }
 
@@ -227,7 +228,12 @@ export class ConsumerClassicMembers {
     const key = joinKey(groupId, memberId);
     if (this.#reminded.has(key)) return;
     this.#reminded.add(key);
-    turn.schedule(key, rebalanceTimeoutMs, { kind: 'consumerMemberExpired', groupId, memberId });
+    turn.schedule(key, rebalanceTimeoutMs, {
+      kind: 'consumerMemberExpired',
+      groupId,
+      memberId,
+      cause: 'rebalance-timeout',
+    });
   }
 }
 

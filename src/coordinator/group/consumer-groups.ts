@@ -9,6 +9,7 @@
  * Soft state: which group has compared its subscription with the newest metadata, and timers. Losing it costs nothing
  * but comparing again.
  */
+
 import { SnapshotRegistry } from '../../base/timeline-map.ts';
 import { type ErrorName, KafkaError } from '../../wire/errors.ts';
 import { assignors } from './assignors.ts';
@@ -32,6 +33,14 @@ import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import type { ConsumerGroupRecord } from './consumer-group-records.ts';
 import { ConsumerRegexes } from './consumer-regexes.ts';
 import type { ConsumerGroupHeartbeatInput, ConsumerGroupHeartbeatResult, GroupClient } from './group-coordinator.ts';
+import {
+  type Departure,
+  type LeaveCause,
+  memberJoined,
+  memberLeft,
+  type RebalanceTrigger,
+  rebalanceStarted,
+} from './group-events.ts';
 import { type GroupRecord, newGroupMetadataTombstone } from './group-records.ts';
 import type { GroupStore } from './group-store.ts';
 import { groupMetadataHash } from './metadata-hash.ts';
@@ -174,6 +183,7 @@ export class ConsumerGroups {
     const regexes = group.regexes();
     const mustAssign = namesChanged || regex === 'resolved' || this.#changesAssignor(step);
     const groupEpoch = this.#groupEpoch(step, mustAssign, regexes, turn);
+    reportStep(step, { groupEpoch, subscriptionChanged: namesChanged || regex === 'resolved', mustAssign }, turn);
     const replaced = step.replacedByClassic;
     const downgrades =
       replaced !== null && this.#migration.mayDowngrade(group, new Set([replaced.memberId]), group.memberCount);
@@ -364,8 +374,9 @@ export class ConsumerGroups {
         pendingRevocation: new Map(),
       };
       turn.records.push(newCurrentRecord(groupId, away));
+      if (member.memberEpoch !== away.memberEpoch) turn.events.push(memberLeft(groupId, member, { cause: 'left' }));
     } else {
-      this.removeMembers(group, [member], turn);
+      this.removeMembers(group, [member], { cause: 'left' }, turn);
     }
     return {
       error: 'NONE',
@@ -378,9 +389,10 @@ export class ConsumerGroups {
   }
 
   /** The members are out: the rest of the group gets a new epoch, and with the next heartbeat a new assignment. */
-  removeMembers(group: ConsumerGroup, members: readonly ConsumerMember[], turn: Turn): void {
+  removeMembers(group: ConsumerGroup, members: readonly ConsumerMember[], departure: Departure, turn: Turn): void {
     if (members.length === 0) return;
     const { groupId } = group;
+    for (const member of members) turn.events.push(memberLeft(groupId, member, departure));
     const leaving = new Set(members.map(({ memberId }) => memberId));
     for (const memberId of leaving) this.#cancelTimers(groupId, memberId, turn);
     if (this.#migration.maybeDowngrade(group, leaving, turn)) {
@@ -400,14 +412,20 @@ export class ConsumerGroups {
     for (const member of rest) for (const name of subscribedTopicNames(member, regexes)) names.add(name);
     const hash = groupMetadataHash(names, this.#config.image());
     turn.records.push(newEpochRecord(groupId, group.epochs().groupEpoch + 1, hash));
+    if (rest.length === 0) return;
+    const cause = departure.cause === 'left' ? 'member-left' : departure.cause;
+    turn.events.push(rebalanceStarted(groupId, { cause, memberId: members[0]?.memberId }));
   }
 
   // Timers.
 
-  memberExpired(groupId: string, memberId: string, turn: Turn): void {
+  memberExpired(groupId: string, memberId: string, cause: Exclude<LeaveCause, 'left'>, turn: Turn): void {
     const group = this.get(groupId);
     const member = group?.member(memberId);
-    if (group !== undefined && member !== undefined) this.removeMembers(group, [member], turn);
+    if (group === undefined || member === undefined) return;
+    const sessionTimeoutMs = member.classic?.sessionTimeoutMs ?? this.#config.timesOf(groupId).sessionTimeoutMs;
+    const timeoutMs = cause === 'session-timeout' ? sessionTimeoutMs : member.rebalanceTimeoutMs;
+    this.removeMembers(group, [member], { cause, timeoutMs }, turn);
   }
 
   /** The member has not given up what it had to in its rebalance timeout. */
@@ -415,14 +433,16 @@ export class ConsumerGroups {
     const group = this.get(groupId);
     const member = group?.member(memberId);
     if (group === undefined || member?.memberEpoch !== memberEpoch) return;
-    this.removeMembers(group, [member], turn);
+    this.removeMembers(group, [member], { cause: 'rebalance-timeout', timeoutMs: member.rebalanceTimeoutMs }, turn);
   }
 
   resolveRegexes(groupId: string, turn: Turn): void {
     const group = this.get(groupId);
     if (group === undefined) return;
     const epoch = this.#regexes.resolve(group, turn);
-    if (epoch !== null) this.#refreshed.set(groupId, epoch);
+    if (epoch === null) return;
+    this.#refreshed.set(groupId, epoch);
+    turn.events.push(rebalanceStarted(groupId, { cause: 'regex-resolved' }));
   }
 
   /** Topics came, went or grew: groups that subscribe to them compare with their next heartbeat. */
@@ -472,6 +492,24 @@ export class ConsumerGroups {
   #cancelTimers(groupId: string, memberId: string, turn: Turn): void {
     for (const key of [rebalanceKey, joinKey, syncKey]) turn.cancel(key(groupId, memberId));
   }
+}
+
+/** Reports that the member is new, and why the group has a new epoch if it has. */
+function reportStep(
+  { group, updated, replacedId }: Step,
+  outcome: { readonly groupEpoch: number; readonly subscriptionChanged: boolean; readonly mustAssign: boolean },
+  turn: Turn,
+): void {
+  const { groupId } = group;
+  const { memberId } = updated;
+  const isNew = replacedId === null && group.member(memberId) === undefined;
+  if (isNew || replacedId !== null) turn.events.push(memberJoined(groupId, updated, replacedId));
+  if (outcome.groupEpoch === group.epochs().groupEpoch) return;
+  let trigger: RebalanceTrigger = { cause: 'topics-changed' };
+  if (isNew) trigger = { cause: 'member-joined', memberId };
+  else if (outcome.subscriptionChanged) trigger = { cause: 'subscription-changed', memberId };
+  else if (outcome.mustAssign) trigger = { cause: 'assignor-changed', memberId };
+  turn.events.push(rebalanceStarted(groupId, trigger));
 }
 
 export function heartbeatFailure(error: ErrorName, errorMessage: string | null): ConsumerGroupHeartbeatResult {

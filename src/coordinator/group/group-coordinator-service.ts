@@ -2,7 +2,9 @@
  * The group coordinator of a broker: finds the shard of each group, gives commands their ids, waits, and turns what can go
  * wrong with a write into what clients of groups understand.
  */
+
 import type { Clock, Timer } from '../../base/clock.ts';
+import type { EventSink } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { inTurns, mapInSteps } from '../../base/steps.ts';
@@ -66,6 +68,7 @@ export interface GroupCoordinatorOptions {
   readonly timer: Timer;
   readonly random: Random;
   readonly logger: Logger;
+  readonly events?: EventSink;
   /** `offsets.topic.compression.codec`. */
   readonly compression: CompressionType;
   /** `offsets.load.buffer.size`. */
@@ -108,6 +111,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       clock: options.clock,
       timer: options.timer,
       logger: options.logger,
+      events: options.events,
       compression: options.compression,
       loadBufferSize: options.loadBufferSize,
       turns: options.turns,

@@ -134,7 +134,7 @@ export class GroupMigration implements Migration {
     if (!this.mayDowngrade(group, leaving, rest.length)) return false;
     const classic = this.#convert(group, rest, group.target.bind(group), turn);
     turn.records.push(...groupTombstones(group), this.#adopt(classic, turn));
-    this.#classic.rebalance.prepare(classic, turn);
+    this.#classic.rebalance.prepare(classic, { cause: 'protocol-downgraded' }, turn);
     return true;
   }
 
@@ -147,7 +147,7 @@ export class GroupMigration implements Migration {
     );
     turn.records.push(...groupTombstones(group, ids), this.#adopt(classic, turn));
     // Whoever takes the other's place takes its partitions as well; the others need not notice.
-    if (isStale) this.#classic.rebalance.prepare(classic, turn);
+    if (isStale) this.#classic.rebalance.prepare(classic, { cause: 'protocol-downgraded' }, turn);
   }
 
   #convert(

@@ -73,7 +73,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         return turn.decision(null);
       case 'consumerMemberExpired':
         this.#classicMembers.expired(command.groupId, command.memberId);
-        this.#consumer.memberExpired(command.groupId, command.memberId, turn);
+        this.#consumer.memberExpired(command.groupId, command.memberId, command.cause ?? 'session-timeout', turn);
         return turn.decision(null);
       case 'consumerRebalanceExpired':
         this.#consumer.rebalanceExpired(command.groupId, command.memberId, command.memberEpoch, turn);

@@ -6,11 +6,13 @@
  *
  * Timer keys are unique within a shard; scheduling one again replaces it. A timer that finds its group gone does nothing.
  */
+
 import { assert } from '../../base/assert.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { ClassicGroup, ClassicMember } from './classic-group.ts';
 import { joinGroupFailure, syncGroupFailure, type Turn } from './commands.ts';
 import type { GroupConfig } from './group-config.ts';
+import { type Departure, memberLeft, type RebalanceTrigger, rebalanceStarted } from './group-events.ts';
 import { newGroupMetadataRecord } from './group-records.ts';
 
 // With the length, because ids may hold spaces: one member must never cancel the timer of another.
@@ -19,6 +21,12 @@ const joinKey = (groupId: string) => `join ${groupId}`;
 const syncKey = (groupId: string) => `sync ${groupId}`;
 
 const NO_BYTES = Buffer.alloc(0);
+
+function reportRebalanceTimeout(group: ClassicGroup, member: ClassicMember, turn: Turn): void {
+  turn.events.push(
+    memberLeft(group.groupId, member, { cause: 'rebalance-timeout', timeoutMs: member.rebalanceTimeoutMs }),
+  );
+}
 
 export class Rebalance {
   readonly #config: GroupConfig;
@@ -44,12 +52,13 @@ export class Rebalance {
     turn.cancel(sessionKey(group.groupId, memberId));
   }
 
-  maybePrepareOrCompleteJoin(group: ClassicGroup, turn: Turn): void {
-    if (group.canRebalance) this.prepare(group, turn);
+  maybePrepareOrCompleteJoin(group: ClassicGroup, trigger: RebalanceTrigger, turn: Turn): void {
+    if (group.canRebalance) this.prepare(group, trigger, turn);
     else this.maybeCompleteJoin(group, turn);
   }
 
-  prepare(group: ClassicGroup, turn: Turn): void {
+  prepare(group: ClassicGroup, trigger: RebalanceTrigger, turn: Turn): void {
+    if (group.members.size > 0) turn.events.push(rebalanceStarted(group.groupId, trigger));
     // Whoever awaits an assignment of the old generation has to join again.
     if (group.state === 'CompletingRebalance') this.failSyncs(group, 'REBALANCE_IN_PROGRESS', turn);
     group.pendingSyncMembers.clear();
@@ -97,6 +106,7 @@ export class Rebalance {
     for (const member of [...group.members.values()]) {
       // KIP-345: a static member that is away keeps its place until its session times out.
       if (member.awaitingJoin !== null || member.groupInstanceId !== null) continue;
+      reportRebalanceTimeout(group, member, turn);
       group.remove(member.memberId);
       this.cancelSession(group, member.memberId, turn);
     }
@@ -129,11 +139,14 @@ export class Rebalance {
     if (group.generationId !== generationId) return;
     if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return;
     if (group.pendingSyncMembers.size === 0) return;
-    for (const memberId of [...group.pendingSyncMembers]) {
+    const late = [...group.pendingSyncMembers];
+    for (const memberId of late) {
+      const member = group.members.get(memberId);
+      if (member !== undefined) reportRebalanceTimeout(group, member, turn);
       group.remove(memberId);
       this.cancelSession(group, memberId, turn);
     }
-    this.prepare(group, turn);
+    this.prepare(group, { cause: 'rebalance-timeout', memberId: late[0] }, turn);
   }
 
   syncReceived(group: ClassicGroup, memberId: string, turn: Turn): void {
@@ -151,13 +164,17 @@ export class Rebalance {
     if (member === undefined) return;
     // Whoever waits for us cannot send heartbeats, unless it is a new member whose first join has taken too long.
     if (!member.isNew && (member.awaitingJoin !== null || member.awaitingSync !== null)) return;
-    this.removeMember(group, member, turn);
-    if (group.state === 'Stable' || group.state === 'CompletingRebalance') this.maybePrepareOrCompleteJoin(group, turn);
-    else if (group.state === 'PreparingRebalance' && group.hasAllMembersJoined) this.completeJoin(group, turn);
+    const cause = 'session-timeout';
+    const timeoutMs = member.isNew ? this.#config.newMemberJoinTimeoutMs : member.sessionTimeoutMs;
+    this.removeMember(group, member, { cause, timeoutMs }, turn);
+    if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
+      this.maybePrepareOrCompleteJoin(group, { cause, memberId }, turn);
+    } else if (group.state === 'PreparingRebalance' && group.hasAllMembersJoined) this.completeJoin(group, turn);
   }
 
   /** A JoinGroup that still waits is told to begin anew. */
-  removeMember(group: ClassicGroup, member: ClassicMember, turn: Turn): void {
+  removeMember(group: ClassicGroup, member: ClassicMember, departure: Departure, turn: Turn): void {
+    turn.events.push(memberLeft(group.groupId, member, departure));
     group.completeJoin(member, joinGroupFailure('', 'UNKNOWN_MEMBER_ID'), turn);
     // Kafka leaves such a SyncGroup to its client's timeout; an answer now is the same to the client, and sooner.
     group.completeSync(member, syncGroupFailure('UNKNOWN_MEMBER_ID'), turn);

@@ -125,7 +125,7 @@ const faults: Record<string, () => Promise<void>> = {
     await producer.connect();
     const write = () => producer.send({ topic: 'alone', acks: 1, messages: [{ value: 'unsafe', partition: 0 }] });
     await write();
-    const cuts = () => cluster.output().split('a replica was cut to agree with its leader').length;
+    const cuts = () => cluster.output().split('truncated a replica to match its leader').length;
     const before = cuts();
     for (const other of others) cluster.signal(other, 'SIGSTOP');
     // The others have asked for the first, and get it when they go on.

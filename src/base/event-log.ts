@@ -1,0 +1,164 @@
+/**
+ * What clients make happen, as the log reports it: one line per event, rate-limited, because a client can repeat any of them at will.
+ *
+ * Each class of line has a window that opens with its first line. Lines beyond the window's limit, and repeats of a line with a
+ * `repeatKey`, are only counted; the count is logged when the window ends. Memory is bounded because the classes are fixed by the
+ * code, never by a client, and a window remembers only the lines that it has written.
+ */
+import type { Clock, Timer, TimerHandle } from './clock.ts';
+import type { Logger } from './logger.ts';
+
+/** For each kind of event: its logger and its level. */
+const KINDS = {
+  'topic-created': ['apis', 'info'],
+  'topic-deleted': ['apis', 'info'],
+  'member-joined': ['coordinator', 'info'],
+  'member-left': ['coordinator', 'info'],
+  'member-timed-out': ['coordinator', 'warn'],
+  rebalance: ['coordinator', 'info'],
+  'record-rejected': ['apis', 'warn'],
+  'request-rejected': ['apis', 'warn'],
+  'internal-topic-unavailable': ['coordinator', 'warn'],
+} as const;
+
+export interface BrokerEvent {
+  readonly kind: keyof typeof KINDS;
+  readonly message: string;
+  /** Fields that are null, undefined or empty are left out. `error` must be the name of a Kafka error: each has its own limit. */
+  readonly fields: Readonly<Record<string, unknown>> & { readonly error?: string };
+  /** Set where clients retry: within a window, only the first event with this key is logged. */
+  readonly repeatKey?: string;
+}
+
+export interface EventSink {
+  report(event: BrokerEvent): void;
+}
+
+export interface EventLogOptions {
+  /** The root logger. */
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly timer: Timer;
+}
+
+interface Limit {
+  readonly linesMax: number;
+  readonly windowMs: number;
+}
+
+const EVENT_LIMIT: Limit = { linesMax: 50, windowMs: 10_000 };
+const REPEATED_EVENT_LIMIT: Limit = { linesMax: 20, windowMs: 60_000 };
+const TEXT_LENGTH_MAX = 500;
+
+interface Window {
+  readonly endMs: number;
+  readonly repeatKeys: Set<string>;
+  lineCount: number;
+  suppressedCount: number;
+  /** Set from the first suppressed line on. */
+  summary: { readonly timer: TimerHandle; readonly write: () => void } | null;
+}
+
+/** Where the lines of one class go, and the fields that identify the class in the count of suppressed lines. */
+interface LineClass {
+  readonly name: string;
+  readonly level: 'info' | 'warn';
+  readonly fields: { readonly event?: string; readonly error?: string | undefined };
+}
+
+export class EventLog implements EventSink {
+  readonly #options: EventLogOptions;
+  readonly #windows = new Map<string, Window>();
+  #closed = false;
+
+  constructor(options: EventLogOptions) {
+    this.#options = options;
+  }
+
+  report({ kind, message, fields, repeatKey }: BrokerEvent): void {
+    const [name, level] = KINDS[kind];
+    const lineClass = { name, level, fields: { event: kind, error: fields.error } };
+    if (!this.#admit(lineClass, repeatKey?.slice(0, 2 * TEXT_LENGTH_MAX))) return;
+    this.#options.logger.child(name)[level](message, { event: kind, ...loggable(fields) });
+  }
+
+  /** The logger `name`, with one limit for its info lines and one for its warnings. Errors are never suppressed. */
+  limitedLogger(name: string, logger: Logger = this.#options.logger.child(name)): Logger {
+    const at =
+      (level: LineClass['level']): Logger['info'] =>
+      (...line) => {
+        if (this.#admit({ name, level, fields: {} })) logger[level](...line);
+      };
+    return {
+      trace: (...line) => logger.trace(...line),
+      debug: (...line) => logger.debug(...line),
+      info: at('info'),
+      warn: at('warn'),
+      error: (...line) => logger.error(...line),
+      child: (childName, fields) => this.limitedLogger(childName, logger.child(childName, fields)),
+    };
+  }
+
+  /** Logs the pending counts and leaves no timer behind. */
+  close(): void {
+    this.#closed = true;
+    for (const window of this.#windows.values()) summarize(window);
+  }
+
+  #admit(lineClass: LineClass, repeatKey?: string): boolean {
+    const { clock, timer, logger } = this.#options;
+    const { name, level, fields } = lineClass;
+    const limit = repeatKey === undefined ? EVENT_LIMIT : REPEATED_EVENT_LIMIT;
+    const nowMs = clock.monotonicMs();
+    const window = this.#windowOf(`${name} ${level} ${fields.event} ${fields.error}`, limit, nowMs);
+    if (window.lineCount < limit.linesMax && (repeatKey === undefined || !window.repeatKeys.has(repeatKey))) {
+      window.lineCount++;
+      if (repeatKey !== undefined) window.repeatKeys.add(repeatKey);
+      return true;
+    }
+    window.suppressedCount++;
+    if (!this.#closed) {
+      window.summary ??= {
+        timer: timer.schedule(Math.ceil(window.endMs - nowMs), () => summarize(window)),
+        write: () =>
+          logger
+            .child(name)
+            [level]('similar lines were suppressed', { ...loggable(fields), suppressed: window.suppressedCount }),
+      };
+    }
+    return false;
+  }
+
+  #windowOf(key: string, { windowMs }: Limit, nowMs: number): Window {
+    const open = this.#windows.get(key);
+    if (open !== undefined && nowMs < open.endMs) return open;
+    if (open !== undefined) summarize(open);
+    const window: Window = {
+      endMs: nowMs + windowMs,
+      repeatKeys: new Set(),
+      lineCount: 0,
+      suppressedCount: 0,
+      summary: null,
+    };
+    this.#windows.set(key, window);
+    return window;
+  }
+}
+
+function summarize(window: Window): void {
+  window.summary?.timer.cancel();
+  window.summary?.write();
+  window.summary = null;
+  window.suppressedCount = 0;
+}
+
+function loggable(fields: object): object {
+  const present = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null && value !== '');
+  return Object.fromEntries(present.map(([key, value]) => [key, shortened(value)]));
+}
+
+/** A client chooses its ids and reasons, and they may be megabytes long. */
+function shortened(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(shortened);
+  return typeof value === 'string' && value.length > TEXT_LENGTH_MAX ? `${value.slice(0, TEXT_LENGTH_MAX)}…` : value;
+}
