@@ -1,8 +1,8 @@
 /**
- * Writes docs/configuration.md from the tables of `src/config`: `npm run docs`, in the
+ * Writes the tables of docs/configuration.md from those of `src/config`: `npm run docs`, in the
  * repository's root. A test keeps the page equal to the code.
  */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { groupConfigs as groupCoordinatorConfigs } from '../src/config/broker/group-configs.ts';
 import { logConfigs } from '../src/config/broker/log-configs.ts';
@@ -15,42 +15,27 @@ import { transactionConfigs } from '../src/config/broker/transaction-configs.ts'
 import { brokerConfigs } from '../src/config/broker-configs.ts';
 import { clientMetricsConfigs } from '../src/config/client-metrics-configs.ts';
 import { type ConfigKey, type ConfigTable, findKey } from '../src/config/config-key.ts';
+import { developerSettings } from '../src/config/developer-profile.ts';
 import { groupConfigs } from '../src/config/group-configs.ts';
-import { developerSettings } from '../src/config/node-config.ts';
 import { ottlaConfigs } from '../src/config/ottla-configs.ts';
 import { topicConfigSynonyms, topicConfigs } from '../src/config/topic-configs.ts';
 
-const introduction = `# Configuration
-
-Generated from \`src/config\` by \`scripts/generate-config-table.ts\`; a test keeps it equal to the code.
-
-Ottla takes Kafka's settings, with Kafka's names, types, defaults and rules for changing them while the broker runs
-(Apache Kafka 4.3.1). They come from, strongest first:
-
-1. \`--override name=value\`
-2. the dedicated flags of the command line
-3. \`KAFKA_…\` environment variables, as the official container image maps them: \`_\` is a dot, \`__\` an underscore, \`___\` a
-   dash. Variables of the image's own scripts (\`KAFKA_OPTS\`, \`KAFKA_HEAP_OPTS\`, …) are ignored.
-4. a \`server.properties\` file
-5. defaults
-
-A setting that Ottla accepts but does not act on has no mark under *acts* and is named once in the start log. A name that
-Kafka does not know either is a warning. Settings that promise security which Ottla cannot enforce yet
-(\`authorizer.class.name\`, listeners with SSL or SASL) stop the start. Settings that name a Java class accept the classes of
-Kafka that Ottla has built in, and no others.
-
-*update* says whether a setting can change while the broker runs: \`cluster-wide\` for all brokers or one,
-\`per-broker\` for one broker at a time, and not at all where it is empty.`;
+const PAGE = 'docs/configuration.md';
+/** What stands above this line is written by hand. */
+const MARKER = '<!-- The rest of this page is generated from src/config by `npm run docs`. -->';
 
 /** Brokers of one machine for which the differences are shown. */
 const lone = 1;
 
 export function renderConfiguration(): string {
   return [
-    introduction,
-    '## Without a properties file and without `KAFKA_…` variables',
-    "Then Kafka's defaults hold but for these (a developer's own broker, on both loopback addresses only):",
+    readFileSync(PAGE, 'utf8').split(MARKER)[0] + MARKER,
+    '## The developer profile',
+    "Kafka's defaults hold, except for these. `localhost` stands for both loopback addresses.",
     developerTable(),
+    '## Local clusters',
+    'With `--brokers 3`, the profile differs from the one above in these settings:',
+    clusterTable(),
     section('Node, listeners, requests', nodeConfigs),
     section('Logs', logConfigs),
     section('Replication', replicationConfigs),
@@ -72,6 +57,13 @@ function developerTable(): string {
   const rows = [...developerSettings(lone)].map(([name, text]) =>
     row([code(name), code(text), valueCell(findKey(brokerConfigs, name)!)]),
   );
+  return [row(['setting', 'here', "Kafka's default"]), row(['---', '---', '---']), ...rows].join('\n');
+}
+
+function clusterTable(): string {
+  const rows = [...developerSettings(3)]
+    .filter(([name, text]) => developerSettings(lone).get(name) !== text)
+    .map(([name, text]) => row([code(name), code(text), valueCell(findKey(brokerConfigs, name)!)]));
   return [row(['setting', 'here', "Kafka's default"]), row(['---', '---', '---']), ...rows].join('\n');
 }
 
@@ -122,5 +114,5 @@ function row(cells: readonly string[]): string {
 
 const started = process.argv[1];
 if (started !== undefined && import.meta.url === pathToFileURL(started).href) {
-  writeFileSync('docs/configuration.md', renderConfiguration());
+  writeFileSync(PAGE, renderConfiguration());
 }

@@ -17,11 +17,13 @@
 import { inspect } from 'node:util';
 import { type LogSink, loggerTo } from './base/logger.ts';
 import { ConfigError } from './config/config-key.ts';
-import { loadNodeConfig, unknownNames } from './config/node-config.ts';
+import { loadNodeConfig } from './config/node-config.ts';
+import { likelySetting, unknownNames } from './config/setting-names.ts';
 import type { Policies } from './controller/policies.ts';
 import { checkOptions, invalidOption, type OptionType } from './node/checked-options.ts';
 import { rejectClusterChange, rejectStart } from './node/coded-rejection.ts';
 import { LocalCluster } from './node/local-cluster.ts';
+import { isFormatted } from './node/start-config.ts';
 import type { TopicSpec } from './node/topic-spec.ts';
 import { Node } from './node.ts';
 
@@ -140,7 +142,11 @@ export class Broker implements AsyncDisposable {
     ]);
     if (options.dataDir !== undefined) flags.set('log.dirs', options.dataDir);
     if (options.metricsPort !== undefined) flags.set('ottla.metrics.port', String(options.metricsPort));
-    const config = loadNodeConfig({ flags, overrides: settingsOf(options) });
+    const config = loadNodeConfig({
+      flags,
+      overrides: settingsOf(options),
+      isFormatted: options.ephemeral === true ? undefined : isFormatted,
+    });
     const node = await Node.start({
       config,
       ephemeral: options.ephemeral ?? false,
@@ -278,8 +284,9 @@ function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
 function settingsOf({ config }: Pick<BrokerOptions, 'config'>): Map<string, string> {
   const settings = textOf(config);
   const [unknown] = unknownNames(settings.keys());
-  if (unknown !== undefined) throw new ConfigError(`Kafka has no setting '${unknown}'`);
-  return settings;
+  if (unknown === undefined) return settings;
+  const likely = likelySetting(unknown);
+  throw new ConfigError(`Kafka has no setting '${unknown}'${likely === null ? '' : `; did you mean '${likely}'?`}`);
 }
 
 function textOf(settings: Settings = {}): Map<string, string> {

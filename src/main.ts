@@ -1,12 +1,9 @@
 // The command line: reads the configuration, starts a node, stops it on a signal.
-import { readFileSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import type { Logger } from './base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from './base/system.ts';
 import { ConfigError } from './config/config-key.ts';
-import { settingsFromEnvironment } from './config/environment.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
-import { isKnown, loadNodeConfig, type NodeConfig } from './config/node-config.ts';
 import { NodeFileSystem } from './io/node-file-system.ts';
 import { addressOf } from './net/host-lookup.ts';
 import { waitUntilServing } from './net/wait-until-serving.ts';
@@ -22,6 +19,7 @@ import { ownMachine } from './node/machine.ts';
 import { StartError } from './node/node-options.ts';
 import { prepareForLoad } from './node/own-process.ts';
 import { systemPlatform } from './node/platform.ts';
+import { loadFormatConfig, loadStartConfig, startTopics } from './node/start-config.ts';
 import { onStopSignals } from './node/stop-signals.ts';
 import { WantedTopicError } from './node/topic-service.ts';
 import { version } from './node/version.ts';
@@ -79,16 +77,14 @@ async function startBroker(command: StartCommand): Promise<void> {
     },
     hurry: () => process.exit(1),
   });
-  const config = loadConfig(command);
-  const { ephemeral, format, topics } = command;
-  // The official container image names the cluster so.
-  const clusterId = process.env['CLUSTER_ID'] || undefined;
+  const config = loadStartConfig(command);
+  const { ephemeral, format } = command;
   node = await Node.start({
     config,
     ephemeral,
     format,
-    clusterId,
-    topics,
+    clusterId: config.clusterId,
+    topics: startTopics(command, config),
     logger,
     platform: { ...systemPlatform, machine: ownMachine() },
     onFatal: () => process.exit(1),
@@ -112,40 +108,9 @@ async function warnOfUnknownHosts(advertised: readonly Listener[], logger: Logge
   }
 }
 
-function loadConfig(command: StartCommand): NodeConfig {
-  const flags = new Map<string, string>();
-  if (command.port !== null || command.host !== null) {
-    const host = command.host ?? 'localhost';
-    flags.set('listeners', `PLAINTEXT://${host.includes(':') ? `[${host}]` : host}:${command.port ?? 9092}`);
-  }
-  if (command.dataDir !== null) flags.set('log.dirs', command.dataDir);
-  if (command.metricsPort !== null) flags.set('ottla.metrics.port', String(command.metricsPort));
-  const file = command.propertiesFile === null ? null : readPropertiesFile(command.propertiesFile);
-  const environment = process.env;
-  try {
-    return loadNodeConfig({ file, environment, flags, overrides: command.overrides });
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    const variables = [...settingsFromEnvironment(environment).keys()].filter(isKnown);
-    if (file === null && variables.length === 0) throw error;
-    const source = file === null ? `environment variables set ${variables.join(', ')}` : 'a properties file is given';
-    throw new ConfigError(
-      `${error.message} (Kafka's own defaults hold, because ${source}. With --override alone, Ottla's do.)`,
-    );
-  }
-}
-
-function readPropertiesFile(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    throw new ConfigError(`cannot read ${path}: ${error instanceof Error ? error.message : String(error)}`);
-  }
-}
-
 function format(command: FormatCommand): void {
   try {
-    const config = loadNodeConfig({ file: readPropertiesFile(command.propertiesFile) });
+    const config = loadFormatConfig(command.propertiesFile);
     const lines = formatNode(command, {
       config,
       fileSystem: new NodeFileSystem(),

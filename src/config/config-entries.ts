@@ -11,7 +11,7 @@ import type { ParsedValue } from './config-value.ts';
 import type { DynamicBrokerConfig } from './dynamic-broker-config.ts';
 import { effectiveGroupConfigs } from './group-config.ts';
 import { type GroupConfigName, groupConfigSynonyms, groupConfigs } from './group-configs.ts';
-import { baseName } from './node-config.ts';
+import { baseName } from './setting-names.ts';
 import { effectiveTopicConfigs } from './topic-config.ts';
 import { type TopicConfigName, topicConfigSynonyms, topicConfigs } from './topic-configs.ts';
 

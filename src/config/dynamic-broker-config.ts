@@ -11,8 +11,9 @@ import { brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
 import { BrokerSettings, withOverrides } from './broker-settings.ts';
 import { ConfigError, type ConfigKey, findKey } from './config-key.ts';
 import { listText, parseConfig } from './config-value.ts';
-import { baseName, type NodeConfig } from './node-config.ts';
+import type { NodeConfig } from './node-config.ts';
 import { assertSettingsConsistent } from './node-consistency.ts';
+import { baseName } from './setting-names.ts';
 
 export interface DynamicConfigs {
   readonly broker: ReadonlyMap<string, string>;

@@ -1,38 +1,37 @@
 /**
- * `KAFKA_…` variables, as the official container image maps them to settings: `_` is a dot, `__` an underscore, `___` a
- * dash. `KAFKA_LOG_RETENTION_MS=1` is `log.retention.ms=1`.
+ * `KAFKA_…` variables, as the container images map them to settings: `_` is a dot, `__` an underscore, `___` a dash.
+ * `KAFKA_LOG_RETENTION_MS=1` is `log.retention.ms=1`, and so is Bitnami's `KAFKA_CFG_LOG_RETENTION_MS=1`.
  */
-const prefix = 'KAFKA_';
+import type { GivenSettings } from './given-settings.ts';
+import { isImageVariable } from './image-variables.ts';
 
-/** Variables of the image's own scripts; they are no settings. */
-const reserved: ReadonlySet<string> = new Set([
-  'KAFKA_VERSION',
-  'KAFKA_HEAP_OPTS',
-  'KAFKA_LOG4J_OPTS',
-  'KAFKA_OPTS',
-  'KAFKA_JMX_OPTS',
-  'KAFKA_JMX_PORT',
-  'KAFKA_JMX_HOSTNAME',
-  'KAFKA_JVM_PERFORMANCE_OPTS',
-  'KAFKA_GC_LOG_OPTS',
-  'KAFKA_LOG4J_ROOT_LOGLEVEL',
-  'KAFKA_LOG4J_LOGGERS',
-  'KAFKA_TOOLS_LOG4J_LOGLEVEL',
-]);
+export type Environment = Readonly<Record<string, string | undefined>>;
 
-export function settingsFromEnvironment(
-  environment: Readonly<Record<string, string | undefined>>,
-): Map<string, string> {
-  const settings = new Map<string, string>();
-  for (const [variable, value] of Object.entries(environment)) {
-    if (value === undefined || !variable.startsWith(prefix) || reserved.has(variable)) continue;
+const PREFIX = 'KAFKA_';
+const BITNAMI_PREFIX = 'KAFKA_CFG_';
+
+export function givenInEnvironment(environment: Environment): GivenSettings {
+  const given: GivenSettings = new Map();
+  for (const [variable, text] of Object.entries(environment)) {
+    if (text === undefined || !variable.startsWith(PREFIX) || isImageVariable(variable)) continue;
     const name = settingName(variable);
-    if (name !== '') settings.set(name, value);
+    // In Bitnami's image the plain spelling is only a fallback.
+    if (name === '' || given.get(name)?.typed.startsWith(BITNAMI_PREFIX) === true) continue;
+    given.set(name, { text, source: 'environment', typed: variable, place: variable });
   }
-  return settings;
+  return given;
+}
+
+export function settingsFromEnvironment(environment: Environment): Map<string, string> {
+  return new Map([...givenInEnvironment(environment)].map(([name, { text }]) => [name, text]));
 }
 
 export function settingName(variable: string): string {
-  // The image's order of replacements, so that runs of four and more underscores come out as there.
-  return variable.slice(prefix.length).toLowerCase().replaceAll('_', '.').replaceAll('...', '-').replaceAll('..', '_');
+  const rest = variable.slice((variable.startsWith(BITNAMI_PREFIX) ? BITNAMI_PREFIX : PREFIX).length);
+  // The official image's order of replacements, so that runs of four and more underscores come out as there.
+  return rest.toLowerCase().replaceAll('_', '.').replaceAll('...', '-').replaceAll('..', '_');
+}
+
+export function isBitnami(given: GivenSettings): boolean {
+  return [...given.values()].some(({ typed }) => typed.startsWith(BITNAMI_PREFIX));
 }

@@ -19,6 +19,10 @@ export interface Endpoint {
   readonly port: number;
 }
 
+export interface NamedEndpoint extends Endpoint {
+  readonly name: string;
+}
+
 export interface QuorumVoter extends Endpoint {
   readonly voterId: number;
 }
@@ -48,6 +52,13 @@ export function parseSecurityProtocolMap(text: string): Map<string, SecurityProt
 
 const listenerPattern = /^(.*):\/\/(?:\[([0-9a-zA-Z\-%._:]*)\]|([0-9a-zA-Z\-%._:]*)):(-?[0-9]+)$/;
 
+/** Null if the entry is not `NAME://host:port`. */
+export function splitListener(entry: string): NamedEndpoint | null {
+  const match = listenerPattern.exec(entry);
+  if (match === null) return null;
+  return { name: match[1]!.toUpperCase(), host: match[2] ?? match[3]!, port: Number(match[4]) };
+}
+
 /** The name in front of `://`, upper case, without looking at the rest. */
 export function listenerName(entry: string): string {
   const colon = entry.indexOf(':');
@@ -67,16 +78,15 @@ export function parseListeners(
 ): Listener[] {
   const text = entries.join(',');
   const listeners = entries.map((entry) => {
-    const match = listenerPattern.exec(entry);
-    if (match === null) throw creationError(entries, `Unable to parse ${entry} to a broker endpoint`);
-    const name = match[1]!.toUpperCase();
-    const port = Number(match[4]);
+    const endpoint = splitListener(entry);
+    if (endpoint === null) throw creationError(entries, `Unable to parse ${entry} to a broker endpoint`);
+    const { name, port } = endpoint;
     if (port > 65535 || port < -1) throw creationError(entries, `Invalid port ${port} of listener ${name}`);
     const securityProtocol = protocols.get(name);
     if (securityProtocol === undefined) {
       throw creationError(entries, `No security protocol defined for listener ${name}`);
     }
-    return { name, host: match[2] ?? match[3]!, port, securityProtocol };
+    return { ...endpoint, securityProtocol };
   });
   if (new Set(listeners.map((listener) => listener.name)).size !== listeners.length) {
     throw new ConfigError(`Each listener must have a different name, listeners: ${text}`);
@@ -123,12 +133,22 @@ export function addressFamily(host: string): 4 | 6 | null {
   return /^[0-9]{1,3}(\.[0-9]{1,3}){3}$/.test(host) ? 4 : null;
 }
 
+/** True for `127.…`, `::1` and `localhost`. */
+export function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || (addressFamily(host) === 4 && host.startsWith('127.'));
+}
+
+/** A listener's host that stands for all addresses of the machine, and names none that a client could dial. */
+export function isEveryAddress(host: string): boolean {
+  return host === '' || host === '0.0.0.0' || host === '::';
+}
+
 /** `host:port`, with brackets around an IPv6 address. */
 export function formatEndpoint({ host, port }: Endpoint): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-export function formatListener(listener: Listener): string {
+export function formatListener(listener: NamedEndpoint): string {
   return `${listener.name}://${formatEndpoint(listener)}`;
 }
 

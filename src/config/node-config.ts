@@ -1,21 +1,15 @@
-/**
- * The static configuration of one node: where its settings came from, what they say together, and what is refused.
- *
- * Two profiles. `kafka`: a properties file or a `KAFKA_…` variable of a setting was given, and Kafka's defaults hold. `developer`:
- * neither was, and `developerSettings` lies below everything else, so that a bare `ottla` is a whole cluster of its own.
- *
- * Precedence: overrides > flags > environment > file > profile > defaults.
- */
-import { type BrokerConfigName, brokerConfigs } from './broker-configs.ts';
+/** The static configuration of one node: what its settings say together. compose-settings.ts joins them from their sources. */
+import { brokerConfigs } from './broker-configs.ts';
 import { BrokerSettings } from './broker-settings.ts';
+import { type ComposedSettings, composeSettings, type NodeConfigSources } from './compose-settings.ts';
+import { adviseOnNames, adviseOnReplicas } from './config-advice.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { type ParsedValue, parseConfig, resolve } from './config-value.ts';
-import { settingsFromEnvironment } from './environment.ts';
-import { assertKnownClass, classValuedNames } from './known-classes.ts';
+import type { Profile } from './developer-profile.ts';
+import type { ConfigNote } from './given-settings.ts';
+import type { StartTopic } from './image-variables.ts';
 import {
-  addressFamily,
   type Endpoint,
-  formatListener,
   type Listener,
   listenerName,
   parseBootstrapServers,
@@ -26,75 +20,41 @@ import {
   type QuorumVoter,
   type SecurityProtocol,
 } from './listeners.ts';
-import { assertConsistent } from './node-consistency.ts';
+import { checkSettings, checkTopology } from './node-consistency.ts';
 import { type OttlaConfigName, ottlaConfigs } from './ottla-configs.ts';
-import { parseProperties } from './properties.ts';
+import { refuseSecureListeners, refuseUnenforced, removeInvalid } from './setting-checks.ts';
+import { baseName } from './setting-names.ts';
 
-export type Profile = 'developer' | 'kafka';
+export type { NodeConfigSources };
 export type ProcessRole = 'broker' | 'controller';
 
-export interface NodeConfigSources {
-  /** Text of a properties file; null when none was named. */
-  readonly file?: string | null;
-  readonly environment?: Readonly<Record<string, string | undefined>>;
-  /** What dedicated command-line flags mean as settings. */
-  readonly flags?: ReadonlyMap<string, string>;
-  /** `--override name=value`, and the settings of the embedded API. */
-  readonly overrides?: ReadonlyMap<string, string>;
-  /** Brokers of the cluster that is being started: internal topics get as many replicas as it can hold. 1 unless told. */
-  readonly clusterSize?: number;
-}
+/** Settings that say what the node is. Without one of them, checks of the others would only report consequences. */
+const TOPOLOGY =
+  /^(process\.roles|(node|broker)\.id|controller\.quorum\.(voters|bootstrap\.servers))$|listener|protocol$/;
 
-/** Reads and judges the sources. Throws ConfigError with a sentence for the user. */
+/** Reads and validates the sources. Throws a ConfigError that lists every problem. */
 export function loadNodeConfig(sources: NodeConfigSources): NodeConfig {
-  const environment = settingsFromEnvironment(sources.environment ?? {});
-  const file = sources.file ?? null;
-  // KAFKA_HOME or KAFKA_BOOTSTRAP_SERVERS of some other program is no setting: it earns a warning, not another profile.
-  const hasVariables = [...environment.keys()].some(isKnown);
-  const profile: Profile = file === null && !hasVariables ? 'developer' : 'kafka';
-  const settings = new Map<string, string>([
-    ...(file === null ? [] : parseProperties(file)),
-    ...environment,
-    ...(sources.flags ?? []),
-    ...(sources.overrides ?? []),
-  ]);
-  return new NodeConfig(settings, profile, sources.clusterSize ?? 1);
+  const composed = composeSettings(sources);
+  const { settings, findings } = composed;
+  const hasTopology = !removeInvalid(settings, findings).some((name) => TOPOLOGY.test(name));
+  refuseUnenforced(settings, findings);
+  let config: NodeConfig | undefined;
+  const construct = (): void => {
+    config = new NodeConfig(composed);
+  };
+  if (!hasTopology || !findings.attempt(construct)) {
+    checkSettings(new BrokerSettings(new Map([...PLACEHOLDERS, ...settings])), findings);
+  }
+  findings.throwProblems();
+  return config!;
 }
 
-/** Where a `developer` node differs from Kafka's defaults; the README lists them. */
-export function developerSettings(clusterSize: number): Map<string, string> {
-  const replicas = String(Math.min(clusterSize, 3));
-  const settings = new Map([
-    ['process.roles', 'broker,controller'],
-    ['node.id', '1'],
-    ['controller.listener.names', 'CONTROLLER'],
-    ['listeners', 'PLAINTEXT://localhost:9092'],
-    ['log.dirs', './data'],
-    ['offsets.topic.replication.factor', replicas],
-    ['transaction.state.log.replication.factor', replicas],
-    ['share.coordinator.state.topic.replication.factor', replicas],
-    ['group.initial.rebalance.delay.ms', '0'],
-    // Nobody watches the lag of a laptop's metadata: a disk that has nothing to do should sleep.
-    ['metadata.max.idle.interval.ms', '0'],
-  ]);
-  if (clusterSize < 3) {
-    settings.set('transaction.state.log.min.isr', '1');
-    settings.set('share.coordinator.state.topic.min.isr', '1');
-  }
-  if (clusterSize > 1) {
-    settings.set('controller.quorum.election.timeout.ms', '300');
-    settings.set('controller.quorum.election.backoff.max.ms', '200');
-    settings.set('controller.quorum.fetch.timeout.ms', '600');
-    settings.set('broker.session.timeout.ms', '3000');
-    settings.set('broker.heartbeat.interval.ms', '500');
-  }
-  return settings;
-}
-
-/** Those that neither Kafka nor we have a setting for. */
-export function unknownNames(names: Iterable<string>): string[] {
-  return [...names].filter((name) => !isKnown(name) && findKey(ottlaConfigs, name) === undefined);
-}
+/** For the required settings, so that the rest can be checked without them. */
+const PLACEHOLDERS = new Map([
+  ['process.roles', 'broker'],
+  ['node.id', '1'],
+  ['controller.listener.names', 'CONTROLLER'],
+]);
 
 /** A listener and the addresses it binds: one, or for `localhost` of a developer node both loopbacks. */
 export interface BoundListener extends Listener {
@@ -138,11 +98,26 @@ export class NodeConfig extends BrokerSettings {
   /** Set names that are accepted but have no effect here; said once at start. */
   readonly ignoredNames: readonly string[];
 
-  constructor(configured: ReadonlyMap<string, string>, profile: Profile, clusterSize = 1) {
-    super(withNodeIdSynonym(withProfile(configured, profile, clusterSize)));
+  /** For the log, at start. */
+  readonly notes: readonly ConfigNote[];
+  /** The listener that clients on this machine should dial; null: the first one. */
+  readonly clientListenerName: string | null;
+  /** `ottla.log.level`, in upper case. */
+  readonly logLevel: string;
+  /** What the container images' variables ask for. */
+  readonly clusterId: string | undefined;
+  readonly topics: readonly StartTopic[];
+
+  /** Use `loadNodeConfig`: problems are left in `findings`, or thrown where nothing can be checked beyond them. */
+  constructor({ settings, given, profile, clusterSize, findings, ...composed }: ComposedSettings) {
+    super(withNodeIdSynonym(settings));
     this.profile = profile;
-    this.unknownNames = unknownNames(configured.keys());
-    this.ignoredNames = [...configured.keys()].filter((name) => findKey(brokerConfigs, baseName(name))?.acts === false);
+    this.notes = findings.notes;
+    this.clientListenerName = composed.clientListenerName;
+    this.clusterId = composed.clusterId;
+    this.topics = composed.topics;
+    this.logLevel = String(resolve(ottlaConfigs, 'ottla.log.level', this.settings).value).toUpperCase();
+    ({ unknown: this.unknownNames, ignored: this.ignoredNames } = adviseOnNames(given, findings));
     this.nodeId = this.number('node.id');
     this.processRoles = new Set(this.list('process.roles') as ProcessRole[]); // the key allows no other words
     this.isBroker = this.processRoles.has('broker');
@@ -152,7 +127,8 @@ export class NodeConfig extends BrokerSettings {
     this.listeners = parseListeners(this.list('listeners'), this.securityProtocols, { distinctPorts: true }).map(
       (listener) => ({ ...listener, bindAddresses: bindAddresses(listener, profile) }),
     );
-    this.#assertListenerSettings();
+    refuseSecureListeners(this, findings);
+    findings.attempt(() => this.#assertListenerSettings());
     this.controllerListeners = this.listeners.filter((listener) => this.#isControllerListener(listener));
     this.brokerListeners = this.listeners.filter((listener) => !this.#isControllerListener(listener));
     const advertised = this.listOrNull('advertised.listeners');
@@ -184,8 +160,10 @@ export class NodeConfig extends BrokerSettings {
     const ephemeralMaxBytes = resolve(ottlaConfigs, 'ottla.ephemeral.max.bytes', this.settings).value;
     this.ephemeralMaxBytes = ephemeralMaxBytes === null ? null : Number(ephemeralMaxBytes);
     this.clusterSize = clusterSize;
-    this.#refuseWhatIsNotEnforced();
-    assertConsistent(this);
+    checkTopology(this, findings);
+    const isWholeCluster =
+      this.isController && this.quorumVoters.length <= 1 && this.quorumBootstrapServers.length <= 1;
+    if (this.isBroker && (clusterSize > 1 || isWholeCluster)) adviseOnReplicas(this, given, clusterSize, findings);
   }
 
   /** What is set for one listener alone. */
@@ -240,58 +218,6 @@ export class NodeConfig extends BrokerSettings {
     const host = parsed('ottla.metrics.host').value;
     return typeof port === 'number' && typeof host === 'string' ? { host, port } : null;
   }
-
-  /** A setting that promises security stops the start, because ignoring it would leave data open. */
-  #refuseWhatIsNotEnforced(): void {
-    for (const listener of this.listeners) {
-      if (listener.securityProtocol === 'PLAINTEXT') continue;
-      throw new ConfigError(
-        `Listener ${formatListener(listener)} is configured for ${listener.securityProtocol}, which Ottla cannot enforce ` +
-          'yet. Rather than serve it without protection the node does not start; use a PLAINTEXT listener on a trusted network.',
-      );
-    }
-    for (const name of this.controllerListenerNames) {
-      const securityProtocol = this.securityProtocols.get(name);
-      if (securityProtocol === undefined || securityProtocol === 'PLAINTEXT') continue;
-      throw new ConfigError(
-        `Controller listener ${name} is configured for ${securityProtocol}, which Ottla cannot speak yet.`,
-      );
-    }
-    const authorizer = this.text('authorizer.class.name');
-    if (authorizer !== '') {
-      throw new ConfigError(
-        `authorizer.class.name is set to ${authorizer}, but Ottla cannot enforce access rules yet. Rather than let every ` +
-          'client do everything the node does not start; remove the setting if that is what you want.',
-      );
-    }
-    if (this.boolean('remote.log.storage.system.enable')) {
-      throw new ConfigError('remote.log.storage.system.enable is true, but Ottla has no tiered storage.');
-    }
-    if (this.list('config.providers').length > 0) {
-      throw new ConfigError(
-        'config.providers is set, but Ottla has no providers: a reference to one would be taken for the value itself.',
-      );
-    }
-    for (const name of classValuedNames) {
-      if (!this.settings.has(name)) continue;
-      const { value } = this.parsed(name as BrokerConfigName); // each of them is a key of the table
-      for (const className of Array.isArray(value) ? value : [value]) {
-        if (typeof className === 'string' && className !== '') assertKnownClass(name, className);
-      }
-    }
-  }
-}
-
-function withProfile(
-  configured: ReadonlyMap<string, string>,
-  profile: Profile,
-  clusterSize: number,
-): ReadonlyMap<string, string> {
-  if (profile === 'kafka') return configured;
-  const defaults = developerSettings(clusterSize);
-  // Kafka refuses a node.id and a broker.id that differ; the profile must not bring one against the other.
-  if (configured.has('broker.id')) defaults.delete('node.id');
-  return new Map([...defaults, ...configured]);
 }
 
 /** `broker.id` and `node.id` say the same, so setting one sets the other. */
@@ -309,30 +235,4 @@ function bindAddresses(listener: Listener, profile: Profile): readonly string[] 
   // Clients resolve `localhost` to either loopback, and which one differs from machine to machine.
   if (profile === 'developer' && listener.host === 'localhost') return ['127.0.0.1', '::1'];
   return [listener.host];
-}
-
-/** `listener.name.<listener>[.<mechanism>].<key>` is the key for one listener. */
-export function baseName(name: string): string {
-  const match = /^listener\.name\.[^.]*\.(.*)$/.exec(name);
-  if (match === null) return name;
-  const rest = match[1]!;
-  return listenerMechanismConfigs.find((suffix) => rest.endsWith(suffix)) ?? rest;
-}
-
-const listenerMechanismConfigs = [
-  'sasl.jaas.config',
-  'sasl.login.callback.handler.class',
-  'sasl.login.class',
-  'sasl.server.callback.handler.class',
-  'connections.max.reauth.ms',
-];
-
-/** To Kafka's brokers. */
-export function isKnown(name: string): boolean {
-  return findKey(brokerConfigs, baseName(name)) !== undefined;
-}
-
-/** True for `127.…`, `::1` and `localhost`. */
-export function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || (addressFamily(host) === 4 && host.startsWith('127.'));
 }

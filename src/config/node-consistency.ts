@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { type BrokerSettings, logRetentionMs, logRollJitterMs, logRollMs } from './broker-settings.ts';
 import { ConfigError } from './config-key.ts';
 import { elementsOf } from './config-value.ts';
+import type { ConfigFindings } from './given-settings.ts';
 import type { Endpoint, Listener, QuorumVoter } from './listeners.ts';
 
 /** What is judged of a node; `NodeConfig` is one. */
@@ -24,14 +25,20 @@ export interface NodeView extends BrokerSettings {
   readonly quorumBootstrapServers: readonly Endpoint[];
 }
 
-export function assertConsistent(config: NodeView): void {
+export function checkTopology(config: NodeView, findings: ConfigFindings): void {
   if (config.number('node.id') !== config.number('broker.id')) {
-    throw new ConfigError('You must set `node.id` to the same value as `broker.id`.');
+    findings.problem('You must set `node.id` to the same value as `broker.id`.');
   }
-  require(config.number('log.cleaner.threads') >= 1, 'Log cleaner threads should be at least 1');
-  assertSettingsConsistent(config);
-  assertQuorum(config);
-  assertListeners(config);
+  checkSettings(config, findings);
+  // Within each of these, later rules would only report consequences of the first.
+  findings.attempt(() => assertQuorum(config));
+  findings.attempt(() => assertListeners(config));
+}
+
+export function checkSettings(config: BrokerSettings, findings: ConfigFindings): void {
+  if (config.number('log.cleaner.threads') < 1)
+    findings.problem('Log cleaner threads should be at least 1', ['log.cleaner.threads']);
+  applySettingRules(config, (rule) => findings.attempt(rule));
 }
 
 function assertCordonedDirectories(config: BrokerSettings): void {
@@ -49,50 +56,62 @@ function assertCordonedDirectories(config: BrokerSettings): void {
 
 /** Rules over plain settings, which hold for dynamic changes as well. */
 export function assertSettingsConsistent(config: BrokerSettings): void {
-  require(logRollMs(config) >= 1, 'log.roll.ms must be greater than or equal to 1');
-  require(logRollJitterMs(config) >= 0, 'log.roll.jitter.ms must be greater than or equal to 0');
+  applySettingRules(config, (rule) => rule());
+}
+
+function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => void): void {
+  const check = (condition: boolean, message: string): void => apply(() => require(condition, message));
+  check(logRollMs(config) >= 1, 'log.roll.ms must be greater than or equal to 1');
+  check(logRollJitterMs(config) >= 0, 'log.roll.jitter.ms must be greater than or equal to 0');
   const retentionMs = logRetentionMs(config);
-  require(retentionMs >= 1 ||
-    retentionMs === -1, 'log.retention.ms must be unlimited (-1) or, greater than or equal to 1');
-  require(config.list('log.dirs').length + config.list('log.dir').length >
-    0, 'At least one log directory must be defined via log.dirs or log.dir.');
-  assertCordonedDirectories(config);
-  require(config.number('log.cleaner.dedupe.buffer.size') / Math.max(config.number('log.cleaner.threads'), 1) >
-    1024 * 1024, 'log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.');
+  check(
+    retentionMs >= 1 || retentionMs === -1,
+    'log.retention.ms must be unlimited (-1) or, greater than or equal to 1',
+  );
+  check(
+    config.list('log.dirs').length + config.list('log.dir').length > 0,
+    'At least one log directory must be defined via log.dirs or log.dir.',
+  );
+  apply(() => assertCordonedDirectories(config));
+  check(
+    config.number('log.cleaner.dedupe.buffer.size') / Math.max(config.number('log.cleaner.threads'), 1) > 1024 * 1024,
+    'log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.',
+  );
   const fetchWaitMs = config.number('replica.fetch.wait.max.ms');
-  require(fetchWaitMs <=
-    config.number(
-      'replica.socket.timeout.ms',
-    ), 'replica.socket.timeout.ms should always be at least replica.fetch.wait.max.ms to prevent unnecessary socket timeouts');
-  require(fetchWaitMs <=
-    config.number(
-      'replica.lag.time.max.ms',
-    ), 'replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes in ISR');
+  check(
+    fetchWaitMs <= config.number('replica.socket.timeout.ms'),
+    'replica.socket.timeout.ms should always be at least replica.fetch.wait.max.ms to prevent unnecessary socket timeouts',
+  );
+  check(
+    fetchWaitMs <= config.number('replica.lag.time.max.ms'),
+    'replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes in ISR',
+  );
   const queuedBytes = config.number('queued.max.request.bytes');
-  require(queuedBytes <= 0 ||
-    queuedBytes >=
-      config.number(
-        'socket.request.max.bytes',
-      ), 'queued.max.request.bytes must be larger or equal to socket.request.max.bytes');
-  require(config.number('max.connections.per.ip') > 0 ||
-    config.text('max.connections.per.ip.overrides') !==
-      '', 'max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.');
-  assertConnectionOverrides(config.text('max.connections.per.ip.overrides'));
+  check(
+    queuedBytes <= 0 || queuedBytes >= config.number('socket.request.max.bytes'),
+    'queued.max.request.bytes must be larger or equal to socket.request.max.bytes',
+  );
+  check(
+    config.number('max.connections.per.ip') > 0 || config.text('max.connections.per.ip.overrides') !== '',
+    'max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.',
+  );
+  apply(() => assertConnectionOverrides(config.text('max.connections.per.ip.overrides')));
   const idleMs = config.number('connections.max.idle.ms');
   const authenticationDelayMs = config.number('connection.failed.authentication.delay.ms');
-  require(idleMs < 0 ||
-    authenticationDelayMs <
-      idleMs, `connection.failed.authentication.delay.ms=${authenticationDelayMs} should always be less than connections.max.idle.ms=${idleMs} ` +
-    'to prevent failed authentication responses from timing out');
-  for (const kind of ['consumer', 'share', 'streams'] as const) assertGroupBounds(config, kind);
-  atLeast(config, 'group.share.max.share.sessions', 'group.share.max.size');
-  require(config.number('group.streams.num.standby.replicas') <=
-    config.number(
-      'group.streams.max.standby.replicas',
-    ), 'group.streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas');
+  check(
+    idleMs < 0 || authenticationDelayMs < idleMs,
+    `connection.failed.authentication.delay.ms=${authenticationDelayMs} should always be less than connections.max.idle.ms=${idleMs} ` +
+      'to prevent failed authentication responses from timing out',
+  );
+  for (const kind of ['consumer', 'share', 'streams'] as const) apply(() => assertGroupBounds(config, kind));
+  apply(() => atLeast(config, 'group.share.max.share.sessions', 'group.share.max.size'));
+  check(
+    config.number('group.streams.num.standby.replicas') <= config.number('group.streams.max.standby.replicas'),
+    'group.streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas',
+  );
   for (const name of ['offsets.topic.compression.codec', 'share.coordinator.state.topic.compression.codec'] as const) {
     const codec = config.number(name);
-    require(codec >= 0 && codec < CODEC_COUNT, `Unknown compression type id: ${codec}`);
+    check(codec >= 0 && codec < CODEC_COUNT, `Unknown compression type id: ${codec}`);
   }
 }
 

@@ -10,6 +10,11 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'Most data that an ephemeral broker keeps in memory; beyond it producers get KAFKA_STORAGE_ERROR. By default it is derived from the memory available to the process.',
   }),
+  'ottla.log.level': key('STRING', 'info', 'MEDIUM', 'read-only', {
+    valid: '[trace, debug, info, warn, error]',
+    acts: true,
+    doc: 'The least severe level that is logged at start. --log-level and KAFKA_LOG4J_ROOT_LOGLEVEL set it.',
+  }),
   'ottla.metrics.host': key('STRING', '127.0.0.1', 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'Address on which metrics and health are served; 0.0.0.0 or :: for every address.',

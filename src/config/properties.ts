@@ -5,20 +5,31 @@
 import { ConfigError } from './config-key.ts';
 
 export function parseProperties(text: string): Map<string, string> {
-  const settings = new Map<string, string>();
-  for (const line of logicalLines(text)) {
-    const { name, value } = splitLine(line);
-    settings.set(name, value);
-  }
-  return settings;
+  return new Map(propertyEntries(text).map(({ name, value }) => [name, value]));
+}
+
+/** `line` is the number of the entry's first line. */
+export function propertyEntries(text: string): { name: string; value: string; line: number }[] {
+  return [...logicalLines(text)].map(([line, content]) => {
+    try {
+      return { ...splitLine(content), line };
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      throw new ConfigError(
+        `${error.message} Line ${line} has a backslash before a u; write paths with forward slashes.`,
+      );
+    }
+  });
 }
 
 const whiteSpace = ' \t\f';
 
 /** Joins continued lines and drops comments and blank lines. A comment is never continued. */
-function* logicalLines(text: string): Generator<string> {
+function* logicalLines(text: string): Generator<[line: number, content: string]> {
   let joined: string | null = null;
-  for (const natural of text.split(/\r\n|\r|\n/)) {
+  let first = 0;
+  for (const [index, natural] of text.split(/\r\n|\r|\n/).entries()) {
+    if (joined === null) first = index + 1;
     const line = natural.replace(/^[ \t\f]+/, '');
     if (joined === null && (line === '' || line.startsWith('#') || line.startsWith('!'))) continue;
     const whole: string = (joined ?? '') + line;
@@ -26,10 +37,10 @@ function* logicalLines(text: string): Generator<string> {
       joined = whole.slice(0, -1);
     } else {
       joined = null;
-      if (whole !== '') yield whole;
+      if (whole !== '') yield [first, whole];
     }
   }
-  if (joined !== null && joined !== '') yield joined;
+  if (joined !== null && joined !== '') yield [first, joined];
 }
 
 function endsInOddBackslashes(line: string): boolean {

@@ -23,6 +23,12 @@ export function readMetaProperties(fileSystem: FileSystem, directory: string): M
   if (!fileSystem.exists(path)) return null;
   const properties = parseProperties(fileSystem.readFile(path).toString('utf8'));
   const version = properties.get('version');
+  if (version === '0') {
+    throw new CorruptFileError(
+      `${directory} was written by Apache Kafka in ZooKeeper mode, and its topics cannot be opened without the metadata in ` +
+        'ZooKeeper. Migrate that cluster to KRaft with Apache Kafka 3.9 first, or choose an empty directory with --data-dir.',
+    );
+  }
   if (version !== '1') throw new CorruptFileError(`${path}: version=${version ?? ''} is not supported, only 1`);
   const clusterId = properties.get('cluster.id');
   if (clusterId === undefined || clusterId === '') throw new CorruptFileError(`${path}: cluster.id is missing`);

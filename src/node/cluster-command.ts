@@ -10,7 +10,9 @@ import { clusterBanner } from './banner.ts';
 import { brokerPorts, ClusterDirectory, ClusterError, refuseMemberSettings } from './cluster-layout.ts';
 import { createTopicsAt } from './cluster-topics.ts';
 import type { StartCommand } from './command-line.ts';
+import { LoggerLevelTable, leveledLogger } from './leveled-logger.ts';
 import { createLogger } from './logger.ts';
+import { loadStartConfig, startTopics } from './start-config.ts';
 import { onStopSignals } from './stop-signals.ts';
 import { Supervisor } from './supervisor.ts';
 
@@ -23,10 +25,16 @@ const LEAVING_CHECK_MS = 50;
 
 /** Resolves when all brokers serve; ends the process when they have been stopped. Rejects with ClusterError or WantedTopicError. */
 export async function startCluster(command: StartCommand): Promise<void> {
-  const { brokers, port, host, metricsPort, overrides, topics, ephemeral } = command;
+  const { brokers, port, host, metricsPort, overrides, ephemeral, advertise } = command;
   refuseOptions(command);
+  const config = loadStartConfig(command);
+  const topics = startTopics(command, config);
+  const advertised =
+    advertise === null ? null : brokerPorts(advertise.port, brokers).map((each) => ({ ...advertise, port: each }));
+  const levels = new LoggerLevelTable();
+  levels.setLevel('root', config.logLevel);
   const pretty = process.stdout.isTTY === true;
-  const logger = createLogger({ pretty }).child('cluster');
+  const logger = leveledLogger(createLogger({ pretty }), levels).child('cluster');
   const ports = brokerPorts(port ?? DEFAULT_PORT, brokers);
   const metricsPorts = metricsPort === null ? null : brokerPorts(metricsPort, brokers);
   const path = resolve(command.dataDir ?? DEFAULT_DATA_DIR);
@@ -34,7 +42,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     fileSystem: ephemeral ? new MemoryFileSystem() : new NodeFileSystem(),
     path,
     brokers,
-    clusterId: process.env['CLUSTER_ID'] || undefined,
+    clusterId: config.clusterId,
     // Its own as long as this process runs.
     freePorts: (count, except) => new FreePorts(systemRandom).take(count, [...ports, ...except]),
     random: systemRandom,
@@ -44,6 +52,8 @@ export async function startCluster(command: StartCommand): Promise<void> {
     directory,
     ports,
     host: host ?? DEFAULT_HOST,
+    advertised,
+    logLevel: config.logLevel.toLowerCase(),
     metricsPorts,
     overrides,
     ephemeral,

@@ -8,7 +8,7 @@
  */
 import type { Random } from '../base/random.ts';
 import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
-import { formatEndpoint } from '../config/listeners.ts';
+import { type Endpoint, formatEndpoint } from '../config/listeners.ts';
 import { atomicWriteFile } from '../io/atomic-write.ts';
 import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
 import { META_PROPERTIES } from '../log/directory-files.ts';
@@ -19,6 +19,7 @@ import { ClusterError } from './public-errors.ts';
 export const CLUSTER_FILE = 'cluster.json';
 const LOCK_FILE = '.lock';
 const CONTROLLER_LISTENER = 'CONTROLLER';
+const INTERNAL_LISTENER = 'INTERNAL';
 const CONTROLLER_HOST = '127.0.0.1';
 const CONTROLLERS_MAX = 3;
 const PORT_MAX = 65_535;
@@ -68,9 +69,15 @@ export function memberQuorum(layout: ClusterLayout, nodeId: number, isFormed: bo
 /** What makes a node a member of this cluster; the rest of its settings is that of any node. */
 export function memberSettings(
   layout: ClusterLayout,
-  member: { readonly nodeId: number; readonly host: string; readonly port: number; readonly dataDir: string },
+  member: {
+    readonly nodeId: number;
+    readonly host: string;
+    readonly port: number;
+    readonly dataDir: string;
+    readonly advertise?: Endpoint | undefined;
+  },
 ): Map<string, string> {
-  const { nodeId, host, port, dataDir } = member;
+  const { nodeId, host, port, dataDir, advertise } = member;
   const own = layout.controllers.find((controller) => controller.nodeId === nodeId);
   const listeners = [`PLAINTEXT://${formatEndpoint({ host, port })}`];
   if (own !== undefined) {
@@ -88,6 +95,15 @@ export function memberSettings(
     ['log.dirs', dataDir],
   ]);
   if (own !== undefined) settings.set('controller.quorum.auto.join.enable', 'true');
+  if (advertise !== undefined) {
+    // The advertised address may lead nowhere from inside a container, so the brokers reach each other on loopback.
+    const internal = `${INTERNAL_LISTENER}://${CONTROLLER_HOST}:0`;
+    settings.set('listeners', [...listeners, internal].join(','));
+    settings.set('advertised.listeners', `PLAINTEXT://${formatEndpoint(advertise)},${internal}`);
+    settings.set('inter.broker.listener.name', INTERNAL_LISTENER);
+    const names = ['PLAINTEXT', INTERNAL_LISTENER, CONTROLLER_LISTENER];
+    settings.set('listener.security.protocol.map', names.map((name) => `${name}:PLAINTEXT`).join(','));
+  }
   return settings;
 }
 
@@ -97,6 +113,8 @@ const memberSettingNames: ReadonlySet<string> = new Set([
   'process.roles',
   'listeners',
   'advertised.listeners',
+  'advertised.host.name',
+  'advertised.port',
   'log.dirs',
   'log.dir',
   'metadata.log.dir',

@@ -1,5 +1,6 @@
 // What the command line says, turned into settings. main.ts carries it out.
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { type Endpoint, isEveryAddress, parseEndpoint } from '../config/listeners.ts';
 import { BROKERS_MAX } from './cluster-layout.ts';
 import type { FormatArguments } from './format-command.ts';
 import { parseTopicSpec, type TopicSpec } from './topic-spec.ts';
@@ -11,6 +12,9 @@ export interface StartCommand {
   readonly overrides: ReadonlyMap<string, string>;
   readonly port: number | null;
   readonly host: string | null;
+  /** What clients are told to dial; it does not change what is listened on. */
+  readonly advertise: Endpoint | null;
+  readonly logLevel: string | null;
   readonly dataDir: string | null;
   /** Null: no metrics are served, unless a setting says otherwise. */
   readonly metricsPort: number | null;
@@ -52,6 +56,8 @@ interface StartFlags {
   override: Map<string, string>;
   port?: number;
   host?: string;
+  advertise?: Endpoint;
+  logLevel?: string;
   dataDir?: string;
   metricsPort?: number;
   ephemeral?: boolean;
@@ -72,6 +78,7 @@ interface FormatFlags {
   addScram: string[];
 }
 
+const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
 const USAGE_EXIT_CODE = 2;
 /** Of `format`, as `kafka-storage.sh format` has it for whatever is wrong. */
 const FORMAT_EXIT_CODE = 1;
@@ -92,6 +99,12 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
     .option('--override <name=value>', 'a setting; repeatable', collectOverride, new Map<string, string>())
     .option('--port <port>', 'port to listen on; 0 takes any free one (default 9092)', parsePort)
     .option('--host <address>', 'address to listen on (default: both loopbacks)')
+    .option(
+      '--advertise <host:port>',
+      'the address that clients are told to dial, as behind a port mapping',
+      parseAdvertised,
+    )
+    .option('--log-level <level>', `${LOG_LEVELS.join(', ')} (default info)`, parseLogLevel)
     .option('--brokers <count>', 'start that many brokers as a cluster, each a process of its own', parseBrokers, 1)
     .option('--data-dir <folder>', 'where the data is (default ./data)')
     .option(
@@ -114,6 +127,8 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
         overrides: flags.override,
         port: flags.port ?? null,
         host: flags.host ?? null,
+        advertise: flags.advertise ?? null,
+        logLevel: flags.logLevel ?? null,
         dataDir: flags.dataDir ?? null,
         metricsPort: flags.metricsPort ?? null,
         ephemeral: flags.ephemeral ?? false,
@@ -228,6 +243,20 @@ function parsePort(text: string): number {
   const port = Number(text);
   if (!/^\d+$/.test(text) || port > 65_535) throw new InvalidArgumentError('It must be a number from 0 to 65535.');
   return port;
+}
+
+function parseAdvertised(text: string): Endpoint {
+  const endpoint = parseEndpoint(text);
+  if (endpoint === null) throw new InvalidArgumentError('It must be of the form host:port, such as localhost:29092.');
+  if (isEveryAddress(endpoint.host))
+    throw new InvalidArgumentError('Clients cannot dial that address; to listen on it, use --host.');
+  return endpoint;
+}
+
+function parseLogLevel(text: string): string {
+  if (!LOG_LEVELS.includes(text.toLowerCase()))
+    throw new InvalidArgumentError(`It must be one of ${LOG_LEVELS.join(', ')}.`);
+  return text.toLowerCase();
 }
 
 function parseSeconds(text: string): number {

@@ -1,5 +1,5 @@
 /** Where a node listens, and what it tells others to dial. */
-import { formatEndpoint, type Listener } from '../config/listeners.ts';
+import { formatEndpoint, isEveryAddress, type Listener } from '../config/listeners.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { ListenerImage } from '../metadata/metadata-image.ts';
 import type { BoundListener } from '../net/socket-server.ts';
@@ -25,9 +25,11 @@ export class NodeAddresses {
     this.#bound = [...this.#bound, ...listeners];
   }
 
-  /** `host:port` of the first listener, as a client on this machine dials it; of a controller alone its controller listener. */
+  /** `host:port` of the client listener, as a client on this machine dials it; of a controller alone its controller listener. */
   get bootstrapServers(): string {
-    const listener = this.#config.brokerListeners[0] ?? this.#config.controllerListeners[0]!;
+    const { brokerListeners, controllerListeners, clientListenerName } = this.#config;
+    const listener =
+      brokerListeners.find(({ name }) => name === clientListenerName) ?? brokerListeners[0] ?? controllerListeners[0]!;
     return formatEndpoint({
       host: isEveryAddress(listener.host) ? 'localhost' : listener.host,
       port: this.#boundPort(listener),
@@ -70,11 +72,6 @@ export class NodeAddresses {
   #boundPort({ name, port }: Listener): number {
     return port === 0 ? (this.#bound.find((bound) => bound.name === name)?.port ?? 0) : port;
   }
-}
-
-/** A listener's host that stands for all addresses of the machine, and names none that a client could dial. */
-function isEveryAddress(host: string): boolean {
-  return host === '' || host === '0.0.0.0' || host === '::';
 }
 
 export function listenerImage({ name, host, port, securityProtocol }: Listener): ListenerImage {

@@ -8,6 +8,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import type { Endpoint } from '../config/listeners.ts';
 import { type ClusterDirectory, ClusterError, memberQuorum, memberSettings, nodeIdsOf } from './cluster-layout.ts';
 import type { MemberCommand, MemberReport } from './cluster-member.ts';
 import { MEMBER_COMMAND } from './command-line.ts';
@@ -18,6 +19,9 @@ export interface SupervisorOptions {
   /** Of the broker listeners; by index. */
   readonly ports: readonly number[];
   readonly host: string;
+  /** What clients are told to dial, by index; null: the address that they dialled. */
+  readonly advertised: readonly Endpoint[] | null;
+  readonly logLevel: string;
   /** By index; null: none. */
   readonly metricsPorts: readonly number[] | null;
   readonly overrides: ReadonlyMap<string, string>;
@@ -156,7 +160,15 @@ export class Supervisor {
     member.child = child;
     this.#options.logger.info('a broker is started', { node: nodeId, processId: child.pid });
     this.#passOn(nodeId, child);
-    const flags = memberSettings(layout, { nodeId, host, port: member.port, dataDir: directory.memberPath(nodeId) });
+    const advertise = this.#options.advertised?.[nodeId - 1];
+    const flags = memberSettings(layout, {
+      nodeId,
+      host,
+      advertise,
+      port: member.port,
+      dataDir: directory.memberPath(nodeId),
+    });
+    flags.set('ottla.log.level', this.#options.logLevel);
     const metricsPort = metricsPorts?.[nodeId - 1];
     if (metricsPort !== undefined) flags.set('ottla.metrics.port', String(metricsPort));
     tell(child, {

@@ -5,12 +5,16 @@ import { ottlaMainPath } from '../../support/brokers.ts';
 import { until } from '../../support/process-cluster.ts';
 import { startProcess } from '../../support/processes.ts';
 
-test("of an application's KAFKA_ variables only those are named that are a broker's", async () => {
+test("an application's KAFKA_ variables do not stop the start, and one that is no setting is named", async () => {
   const environment = { KAFKA_CLIENT_ID: 'shop', KAFKA_COMPRESSION_TYPE: 'gzip' };
   const args = [ottlaMainPath(), '--port', '0', '--ephemeral'];
   const broker = startProcess(process.execPath, args, { env: { ...process.env, ...environment } });
-  expect(await broker.exited).toBe(1);
-  expect(broker.output()).toContain('because environment variables set compression.type.');
+  try {
+    await until(() => broker.output().includes('"serving"'));
+    expect(broker.output()).toContain('"names":["KAFKA_CLIENT_ID"]');
+  } finally {
+    await broker.stop();
+  }
 });
 
 test('clients that are sent to an unknown host are warned of', async () => {

@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import type { ConfigProblems } from '../../../src/config/given-settings.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { readFacts } from '../../support/golden.ts';
 import { repositoryPath, run } from '../../support/processes.ts';
@@ -92,7 +93,8 @@ function ottlaVerdict(settings: Readonly<Record<string, string>>): Verdict {
     });
     return { accepted: true };
   } catch (error) {
-    return { accepted: false, message: (error as Error).message };
+    // Apache Kafka reports only the first problem.
+    return { accepted: false, message: (error as ConfigProblems).reasons[0]! };
   }
 }
 
@@ -104,7 +106,7 @@ const meant: readonly {
   readonly documented: string;
 }[] = [
   {
-    setting: /\.class|reporters=|assignors=/,
+    setting: /\.class|assignors=/,
     apache: /^(accepts it|says "Invalid value .* Class .* could not be found\."|says "Class .* cannot be found")$/,
     ottla: /Ottla runs no Java classes/,
     documented: 'classes that Kafka does not ship',

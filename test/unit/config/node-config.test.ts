@@ -87,10 +87,10 @@ describe('precedence', () => {
     expect(load('').number('num.partitions')).toBe(1);
   });
 
-  test("a file or one variable selects Kafka's defaults", () => {
+  test("a file that sets process.roles selects Kafka's defaults", () => {
     expect(load('').number('group.initial.rebalance.delay.ms')).toBe(3000);
     expect(load('').number('offsets.topic.replication.factor')).toBe(3);
-    expect(() => loadNodeConfig({ environment: { KAFKA_NUM_PARTITIONS: '3' } })).toThrow(
+    expect(() => loadNodeConfig({ environment: { KAFKA_PROCESS_ROLES: 'broker' } })).toThrow(
       'Missing required configuration',
     );
   });
@@ -234,7 +234,6 @@ describe('a setting that promises security and cannot be kept stops the start', 
   });
 
   test.each([
-    'metric.reporters=com.example.Reporter',
     'create.topic.policy.class.name=com.example.Policy',
     'group.consumer.assignors=com.example.Assignor',
     'replica.selector.class=com.example.Selector',

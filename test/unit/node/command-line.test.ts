@@ -9,6 +9,8 @@ describe('the command line', () => {
     expect(parse()).toEqual({
       kind: 'start',
       propertiesFile: null,
+      advertise: null,
+      logLevel: null,
       overrides: new Map(),
       port: null,
       host: null,

@@ -1,0 +1,88 @@
+/**
+ * Joins the sources of a configuration into one map of settings, and chooses the profile beneath it.
+ *
+ * `kafka`: a file or a `KAFKA_…` setting is given and some source sets `process.roles`, so Kafka's defaults hold.
+ * `developer`: anything else, laid over `developerSettings`, so that the node is a whole cluster of its own.
+ *
+ * Precedence: overrides > flags > environment > file > profile > defaults.
+ */
+import { bitnamiSettings, developerSettings, type Profile, withDefaults } from './developer-profile.ts';
+import { checkDirectories, type IsFormatted, warnOfDataLeftBehind } from './directory-settings.ts';
+import { type Environment, givenInEnvironment, isBitnami } from './environment.ts';
+import { ConfigFindings, type GivenSettings } from './given-settings.ts';
+import { readImageVariables, type StartTopic } from './image-variables.ts';
+import { dropObsolete, dropZooKeeper, fitToOneBroker, translateAddresses } from './legacy-settings.ts';
+import { applyListenerFlags, type ListenerFlags } from './listener-flags.ts';
+import { checkEncoding, givenInFile, type PropertiesFile, refuseVariablesInFile } from './properties-file.ts';
+import { isKnown } from './setting-names.ts';
+
+export interface NodeConfigSources {
+  /** A properties file, or the text of one; null when none was named. */
+  readonly file?: PropertiesFile | string | null;
+  readonly environment?: Environment;
+  /** What dedicated command-line flags mean as settings. */
+  readonly flags?: ReadonlyMap<string, string>;
+  readonly listenerFlags?: ListenerFlags;
+  /** `--override name=value`, and the settings of the embedded API. */
+  readonly overrides?: ReadonlyMap<string, string>;
+  /** Set for the members of a local cluster, which are developer nodes although their flags give them roles. */
+  readonly clusterSize?: number;
+  /** Absent where directories are not checked, as for an ephemeral broker. */
+  readonly isFormatted?: IsFormatted | undefined;
+}
+
+export interface ComposedSettings {
+  readonly given: GivenSettings;
+  /** What was given, over the profile's defaults. Nothing has been validated yet. */
+  readonly settings: Map<string, string>;
+  readonly profile: Profile;
+  readonly clusterSize: number;
+  readonly clientListenerName: string | null;
+  readonly clusterId: string | undefined;
+  readonly topics: readonly StartTopic[];
+  readonly findings: ConfigFindings;
+}
+
+export function composeSettings(sources: NodeConfigSources): ComposedSettings {
+  const { file = null, environment = {}, clusterSize = 1, isFormatted } = sources;
+  const variables = givenInEnvironment(environment);
+  const given: GivenSettings = new Map([...(file === null ? [] : givenInFile(file)), ...variables]);
+  for (const [name, text] of sources.flags ?? []) given.set(name, { text, source: 'flag', typed: name, place: null });
+  for (const [name, text] of sources.overrides ?? [])
+    given.set(name, { text, source: 'override', typed: name, place: null });
+  const findings = new ConfigFindings(given);
+
+  // KAFKA_HOME or KAFKA_BOOTSTRAP_SERVERS of some other program is no setting, and does not choose the profile.
+  const isDeployment = file !== null || [...variables.keys()].some(isKnown);
+  // ZooKeeper-era configurations may say so by an empty value.
+  if (given.get('process.roles')?.text.trim() === '' && given.has('zookeeper.connect')) given.delete('process.roles');
+  const isKraft = isDeployment && given.has('process.roles') && sources.clusterSize === undefined;
+  const profile: Profile = isKraft ? 'kafka' : 'developer';
+
+  const image = readImageVariables(environment, findings);
+  let { topics } = image;
+  if (!isKraft) {
+    refuseVariablesInFile(given, findings);
+    translateAddresses(given, findings);
+  }
+  const isAlone = !isKraft && clusterSize === 1;
+  if (dropZooKeeper(given, isAlone, findings) && isAlone) topics = fitToOneBroker(given, topics, findings);
+  dropObsolete(given, findings);
+  if (isFormatted !== undefined) {
+    checkDirectories(given, isFormatted, findings);
+    if (!isKraft) warnOfDataLeftBehind(given, isFormatted, findings);
+    if (file !== null && typeof file !== 'string') checkEncoding(file, given, isFormatted, findings);
+  }
+
+  const defaults = !isKraft
+    ? developerSettings(clusterSize)
+    : isBitnami(variables)
+      ? bitnamiSettings()
+      : new Map<string, string>();
+  if (image.logLevel !== null) defaults.set('ottla.log.level', image.logLevel);
+  const settings = withDefaults(defaults, new Map([...given].map(([name, { text }]) => [name, text])));
+  const chosen = applyListenerFlags({ given, settings, profile, findings }, sources.listenerFlags ?? {});
+  // The first listener of a local cluster's member is its client listener.
+  const clientListenerName = sources.clusterSize === undefined ? chosen : null;
+  return { given, settings, profile, clusterSize, clientListenerName, clusterId: image.clusterId, topics, findings };
+}

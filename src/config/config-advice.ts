@@ -1,0 +1,48 @@
+/** Warnings about a configuration that is valid, but probably not what its user wants. */
+import { brokerConfigs } from './broker-configs.ts';
+import type { BrokerSettings } from './broker-settings.ts';
+import { findKey } from './config-key.ts';
+import { type ConfigFindings, type GivenSettings, spelledLike } from './given-settings.ts';
+import { baseName, likelySetting, unknownNames } from './setting-names.ts';
+
+/** The log names the settings as they were typed. */
+export function adviseOnNames(
+  given: GivenSettings,
+  findings: ConfigFindings,
+): { unknown: string[]; ignored: string[] } {
+  const typed = (name: string): string => given.get(name)!.typed;
+  const unknown = unknownNames(given.keys());
+  const ignored = [...given.keys()].filter((name) => findKey(brokerConfigs, baseName(name))?.acts === false);
+  const withoutGuess = unknown.filter((name) => {
+    const likely = likelySetting(name);
+    if (likely === null) return true;
+    const message = `${typed(name)} is not a broker setting and is ignored; did you mean ${spelledLike(given.get(name), likely)}?`;
+    findings.warn(message, { names: [typed(name)] });
+    return false;
+  });
+  if (withoutGuess.length > 0) findings.warn('settings that Kafka does not know', { names: withoutGuess.map(typed) });
+  if (ignored.length > 0) findings.warn('settings that have no effect in Ottla yet', { names: ignored.map(typed) });
+  return { unknown, ignored };
+}
+
+/** For a node whose configuration shows how many brokers there are. */
+export function adviseOnReplicas(
+  config: BrokerSettings,
+  given: GivenSettings,
+  brokers: number,
+  findings: ConfigFindings,
+): void {
+  const advise = (what: string, names: readonly Parameters<BrokerSettings['number']>[0][]): void => {
+    const tooHigh = names.filter((name) => config.number(name) > brokers);
+    if (!tooHigh.includes(names[0]!)) return;
+    const lines = tooHigh.map(
+      (name) => `${spelledLike(given.get(name) ?? given.get('process.roles'), name)}=${brokers}`,
+    );
+    findings.warn(
+      `${what} until the cluster has ${config.number(names[0]!)} brokers; with ${brokers}, set ${lines.join(' and ')}`,
+    );
+  };
+  advise('consumer groups cannot work', ['offsets.topic.replication.factor']);
+  advise('transactions cannot work', ['transaction.state.log.replication.factor', 'transaction.state.log.min.isr']);
+  advise('topics cannot be created with the default replication factor', ['default.replication.factor']);
+}

@@ -1,0 +1,58 @@
+/** The defaults beneath a configuration that does not describe a KRaft node itself, and those of Bitnami's image. */
+
+export type Profile = 'developer' | 'kafka';
+
+export const DEFAULT_DATA_DIRECTORY = './data';
+export const DEFAULT_HOST = 'localhost';
+export const DEFAULT_PORT = 9092;
+
+export const INTERNAL_REPLICATION_FACTORS = [
+  'offsets.topic.replication.factor',
+  'transaction.state.log.replication.factor',
+  'share.coordinator.state.topic.replication.factor',
+] as const;
+export const INTERNAL_MIN_ISRS = ['transaction.state.log.min.isr', 'share.coordinator.state.topic.min.isr'] as const;
+
+/** Where a `developer` node differs from Kafka's defaults. */
+export function developerSettings(clusterSize: number): Map<string, string> {
+  const replicas = String(Math.min(clusterSize, 3));
+  const settings = new Map([
+    ['process.roles', 'broker,controller'],
+    ['node.id', '1'],
+    ['controller.listener.names', 'CONTROLLER'],
+    ['listeners', `PLAINTEXT://${DEFAULT_HOST}:${DEFAULT_PORT}`],
+    ['log.dirs', DEFAULT_DATA_DIRECTORY],
+    ...INTERNAL_REPLICATION_FACTORS.map((name) => [name, replicas] as const),
+    ['group.initial.rebalance.delay.ms', '0'],
+    // Nobody watches the lag of a laptop's metadata: a disk that has nothing to do should sleep.
+    ['metadata.max.idle.interval.ms', '0'],
+  ]);
+  if (clusterSize < 3) for (const name of INTERNAL_MIN_ISRS) settings.set(name, '1');
+  if (clusterSize > 1) {
+    settings.set('controller.quorum.election.timeout.ms', '300');
+    settings.set('controller.quorum.election.backoff.max.ms', '200');
+    settings.set('controller.quorum.fetch.timeout.ms', '600');
+    settings.set('broker.session.timeout.ms', '3000');
+    settings.set('broker.heartbeat.interval.ms', '500');
+  }
+  return settings;
+}
+
+/** The image edits Kafka's sample file, which has one replica for internal topics. Its data directory is a path in the image. */
+export function bitnamiSettings(): Map<string, string> {
+  return new Map([
+    ...[...INTERNAL_REPLICATION_FACTORS, ...INTERNAL_MIN_ISRS].map((name) => [name, '1'] as const),
+    ['controller.listener.names', 'CONTROLLER'],
+    ['log.dirs', DEFAULT_DATA_DIRECTORY],
+  ]);
+}
+
+/** Lays the settings over the defaults. A default never stands against a synonym that was set. */
+export function withDefaults(
+  defaults: Map<string, string>,
+  settings: ReadonlyMap<string, string>,
+): Map<string, string> {
+  if (settings.has('broker.id')) defaults.delete('node.id');
+  if (settings.has('log.dir')) defaults.delete('log.dirs');
+  return new Map([...defaults, ...settings]);
+}

@@ -1,0 +1,81 @@
+/** Settings as the user gave them, each with its origin, and what there is to say about them. */
+import { printable } from '../base/printable.ts';
+import { ConfigError } from './config-key.ts';
+
+export interface GivenSetting {
+  readonly text: string;
+  readonly source: 'file' | 'environment' | 'flag' | 'override';
+  /** The name as the user typed it: a setting or a variable. */
+  readonly typed: string;
+  /** Where to look for it, such as a variable's name or a line of a file; null if the name says it all. */
+  readonly place: string | null;
+}
+
+export type GivenSettings = Map<string, GivenSetting>;
+
+/** Something that does not stop the start, for the log. */
+export interface ConfigNote {
+  readonly level: 'info' | 'warn';
+  readonly message: string;
+  readonly fields?: object;
+}
+
+/** Everything that is wrong with a configuration. */
+export class ConfigProblems extends ConfigError {
+  /** Each problem without the place where its setting was given. */
+  readonly reasons: readonly string[];
+
+  constructor(message: string, reasons: readonly string[]) {
+    super(message);
+    this.reasons = reasons;
+  }
+}
+
+/** Collects problems and notes, so that the user sees all of them at once. */
+export class ConfigFindings {
+  readonly notes: ConfigNote[] = [];
+  readonly #given: ReadonlyMap<string, GivenSetting>;
+  /** The places by reason. */
+  readonly #problems = new Map<string, readonly string[]>();
+
+  constructor(given: ReadonlyMap<string, GivenSetting> = new Map()) {
+    this.#given = given;
+  }
+
+  warn(message: string, fields?: object): void {
+    this.notes.push({ level: 'warn', message, ...(fields === undefined ? {} : { fields }) });
+  }
+
+  /** `names` are the settings at fault; by default, those that the reason mentions. */
+  problem(reason: string, names: readonly string[] = reason.match(/[a-z]+(?:\.[a-z0-9]+)+/g) ?? []): void {
+    this.#problems.set(reason, [...new Set(names.flatMap((name) => this.#given.get(name)?.place ?? []))]);
+  }
+
+  /** Returns false if the check threw a ConfigError, which is then a problem. */
+  attempt(check: () => unknown, names?: readonly string[]): boolean {
+    try {
+      check();
+      return true;
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      this.problem(error.message, names);
+      return false;
+    }
+  }
+
+  throwProblems(): void {
+    const lines = [...this.#problems].map(([reason, places]) =>
+      printable(places.length === 0 ? reason : `${places.join(', ')}: ${reason}`),
+    );
+    if (lines.length === 0) return;
+    const list = [`The configuration has ${lines.length} problems:`, ...lines].join('\n  - ');
+    throw new ConfigProblems(lines.length === 1 ? lines[0]! : list, [...this.#problems.keys()]);
+  }
+}
+
+/** How the user would write the setting beside `example`, which they wrote. */
+export function spelledLike(example: GivenSetting | undefined, name: string): string {
+  if (example?.source !== 'environment') return name;
+  const prefix = example.typed.startsWith('KAFKA_CFG_') ? 'KAFKA_CFG_' : 'KAFKA_';
+  return prefix + name.replaceAll('_', '__').replaceAll('-', '___').replaceAll('.', '_').toUpperCase();
+}

@@ -1,0 +1,113 @@
+/** Rewrites what Kafka up to 3.9 and the vendors' builds accept into settings of today. */
+import { DEFAULT_HOST, DEFAULT_PORT, INTERNAL_MIN_ISRS, INTERNAL_REPLICATION_FACTORS } from './developer-profile.ts';
+import type { ConfigFindings, GivenSetting, GivenSettings } from './given-settings.ts';
+import type { StartTopic } from './image-variables.ts';
+import { formatEndpoint } from './listeners.ts';
+import { isKnown } from './setting-names.ts';
+
+const OF_ZOOKEEPER = /^zookeeper\./;
+const OBSOLETE = new RegExp(
+  `^(${[
+    ...['inter.broker.protocol.version', 'log.message.format.version', 'log.message.downconversion.enable'],
+    ...['log.message.timestamp.difference.max.ms', 'broker.id.generation.enable', 'reserved.broker.max.id'],
+    ...['control.plane.listener.name', 'leader.imbalance.per.broker.percentage', 'offsets.commit.required.acks'],
+    ...['controlled.shutdown.max.retries', 'controlled.shutdown.retry.backoff.ms', 'password.encoder.*', 'confluent.*'],
+  ]
+    .join('|')
+    .replaceAll('.', '\\.')
+    .replaceAll('*', '.+')})$`,
+);
+const JMX_REPORTER = 'org.apache.kafka.common.metrics.JmxReporter';
+
+/** Removes the settings whose names match, and returns them as they were typed. */
+function take(given: GivenSettings, pattern: RegExp): string[] {
+  const taken = [...given].filter(([name]) => pattern.test(name));
+  for (const [name] of taken) given.delete(name);
+  return taken.map(([, { typed }]) => typed);
+}
+
+/** Returns whether there were settings for ZooKeeper. */
+export function dropZooKeeper(given: GivenSettings, isOwnCluster: boolean, findings: ConfigFindings): boolean {
+  const names = take(given, OF_ZOOKEEPER);
+  if (names.length === 0) return false;
+  const message = isOwnCluster
+    ? 'ZooKeeper is not needed: this node is a cluster of its own. For several brokers, run ottla --brokers 3'
+    : 'ZooKeeper is not needed: the cluster keeps its metadata itself';
+  findings.notes.push({ level: 'info', message, fields: { ignored: names } });
+  return true;
+}
+
+export function dropObsolete(given: GivenSettings, findings: ConfigFindings): void {
+  const names = take(given, OBSOLETE);
+  if (names.length > 0) {
+    const message = "settings of older Kafka releases or of Confluent's build are ignored";
+    findings.notes.push({ level: 'info', message, fields: { names } });
+  }
+  // A reporter changes no behaviour, unlike the other settings that name a class.
+  for (const name of ['metric.reporters', 'kafka.metrics.reporters']) {
+    const setting = given.get(name);
+    const classes = setting?.text.split(',').map((text) => text.trim()) ?? [];
+    const foreign = classes.filter((text) => text !== '' && (text !== JMX_REPORTER || name !== 'metric.reporters'));
+    if (setting === undefined || foreign.length === 0) continue;
+    given.delete(name);
+    findings.warn(`${setting.typed} is ignored, because Ottla runs no Java classes; use --metrics-port instead`, {
+      classes: foreign,
+    });
+  }
+}
+
+/** Translates `port`, `host.name`, `advertised.port` and `advertised.host.name`, and a `broker.id` that ZooKeeper would choose. */
+export function translateAddresses(given: GivenSettings, findings: ConfigFindings): void {
+  if (given.get('broker.id')?.text.trim() === '-1') given.delete('broker.id');
+  // Applications and Kubernetes set KAFKA_PORT too, so it counts only beside other settings of a broker.
+  const isForBroker = [...given.keys()].some((name) => /^(zookeeper|advertised)\.|^broker\.id$/.test(name));
+  const read = (name: string): GivenSetting | undefined => {
+    const setting = given.get(name);
+    const isForeign = setting?.source === 'environment' && (!isForBroker || setting.text.startsWith('tcp://'));
+    if (setting === undefined || isForeign || isKnown(name)) return undefined;
+    given.delete(name);
+    const text = setting.text.trim();
+    if (!name.endsWith('port') || /^\d+$/.test(text)) return text === '' ? undefined : { ...setting, text };
+    findings.problem(`${setting.typed} must be a port number, not "${text}".`, []);
+    return undefined;
+  };
+  const [host, port] = [read('host.name'), read('port')];
+  const [advertisedHost, advertisedPort] = [read('advertised.host.name'), read('advertised.port')];
+  const set = (
+    name: string,
+    origin: GivenSetting | undefined,
+    hostText = DEFAULT_HOST,
+    portText = `${DEFAULT_PORT}`,
+  ): void => {
+    if (origin === undefined || given.has(name)) return;
+    given.set(name, { ...origin, text: `PLAINTEXT://${formatEndpoint({ host: hostText, port: Number(portText) })}` });
+  };
+  // As in Kafka, the newer settings win.
+  if (!given.has('advertised.listeners')) set('listeners', host ?? port, host?.text, port?.text);
+  const listenerPort = /PLAINTEXT:\/\/[^,]*:(\d+)/.exec(given.get('listeners')?.text ?? '')?.[1];
+  set(
+    'advertised.listeners',
+    advertisedHost ?? advertisedPort,
+    (advertisedHost ?? host)?.text,
+    advertisedPort?.text ?? listenerPort,
+  );
+}
+
+/** One broker of a ZooKeeper cluster is the only one here, and could never create topics with more replicas. */
+export function fitToOneBroker(
+  given: GivenSettings,
+  topics: readonly StartTopic[],
+  findings: ConfigFindings,
+): StartTopic[] {
+  const names: string[] = [];
+  for (const name of [...INTERNAL_REPLICATION_FACTORS, ...INTERNAL_MIN_ISRS, 'default.replication.factor']) {
+    const setting = given.get(name);
+    if (setting === undefined || setting.source === 'override' || !(Number(setting.text) > 1)) continue;
+    given.set(name, { ...setting, text: '1' });
+    names.push(setting.typed);
+  }
+  if (topics.some(({ replicationFactor }) => replicationFactor > 1)) names.push('KAFKA_CREATE_TOPICS');
+  if (names.length > 0)
+    findings.warn('replica counts are lowered to 1, because this node is the only broker', { names });
+  return topics.map((topic) => ({ ...topic, replicationFactor: Math.min(topic.replicationFactor, 1) }));
+}

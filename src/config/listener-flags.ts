@@ -1,0 +1,136 @@
+/** Derives listeners from advertised listeners, and applies `--host`, `--port` and `--advertise` to both. */
+import { elementsOf } from './config-value.ts';
+import { DEFAULT_HOST, DEFAULT_PORT, type Profile } from './developer-profile.ts';
+import type { ConfigFindings, GivenSettings } from './given-settings.ts';
+import {
+  type Endpoint,
+  formatListener,
+  isEveryAddress,
+  isLoopback,
+  type NamedEndpoint,
+  parseEndpoint,
+  splitListener,
+} from './listeners.ts';
+
+export interface ListenerFlags {
+  /** For every listener but the controller's. */
+  readonly host?: string | null;
+  /** For the client listener. */
+  readonly port?: number | null;
+  readonly advertise?: Endpoint | null;
+}
+
+export interface ListenerContext {
+  readonly given: GivenSettings;
+  /** With the profile's defaults; changed in place. */
+  readonly settings: Map<string, string>;
+  readonly profile: Profile;
+  readonly findings: ConfigFindings;
+}
+
+/** Returns the name of the listener that clients on this machine should dial; null if there is none. */
+export function applyListenerFlags(context: ListenerContext, flags: ListenerFlags): string | null {
+  const { given, settings, profile, findings } = context;
+  const controllerNames = elementsOf(settings.get('controller.listener.names') ?? '').map((name) => name.toUpperCase());
+  const isOfBroker = ({ name }: NamedEndpoint): boolean => !controllerNames.includes(name);
+  let advertised = read(settings.get('advertised.listeners'));
+  const configured = read(settings.get('listeners') ?? `PLAINTEXT://:${DEFAULT_PORT}`);
+  // Validation reports these.
+  if (configured === null || (advertised === null && settings.has('advertised.listeners'))) return null;
+  const isFromDeployment = ['file', 'environment'].includes(given.get('advertised.listeners')?.source ?? '');
+  let listeners = configured;
+  if (advertised !== null && isFromDeployment && !given.has('listeners') && !keepsDefault(context, advertised)) {
+    listeners = [...advertised, ...ownVoterListener(settings, controllerNames, advertised)].map((listener) => ({
+      ...listener,
+      host: isLoopback(listener.host) ? listener.host : DEFAULT_HOST,
+    }));
+  }
+
+  const brokerListeners = listeners.filter(isOfBroker);
+  const advertisedAs = (listener: NamedEndpoint): NamedEndpoint =>
+    advertised?.find(({ name }) => name === listener.name) ?? listener;
+  const local = brokerListeners.filter((listener) => isLoopback(advertisedAs(listener).host));
+  const candidates = local.length > 0 ? local : brokerListeners;
+  const interBroker = settings.get('inter.broker.listener.name')?.trim().toUpperCase();
+  const client = candidates.find(({ name }) => name !== interBroker) ?? candidates[0];
+  if (client === undefined) {
+    if ((flags.port ?? flags.advertise ?? null) !== null)
+      findings.problem('--port and --advertise are for the client listener, and this node has none.', []);
+    return null;
+  }
+
+  let { host = null, port = null } = flags;
+  if (given.get('listeners')?.source === 'override' && (host ?? port) !== null) {
+    findings.warn('--host and --port are ignored, because --override listeners is given');
+    [host, port] = [null, null];
+  }
+  if (port !== null) {
+    // A port that was advertised as it is listened on has no port mapping in front of it.
+    const follows = (listener: NamedEndpoint): boolean =>
+      listener.name === client.name && listener.port === client.port;
+    const moved = (listener: NamedEndpoint): NamedEndpoint => (follows(listener) ? { ...listener, port } : listener);
+    listeners = listeners.map(moved);
+    if (isFromDeployment) advertised = advertised?.map(moved) ?? null;
+  }
+  const dialable = (all: readonly NamedEndpoint[]): NamedEndpoint[] =>
+    all.filter(isOfBroker).map((listener) => (isEveryAddress(listener.host) ? { ...listener, host: '' } : listener));
+  if (host !== null) {
+    // Kafka refuses to advertise a wildcard address, so what was advertised before stays.
+    if (profile === 'kafka' && isEveryAddress(host)) advertised ??= dialable(listeners);
+    listeners = listeners.map((listener) => (isOfBroker(listener) ? { ...listener, host } : listener));
+  }
+  const { advertise = null } = flags;
+  if (advertise !== null && given.get('advertised.listeners')?.source !== 'override') {
+    const others = advertised ?? dialable(listeners);
+    const own = { name: client.name, ...advertise };
+    advertised = others.some(({ name }) => name === own.name)
+      ? others.map((each) => (each.name === own.name ? own : each))
+      : [...others, own];
+  }
+
+  // What no flag changed keeps its text, which DescribeConfigs shows.
+  if (listeners !== configured) settings.set('listeners', listeners.map(formatListener).join(','));
+  if (advertised !== null && (host ?? port ?? advertise) !== null)
+    settings.set('advertised.listeners', advertised.map(formatListener).join(','));
+  const hasInterBroker = interBroker !== undefined || settings.has('security.inter.broker.protocol');
+  if (profile === 'developer' && !hasInterBroker && !brokerListeners.some(({ name }) => name === 'PLAINTEXT')) {
+    settings.set('inter.broker.listener.name', (advertised?.find(isOfBroker) ?? client).name);
+  }
+  const unreachable = listeners.filter(
+    (listener) => isOfBroker(listener) && isLoopback(listener.host) && !isLoopback(advertisedAs(listener).host),
+  );
+  if (unreachable.length > 0 && host === null && (given.get('listeners')?.source ?? 'flag') === 'flag') {
+    findings.warn(
+      'an advertised host is not local, but the broker listens on loopback only; add --host 0.0.0.0 to accept other machines and containers',
+      {
+        advertised: unreachable.map((listener) => formatListener(advertisedAs(listener))),
+      },
+    );
+  }
+  return ((port ?? advertise) === null ? candidates[0]! : client).name;
+}
+
+/** Null if the setting is absent or malformed. */
+function read(text: string | undefined): NamedEndpoint[] | null {
+  const listeners = elementsOf(text ?? '').map(splitListener);
+  return listeners.length === 0 || listeners.includes(null) ? null : (listeners as NamedEndpoint[]);
+}
+
+/** A KRaft broker for which Kafka's default listener is enough keeps it. */
+function keepsDefault({ profile, settings }: ListenerContext, advertised: readonly NamedEndpoint[]): boolean {
+  const isController = settings.get('process.roles')?.includes('controller') === true;
+  return profile === 'kafka' && !isController && advertised.every(({ name }) => name === 'PLAINTEXT');
+}
+
+/** The controller listener that `controller.quorum.voters` implies for this node, unless one is advertised. */
+function ownVoterListener(
+  settings: ReadonlyMap<string, string>,
+  [name]: readonly string[],
+  advertised: readonly NamedEndpoint[],
+): NamedEndpoint[] {
+  const prefix = `${(settings.get('node.id') ?? settings.get('broker.id'))?.trim()}@`;
+  const voter = elementsOf(settings.get('controller.quorum.voters') ?? '').find((entry) => entry.startsWith(prefix));
+  const endpoint = voter === undefined ? null : parseEndpoint(voter.slice(prefix.length));
+  if (name === undefined || endpoint === null || advertised.some((listener) => listener.name === name)) return [];
+  return [{ name, ...endpoint }];
+}

@@ -1,0 +1,22 @@
+/** Decodes a properties file as editors save it: UTF-8 or UTF-16, with or without a byte order mark, or ISO-8859-1. */
+import { isUtf8 } from 'node:buffer';
+import { ConfigError } from './config-key.ts';
+
+export function decodeProperties(bytes: Buffer): string {
+  // Files that were concatenated have a byte order mark in the middle, and DOS ends a file with Ctrl-Z.
+  const text = decode(bytes).replaceAll('\ufeff', '').replaceAll('\x1a', '');
+  if (text.includes('\0')) throw new ConfigError('it is not text in UTF-8, UTF-16 or ISO-8859-1');
+  return text;
+}
+
+function decode(bytes: Buffer): string {
+  const [first, second] = bytes;
+  const pairs = bytes.subarray(0, bytes.length - (bytes.length % 2));
+  // Without a byte order mark, the first character gives UTF-16 away, because it is ASCII.
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return pairs.toString('utf16le');
+  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
+    return Buffer.from(pairs).swap16().toString('utf16le');
+  }
+  if (isUtf8(bytes)) return bytes.toString('utf8');
+  return bytes.toString('latin1').replace(/^\xef\xbb\xbf/, '');
+}

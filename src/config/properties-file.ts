@@ -1,0 +1,71 @@
+/** The settings of a properties file, with the lines on which they stand. */
+import { isUtf8 } from 'node:buffer';
+import { ConfigError } from './config-key.ts';
+import { elementsOf } from './config-value.ts';
+import { DIRECTORY_SETTINGS, type IsFormatted } from './directory-settings.ts';
+import type { ConfigFindings, GivenSettings } from './given-settings.ts';
+import { parseProperties, propertyEntries } from './properties.ts';
+import { decodeProperties } from './properties-encoding.ts';
+
+export interface PropertiesFile {
+  /** As the user named it. */
+  readonly path: string;
+  readonly bytes: Buffer;
+}
+
+/** A string is the decoded text of a file without a name. Throws ConfigError. */
+export function givenInFile(file: PropertiesFile | string): GivenSettings {
+  try {
+    const entries = propertyEntries(typeof file === 'string' ? file : decodeProperties(file.bytes));
+    return new Map(
+      entries.map(({ name, value, line }) => {
+        const place = typeof file === 'string' ? null : `${file.path} line ${line}`;
+        return [name, { text: value, source: 'file', typed: name, place }];
+      }),
+    );
+  } catch (error) {
+    if (!(error instanceof ConfigError) || typeof file === 'string') throw error;
+    throw new ConfigError(`cannot read ${file.path}: ${error.message}`);
+  }
+}
+
+/** Warns where another reader of the same bytes arrives at another directory. */
+export function checkEncoding(
+  { bytes }: PropertiesFile,
+  given: GivenSettings,
+  isFormatted: IsFormatted,
+  findings: ConfigFindings,
+): void {
+  for (const name of DIRECTORY_SETTINGS) {
+    const setting = given.get(name);
+    if (setting?.source !== 'file' || !/\P{ASCII}/u.test(setting.text) || bytes.includes(0)) continue;
+    const other = parseProperties(bytes.toString(isUtf8(bytes) ? 'latin1' : 'utf8')).get(name);
+    if (other === undefined || other === setting.text) continue;
+    if (isUtf8(bytes)) {
+      const escaped = setting.text.replace(
+        /[\x80-\uffff]/g,
+        (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+      );
+      findings.warn(
+        `Apache Kafka reads this file as ISO-8859-1 and would use another path; to share the file, write ${name}=${escaped}`,
+      );
+    } else if (elementsOf(other).some(isFormatted) && !elementsOf(setting.text).some(isFormatted)) {
+      findings.warn(
+        `an earlier Ottla release misread ${name} and left its data in another folder; rename that folder to go on with it`,
+        { folder: other, expected: setting.text },
+      );
+    }
+  }
+}
+
+/** An env file or a Compose file parses as properties, but all that it asks for, security included, would be dropped. */
+export function refuseVariablesInFile(given: GivenSettings, findings: ConfigFindings): void {
+  const found = [...given].find(
+    ([name, { source, text }]) => source === 'file' && /^((export|-) )?["']?KAFKA_\w+/.test(`${name} ${text}`),
+  );
+  if (found === undefined) return;
+  findings.problem(
+    'This is an environment variable, not a setting. Export the variables and start Ottla without the file.',
+    [found[0]],
+  );
+}

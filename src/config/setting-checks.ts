@@ -1,0 +1,96 @@
+/** Checks settings one by one, so that one bad value does not hide the next. */
+import { brokerConfigs } from './broker-configs.ts';
+import { ConfigError, findKey } from './config-key.ts';
+import { elementsOf, parseConfig } from './config-value.ts';
+import type { ConfigFindings } from './given-settings.ts';
+import { assertKnownClass, classValuedNames } from './known-classes.ts';
+import {
+  formatListener,
+  type Listener,
+  parseBootstrapServers,
+  parseVoters,
+  type SecurityProtocol,
+  splitListener,
+} from './listeners.ts';
+import { ottlaConfigs } from './ottla-configs.ts';
+
+/** Removes the settings whose values are invalid, and returns their names. */
+export function removeInvalid(settings: Map<string, string>, findings: ConfigFindings): string[] {
+  const invalid = [...settings].filter(([name, text]) => !findings.attempt(() => checkValue(name, text), [name]));
+  for (const [name] of invalid) settings.delete(name);
+  return invalid.map(([name]) => name);
+}
+
+function checkValue(name: string, text: string): void {
+  const configKey = findKey(brokerConfigs, name) ?? findKey(ottlaConfigs, name);
+  if (configKey === undefined) return;
+  try {
+    parseConfig(name, configKey, text);
+  } catch (error) {
+    if (!(error instanceof ConfigError) || !/\s#/.test(text)) throw error;
+    throw new ConfigError(`${error.message}. A comment cannot follow a value; put it on a line of its own.`);
+  }
+  const elements = elementsOf(text);
+  if (classValuedNames.includes(name)) for (const className of elements) assertKnownClass(name, className);
+  if (name === 'controller.quorum.voters') parseVoters(elements);
+  if (name === 'controller.quorum.bootstrap.servers') parseBootstrapServers(elements);
+  if (name === 'listeners' || name === 'advertised.listeners') for (const entry of elements) checkListener(name, entry);
+}
+
+/** Only the mistakes for which there is better advice than "Unable to parse". */
+function checkListener(name: string, entry: string): void {
+  const withProtocol = entry.includes('://') ? null : splitListener(`PLAINTEXT://${entry}`);
+  if (withProtocol !== null && !/^(PLAINTEXT|SSL|SASL_\w+|CONTROLLER):?$/i.test(withProtocol.host)) {
+    throw new ConfigError(`${name} has ${entry}, where PLAINTEXT:// is missing. Write PLAINTEXT://${entry}.`);
+  }
+  if (/_\{\w+_COMMAND\}|\$\{/.test(entry)) {
+    throw new ConfigError(`${name} has ${entry}, but Ottla expands no placeholders. Write the value itself.`);
+  }
+}
+
+/** A setting that promises what Ottla cannot do stops the start, because ignoring it would leave data open. */
+export function refuseUnenforced(settings: ReadonlyMap<string, string>, findings: ConfigFindings): void {
+  const text = (name: string): string => settings.get(name)?.trim() ?? '';
+  if (text('authorizer.class.name') !== '') {
+    findings.problem(
+      `authorizer.class.name is set to ${text('authorizer.class.name')}, but Ottla cannot enforce access rules yet. Rather than let every ` +
+        'client do everything the node does not start; remove the setting if that is what you want.',
+    );
+  }
+  if (text('remote.log.storage.system.enable').toLowerCase() === 'true') {
+    findings.problem('remote.log.storage.system.enable is true, but Ottla has no tiered storage.');
+  }
+  if (text('config.providers') !== '') {
+    findings.problem(
+      'config.providers is set, but Ottla has no providers: a reference to one would be taken for the value itself.',
+    );
+  }
+}
+
+export interface ListenerView {
+  readonly listeners: readonly Listener[];
+  readonly controllerListenerNames: readonly string[];
+  readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>;
+}
+
+export function refuseSecureListeners(config: ListenerView, findings: ConfigFindings): void {
+  const names = ['listeners', 'listener.security.protocol.map'];
+  for (const listener of config.listeners) {
+    const { securityProtocol } = listener;
+    if (securityProtocol === 'PLAINTEXT') continue;
+    const what = { SSL: 'TLS', SASL_PLAINTEXT: 'SASL', SASL_SSL: 'SASL and TLS' }[securityProtocol];
+    findings.problem(
+      `Listener ${formatListener(listener)} is configured for ${securityProtocol}, which Ottla cannot enforce yet. Rather than ` +
+        `serve it without ${what} the node does not start; use a PLAINTEXT listener on a trusted network.`,
+      names,
+    );
+  }
+  for (const name of config.controllerListenerNames) {
+    const securityProtocol = config.securityProtocols.get(name) ?? 'PLAINTEXT';
+    if (securityProtocol === 'PLAINTEXT' || config.listeners.some((listener) => listener.name === name)) continue;
+    findings.problem(
+      `Controller listener ${name} is configured for ${securityProtocol}, which Ottla cannot speak yet.`,
+      names,
+    );
+  }
+}

@@ -1,0 +1,38 @@
+/** Which names are settings, and what a name that is none probably means. */
+import { closestName } from '../base/closest-name.ts';
+import { brokerConfigs } from './broker-configs.ts';
+import { findKey } from './config-key.ts';
+import { ottlaConfigs } from './ottla-configs.ts';
+import { topicConfigSynonyms } from './topic-configs.ts';
+
+const listenerMechanismConfigs = [
+  'sasl.jaas.config',
+  'sasl.login.callback.handler.class',
+  'sasl.login.class',
+  'sasl.server.callback.handler.class',
+  'connections.max.reauth.ms',
+];
+
+/** `listener.name.<listener>[.<mechanism>].<key>` is the key for one listener. */
+export function baseName(name: string): string {
+  const match = /^listener\.name\.[^.]*\.(.*)$/.exec(name);
+  if (match === null) return name;
+  const rest = match[1]!;
+  return listenerMechanismConfigs.find((suffix) => rest.endsWith(suffix)) ?? rest;
+}
+
+/** Whether Kafka's brokers have the setting. */
+export function isKnown(name: string): boolean {
+  return findKey(brokerConfigs, baseName(name)) !== undefined;
+}
+
+/** The names that are settings of neither Kafka nor Ottla. */
+export function unknownNames(names: Iterable<string>): string[] {
+  return [...names].filter((name) => !isKnown(name) && findKey(ottlaConfigs, name) === undefined);
+}
+
+/** The broker setting behind a topic config of that name, or one that is spelled almost the same. */
+export function likelySetting(name: string): string | null {
+  const ofTopic = Object.entries(topicConfigSynonyms).find(([topicName]) => topicName === name)?.[1][0]?.name;
+  return ofTopic ?? closestName(name, [...Object.keys(brokerConfigs), ...Object.keys(ottlaConfigs)]);
+}
