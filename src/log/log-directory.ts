@@ -623,10 +623,13 @@ export class LogDirectory {
     const { topic, partition } = topicPartition;
     const name = partitionDirectoryName(topic, partition);
     if (error === null) {
-      this.#options.logger.info('writes go on', { log: name });
+      this.#options.logger.info('writes resumed', { log: name });
       return;
     }
-    this.#options.logger.error('writes wait until there is room', { log: name, reason: error.message });
+    this.#options.logger.error('writes paused: no disk space or file descriptors left', {
+      log: name,
+      reason: error.message,
+    });
     const log = this.#logs.get(name);
     if (log !== undefined) this.#options.onWritesHeld?.(log);
   }

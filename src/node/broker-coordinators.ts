@@ -140,7 +140,7 @@ export class BrokerCoordinators {
         channel.allocateProducerIds({ brokerId: config.nodeId, brokerEpoch: this.#options.brokerEpoch() }),
       ),
       markers: this.markers,
-      writer: newCoordinatorWriter(this.#partitions, this.#options),
+      writer: newCoordinatorWriter({ partitions: this.#partitions, image: this.#image }, this.#options),
       clock,
       timer,
       logger: events.limitedLogger('coordinator'),
@@ -168,7 +168,7 @@ export class BrokerCoordinators {
       partitionCount: () =>
         this.#image().topicsByName.get(GROUP_METADATA_TOPIC)?.partitions.size ??
         config.number('offsets.topic.num.partitions'),
-      writer: newCoordinatorWriter(this.#partitions, this.#options),
+      writer: newCoordinatorWriter({ partitions: this.#partitions, image: this.#image }, this.#options),
       clock,
       timer,
       random,

@@ -579,7 +579,7 @@ export class RaftDriver {
     const quorum = quorumOf(id, content, before);
     this.#batches.restart(quorum);
     this.#delivery.call(() => listener.handleSnapshot(newSnapshot(id, content, quorum)));
-    logger.info('a snapshot of the leader took the place of the log', { ...id });
+    logger.info('replaced the metadata log with a snapshot from the quorum leader', { ...id });
     this.#step(() => this.#core.snapshotInstalled(id));
   }
 

@@ -3,9 +3,11 @@
  * up meanwhile, as much as one may have. What the controller did not answer is asked again; it stays pending at the partition, which takes the
  * replicas for in-sync as long as they may be.
  */
+
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerEpoch } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
+import { isInternalTopic } from '../base/topic-name.ts';
 import { type ErrorName, errorName } from '../wire/errors.ts';
 import type { AlterPartitionRequest, AlterPartitionResponse } from '../wire/schema/alter-partition.ts';
 import type { Partition } from './partition.ts';
@@ -179,7 +181,7 @@ export class IsrChanges {
 
 /** What one answer changed: a line for all partitions of a topic that have it in common, and not thousands. */
 class News {
-  readonly #lines = new Map<string, { message: string; fields: object; partitions: number[] }>();
+  readonly #lines = new Map<string, { message: string; fields: { topic: string }; partitions: number[] }>();
 
   add({ topic, partition }: ChangingPartition, message: string, fields: object): void {
     const key = `${topic} ${message} ${JSON.stringify(fields)}`;
@@ -189,6 +191,10 @@ class News {
   }
 
   log(logger: Logger): void {
-    for (const { message, fields, partitions } of this.#lines.values()) logger.info(message, { ...fields, partitions });
+    for (const { message, fields, partitions } of this.#lines.values()) {
+      // A rejected change is a routine race with the controller.
+      const level = isInternalTopic(fields.topic) || 'error' in fields ? 'debug' : 'info';
+      logger[level](message, { ...fields, partitions });
+    }
   }
 }

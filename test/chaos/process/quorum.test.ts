@@ -55,7 +55,9 @@ describe('a quorum of three controllers', () => {
     const two = await quorum.until(({ voterIds }) => voterIds.length === 2);
     expect(two.quorum.voterIds).toEqual([1, 2]);
     await quorum.until(quorum.agrees.bind(quorum));
-    expect(quorum.controllers[1]!.output()).toContain('a snapshot of the leader took the place of the log');
+    expect(quorum.controllers[1]!.output()).toContain(
+      'replaced the metadata log with a snapshot from the quorum leader',
+    );
   });
 
   test('a controller that comes back on another port is found there', async () => {

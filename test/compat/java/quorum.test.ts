@@ -224,7 +224,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     expect(names).toContain(`${checkpoint!.slice(0, 20)}.log`);
     // Its NoOp records come, too.
     await quorum.until((seen) => (seen.endOffsets.get(2) ?? 0) > state.highWatermark + 1);
-    expect(newcomer.output()).toContain('a snapshot of the leader took the place of the log');
+    expect(newcomer.output()).toContain('replaced the metadata log with a snapshot from the quorum leader');
   });
 
   test('kafka-metadata-quorum describes, removes and adds controllers', async () => {

@@ -37,11 +37,11 @@ class Fixture {
     });
   }
 
-  want(count: number): void {
+  want(count: number, topic = 't'): void {
     for (let partition = 0; partition < count; partition++) {
       const state = { partitionEpoch: 3 } as Parameters<IsrChanges['ask']>[0]['state']; // nothing else of it is asked for
       const changing: Parameters<IsrChanges['ask']>[0] = {
-        ...{ topic: 't', topicId: TOPIC_ID, partition, leaderEpoch: 0, state, pendingIsr: BOTH },
+        ...{ topic, topicId: TOPIC_ID, partition, leaderEpoch: 0, state, pendingIsr: BOTH },
         follower: () =>
           Object.assign(new FollowerProgress({ inSync: false, nowMs: 0 }), { brokerEpoch: this.followerEpoch }),
         isrChanged: () => this.changed.push(partition),
@@ -109,6 +109,14 @@ test('a follower that starts anew while its change is asked again does not come 
     { brokerId: 2, brokerEpoch: 8 },
   ];
   expect(epochs).toEqual([before, before]);
+});
+
+test('ISR changes of internal topics are not logged at the default level', async () => {
+  const fixture = new Fixture();
+  fixture.want(1, '__consumer_offsets');
+  await fixture.answer();
+  expect(fixture.changed).toEqual([0]);
+  expect(fixture.lines).toEqual([]);
 });
 
 test('one line tells of all partitions of a topic that got the same in-sync replicas', async () => {
