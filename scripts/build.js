@@ -27,7 +27,7 @@ const readable = {
   comments: false,
 };
 
-/** Loaded at each start, as many small files. */
+/** Loaded at each start, as many small files. They are development dependencies, because users get them inside the bundle. */
 const BUNDLED_DEPENDENCIES = /^(commander|pino)$/;
 
 function newestMtimeMs(path) {

@@ -1,0 +1,87 @@
+// Installs Ottla with npm outside the checkout, as a user would, and runs what was installed. The checkout is only read.
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import {
+  freePort,
+  repositoryPath,
+  runOrThrow,
+  startProcess,
+  temporaryFolder,
+  waitUntilServing,
+} from '../../support/processes.ts';
+
+const folder = temporaryFolder('install');
+const sources = { tarball: '', 'git URL': '' };
+
+// `npm test` exports the checkout's paths and tools, which a user's shell does not have.
+const env = Object.fromEntries(
+  Object.entries(process.env).filter(
+    ([name]) => !/^(npm_(?!config_)|npm_config_local_prefix|INIT_CWD|GIT_)/.test(name),
+  ),
+);
+env['PATH'] = env['PATH']
+  ?.split(delimiter)
+  .filter((path) => !path.startsWith(repositoryPath))
+  .join(delimiter);
+
+/** It also loads every dependency from where the package is, because the broker loads them only when it needs them. */
+const program = `
+  import { createRequire } from 'node:module';
+  import { Broker } from 'ottla';
+  const require = createRequire(import.meta.resolve('ottla'));
+  for (const name of Object.keys(require('ottla/package.json').dependencies)) require(name);
+  if (require('ottla').Broker !== Broker) throw new Error('require and import give different classes');
+  const broker = await Broker.start({ port: 0, ephemeral: true, topics: [{ name: 'orders' }] });
+  console.log(broker.bootstrapServers);
+  await broker.stop();`;
+
+beforeAll(async () => {
+  // The tarball has the build that the other tests run.
+  const packed = await runOrThrow('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', folder.path]);
+  sources.tarball = join(folder.path, JSON.parse(packed)[0].filename);
+
+  // The repository has the files of the working tree, committed or not, and nothing that was built.
+  const cwd = join(folder.path, 'repository');
+  const files = await runOrThrow('git', ['ls-files', '-z', '-co', '--exclude-standard']);
+  for (const file of files.split('\0')) {
+    const path = join(repositoryPath, file);
+    if (file !== '' && existsSync(path)) cpSync(path, join(cwd, file), { recursive: true });
+  }
+  const author = ['-c', 'user.name=Test', '-c', 'user.email=test@example.invalid', '-c', 'commit.gpgsign=false'];
+  for (const args of [['init'], ['add', '.'], [...author, 'commit', '-m', 'Test']]) {
+    await runOrThrow('git', args, { cwd, env });
+  }
+  sources['git URL'] = `git+${pathToFileURL(cwd)}`;
+});
+afterAll(() => folder.remove());
+
+test.concurrent.each([
+  ['git URL', 'local'],
+  ['git URL', 'global'],
+  ['tarball', 'local'],
+  ['tarball', 'global'],
+] as const)('from a %s, the command and the library of a %s install run a broker', async (source, scope) => {
+  const prefix = join(folder.path, `${source} ${scope}`);
+  const cwd = scope === 'global' ? join(prefix, 'lib') : prefix;
+  mkdirSync(cwd, { recursive: true });
+  if (scope === 'local') writeFileSync(join(cwd, 'package.json'), '{}');
+  // With --engine-strict, a dependency that needs a newer Node is an error, as it is with Yarn 1.
+  const flags = [
+    ...(scope === 'global' ? ['--global', '--prefix', prefix] : []),
+    source === 'tarball' ? '--engine-strict' : '--allow-git=all',
+  ];
+  const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', ...flags, sources[source]];
+  await runOrThrow('npm', install, { cwd, env, timeoutMs: 280_000 });
+
+  writeFileSync(join(cwd, 'program.mjs'), program);
+  expect(await runOrThrow(process.execPath, ['program.mjs'], { cwd, env })).toMatch(/^127\.0\.0\.1:\d+\n$/);
+
+  const command = join(prefix, scope === 'global' ? 'bin' : 'node_modules/.bin', 'ottla');
+  const address = { host: '127.0.0.1', port: await freePort() };
+  const broker = startProcess(command, ['--host', address.host, '--port', String(address.port)], { cwd, env });
+  await waitUntilServing(broker, address, 60_000);
+  await broker.stop();
+  expect(await broker.exited, broker.output()).toBe(0);
+});
