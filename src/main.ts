@@ -12,6 +12,7 @@ import { startCluster } from './node/cluster-command.ts';
 import { ClusterError } from './node/cluster-layout.ts';
 import { runClusterMember } from './node/cluster-member.ts';
 import { type FormatCommand, parseCommandLine, type StartCommand, type WaitCommand } from './node/command-line.ts';
+import { runControlCommand } from './node/control-commands.ts';
 import { FormatError } from './node/format.ts';
 import { formatNode } from './node/format-command.ts';
 import { createLogger, openOutput, STDERR, STDOUT } from './node/logger.ts';
@@ -19,6 +20,7 @@ import { ownMachine } from './node/machine.ts';
 import { StartError } from './node/node-options.ts';
 import { prepareForLoad } from './node/own-process.ts';
 import { systemPlatform } from './node/platform.ts';
+import { firstAddress, InstanceRecord } from './node/running-brokers.ts';
 import { loadFormatConfig, loadStartConfig, startTopics } from './node/start-config.ts';
 import { onStopSignals } from './node/stop-signals.ts';
 import { WantedTopicError } from './node/topic-service.ts';
@@ -55,30 +57,34 @@ async function startBroker(command: StartCommand): Promise<void> {
   const logger = createLogger({ pretty: isatty(STDOUT) });
   /** Null while the node is starting. A stop then waits for it, but not for a quorum that may never be there. */
   let node: Node | null = null;
+  let record: InstanceRecord | null = null;
   let stopping = false;
+  const exit = (): never => {
+    logger.info('stopped');
+    process.exit(0);
+  };
   const stop = (): void => {
-    node?.stop().then(
-      () => process.exit(0),
-      (error: unknown) => {
-        logger.error('the stop failed', { error: error instanceof Error ? error.stack : String(error) });
-        process.exit(1);
-      },
-    );
+    node?.stop().then(exit, (error: unknown) => {
+      logger.error('the stop failed', { error: error instanceof Error ? error.stack : String(error) });
+      process.exit(1);
+    });
   };
   onStopSignals(systemClock, {
     stop(signal) {
       stopping = true;
+      record?.update({ state: 'stopping' });
       logger.info('stopping', { signal });
       if (node !== null) stop();
       else
         systemTimer.schedule(STARTING_GRACE_MS, () => {
-          if (node === null) process.exit(0);
+          if (node === null) exit();
         });
     },
     hurry: () => process.exit(1),
   });
   const config = loadStartConfig(command);
   const { ephemeral, format } = command;
+  record = new InstanceRecord({ listening: config.listeners, dataDirectories: ephemeral ? [] : config.logDirs });
   node = await Node.start({
     config,
     ephemeral,
@@ -90,8 +96,15 @@ async function startBroker(command: StartCommand): Promise<void> {
     onFatal: () => process.exit(1),
   });
   if (stopping) return stop();
-  openOutput(STDERR).write(`${banner(node)}\n`);
-  const { advertised } = node;
+  const { advertised, nodeId, bootstrapServers } = node;
+  record.update({
+    state: 'serving',
+    listening: node.boundAddresses.map(firstAddress),
+    advertised: advertised.map(formatListener),
+    clusterId: node.clusterId,
+    brokers: [{ nodeId, pid: process.pid, bootstrapServers }],
+  });
+  openOutput(STDERR).write(`${banner(record, { isBroker: config.isBroker })}\n`);
   systemTimer.schedule(FIRST_ANSWERS_MS, () => {
     prepareForLoad();
     void warnOfUnknownHosts(advertised, logger);
@@ -116,6 +129,7 @@ function format(command: FormatCommand): void {
       fileSystem: new NodeFileSystem(),
       random: systemRandom,
       nowMs: systemClock.nowMs(),
+      warn: console.error,
     });
     for (const line of lines) console.log(line);
   } catch (error) {
@@ -137,10 +151,14 @@ async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
 
 /** What `process.argv` says. */
 export async function runCommandLine(): Promise<void> {
-  const command = parseCommandLine(process.argv.slice(2), version);
+  const command = parseCommandLine(process.argv.slice(2), version, process.env);
   switch (command.kind) {
     case 'start':
       return start(command);
+    case 'status':
+    case 'stop':
+      process.exitCode = await runControlCommand(command);
+      break;
     case 'wait':
       return wait(command);
     case 'format':

@@ -3,22 +3,23 @@ import { resolve } from 'node:path';
 import type { Logger } from '../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
 import { settingsFromEnvironment } from '../config/environment.ts';
+import { formatEndpoint } from '../config/listeners.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { FreePorts } from '../net/free-ports.ts';
-import { clusterBanner } from './banner.ts';
+import { banner } from './banner.ts';
 import { brokerPorts, ClusterDirectory, ClusterError, refuseMemberSettings } from './cluster-layout.ts';
 import { createTopicsAt } from './cluster-topics.ts';
 import type { StartCommand } from './command-line.ts';
 import { LoggerLevelTable, leveledLogger } from './leveled-logger.ts';
 import { createLogger } from './logger.ts';
+import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from './running-brokers.ts';
 import { loadStartConfig, startTopics } from './start-config.ts';
 import { onStopSignals } from './stop-signals.ts';
 import { Supervisor } from './supervisor.ts';
 
 const DEFAULT_PORT = 9092;
 const DEFAULT_HOST = 'localhost';
-const DEFAULT_DATA_DIR = './data';
 /** Longer than a broker takes that finds no controller to let it go. */
 const LEAVING_MS = 15_000;
 const LEAVING_CHECK_MS = 50;
@@ -34,7 +35,8 @@ export async function startCluster(command: StartCommand): Promise<void> {
   const levels = new LoggerLevelTable();
   levels.setLevel('root', config.logLevel);
   const pretty = process.stdout.isTTY === true;
-  const logger = leveledLogger(createLogger({ pretty }), levels).child('cluster');
+  const output = createLogger({ pretty });
+  const logger = leveledLogger(output, levels).child('cluster');
   const ports = brokerPorts(port ?? DEFAULT_PORT, brokers);
   const metricsPorts = metricsPort === null ? null : brokerPorts(metricsPort, brokers);
   const path = resolve(command.dataDir ?? DEFAULT_DATA_DIR);
@@ -46,8 +48,13 @@ export async function startCluster(command: StartCommand): Promise<void> {
     // Its own as long as this process runs.
     freePorts: (count, except) => new FreePorts(systemRandom).take(count, [...ports, ...except]),
     random: systemRandom,
+    logger,
   });
   await untilLeft(directory, logger);
+  const { clusterId } = directory.layout;
+  const listening = ports.map((each) => ({ host: host ?? DEFAULT_HOST, port: each }));
+  const record = new InstanceRecord({ listening, dataDirectories: ephemeral ? [] : [path] });
+  record.update({ clusterId, advertised: advertised?.map(formatEndpoint) ?? [] });
   const supervisor = new Supervisor({
     directory,
     ports,
@@ -59,14 +66,26 @@ export async function startCluster(command: StartCommand): Promise<void> {
     ephemeral,
     pretty,
     script: process.argv[1]!,
+    onChange: (members) =>
+      record.update({
+        brokers: members,
+        // The ports that the system chose are known only now.
+        listening: listening.map((address, index) => {
+          const served = members[index]?.bootstrapServers ?? null;
+          return served === null ? address : { ...address, port: firstAddress(served).port };
+        }),
+      }),
     timer: systemTimer,
     logger,
   });
   onStopSignals(systemClock, {
     stop(signal) {
+      record.update({ state: 'stopping' });
       logger.info('stopping', { signal });
       void supervisor.stop().then(() => {
         directory.close();
+        // Like the banner, this line is written at every log level.
+        output.child('cluster').info('stopped');
         process.exit(0);
       });
     },
@@ -74,22 +93,16 @@ export async function startCluster(command: StartCommand): Promise<void> {
   });
   try {
     await supervisor.start();
-    await createTopicsAt(addressOf(supervisor.bootstrapServers), topics);
+    await createTopicsAt(firstAddress(supervisor.bootstrapServers), topics);
   } catch (error) {
     await supervisor.stop();
     directory.close();
+    directory.undoFirstStart();
     throw error;
   }
-  const { clusterId } = directory.layout;
+  record.update({ state: 'serving' });
   logger.info('the cluster serves', { bootstrapServers: supervisor.bootstrapServers, clusterId });
-  console.error(
-    clusterBanner({
-      bootstrapServers: supervisor.bootstrapServers,
-      clusterId,
-      data: ephemeral ? null : path,
-      processIds: supervisor.processIds,
-    }),
-  );
+  console.error(banner(record, { isBroker: true }));
 }
 
 /** Brokers whose supervisor was killed stop by themselves, and have their ports until then. Who stays is named by the start that fails. */
@@ -113,10 +126,4 @@ function refuseOptions({ propertiesFile, format, overrides }: StartCommand): voi
     throw new ClusterError('--no-format cannot be used with --brokers, which formats the directories of its brokers.');
   }
   refuseMemberSettings([...settingsFromEnvironment(process.env).keys(), ...overrides.keys()]);
-}
-
-function addressOf(bootstrapServers: string): { host: string; port: number } {
-  const [first = ''] = bootstrapServers.split(',');
-  const colon = first.lastIndexOf(':');
-  return { host: first.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(first.slice(colon + 1)) };
 }

@@ -6,6 +6,7 @@
  *     <data-dir>/broker-1/ …     the data of each
  *     <data-dir>/.lock           held by whoever runs the cluster
  */
+import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
 import { type Endpoint, formatEndpoint } from '../config/listeners.ts';
@@ -13,10 +14,11 @@ import { atomicWriteFile } from '../io/atomic-write.ts';
 import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
 import { META_PROPERTIES } from '../log/directory-files.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type Voter } from '../raft/voter-set.ts';
+import { CLUSTER_FILE, warnOfForeignEntries } from './directory-contents.ts';
+import { FirstStart } from './first-start.ts';
 import type { FormatOptions } from './format.ts';
 import { ClusterError } from './public-errors.ts';
 
-export const CLUSTER_FILE = 'cluster.json';
 const LOCK_FILE = '.lock';
 const CONTROLLER_LISTENER = 'CONTROLLER';
 const INTERNAL_LISTENER = 'INTERNAL';
@@ -158,6 +160,7 @@ export interface ClusterDirectoryOptions {
   /** None of `except`, which may be free as long as the cluster does not run. */
   readonly freePorts: (count: number, except: readonly number[]) => Promise<number[]>;
   readonly random: Random;
+  readonly logger: Logger;
 }
 
 /** The cluster's directory, locked. */
@@ -166,6 +169,7 @@ export class ClusterDirectory {
   readonly #fileSystem: FileSystem;
   readonly #path: string;
   readonly #lock: FileLock;
+  #firstStart: FirstStart | null = null;
   #isFormed: boolean;
   /** A cluster that grows may go back to this as long as not all new brokers have served. */
   #keptBrokers: number;
@@ -188,6 +192,8 @@ export class ClusterDirectory {
         `${path} holds the data of a single broker. Start it without --brokers, or choose another directory for the cluster.`,
       );
     }
+    const memberPaths = nodeIdsOf(options).map((nodeId) => memberPathOf(path, nodeId));
+    const firstStart = FirstStart.begin(fileSystem, [path, ...memberPaths]);
     const lock = lockDirectory(fileSystem, path);
     if (isRefusal(lock)) {
       throw new ClusterError(
@@ -214,10 +220,13 @@ export class ClusterDirectory {
       }
       const cluster = known?.brokers === brokers ? known : await clusterOf(options, known);
       const directory = new ClusterDirectory(options, lock, cluster, known?.brokers ?? brokers);
+      directory.#firstStart = firstStart;
+      if (known === null) warnOfForeignEntries(options, path, memberPaths);
       if (cluster !== known) directory.#write();
       return directory;
     } catch (error) {
       lock.release();
+      firstStart?.removeEmptyDirectories();
       throw error;
     }
   }
@@ -228,7 +237,7 @@ export class ClusterDirectory {
   }
 
   memberPath(nodeId: number): string {
-    return `${this.#path}/broker-${nodeId}`;
+    return memberPathOf(this.#path, nodeId);
   }
 
   /** A process has a member's directory: a broker of an earlier run, whose supervisor was killed, is about to stop. */
@@ -256,11 +265,20 @@ export class ClusterDirectory {
     this.#lock.release();
   }
 
+  /** Call this after `close` if the start failed. It does nothing for a cluster that existed before or that has records. */
+  undoFirstStart(): void {
+    this.#firstStart?.undo();
+  }
+
   #write(): void {
     const kept = { version: 1, ...this.layout, brokers: this.#keptBrokers, isFormed: this.#isFormed };
     const text = JSON.stringify(kept, null, 2);
     atomicWriteFile(this.#fileSystem, `${this.#path}/${CLUSTER_FILE}`, `${text}\n`);
   }
+}
+
+function memberPathOf(path: string, nodeId: number): string {
+  return `${path}/broker-${nodeId}`;
 }
 
 function lockDirectory(fileSystem: FileSystem, path: string): FileLock | LockRefusal {

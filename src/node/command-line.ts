@@ -2,7 +2,11 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { type Endpoint, isEveryAddress, parseEndpoint } from '../config/listeners.ts';
 import { BROKERS_MAX } from './cluster-layout.ts';
+import { COMMAND_NAMES, type Flag, flagsSwallowedByNpm, slipOfWord, withAdvice } from './command-slips.ts';
+import type { StatusCommand, StopCommand } from './control-commands.ts';
 import type { FormatArguments } from './format-command.ts';
+import { configureHelp } from './help-text.ts';
+import type { Selector } from './running-brokers.ts';
 import { parseTopicSpec, type TopicSpec } from './topic-spec.ts';
 
 export interface StartCommand {
@@ -47,6 +51,8 @@ export interface MemberCommandLine {
 /** `exit`: help or version was printed, or the arguments were wrong and said so. */
 export type CommandLine =
   | StartCommand
+  | StatusCommand
+  | StopCommand
   | WaitCommand
   | FormatCommand
   | MemberCommandLine
@@ -66,6 +72,13 @@ interface StartFlags {
   brokers: number;
 }
 
+interface SelectionFlags {
+  dataDir?: string;
+  port?: number;
+  bootstrap?: Endpoint;
+  json?: boolean;
+}
+
 interface FormatFlags {
   config: string;
   clusterId: string;
@@ -79,19 +92,24 @@ interface FormatFlags {
 }
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
+const DEFAULT_ADDRESS: Endpoint = { host: 'localhost', port: 9092 };
 const USAGE_EXIT_CODE = 2;
 /** Of `format`, as `kafka-storage.sh format` has it for whatever is wrong. */
 const FORMAT_EXIT_CODE = 1;
 /** Of the processes that `--brokers` starts. */
 export const MEMBER_COMMAND = 'cluster-member';
 
-export function parseCommandLine(args: readonly string[], version: string): CommandLine {
+export function parseCommandLine(
+  args: readonly string[],
+  version: string,
+  environment: NodeJS.ProcessEnv = {},
+): CommandLine {
   let command: CommandLine = { kind: 'exit', code: 0 };
   const program = new Command('ottla')
     .description('A Kafka broker in Node.js.')
     .version(version, '-v, --version', 'print the version')
     .exitOverride()
-    .configureHelp({ showGlobalOptions: true });
+    .configureOutput({ outputError: (message, write) => write(withAdvice(message, args)) });
   const startCommand = program
     .command('start', { isDefault: true })
     .description('start a broker (the default)')
@@ -121,6 +139,7 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
       [],
     )
     .action((propertiesFile: string | undefined, flags: StartFlags) => {
+      if (propertiesFile !== undefined && args[0] !== 'start') refuseSlip(propertiesFile);
       command = {
         kind: 'start',
         propertiesFile: propertiesFile ?? null,
@@ -137,15 +156,35 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
         brokers: flags.brokers,
       };
     });
-  // `ottla --help` is what people type, and start is what they mean.
-  program.addHelpText('after', () => `\n${startCommand.helpInformation()}`);
+  const refuseSlip = (word: string): void => {
+    const slip = slipOfWord(word, flagsOf(startCommand));
+    if (slip !== null) program.error(`error: ${slip}`);
+  };
+  withSelection(program.command('status').description('report whether a broker or cluster is running')).action(
+    (flags: SelectionFlags) => {
+      command = { kind: 'status', selector: selectorOf(flags), json: flags.json ?? false };
+    },
+  );
+  withSelection(program.command('stop').description('stop a broker or cluster, and wait until it has ended'))
+    .option('--timeout <seconds>', 'stop waiting after this many seconds', parseSeconds, 60)
+    .action((flags: SelectionFlags & { timeout: number }) => {
+      command = {
+        kind: 'stop',
+        selector: selectorOf(flags),
+        json: flags.json ?? false,
+        timeoutMs: flags.timeout * 1000,
+      };
+    });
   program
     .command('wait')
     .description('return when a broker serves')
-    .requiredOption('--bootstrap <host:port>', 'the broker', parseAddress)
+    .option('--bootstrap <host:port>', 'the broker (default localhost:9092)', parseAddress)
+    .addOption(
+      new Option('--port <port>', 'the broker on this port of localhost').argParser(parsePort).conflicts('bootstrap'),
+    )
     .option('--timeout <seconds>', 'give up after this many seconds', parseSeconds, 60)
-    .action((flags: { bootstrap: { host: string; port: number }; timeout: number }) => {
-      command = { kind: 'wait', ...flags.bootstrap, timeoutMs: flags.timeout * 1000 };
+    .action(({ bootstrap, port = DEFAULT_ADDRESS.port, timeout }: SelectionFlags & { timeout: number }) => {
+      command = { kind: 'wait', ...(bootstrap ?? { ...DEFAULT_ADDRESS, port }), timeoutMs: timeout * 1000 };
     });
   program.command(MEMBER_COMMAND, { hidden: true }).action(() => {
     command = { kind: 'member' };
@@ -191,7 +230,15 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
       };
     });
   refuseBothControllerOptions(formatCommand);
+  configureHelp(program, startCommand);
   try {
+    const [first = '-'] = args;
+    const target = program.commands.find((each) => each.name() === first) ?? startCommand;
+    const swallowed = flagsSwallowedByNpm(args, flagsOf(target), environment);
+    if (swallowed?.isCertain === true) program.error(`error: ${swallowed.message}`);
+    else if (swallowed !== null) process.stderr.write(`warning: ${swallowed.message}\n`);
+    // This comes before parsing, which would complain about the options of a mistyped command instead.
+    if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseSlip(first);
     program.parse(args, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
@@ -199,6 +246,27 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
     return { kind: 'exit', code: args[0] === formatCommand.name() ? FORMAT_EXIT_CODE : USAGE_EXIT_CODE };
   }
   return command;
+}
+
+function flagsOf(command: Command): Flag[] {
+  return command.options.map((option) => ({ name: option.name(), takesValue: option.required }));
+}
+
+function withSelection(command: Command): Command {
+  return command
+    .addOption(new Option('--data-dir <folder>', 'the one that uses this directory').conflicts(['port', 'bootstrap']))
+    .addOption(
+      new Option('--port <port>', 'the one that listens on this port').argParser(parsePort).conflicts('bootstrap'),
+    )
+    .option('--bootstrap <host:port>', 'the one that listens on this address', parseAddress)
+    .option('--json', 'print the result as one line of JSON')
+    .addHelpText('after', '\nWithout an option, it selects what was started in this directory or uses ./data.');
+}
+
+function selectorOf({ dataDir, port, bootstrap }: SelectionFlags): Selector {
+  if (dataDir !== undefined) return { kind: 'dataDir', path: dataDir };
+  if (bootstrap !== undefined) return { kind: 'address', ...bootstrap };
+  return port === undefined ? { kind: 'default' } : { kind: 'address', host: null, port };
 }
 
 /** To the parser they are one option that is given twice, of which the last counts. */

@@ -102,6 +102,7 @@ export class LocalCluster {
       brokers,
       freePorts: (count, except) => freePorts.take(count, [...ports, ...except]),
       random: systemRandom,
+      logger: options.logger.child('cluster'),
     }).catch((error: unknown) => {
       freePorts.release();
       throw error;
@@ -113,6 +114,7 @@ export class LocalCluster {
       await createTopicsAt({ host: options.host, port: ports[0]! }, topics);
     } catch (error) {
       await cluster.stop();
+      directory.undoFirstStart();
       throw error;
     }
     return cluster;

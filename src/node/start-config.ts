@@ -4,8 +4,8 @@ import { ConfigError } from '../config/config-key.ts';
 import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
 import type { PropertiesFile } from '../config/properties-file.ts';
 import { META_PROPERTIES } from '../log/directory-files.ts';
-import { CLUSTER_FILE } from './cluster-layout.ts';
 import type { StartCommand } from './command-line.ts';
+import { CLUSTER_FILE } from './directory-contents.ts';
 import type { TopicSpec } from './topic-spec.ts';
 
 const PROPERTIES_BYTES_MAX = 1024 * 1024;

@@ -13,6 +13,7 @@ import { type ClusterDirectory, ClusterError, memberQuorum, memberSettings, node
 import type { MemberCommand, MemberReport } from './cluster-member.ts';
 import { MEMBER_COMMAND } from './command-line.ts';
 import { openOutput, STDERR, STDOUT } from './logger.ts';
+import type { BrokerFacts } from './running-brokers.ts';
 
 export interface SupervisorOptions {
   readonly directory: ClusterDirectory;
@@ -29,6 +30,8 @@ export interface SupervisorOptions {
   readonly pretty: boolean;
   /** The script that this process runs. */
   readonly script: string;
+  /** Called when a broker's process has started, serves or has ended. */
+  readonly onChange: (brokers: readonly BrokerFacts[]) => void;
   readonly timer: Timer;
   readonly logger: Logger;
 }
@@ -91,9 +94,13 @@ export class Supervisor {
     return this.#members.map(({ bootstrapServers }) => bootstrapServers).join(',');
   }
 
-  get processIds(): ReadonlyMap<number, number> {
-    return new Map(
-      this.#members.flatMap(({ nodeId, child }) => (child?.pid === undefined ? [] : [[nodeId, child.pid]])),
+  #reportChange(): void {
+    this.#options.onChange(
+      this.#members.map(({ nodeId, child, bootstrapServers }) => ({
+        nodeId,
+        pid: child?.pid ?? null,
+        bootstrapServers,
+      })),
     );
   }
 
@@ -158,6 +165,7 @@ export class Supervisor {
     const { nodeId } = member;
     const child = fork(script, [MEMBER_COMMAND], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     member.child = child;
+    this.#reportChange();
     this.#options.logger.info('a broker is started', { node: nodeId, processId: child.pid });
     this.#passOn(nodeId, child);
     const advertise = this.#options.advertised?.[nodeId - 1];
@@ -189,6 +197,7 @@ export class Supervisor {
         member.bootstrapServers = report.bootstrapServers;
         // A broker that was given a free port comes back on the same.
         member.port = Number(report.bootstrapServers.slice(report.bootstrapServers.lastIndexOf(':') + 1));
+        this.#reportChange();
         steady = this.#options.timer.schedule(STEADY_MS, () => {
           member.failures = 0;
         });
@@ -202,6 +211,7 @@ export class Supervisor {
     child.on('close', (code, signal) => {
       steady?.cancel();
       member.child = null;
+      this.#reportChange();
       this.#ended(member, reason ?? (signal === null ? `exit code ${code}` : `signal ${signal}`));
       this.#wake();
     });

@@ -70,7 +70,7 @@ describe('the command line', () => {
     expect(parse('--port', '70000')).toEqual({ kind: 'exit', code: 2 });
     expect(parse('--override', 'nonsense')).toEqual({ kind: 'exit', code: 2 });
     expect(parse('--no-such-option')).toEqual({ kind: 'exit', code: 2 });
-    expect(parse('wait')).toEqual({ kind: 'exit', code: 2 });
+    expect(parse('wait', '--bootstrap', 'no-port')).toEqual({ kind: 'exit', code: 2 });
     out.mockRestore();
     err.mockRestore();
   });

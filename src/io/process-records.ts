@@ -1,0 +1,154 @@
+/**
+ * Lets a process describe itself to the other processes of its user, such that a description never outlives its process.
+ * A process id from a record is therefore safe to signal, which that of an ordinary pid file is not.
+ *
+ * - With /proc, the record is a file that is deleted at once and kept open. Readers find it among the descriptors of the
+ *   process itself, and the kernel frees it however the process ends.
+ * - Without /proc, the record stays in the temporary directory, and counts only while the socket beside it is listening.
+ *   Readers delete what a killed process left.
+ */
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { listenAt, probe } from './lock-socket.ts';
+import { pidNamespace, type RecordedProcess, startTimeOf } from './process-identity.ts';
+import { removeFile } from './remove-file.ts';
+
+const RECORD_NAME = /^ottla-\d+-\w+\.process$/;
+const DELETED_SUFFIX = ' (deleted)';
+const RECORD_BYTES_MAX = 1 << 20;
+/** A read may overlap with an update. */
+const READ_ATTEMPTS = 3;
+
+export type RecordPlace = { readonly kind: 'proc' } | { readonly kind: 'directory'; readonly path: string };
+
+export interface OwnRecord {
+  /** Replaces the content. It never throws. */
+  update(content: unknown): void;
+}
+
+export interface FoundRecord extends Pick<RecordedProcess, 'pid' | 'startTime'> {
+  readonly content: unknown;
+}
+
+function systemPlace(): RecordPlace {
+  return pidNamespace() === null ? { kind: 'directory', path: tmpdir() } : { kind: 'proc' };
+}
+
+/** Returns null where no record can be kept, as on Windows or without a writable temporary directory. */
+export function publishRecord(content: unknown, place: RecordPlace = systemPlace()): OwnRecord | null {
+  const name = `ottla-${process.pid}-${process.hrtime.bigint().toString(36)}.process`;
+  const file = place.kind === 'proc' ? openDeleted(name) : openWithSocket(join(place.path, name));
+  if (file === null) return null;
+  const identity = { pid: process.pid, startTime: startTimeOf(process.pid), pidNamespace: pidNamespace() };
+  const write = (next: unknown): boolean => {
+    try {
+      // Readers take the first line only, so the rest of a longer record does no harm.
+      fs.writeSync(file, `${JSON.stringify({ ...identity, content: next })}\n`, 0);
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  return write(content) ? { update: write } : null;
+}
+
+function openDeleted(name: string): number | null {
+  for (const directory of ['/dev/shm', tmpdir()]) {
+    try {
+      const file = fs.openSync(join(directory, name), 'wx', 0o600);
+      fs.unlinkSync(join(directory, name));
+      return file;
+    } catch {
+      // The next directory may be writable.
+    }
+  }
+  return null;
+}
+
+function openWithSocket(path: string): number | null {
+  const socket = listenAt(`${path}.sock`);
+  if (socket === null) return null;
+  try {
+    const file = fs.openSync(path, 'wx', 0o600);
+    process.once('exit', () => {
+      removeFile(path);
+      socket.close();
+    });
+    return file;
+  } catch {
+    socket.close();
+    return null;
+  }
+}
+
+/** The records of this user's running processes in this PID namespace. */
+export function findRecords(place: RecordPlace = systemPlace()): FoundRecord[] {
+  const found = place.kind === 'proc' ? findInProc() : findInDirectory(place.path);
+  return found.sort((a, b) => a.pid - b.pid);
+}
+
+function findInProc(): FoundRecord[] {
+  const pids = listOrEmpty('/proc').filter((name) => /^\d+$/.test(name) && isOwnedByThisUser(`/proc/${name}`));
+  return pids.flatMap((pid) =>
+    listOrEmpty(`/proc/${pid}/fd`).flatMap((descriptor) => {
+      const path = `/proc/${pid}/fd/${descriptor}`;
+      const record = isRecordDescriptor(path) ? readRecord(path) : null;
+      // A process that is reading another one's record has it open, too.
+      return record?.pid === Number(pid) ? [record] : [];
+    }),
+  );
+}
+
+function isRecordDescriptor(path: string): boolean {
+  try {
+    const target = basename(fs.readlinkSync(path));
+    return target.endsWith(DELETED_SUFFIX) && RECORD_NAME.test(target.slice(0, -DELETED_SUFFIX.length));
+  } catch {
+    return false;
+  }
+}
+
+function findInDirectory(directory: string): FoundRecord[] {
+  return listOrEmpty(directory).flatMap((name) => {
+    const path = join(directory, name);
+    if (!RECORD_NAME.test(name) || !isOwnedByThisUser(path) || !isOwnedByThisUser(`${path}.sock`)) return [];
+    const state = probe(`${path}.sock`);
+    if (state === 'closed') for (const stale of [path, `${path}.sock`]) removeFile(stale);
+    const record = state === 'listening' ? readRecord(path) : null;
+    return record === null ? [] : [record];
+  });
+}
+
+function readRecord(path: string): FoundRecord | null {
+  for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+    try {
+      const stat = fs.statSync(path);
+      if (!stat.isFile() || stat.size > RECORD_BYTES_MAX) return null;
+      const [line = ''] = fs.readFileSync(path, 'utf8').split('\n', 1);
+      const { pid, startTime, pidNamespace: namespace, content } = JSON.parse(line) as Record<string, unknown>;
+      if (typeof pid !== 'number' || !Number.isInteger(pid) || pid <= 0 || namespace !== pidNamespace()) return null;
+      const currentStartTime = startTimeOf(pid);
+      return startTime === currentStartTime ? { pid, startTime: currentStartTime, content } : null;
+    } catch {
+      // The record is being written, or its process has just ended.
+    }
+  }
+  return null;
+}
+
+function isOwnedByThisUser(path: string): boolean {
+  try {
+    return fs.lstatSync(path).uid === process.geteuid?.();
+  } catch {
+    return false;
+  }
+}
+
+function listOrEmpty(directory: string): string[] {
+  try {
+    return fs.readdirSync(directory);
+  } catch {
+    return [];
+  }
+}

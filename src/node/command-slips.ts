@@ -1,0 +1,141 @@
+/** Names what the user most likely meant by a command line that would otherwise fail obscurely or do the wrong thing. */
+import { statSync } from 'node:fs';
+import { closestName } from '../base/closest-name.ts';
+import { printable } from '../base/printable.ts';
+import { shellWord } from './invocation.ts';
+
+export const COMMAND_NAMES = ['start', 'status', 'stop', 'wait', 'format', 'help'];
+
+/** What other tools call these commands. */
+const SYNONYMS: ReadonlyMap<string, string> = new Map([
+  ...['run', 'up', 'serve', 'server', 'broker'].map((word) => [word, 'ottla start'] as const),
+  ...['down', 'kill', 'shutdown', 'quit'].map((word) => [word, 'ottla stop'] as const),
+  ...['ps', 'ls', 'list', 'info'].map((word) => [word, 'ottla status'] as const),
+  ['restart', 'ottla stop && ottla start'],
+  ['cluster', 'ottla --brokers 3'],
+  ['version', 'ottla --version'],
+]);
+
+export interface Flag {
+  /** Without the leading dashes. */
+  readonly name: string;
+  readonly takesValue: boolean;
+}
+
+/**
+ * Explains a word in the place of the properties file, if no `start` precedes it. Returns null if it is a file, or if it
+ * looks like the name of one: reading it then reports the problem.
+ */
+export function slipOfWord(word: string, flags: readonly Flag[]): string | null {
+  const shown = printable(word);
+  if (COMMAND_NAMES.includes(word)) {
+    return `the command must come before its options: ottla ${word} [options]. To read a file of that name, use: ottla start ${word}`;
+  }
+  const kind = kindOfPath(word);
+  if (kind === 'file') return null;
+  const meant = intentionOf(word, flags) ?? (kind === 'directory' ? `ottla --data-dir ${shellWord(word)}` : null);
+  if (meant === null && /[./\\]/.test(word)) return null;
+  const advice = meant === null ? `The commands are ${COMMAND_NAMES.join(', ')}.` : `Did you mean: ${printable(meant)}`;
+  return `'${shown}' is neither a command nor a properties file. ${advice}`;
+}
+
+function intentionOf(word: string, flags: readonly Flag[]): string | null {
+  if (/^\d+$/.test(word))
+    return Number(word) > 0 && Number(word) < 10 ? `ottla --brokers ${word}` : `ottla --port ${word}`;
+  const address = /^([\w.-]+):(\d+)$/.exec(word);
+  if (address !== null) return `ottla --host ${address[1]} --port ${address[2]}`;
+  const [, name, value] = /^([\w.-]+)=(.*)$/.exec(word) ?? [];
+  if (name !== undefined && value !== undefined) {
+    const isFlag = flags.some((flag) => flag.name === name);
+    return isFlag ? `ottla --${name} ${shellWord(value)}` : `ottla --override ${shellWord(word)}`;
+  }
+  if (/[./\\]/.test(word)) return null;
+  const meanings = new Map([
+    ...COMMAND_NAMES.map((command) => [command, `ottla ${command}`] as const),
+    ...SYNONYMS,
+    ...flags.map((flag) => [flag.name, `ottla --${flag.name}${flag.takesValue ? ' <value>' : ''}`] as const),
+  ]);
+  return meanings.get(closestName(word, meanings.keys()) ?? '') ?? null;
+}
+
+/** Flags of other tools, and what to type instead. */
+const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
+  ['-p', '--port'],
+  ['-V', '--version'],
+  ...['-b', '--bootstrap-server', '--bootstrap-servers'].map(
+    (flag) => [flag, '--bootstrap (with wait, status or stop)'] as const,
+  ),
+  ...['-c', '--config'].map((flag) => [flag, 'ottla start FILE'] as const),
+  ...['--data', '--dir', '--log-dir', '--log-dirs'].map((flag) => [flag, '--data-dir'] as const),
+  ...['--memory', '--in-memory'].map((flag) => [flag, '--ephemeral'] as const),
+  ...['--verbose', '--debug'].map((flag) => [flag, '--log-level debug'] as const),
+  ...['-d', '--detach', '-daemon', '--daemon'].map((flag) => [flag, 'ottla > ottla.log 2>&1 &'] as const),
+  ...COMMAND_NAMES.map((name) => [`--${name}`, `ottla ${name}`] as const),
+]);
+
+/** Adds advice to an error message of the option parser, and makes it safe for a terminal. */
+export function withAdvice(message: string, args: readonly string[]): string {
+  const [first = '', ...rest] = message.trimEnd().split('\n');
+  const unknownFlag = /^error: unknown option '([^'=]*)/.exec(first)?.[1];
+  let meant = FOREIGN_FLAGS.get(unknownFlag ?? '');
+  const [command = '', operand] = args;
+  if (first.startsWith('error: too many arguments') && operand !== undefined && !operand.startsWith('-')) {
+    const flag = /^\d+$/.test(operand) ? '--port' : /:\d+$/.test(operand) ? '--bootstrap' : '--data-dir';
+    const takesFlag = ['status', 'stop'].includes(command) || (command === 'wait' && flag !== '--data-dir');
+    if (takesFlag) meant = `ottla ${command} ${flag} ${shellWord(operand)}`;
+  }
+  return `${[first, ...(meant === undefined ? rest : [`Did you mean: ${meant}`])].map(printable).join('\n')}\n`;
+}
+
+/** A pipe, as in `ottla <(…)`, counts as a file, and so does a path that cannot be examined. */
+function kindOfPath(path: string): 'file' | 'directory' | 'missing' {
+  try {
+    const stat = statSync(path, { throwIfNoEntry: false });
+    if (stat === undefined) return 'missing';
+    return stat.isDirectory() ? 'directory' : 'file';
+  } catch {
+    return 'file';
+  }
+}
+
+export interface SwallowedFlags {
+  readonly message: string;
+  /** False if the flags may be meant for another script: npm passes its settings on to the scripts that a script runs. */
+  readonly isCertain: boolean;
+}
+
+/**
+ * In `npm start --port 9000`, npm takes `--port` as a setting of its own, exports it as `npm_config_port=true`, and passes on
+ * only `9000`. After `--port=9000` or `--ephemeral` it passes on nothing, and the broker would start with the defaults.
+ */
+export function flagsSwallowedByNpm(
+  args: readonly string[],
+  flags: readonly Flag[],
+  environment: NodeJS.ProcessEnv,
+): SwallowedFlags | null {
+  const { npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = environment;
+  // A script that does more than run this command, or that reads npm's settings, may use them on purpose.
+  if (event === undefined || !/^(exec )?("?ottla"?|node \S*main\.cjs)( [^&|;$%]*)?$/.test(script)) return null;
+  const scriptWords = script.split(' ');
+  const passedOn = args.filter((argument) => !scriptWords.includes(argument));
+  const swallowed = flags.flatMap(({ name, takesValue }) => {
+    const isNegation = name.startsWith('no-');
+    const value = environment[`npm_config_${name.replace(/^no-/, '').replaceAll('-', '_')}`];
+    if (value === undefined || isNegation !== (value === '' || value === 'false')) return [];
+    if (args.some((argument) => argument === `--${name}` || argument.startsWith(`--${name}=`))) return [];
+    return [{ name, value: takesValue && value === 'true' ? null : takesValue ? shellWord(value) : '' }];
+  });
+  if (swallowed.length === 0) return null;
+  // npm does not keep the order of flags, so a value can be matched with its flag only if there is one of each.
+  const isOneValue = passedOn.length === 1 && swallowed.filter(({ value }) => value === null).length === 1;
+  const typed = swallowed.map(({ name, value }) =>
+    `--${name} ${value ?? (isOneValue ? shellWord(passedOn[0]!) : '<value>')}`.trim(),
+  );
+  const run = event === 'npx' ? 'npm exec ottla' : event === 'start' ? 'npm start' : `npm run ${event}`;
+  const names = swallowed.map(({ name }) => `--${name}`).join(', ');
+  return {
+    message: printable(`npm took ${names} for itself. Put -- before Ottla's options: ${run} -- ${typed.join(' ')}`),
+    isCertain:
+      event === 'start' || event === 'npx' || (passedOn.length > 0 && swallowed.some(({ value }) => value === null)),
+  };
+}

@@ -1,0 +1,245 @@
+/** `ottla status` and `ottla stop`. Only a process that publishes a record (running-brokers.ts) is ever signalled. */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { printable } from '../base/printable.ts';
+import { systemClock, systemTimer } from '../base/system.ts';
+import { formatEndpoint } from '../config/listeners.ts';
+import { refusalOf } from '../io/lock-holder.ts';
+import { isRunning } from '../io/process-identity.ts';
+import { LOCK_FILE } from '../log/log-files.ts';
+import { waitUntilServing } from '../net/wait-until-serving.ts';
+import { advertisedText, dataText, table } from './banner.ts';
+import { invocation, shellWord } from './invocation.ts';
+import {
+  type Address,
+  DEFAULT_DATA_DIR,
+  firstAddress,
+  type Instance,
+  isSelected,
+  runningInstances,
+  type Selector,
+  sharesNetwork,
+} from './running-brokers.ts';
+
+export interface StatusCommand {
+  readonly kind: 'status';
+  readonly selector: Selector;
+  readonly json: boolean;
+}
+
+export interface StopCommand {
+  readonly kind: 'stop';
+  readonly selector: Selector;
+  readonly json: boolean;
+  readonly timeoutMs: number;
+}
+
+type State =
+  | Instance['state']
+  | 'unresponsive'
+  | 'stopped'
+  | 'not-running'
+  /** Something that this command does not control has the directory or the port. */
+  | 'unmanaged'
+  | 'ambiguous';
+
+interface Outcome {
+  readonly exitCode: number;
+  readonly state: State;
+  readonly message: string;
+  readonly instances: readonly Described[];
+}
+
+/** The codes 3 and 4 are those of an init script's `status`. */
+const exitCodes = { ok: 0, failed: 1, ambiguous: 2, notRunning: 3, unmanaged: 4 } as const;
+const POLL_MS = 25;
+
+/** Returns the exit code. */
+export async function runControlCommand(command: StatusCommand | StopCommand): Promise<number> {
+  const running = runningInstances();
+  const selected = running.filter((instance) => isSelected(instance, command.selector));
+  const others = running.filter((instance) => !selected.includes(instance));
+  const { exitCode, state, message, instances } = await outcomeOf(command, selected);
+  if (command.json) {
+    console.log(printable(JSON.stringify({ state, message, instances })));
+    return exitCode;
+  }
+  const lines = [message];
+  if (command.kind === 'status') lines.push(...instances.flatMap((instance) => ['', ...table(rowsOf(instance))]));
+  if (state === 'ambiguous') lines.push(...selected.map((instance) => choice(command, instance)));
+  if (state === 'not-running' && others.length > 0) {
+    lines.push('These are running:', ...others.map((instance) => choice(command, instance)));
+  }
+  const isError = command.kind === 'stop' && exitCode !== exitCodes.ok;
+  (isError ? console.error : console.log)(`${isError ? 'ottla: ' : ''}${lines.map(printable).join('\n')}`);
+  return exitCode;
+}
+
+async function outcomeOf(command: StatusCommand | StopCommand, selected: readonly Instance[]): Promise<Outcome> {
+  const [instance] = selected;
+  if (instance === undefined) return noneFound(command);
+  if (command.kind === 'status') return status(selected);
+  if (selected.length === 1) return stop(instance, command.timeoutMs);
+  return {
+    exitCode: exitCodes.ambiguous,
+    state: 'ambiguous',
+    message: `${selected.length} Ottla processes match, so none was stopped. Choose one:`,
+    instances: selected.map((each) => describe(each, each.state)),
+  };
+}
+
+async function noneFound({ kind, selector }: StatusCommand | StopCommand): Promise<Outcome> {
+  const occupant = await occupantOf(selector);
+  if (occupant !== null) {
+    const message =
+      `${occupant}, but that is not a process that this command controls. It may be a broker embedded in a program, one broker of a ` +
+      'cluster, or a broker of another user, container or release. Stop it where it was started.';
+    return { exitCode: exitCodes.unmanaged, state: 'unmanaged', message, instances: [] };
+  }
+  return {
+    // The broker is not running, which is what the caller of `stop` wants.
+    exitCode: kind === 'stop' ? exitCodes.ok : exitCodes.notRunning,
+    state: 'not-running',
+    message: `Ottla is not running ${placeOf(selector)}.`,
+    instances: [],
+  };
+}
+
+function placeOf(selector: Selector): string {
+  if (selector.kind === 'default') return `in ${resolve('.')}`;
+  if (selector.kind === 'dataDir') return `on ${resolve(selector.path)}`;
+  const { host, port } = selector;
+  return host === null ? `on port ${port}` : `at ${formatEndpoint({ host, port })}`;
+}
+
+/** Says what else has the selected port or directory; null if nothing does. */
+async function occupantOf(selector: Selector): Promise<string | null> {
+  if (selector.kind === 'address') {
+    const address = { host: selector.host ?? 'localhost', port: selector.port };
+    return (await responds(address)) ? `A Kafka broker responds at ${formatEndpoint(address)}` : null;
+  }
+  const directory = resolve(selector.kind === 'dataDir' ? selector.path : DEFAULT_DATA_DIR);
+  const lockPath = `${directory}/${LOCK_FILE}`;
+  try {
+    const refusal = refusalOf(lockPath, readFileSync(lockPath, 'utf8'));
+    return refusal === null ? null : `${directory} ${refusal.isCertain ? 'is' : 'may be'} in use by ${refusal.holder}`;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return code === 'ENOENT' || code === 'ENOTDIR' ? null : `${directory} may be in use (${lockPath}: ${code})`;
+  }
+}
+
+/** Sends one ApiVersions request. */
+function responds(address: Address): Promise<boolean> {
+  return waitUntilServing({ ...address, timeoutMs: 0, clock: systemClock, timer: systemTimer }).then(
+    () => true,
+    () => false,
+  );
+}
+
+async function status(selected: readonly Instance[]): Promise<Outcome> {
+  const instances = await Promise.all(selected.map(async (instance) => describe(instance, await stateOf(instance))));
+  const state = instances.find((instance) => instance.state !== 'serving')?.state ?? 'serving';
+  return {
+    exitCode: state === 'serving' ? exitCodes.ok : exitCodes.failed,
+    state,
+    message: state === 'unresponsive' ? 'Ottla is running, but a broker does not respond.' : `Ottla is ${state}.`,
+    instances,
+  };
+}
+
+async function stateOf(instance: Instance): Promise<State> {
+  if (instance.state !== 'serving' || !sharesNetwork(instance)) return instance.state;
+  const responses = await Promise.all(
+    instance.brokers.map(
+      ({ bootstrapServers }) => bootstrapServers !== null && responds(firstAddress(bootstrapServers)),
+    ),
+  );
+  return responses.every(Boolean) ? 'serving' : 'unresponsive';
+}
+
+async function stop(instance: Instance, timeoutMs: number): Promise<Outcome> {
+  const { pid, startTime } = instance;
+  const recorded = { pid, startTime, seenMs: systemClock.nowMs() };
+  const outcome = (exitCode: number, state: State, message: string): Outcome => {
+    return { exitCode, state, message, instances: [describe(instance, state)] };
+  };
+  try {
+    // A second signal would cut the clean stop short.
+    if (instance.state !== 'stopping' && isRunning(recorded)) process.kill(pid, 'SIGTERM');
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== 'ESRCH') return outcome(exitCodes.failed, instance.state, `Cannot signal process ${pid}: ${code}.`);
+  }
+  const deadlineMs = systemClock.monotonicMs() + timeoutMs;
+  while (isRunning(recorded)) {
+    if (systemClock.monotonicMs() >= deadlineMs) {
+      const advice = `Run this command again to keep waiting, or end it with: kill -9 ${pid}`;
+      return outcome(
+        exitCodes.failed,
+        'stopping',
+        `Process ${pid} has not ended after ${timeoutMs / 1000} s. ${advice}`,
+      );
+    }
+    await new Promise<void>((resolve) => systemTimer.schedule(POLL_MS, resolve));
+  }
+  const address = bootstrapServersOf(instance);
+  return outcome(exitCodes.ok, 'stopped', `Stopped Ottla${address === null ? '' : ` at ${address}`} (process ${pid}).`);
+}
+
+/** An element of `instances` in the JSON output. */
+interface Described
+  extends Pick<
+    Instance,
+    'pid' | 'version' | 'advertised' | 'clusterId' | 'dataDirectories' | 'workingDirectory' | 'brokers'
+  > {
+  readonly state: State;
+  readonly bootstrapServers: string | null;
+  readonly ephemeral: boolean;
+}
+
+function describe(instance: Instance, state: State): Described {
+  const { pid, version, advertised, clusterId, dataDirectories, workingDirectory, brokers } = instance;
+  const [bootstrapServers, ephemeral] = [bootstrapServersOf(instance), dataDirectories.length === 0];
+  return {
+    state,
+    pid,
+    version,
+    bootstrapServers,
+    advertised,
+    clusterId,
+    ephemeral,
+    dataDirectories,
+    workingDirectory,
+    brokers,
+  };
+}
+
+function bootstrapServersOf({ brokers }: Instance): string | null {
+  return brokers.flatMap(({ bootstrapServers }) => bootstrapServers ?? []).join(',') || null;
+}
+
+function rowsOf(instance: Described): (readonly [string, string | null])[] {
+  const { brokers, bootstrapServers } = instance;
+  const members = brokers.map(({ nodeId, pid }) => `${nodeId} (${pid === null ? 'down' : `process ${pid}`})`);
+  return [
+    ['state', instance.state],
+    ['bootstrap', bootstrapServers],
+    ['advertised', bootstrapServers === null ? null : advertisedText(instance.advertised)],
+    ['brokers', brokers.length > 1 ? members.join(', ') : null],
+    ['cluster id', instance.clusterId],
+    ['data', dataText(instance.dataDirectories)],
+    ['process id', String(instance.pid)],
+    ['started in', instance.workingDirectory],
+  ];
+}
+
+/** The command that selects `instance`. */
+function choice({ kind }: StatusCommand | StopCommand, instance: Instance): string {
+  const address = sharesNetwork(instance) ? bootstrapServersOf(instance)?.split(',')[0] : undefined;
+  const [directory] = instance.dataDirectories;
+  const comment = `# process ${instance.pid}, started in ${instance.workingDirectory}`;
+  if (address !== undefined) return `  ${invocation()} ${kind} --bootstrap ${shellWord(address)}   ${comment}`;
+  if (directory !== undefined) return `  ${invocation()} ${kind} --data-dir ${shellWord(directory)}   ${comment}`;
+  return kind === 'stop' ? `  kill ${instance.pid}   ${comment}` : `  ${comment}`;
+}

@@ -1,0 +1,62 @@
+/** The parts of `--help` that are not generated from the options. */
+import type { Command } from 'commander';
+
+const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
+  start: [
+    ['ottla', 'localhost:9092, with its data in ./data'],
+    ['ottla --ephemeral --topic orders:3', 'in memory, with a topic of 3 partitions'],
+    ['ottla --brokers 3', 'a cluster on the ports 9092 to 9094'],
+    ['ottla start server.properties', "with a file of Kafka's settings"],
+    ['ottla --host 0.0.0.0 --advertise localhost:29092', 'behind a port mapping'],
+  ],
+  status: [
+    ['ottla status', 'the broker of this directory'],
+    ['ottla status --port 9092 --json', 'for a script'],
+  ],
+  stop: [
+    ['ottla stop', 'the broker of this directory'],
+    ['ottla stop --data-dir ../kafka', 'the broker that uses that directory'],
+  ],
+  wait: [
+    ['ottla wait', 'until localhost:9092 serves'],
+    ['ottla wait --bootstrap kafka:29092 --timeout 10', 'another address, for up to 10 seconds'],
+  ],
+  format: [['ottla format -c server.properties -t MkU3OEVBNTcwNTJENDM2Qk --standalone', '']],
+};
+
+/** Adds examples to each command, and gives `ottla --help` the options of `start`, which is the default command. */
+export function configureHelp(program: Command, start: Command): void {
+  for (const command of program.commands) {
+    const examples = EXAMPLES[command.name()];
+    if (examples !== undefined) command.addHelpText('after', `\n${examplesText(examples)}`);
+  }
+  program.configureHelp({
+    formatHelp: (_, help) => {
+      const startHelp = start.helpInformation();
+      const commands = help.visibleCommands(program).filter((command) => command.name() !== 'help');
+      return [
+        'Usage: ottla [start] [server.properties] [options]',
+        '       ottla <command> [options]',
+        '',
+        program.description(),
+        '',
+        'Commands:',
+        ...commands.map((command) => `  ${command.name().padEnd(9)}${command.description()}`),
+        '',
+        startHelp.slice(startHelp.indexOf('Options:')).replace('Options:', 'Options of start:'),
+        examplesText([...EXAMPLES['start']!, EXAMPLES['wait']![0]!, EXAMPLES['stop']![0]!]),
+        '',
+        "'ottla <command> --help' lists the options of a command, and 'ottla --version' prints the version.",
+        '',
+      ].join('\n');
+    },
+  });
+}
+
+function examplesText(examples: readonly (readonly [string, string])[]): string {
+  const width = Math.max(...examples.map(([command]) => command.length));
+  const lines = examples.map(
+    ([command, note]) => `  $ ${note === '' ? command : `${command.padEnd(width)}  # ${note}`}`,
+  );
+  return ['Examples:', ...lines].join('\n');
+}
