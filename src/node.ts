@@ -126,6 +126,7 @@ export class Node {
     this.#options = options;
     this.#platform = platform;
     this.#config = config;
+    this.#loggerLevels.setLevel('root', config.logLevel);
     this.#logger = leveledLogger(options.logger, this.#loggerLevels);
     this.#started = new StartedParts(this.#logger);
     this.#events = new EventLog({ logger: this.#logger, clock: platform.clock, timer: platform.timer });
@@ -372,9 +373,9 @@ export class Node {
 
   #announceSettings(): void {
     const logger = this.#logger.child('config');
-    const { unknownNames, ignoredNames } = this.#config;
-    if (unknownNames.length > 0) logger.warn('settings that Kafka does not know', { names: unknownNames });
-    if (ignoredNames.length > 0) logger.warn('settings that have no effect in Ottla yet', { names: ignoredNames });
+    // The brokers of a local cluster share their settings, so one of them speaks for all.
+    if (this.#config.clusterSize > 1 && this.nodeId !== 1) return;
+    for (const { level, message, fields } of this.#config.notes) logger[level](message, fields);
   }
 
   #newServer(listeners: NodeConfig['listeners'], gate: DispatchGate): SocketServer {
