@@ -14,6 +14,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 import type { EventSink } from '../base/event-log.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
+import { microtask } from '../base/microtask.ts';
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../base/steps.ts';
 import { SnapshotRegistry } from '../base/timeline-map.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
@@ -255,7 +256,7 @@ export class CoordinatorRuntime<
       writeTimeoutMs: this.#options.writeTimeoutMs,
       appendLingerMs: this.#options.appendLingerMs ?? -1,
       queueCountMax: this.#options.queueCountMax,
-      defer: this.#options.defer ?? queueMicrotask,
+      defer: this.#options.defer ?? microtask,
       reply: this.#options.reply,
       outOfSync: () => {
         logger.warn('coordinator partition was written by somebody else and is loaded again', { topic, partition });

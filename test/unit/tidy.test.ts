@@ -59,6 +59,7 @@ const forbiddenCalls: readonly RegExp[] = [
   /\bperformance\.now\b/,
   /\bMath\.random\b/,
   /\bset(Timeout|Interval)\(/,
+  /\bqueueMicrotask\b/,
   /\brandom(Bytes|Int|UUID)\(/,
 ];
 const realOnes = new Set(['base/system.ts', 'base/real-timers.ts']);
