@@ -10,6 +10,7 @@ const tools = {
   'python3-venv': { check: ['python3', '-c', 'import venv, ensurepip'], packages: ['python3', 'python3-venv'] },
   go: { check: ['go', 'version'], packages: ['golang-go', 'ca-certificates'] },
   kcat: { check: ['kcat', '-V'], packages: ['kcat'] },
+  iproute2: { check: ['ip', '-V'], packages: ['iproute2'] },
 };
 
 const runs = ([command, ...args]) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;

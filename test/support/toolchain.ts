@@ -203,3 +203,12 @@ export async function prepareKcat(): Promise<Toolchain<{ kcat: string }>> {
   const what = await firstMissing([{ what: 'kcat', command: 'kcat', args: ['-V'] }]);
   return what !== null ? { kind: 'missing', what } : { kind: 'ready', tools: { kcat: 'kcat' } };
 }
+
+// ---- Linux namespaces ----------------------------------------------------------------------------------------------------------
+
+export async function prepareNamespaces(): Promise<Toolchain<null>> {
+  const what = await firstMissing([{ what: 'iproute2', command: 'ip', args: ['-V'] }]);
+  if (what !== null) return { kind: 'missing', what };
+  const isAllowed = await succeeds('unshare', ['--map-root-user', '--net', '--pid', '--fork', '--mount-proc', 'true']);
+  return isAllowed ? { kind: 'ready', tools: null } : { kind: 'missing', what: 'permission to create user namespaces' };
+}
