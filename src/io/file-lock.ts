@@ -11,7 +11,7 @@ import * as fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type FileLock, HELD_BY_THIS_PROCESS, type LockRefusal } from './file-system.ts';
 import { parseLockHolder, refusalOf, thisProcess } from './lock-holder.ts';
-import { listenAt } from './lock-socket.ts';
+import { listenAt, removeClosedSockets } from './lock-socket.ts';
 import { removeFile } from './remove-file.ts';
 
 /** What link() says there; EISDIR is exFAT's word on Windows. */
@@ -46,6 +46,7 @@ export function acquireFileLock(path: string): FileLock | LockRefusal {
       return refusal;
     }
     held.add(name);
+    removeClosedSockets(name, `${draft}.sock`);
     let isReleased = false;
     return {
       release() {

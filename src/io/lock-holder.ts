@@ -30,6 +30,7 @@ interface Place {
   readonly kernel: string;
   readonly pidNamespace: string | null;
   readonly device: number;
+  readonly inode: number;
   /** The file system is one that only one kernel can mount at a time. */
   readonly isLocal: boolean;
 }
@@ -44,11 +45,13 @@ export function thisProcess(directory: string, socket: string | null): LockHolde
 }
 
 function thisPlace(directory: string): Place {
+  const { dev, ino } = fs.statSync(directory);
   return {
     host: hostname(),
     kernel: bootId() ?? process.platform,
     pidNamespace: pidNamespace(),
-    device: fs.statSync(directory).dev,
+    device: dev,
+    inode: ino,
     isLocal: isLocal(directory),
   };
 }
@@ -106,6 +109,8 @@ function stateOf(holder: LockHolder, path: string, here: Place): 'running' | 'go
     if (socket === 'listening') return 'running';
     // A socket refuses connections through any other mount of a network share, even while its owner runs.
     if (socket === 'closed' && (isOneMachine || (isSameKernel && there.device === here.device))) return 'gone';
+    // Archives leave sockets out: this is a copy of the directory that was locked.
+    if (!fs.existsSync(join(dirname(path), holder.socket)) && isOneMachine && there.inode !== here.inode) return 'gone';
   }
   const isSameHost = there.host === here.host;
   if (!isSameKernel) return isOneMachine || (isSameHost && isLinux(there) && isLinux(here)) ? 'gone' : 'unknown';

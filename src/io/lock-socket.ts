@@ -4,7 +4,7 @@
  */
 import * as fs from 'node:fs';
 import { createServer } from 'node:net';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { removeFile } from './remove-file.ts';
 
 /** `sun_path` holds 104 bytes on macOS and 108 on Linux, and Node silently truncates a longer path. */
@@ -34,6 +34,19 @@ export function listenAt(path: string): LockSocket | null {
   }
   close();
   return null;
+}
+
+/** A release without sockets, or Apache Kafka, takes over a stale lock and leaves its socket behind. */
+export function removeClosedSockets(lockPath: string, ownPath: string): void {
+  try {
+    for (const name of fs.readdirSync(dirname(lockPath))) {
+      if (!name.startsWith(`${basename(lockPath)}.`) || !name.endsWith('.sock')) continue;
+      const path = join(dirname(lockPath), name);
+      if (path !== ownPath && probe(path) === 'closed') removeFile(path);
+    }
+  } catch {
+    // They do no harm to the broker.
+  }
 }
 
 export type SocketState = 'listening' | 'closed' | 'unknown';

@@ -162,3 +162,22 @@ describe.runIf(process.platform === 'linux')('a lock that was written elsewhere'
     expect(readdirSync(folder)).toEqual(['data', 'other.sock']);
   });
 });
+
+describe.runIf(process.platform === 'linux')('the socket of a lock', () => {
+  test('that an archive left out does not keep a copy of the directory locked', () => {
+    leaveLock({ pidNamespace: 'pid:[1]', isLocal: true }, 'closed');
+    rmSync(join(folder, 'left.sock'));
+    expect(take).toThrow(/delete .*\.lock/);
+    const left = JSON.parse(readFileSync(path, 'utf8'));
+    writeFileSync(path, JSON.stringify({ ...left, place: { ...left.place, inode: -1 } }));
+    take().release();
+  });
+
+  test('that no lock names any more is removed', () => {
+    leaveLock({}, 'closed');
+    rmSync(path);
+    fs.renameSync(join(folder, 'left.sock'), `${path}.old.sock`);
+    take().release();
+    expect(readdirSync(folder)).toEqual([]);
+  });
+});
