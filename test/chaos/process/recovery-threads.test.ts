@@ -28,7 +28,14 @@ afterEach(async () => {
 
 /** Loaded by each thread of the broker: what becomes of those that recover. */
 const DEATHS = `
-const { isMainThread } = require('node:worker_threads');
+const threads = require('node:worker_threads');
+const { isMainThread, Worker } = threads;
+// The broker's threads do not inherit preloaded scripts.
+threads.Worker = class extends Worker {
+  constructor(file, options) {
+    super(file, options.eval ? options : { ...options, execArgv: ['--require', __filename] });
+  }
+};
 const fs = require('node:fs');
 const [deed, after] = (process.env.THREAD_DEATH ?? '').split(' ');
 if (!isMainThread && deed) {
