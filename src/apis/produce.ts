@@ -29,11 +29,16 @@ import type { MetadataView } from './metadata-view.ts';
 import type { RejectedBatch } from './produce-events.ts';
 import type { ProduceVerification } from './produce-verification.ts';
 import { RejectedFirstBatches } from './rejected-first-batches.ts';
-import { rejectAllIfOneIsTooLarge, rewindsWholeRequest } from './whole-request-rewind.ts';
+import {
+  type Admit,
+  rejectAllIfOneIsTooLarge,
+  rejectWithoutRoom,
+  rewindsWholeRequest,
+} from './whole-request-rewind.ts';
 
 export interface ProduceServices {
-  /** Why the broker has no room for records now; null or absent if it has. */
-  readonly produceRefusal?: () => string | null;
+  /** Absent where there is always room. */
+  readonly admit?: Admit;
   /** Called for each batch that is not acknowledged, for the log. */
   readonly onBatchRejected?: (batch: RejectedBatch, context: RequestContext) => void;
   readonly partitions: Pick<HostedPartitions, 'append'>;
@@ -136,12 +141,7 @@ function append(
   const { connection } = context;
   const rewinds = rewindsWholeRequest(context.apiVersion);
   const screened = rewinds ? rejectAllIfOneIsTooLarge(verified) : firstBatches.screen(connection, verified);
-  // Decided once for the whole request: see `rewindsWholeRequest`.
-  const message = services.produceRefusal?.() ?? null;
-  const entries: readonly AppendEntry[] =
-    message === null
-      ? screened
-      : screened.map((entry) => ({ ...entry, rejection: { error: 'KAFKA_STORAGE_ERROR', message } }));
+  const entries = services.admit === undefined ? screened : rejectWithoutRoom(screened, services.admit, rewinds);
   const appendSome = (some: Iterable<AppendEntry>): Appended =>
     services.partitions.append({
       acks: request.acks,

@@ -29,6 +29,24 @@ export function rejectAllIfOneIsTooLarge(entries: readonly AppendEntry[]): reado
   return entries.map((entry) => ({ ...entry, rejection: TOO_LARGE }));
 }
 
+/** Returns the reason for each batch for which the broker has no room, or null if it has room for all. */
+export type Admit = (entries: readonly AppendEntry[], isIdempotent: boolean) => readonly (string | null)[] | null;
+
+/** Returns the entries, with a rejection on those for which there is no room; on all of them if the client may rewind. */
+export function rejectWithoutRoom(
+  entries: readonly AppendEntry[],
+  admit: Admit,
+  rewinds: boolean,
+): readonly AppendEntry[] {
+  const reasons = admit(entries, isIdempotentBatch(entries[0]?.records ?? null));
+  if (reasons === null) return entries;
+  const shared = rewinds ? (reasons.find((reason) => reason !== null) ?? null) : null;
+  return entries.map((entry, index) => {
+    const message = reasons[index] ?? shared;
+    return message === null ? entry : { ...entry, rejection: { error: 'KAFKA_STORAGE_ERROR', message } };
+  });
+}
+
 /** gzip, the only codec that kafkajs ships, ends with the decompressed size. Validation enforces the limit if that size is false. */
 function announcesTooLargeSize({ records }: AppendEntry): boolean {
   if (!isIdempotentBatch(records) || batch.compressionType(batch.attributes(records, 0)) !== 'gzip') return false;

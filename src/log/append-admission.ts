@@ -1,5 +1,5 @@
 /**
- * Rejects the batches of idempotent producers before they are appended to a log whose disk is nearly full.
+ * Rejects the requests of idempotent producers before anything is appended to a log whose disk is nearly full.
  *
  * A batch that is appended and then finds the disk full fails with KAFKA_STORAGE_ERROR, yet is written when space returns. kafkajs
  * reuses the sequence of a failed batch, so its next batch would be acknowledged as a duplicate and lost. These producers are
@@ -14,8 +14,14 @@ import { copyReserve } from './disk-room.ts';
 const ADMISSION_LEAVES = 3 / 4;
 /** Other programs fill the disk too, so a measurement expires by time. */
 const MEASUREMENT_MS = 100;
-/** For this long, smaller batches are rejected with one that did not fit, so that a retried request fails as a whole. */
-const REJECTION_MS = 10_000;
+/** Small requests may fit while large ones do not, which must not flood the log. */
+const RECOVERED_MS = 1000;
+
+export interface IncomingBatch {
+  readonly topic: string;
+  readonly partition: number;
+  readonly records: Buffer | null;
+}
 
 export interface AppendAdmissionOptions {
   readonly path: string;
@@ -32,33 +38,33 @@ export class AppendAdmission {
   #measuredMs = Number.NEGATIVE_INFINITY;
   #freeBytes = 0;
   #admissibleBytes = 0;
-  /** The batch that did not fit; null while batches are admitted. */
-  #rejected: { readonly bytes: number; readonly atMs: number } | null = null;
+  /** The time of the last rejection; null once the recovery has been logged. */
+  #rejectedMs: number | null = null;
 
   constructor(options: AppendAdmissionOptions) {
     this.#options = options;
   }
 
-  /** Counts a batch against the free space and returns null, or returns the reason why it must not be appended. */
+  /** Counts a request against the free space and returns null, or returns the reason why it must not be appended. */
   admit(bytes: number): string | null {
     const { clock, logger, path } = this.#options;
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#measuredMs >= MEASUREMENT_MS) this.#measure(nowMs);
-    const earlier = this.#rejected;
-    const earlierBytes = earlier !== null && nowMs - earlier.atMs < REJECTION_MS ? earlier.bytes : 0;
-    if (Math.max(bytes, earlierBytes) <= this.#admissibleBytes) {
-      if (earlier !== null) logger.info('the disk has free space again: producers are accepted', { directory: path });
-      this.#rejected = null;
+    if (bytes <= this.#admissibleBytes) {
+      if (this.#rejectedMs !== null && nowMs - this.#rejectedMs >= RECOVERED_MS) {
+        logger.info('the disk has free space again: producers are accepted', { directory: path });
+        this.#rejectedMs = null;
+      }
       this.#admissibleBytes -= bytes;
       return null;
     }
-    if (earlier === null) {
+    if (this.#rejectedMs === null) {
       logger.error('the disk is full: producers are rejected until space is freed', {
         directory: path,
         freeBytes: this.#freeBytes,
       });
     }
-    if (bytes >= earlierBytes) this.#rejected = { bytes, atMs: nowMs };
+    this.#rejectedMs = nowMs;
     return `ENOSPC: only ${this.#freeBytes} bytes are left on the disk`;
   }
 

@@ -13,6 +13,7 @@ import { assert } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Steps } from '../base/steps.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../base/uuid.ts';
+import type { IncomingBatch } from './append-admission.ts';
 import type { CleanerOptions, CleanerSettings } from './log-cleaner.ts';
 import type { LogConfig } from './log-config.ts';
 import {
@@ -382,9 +383,28 @@ export class LogDirectories {
     for (const directory of this.#directories) directory.checkMemoryRetention(log);
   }
 
-  /** Why an ephemeral broker refuses producers now; null while it does not. */
-  produceRefusal(): string | null {
-    return this.#options.memoryLimit?.refusal() ?? null;
+  /**
+   * Decides once for a Produce request, before anything is appended, whether there is room for it. Returns the reason for each
+   * batch that is refused, or null if none is. Free disk space is checked only for idempotent producers.
+   */
+  admit(batches: readonly IncomingBatch[], isIdempotent: boolean): (string | null)[] | null {
+    const { memoryLimit } = this.#options;
+    if (memoryLimit === undefined && !isIdempotent) return null;
+    const [only] = this.#directories;
+    if (memoryLimit !== undefined || (only !== undefined && this.#directories.length === 1)) {
+      const reason = memoryLimit === undefined ? only!.admit(batches) : memoryLimit.refusal();
+      return reason === null ? null : batches.map(() => reason);
+    }
+    const holders = batches.map(({ topic, partition }) => this.#holder(topic, partition));
+    const reasons = new Map(
+      [...new Set(holders)].map((holder) => [
+        holder,
+        holder?.admit(batches.filter((_, index) => holders[index] === holder)) ?? null,
+      ]),
+    );
+    return [...reasons.values()].every((reason) => reason === null)
+      ? null
+      : holders.map((holder) => reasons.get(holder) ?? null);
   }
 
   /** Each directory has a cleaner; the buffer for keys is shared out among them. */

@@ -19,7 +19,7 @@ import type { Random } from '../base/random.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { type FileLock, type FileSystem, isRefusal, lockRefusalMessage, type VolumeSize } from '../io/file-system.ts';
 import { makeDirectoryDurable } from '../io/make-directory.ts';
-import { AppendAdmission } from './append-admission.ts';
+import { AppendAdmission, type IncomingBatch } from './append-admission.ts';
 import { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import {
   readCleanShutdownMarker,
@@ -132,6 +132,9 @@ export class LogDirectory {
   /** Folders of logs that were made, and how many of them are known to be on disk. */
   #foldersMade = 0;
   #foldersSynced = 0;
+  readonly #admission: AppendAdmission;
+  /** Logs whose writes wait for free space, with the reason, by `topic-partition`. */
+  readonly #heldLogs = new Map<string, string>();
   readonly #checkpoints: DirectoryCheckpoints;
   readonly #pendingRemovals: PendingRemovals;
   /** From the start of `loadLogs` on. */
@@ -159,6 +162,13 @@ export class LogDirectory {
     });
     this.#pendingRemovals = new PendingRemovals({ ...options, skipsDelay: options.memoryLimit !== undefined });
     const writes = new SegmentWrites(options);
+    this.#admission = new AppendAdmission({
+      path: options.path,
+      volumeSize: () => this.volumeSize(),
+      bytesInFlight: () => writes.bytesUnderWay,
+      clock: options.clock,
+      logger: options.logger,
+    });
     this.#environment = {
       fileSystem,
       clock: options.clock,
@@ -173,16 +183,8 @@ export class LogDirectory {
       endOfTurn: options.endOfTurn ?? microtask,
       producerIdExpirationMs: options.producerIdExpirationMs,
       storageFailed: (error) => this.#goOffline(error),
-      admission: new AppendAdmission({
-        path: options.path,
-        volumeSize: () => this.volumeSize(),
-        bytesInFlight: () => writes.bytesUnderWay,
-        clock: options.clock,
-        logger: options.logger,
-      }),
       takeRoom: (bytes, log) => {
         this.checkMemoryRetention(log);
-        options.memoryLimit?.checkWrite(log.topic);
         this.#room.take(bytes, writes.bytesUnderWay);
       },
       writesHeld: (log, error) => this.#writesHeld(log, error),
@@ -406,6 +408,17 @@ export class LogDirectory {
     }
   }
 
+  /** Counts the batches of one request against the free space, or returns why none of them may be appended. */
+  admit(batches: readonly IncomingBatch[]): string | null {
+    let bytes = 0;
+    for (const { topic, partition, records } of batches) {
+      bytes += records?.length ?? 0;
+      const held = this.#heldLogs.size === 0 ? undefined : this.#heldLogs.get(partitionDirectoryName(topic, partition));
+      if (held !== undefined) return held;
+    }
+    return this.#admission.admit(bytes);
+  }
+
   /** Logs of either kind, by which a new one's directory is chosen. */
   get logCount(): number {
     return this.#logs.size + this.#futureLogs.size;
@@ -496,6 +509,7 @@ export class LogDirectory {
     const log = this.#logs.get(name);
     if (log === undefined) return undefined;
     this.#logs.delete(name);
+    this.#heldLogs.delete(name);
     this.#releasedLogs.set(name, log);
     this.#cleaner?.logDeleted(name);
     return log;
@@ -574,7 +588,9 @@ export class LogDirectory {
     const isOurs = (log: PartitionLog) => !log.config.cleanupPolicy.compact;
     this.#retention = new RetentionRounds({ ...options, timer, logger, isOurs, logs: () => this.#logs.values() });
     this.#retention.start();
-    if (this.#options.memoryLimit !== undefined) this.#memoryRetention = new MemoryRetention({ ...options, timer });
+    const { memoryLimit } = this.#options;
+    if (memoryLimit === undefined) return;
+    this.#memoryRetention = new MemoryRetention({ ...options, timer, isTight: () => memoryLimit.isTight });
   }
 
   /** Has an ephemeral broker free what the log no longer keeps. */
@@ -623,6 +639,7 @@ export class LogDirectory {
     const { topic, partition } = topicPartition;
     const name = partitionDirectoryName(topic, partition);
     if (error === null) {
+      this.#heldLogs.delete(name);
       this.#options.logger.info('writes resumed', { log: name });
       return;
     }
@@ -631,7 +648,9 @@ export class LogDirectory {
       reason: error.message,
     });
     const log = this.#logs.get(name);
-    if (log !== undefined) this.#options.onWritesHeld?.(log);
+    if (log === undefined) return;
+    this.#heldLogs.set(name, error.message);
+    this.#options.onWritesHeld?.(log);
   }
 
   #goOffline(cause: unknown): StorageError {

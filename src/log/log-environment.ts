@@ -3,7 +3,6 @@ import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import type { FileSystem } from '../io/file-system.ts';
-import type { AppendAdmission } from './append-admission.ts';
 import type { TailBudget } from './log-tail.ts';
 import type { TopicPartition } from './log-types.ts';
 import type { OpenFiles } from './open-files.ts';
@@ -28,8 +27,6 @@ export interface LogEnvironment {
   readonly producerIdExpirationMs: () => number;
   /** The disk failed. The directory goes offline and stops all its logs, the caller included. */
   storageFailed(error: StorageError): void;
-  /** Decides whether the disk has space for an idempotent producer's batch. Measuring may take the directory offline. */
-  readonly admission: AppendAdmission;
   /** Before that many bytes of records are written. Throws as a full disk does: what is left is for the broker's own files. */
   takeRoom(bytes: number, log: TopicPartition): void;
   /** The log's writes wait for room on the disk, or go on again (null). */

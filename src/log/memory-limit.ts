@@ -1,17 +1,13 @@
 /**
  * The limit on what an ephemeral broker stores.
  *
- * At the limit, whole Produce requests are refused before anything is appended. What followers replicate may go a little
- * further, and then waits as it does on a full disk. The metadata log and the coordinators' topics are never refused, so
- * that groups can still consume and topics can be deleted.
+ * At the limit, whole Produce requests are refused before anything is appended. Nothing else is: a request that was admitted
+ * is stored whole, followers copy what their leaders admitted, and the metadata log and the coordinators' topics go on, so
+ * that groups can still consume and records can be deleted.
  */
 import type { Logger } from '../base/logger.ts';
-import { isInternalTopic } from '../base/topic-name.ts';
 
 const MIB = 1024 * 1024;
-/** For requests that were admitted just below the limit. */
-const OVERSHOOT_BYTES_MIN = 8 * MIB;
-const OVERSHOOT_PART = 1 / 8;
 
 export interface MemoryLimitOptions {
   readonly limitBytes: number;
@@ -44,11 +40,8 @@ export class MemoryLimit {
     return isReached ? this.#message : null;
   }
 
-  /** Called before records are written. Throws as a full disk does. */
-  checkWrite(topic: string): void {
-    const { limitBytes, usedBytes } = this.#options;
-    const overshootBytes = Math.max(OVERSHOOT_BYTES_MIN, limitBytes * OVERSHOOT_PART);
-    if (usedBytes() < limitBytes + overshootBytes || isInternalTopic(topic)) return;
-    throw Object.assign(new Error(this.#message), { code: 'ENOSPC' });
+  /** More than half of the limit is used. */
+  get isTight(): boolean {
+    return this.#options.usedBytes() > this.#options.limitBytes / 2;
   }
 }

@@ -3,7 +3,7 @@
  * as a log grows, and what DeleteRecords has deleted. Time retention keeps its schedule (retention-rounds.ts).
  *
  * Memory is freed by whole segments, so segments are rolled long before `segment.bytes`. Logs that are only compacted
- * are left alone, because an earlier roll would also compact them earlier.
+ * are rolled early only when memory is tight, because that also compacts them earlier than on disk.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
@@ -19,6 +19,7 @@ const RETRY_DELAY_MS = 100;
 
 export interface MemoryRetentionOptions {
   readonly timer: Timer;
+  readonly isTight: () => boolean;
   /** Null while the log's partition is not served. */
   readonly highWatermark: (log: PartitionLog) => Offset | null;
 }
@@ -36,7 +37,7 @@ export class MemoryRetention {
 
   /** The log has grown, its start offset has advanced, or its config has changed. */
   check(log: PartitionLog, delayMs = CHECK_DELAY_MS): void {
-    if (this.#isStopped || !log.config.cleanupPolicy.delete) return;
+    if (this.#isStopped || !(log.config.cleanupPolicy.delete || this.#options.isTight())) return;
     if (log.sizeInBytes < SEGMENT_BYTES_MIN && log.logStartOffset <= log.firstSegmentBaseOffset) return;
     this.#due.add(log);
     if (this.#timer !== null && this.#delayMs <= delayMs) return;
@@ -58,9 +59,11 @@ export class MemoryRetention {
   #trim(log: PartitionLog): void {
     const highWatermark = log.offline ? null : this.#options.highWatermark(log);
     if (highWatermark === null) return;
-    const { retentionBytes } = log.config;
+    const { cleanupPolicy } = log.config;
+    const retentionBytes = cleanupPolicy.delete ? log.config.retentionBytes : -1;
     const keptBytes = retentionBytes < 0 ? Number.POSITIVE_INFINITY : retentionBytes;
-    const segmentBytes = Math.min(SEGMENT_BYTES_MAX, Math.max(SEGMENT_BYTES_MIN, keptBytes / 4));
+    const wantedBytes = cleanupPolicy.compact && this.#options.isTight() ? 0 : keptBytes / 4;
+    const segmentBytes = Math.min(SEGMENT_BYTES_MAX, Math.max(SEGMENT_BYTES_MIN, wantedBytes));
     const activeBytes = log.deletableSegments().reduce((rest, { sizeInBytes }) => rest - sizeInBytes, log.sizeInBytes);
     if (activeBytes >= segmentBytes || log.logStartOffset === log.logEndOffset) log.roll();
     let excessBytes = log.sizeInBytes - keptBytes;

@@ -182,9 +182,6 @@ export class PartitionLog {
       if (check.kind === 'earlierDuplicate') {
         return { ...this.#failed('DUPLICATE_SEQUENCE_NUMBER', null), duplicateBelow: check.endOffset };
       }
-      const reason = options.origin === 'client' ? this.#state.environment.admission.admit(bytes.length) : null;
-      if (this.offline) return this.#storageError();
-      if (reason !== null) return this.#heldBack({ message: reason });
     }
     let written: Promise<void>;
     try {
@@ -655,7 +652,7 @@ export class PartitionLog {
     this.#state.writer.folderMade();
   }
 
-  #heldBack(reason: { readonly message: string }): FailedAppend {
+  #heldBack(reason: StorageError): FailedAppend {
     return this.#failed('KAFKA_STORAGE_ERROR', `${this.#state.name} takes no appends at the moment: ${reason.message}`);
   }
 

@@ -145,7 +145,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
         options.roomForResponse(FETCH_RESPONSE_BYTES_MIN, FETCH_RESPONSE_BYTES_MAX),
       ),
     onBatchRejected: (batch, client) => reportRejectedBatch({ events, partitions: parts.partitions }, batch, client),
-    produceRefusal: () => options.logDirectories.produceRefusal(),
+    admit: (entries, isIdempotent) => options.logDirectories.admit(entries, isIdempotent),
     transactions,
     transactionsAnywhere,
     transactionSettings,

@@ -84,46 +84,22 @@ describe('a full disk', () => {
     expect(await readValues(metadata)).toEqual(['goes on']);
   });
 
-  test('keeps nothing of a rejected idempotent batch, so its sequence can be used again, as kafkajs does', async () => {
-    const disk = newDisk();
-    let freeBytes = 50e6;
-    disk.volumeSize = () => ({ totalBytes: 100e6, usableBytes: freeBytes, freeBytes });
-    const { log, time } = await open(disk);
-    const send = (value: string, baseSequence: number) =>
-      batchOf([value], { producerId: 7, producerEpoch: 0, baseSequence });
-    await append(log, send('first', 0));
-    // Another program fills the disk.
-    freeBytes = 0;
-    disk.fault = onWrites('ENOSPC');
-    time.advance(100);
-    expect(log.appendAsLeader(send('failed', 1), client)).toMatchObject({
-      ...refused,
-      message: expect.stringContaining('ENOSPC'),
-    });
-    expect(log.appendAsLeader(send('first', 0), client)).toMatchObject({ kind: 'duplicate' });
-    freeBytes = 50e6;
-    disk.fault = null;
-    time.advance(500);
-    await append(log, send('next', 1));
-    expect(await readValues(log)).toEqual(['first', 'next']);
-  });
-
-  test('counts admitted idempotent batches, and for a while rejects small ones with one that did not fit', async () => {
+  test('counts admitted requests against the free space, and admits none to a log whose writes wait', async () => {
     const disk = newDisk();
     // 750,000 of these bytes stay free.
     disk.volumeSize = () => ({ totalBytes: 100e6, usableBytes: 900_000, freeBytes: 900_000 });
-    const { log, time, held } = await open(disk);
-    const send = (size: number, baseSequence: number) =>
-      log.appendAsLeader(batchOf(['x'.repeat(size)], { producerId: 7, producerEpoch: 0, baseSequence }), client);
-    expect(send(100_000, 0)).toMatchObject({ kind: 'appended' });
-    expect(send(100_000, 1)).toMatchObject(refused);
-    expect(send(200_000, 1)).toMatchObject(refused);
-    time.advance(9_000);
-    expect(send(1, 1)).toMatchObject(refused);
-    time.advance(1_000);
-    expect(send(1, 1)).toMatchObject({ kind: 'appended' });
-    await log.flush();
-    expect(held).toEqual([]);
+    const { directory, log, time } = await open(disk);
+    const admit = (size: number) => directory.admit([{ ...log.topicPartition, records: Buffer.alloc(size) }]);
+    expect([admit(100_000), admit(100_000), admit(1)]).toEqual([null, expect.stringContaining('ENOSPC'), null]);
+    await append(log, batchOf(['before']));
+    disk.fault = onWrites('ENOSPC');
+    log.appendAsLeader(batchOf(['waits']), client);
+    await allSettled();
+    expect(admit(1)).toContain('ENOSPC');
+    disk.fault = null;
+    time.advance(1000);
+    await allSettled();
+    expect(admit(1)).toBeNull();
   });
 
   test('does not hold who asks for a time', async () => {

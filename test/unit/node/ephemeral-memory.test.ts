@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { errorName } from '../../../src/wire/errors.ts';
+import { buildBatch } from '../../../src/wire/records/records.ts';
 import { createTopic, produceTo, type StartedNode, startNode, stopNodes, until } from '../../support/jbod-node.ts';
 import { batchOf } from '../../support/logs.ts';
 
@@ -103,4 +104,16 @@ test('a deleted file in memory can be read until it is closed, and is freed then
   expect(read.equals(content)).toBe(true);
   file.close();
   expect(memory.usedBytes).toBe(0);
+});
+
+test('a compacted topic is compacted before it fills an ephemeral broker for good', async () => {
+  const settings = {
+    'ottla.ephemeral.max.bytes': String(8 * MIB),
+    'log.cleaner.backoff.ms': '20',
+    'log.cleaner.dedupe.buffer.size': String(2 * MIB),
+  };
+  const { node } = await start({ 'cleanup.policy': 'compact' }, settings);
+  const update = () =>
+    buildBatch({ nowMs: Date.now(), records: [{ key: Buffer.from('k'), value: Buffer.alloc(MIB / 4) }] });
+  for (let count = 0; count < 64; count++) await until(async () => (await produceTo(node, 0, update())) === count);
 });
