@@ -13,7 +13,7 @@ const options = { cwd: folder.path, timeoutMs: 120_000 };
 const write = (name: string, text: string): void => writeFileSync(join(folder.path, name), text);
 
 test.concurrent("brokers work after vi.useFakeTimers() in Vitest's setupFiles", async () => {
-  // What Vitest replaces by default, and queueMicrotask, which Jest replaces too.
+  // What Vitest replaces by default, and queueMicrotask, which it replaces on request.
   const toFake =
     'setTimeout clearTimeout setInterval clearInterval setImmediate clearImmediate Date hrtime performance';
   write('setup.mjs', `vi.useFakeTimers({ now: 0, toFake: '${toFake} queueMicrotask'.split(' ') });`);
