@@ -59,7 +59,7 @@ export type CommandLine =
   | { readonly kind: 'exit'; readonly code: number };
 
 interface StartFlags {
-  override: Map<string, string>;
+  override?: Map<string, string>;
   port?: number;
   host?: string;
   advertise?: Endpoint;
@@ -68,7 +68,7 @@ interface StartFlags {
   metricsPort?: number;
   ephemeral?: boolean;
   format: boolean;
-  topic: TopicSpec[];
+  topic?: TopicSpec[];
   brokers: number;
 }
 
@@ -114,7 +114,7 @@ export function parseCommandLine(
     .command('start', { isDefault: true })
     .description('start a broker (the default)')
     .argument('[server.properties]', "a file with Kafka's settings")
-    .option('--override <name=value>', 'a setting; repeatable', collectOverride, new Map<string, string>())
+    .option('--override <name=value>', "one of Kafka's settings; repeatable", collectOverride)
     .option('--port <port>', 'port to listen on; 0 takes any free one (default 9092)', parsePort)
     .option('--host <address>', 'address to listen on (default: both loopbacks)')
     .option(
@@ -132,18 +132,13 @@ export function parseCommandLine(
     )
     .addOption(new Option('--ephemeral', 'keep everything in memory, leave nothing behind').conflicts('dataDir'))
     .option('--no-format', 'refuse to start on a directory that is not formatted')
-    .option(
-      '--topic <name:partitions[:rf[:k=v,…]]>',
-      'a topic to create unless it exists; repeatable',
-      collectTopic,
-      [],
-    )
+    .option('--topic <name:partitions[:rf[:k=v,…]]>', 'a topic to create unless it exists; repeatable', collectTopic)
     .action((propertiesFile: string | undefined, flags: StartFlags) => {
       if (propertiesFile !== undefined && args[0] !== 'start') refuseSlip(propertiesFile);
       command = {
         kind: 'start',
         propertiesFile: propertiesFile ?? null,
-        overrides: flags.override,
+        overrides: flags.override ?? new Map(),
         port: flags.port ?? null,
         host: flags.host ?? null,
         advertise: flags.advertise ?? null,
@@ -152,7 +147,7 @@ export function parseCommandLine(
         metricsPort: flags.metricsPort ?? null,
         ephemeral: flags.ephemeral ?? false,
         format: flags.format,
-        topics: flags.topic,
+        topics: flags.topic ?? [],
         brokers: flags.brokers,
       };
     });
@@ -281,13 +276,13 @@ function refuseBothControllerOptions(formatCommand: Command): void {
   }
 }
 
-function collectOverride(text: string, overrides: Map<string, string>): Map<string, string> {
+function collectOverride(text: string, overrides = new Map<string, string>()): Map<string, string> {
   const equals = text.indexOf('=');
   if (equals <= 0) throw new InvalidArgumentError('It must be of the form name=value.');
   return overrides.set(text.slice(0, equals).trim(), text.slice(equals + 1).trim());
 }
 
-function collectTopic(text: string, topics: TopicSpec[]): TopicSpec[] {
+function collectTopic(text: string, topics: TopicSpec[] = []): TopicSpec[] {
   try {
     return [...topics, parseTopicSpec(text)];
   } catch (error) {

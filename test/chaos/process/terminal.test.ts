@@ -200,6 +200,22 @@ describe('the first start', () => {
     await start();
   });
 
+  test('of one voter among several keeps its data, because the others may count on its vote', async () => {
+    const port = await freePortRow(3);
+    writeFileSync(
+      join(project, 'voter.properties'),
+      `process.roles=broker,controller\nnode.id=1\nlisteners=PLAINTEXT://127.0.0.1:${port},C://127.0.0.1:${port + 1}\n` +
+        `controller.listener.names=C\ncontroller.quorum.voters=1@127.0.0.1:${port + 1},2@127.0.0.1:${port + 2}\n` +
+        'log.dirs=data\ninitial.broker.registration.timeout.ms=100\n',
+    );
+    // Without a cluster id it is refused before it has voted.
+    expect((await ottla(['voter.properties'])).stderr).toContain('one of several');
+    expect(readdirSync(project)).toEqual(['voter.properties']);
+    env['CLUSTER_ID'] = 'AAAAAAAAQ4CAAAAAAAAAAg';
+    expect(await ottla(['voter.properties'])).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('100 ms') });
+    expect(existsSync(join(project, 'data', 'meta.properties'))).toBe(true);
+  });
+
   test('is not attempted with options that npm swallowed', async () => {
     symlinkSync(ottlaMainPath(), join(project, 'main.cjs'));
     // The script's own port keeps a broker that starts by mistake away from the default one.
