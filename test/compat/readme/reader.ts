@@ -1,0 +1,125 @@
+// Follows the steps of a page as a reader would. Commands run in bash, a `cd` lasts, and a broker keeps running in its own terminal
+// until the page mentions Ctrl-C. The only change to the text is that ports 9092 to 9095 become free ports.
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, vi } from 'vitest';
+import type { Step } from '../../support/page-steps.ts';
+import {
+  freePortRow,
+  type RunningProcess,
+  runOrThrow,
+  startProcess,
+  waitUntilServing,
+} from '../../support/processes.ts';
+
+const DEFAULT_PORT = 9092;
+const PORTS = /\b909[2-5]\b/g;
+const TIMEOUT_MS = 280_000;
+/** The first leader of a partition is random. An example that fails for one leader in three passes this many runs in under 1 % of cases. */
+const RUNS_WITH_RANDOM_LEADER = 12;
+
+export class Reader {
+  directory: string;
+  /** The standard output of each command that has ended, by its text on the page. */
+  readonly outputs = new Map<string, string>();
+  readonly #scratchPath: string;
+  readonly #env: NodeJS.ProcessEnv;
+  readonly #brokers: { readonly process: RunningProcess; readonly isOttla: boolean }[] = [];
+  #firstPort = 0;
+
+  constructor(options: { directory: string; scratchPath: string; env: NodeJS.ProcessEnv }) {
+    this.directory = options.directory;
+    this.#scratchPath = options.scratchPath;
+    this.#env = options.env;
+  }
+
+  async follow(steps: readonly Step[]): Promise<void> {
+    this.#firstPort = await freePortRow(4);
+    try {
+      for (const step of steps) {
+        if (step.kind === 'command') await this.#command(step.text);
+        else if (step.kind === 'program') await this.#program(step.text);
+        else if (step.kind === 'file') writeFileSync(join(this.directory, step.name), this.#withFreePorts(step.text));
+        else await this.#interrupt();
+      }
+    } finally {
+      for (const broker of this.#brokers.splice(0)) await signalGroup(broker.process, 'SIGKILL');
+    }
+  }
+
+  #withFreePorts(text: string): string {
+    return text.replace(PORTS, (port) => String(this.#firstPort + Number(port) - DEFAULT_PORT));
+  }
+
+  async #command(text: string): Promise<void> {
+    const command = this.#withFreePorts(text);
+    if (/^npm start\b/.test(command)) return this.#startOttla(command);
+    if (/^kafka-server-start\.sh /.test(command)) return this.#startApacheKafka(command);
+    if (/\bnpm (run )?start\b|(^|npx |[;&|] )ottla\b/.test(command)) {
+      throw new Error(`Cannot give a free port to "${text}".`);
+    }
+    const directoryFile = join(this.#scratchPath, 'directory');
+    // `set -e` would ignore a failure in the middle of `a && b`.
+    const script = `set -o pipefail\n${command}\nstatus=$?\npwd > "$0"\nexit $status`;
+    this.outputs.set(text, await this.#run('bash', ['-c', script, directoryFile]));
+    this.directory = readFileSync(directoryFile, 'utf8').trim();
+  }
+
+  async #program(text: string): Promise<void> {
+    if (!/\bport: /.test(text)) throw new Error(`Cannot give a free port to this example:\n${text}`);
+    writeFileSync(join(this.directory, 'example.mjs'), this.#withFreePorts(text));
+    const runs = text.includes('leaderOf') ? RUNS_WITH_RANDOM_LEADER : 1;
+    for (let count = 0; count < runs; count++) await this.#run(process.execPath, ['example.mjs']);
+  }
+
+  #run(command: string, args: readonly string[]): Promise<string> {
+    return runOrThrow(command, args, { cwd: this.directory, env: this.#env, timeoutMs: TIMEOUT_MS });
+  }
+
+  #openTerminal(command: string, isOttla: boolean): RunningProcess {
+    const options = { cwd: this.directory, env: this.#env, ownSession: true };
+    const running = startProcess('bash', ['-c', `exec ${command}`], options);
+    this.#brokers.push({ process: running, isOttla });
+    return running;
+  }
+
+  async #startOttla(command: string): Promise<void> {
+    const namesPort = /\.properties\b|--port\b/.test(command);
+    const portFlag = `${command.includes(' -- ') ? '' : ' --'} --port ${this.#firstPort}`;
+    const broker = this.#openTerminal(namesPort ? command : command + portFlag, true);
+    const ready = command.includes('--brokers') ? '"the cluster serves"' : '"serving"';
+    let hasEnded = false;
+    void broker.exited.then(() => {
+      hasEnded = true;
+    });
+    await vi.waitUntil(() => hasEnded || broker.output().includes(ready), { timeout: TIMEOUT_MS });
+    if (hasEnded) throw new Error(`${command} ended before it served:\n${broker.output()}`);
+  }
+
+  async #startApacheKafka(command: string): Promise<void> {
+    const properties = readFileSync(join(this.directory, command.split(' ')[1]!), 'utf8');
+    const port = Number(/^listeners=PLAINTEXT:\/\/localhost:(\d+)/m.exec(properties)?.[1]);
+    await waitUntilServing(this.#openTerminal(command, false), { host: '127.0.0.1', port }, TIMEOUT_MS);
+  }
+
+  /** Presses Ctrl-C in the terminal of the broker that was started first. */
+  async #interrupt(): Promise<void> {
+    const broker = this.#brokers.shift();
+    if (broker === undefined) throw new Error('The page mentions Ctrl-C, but no broker is running.');
+    const { child, output } = broker.process;
+    expect(child.exitCode ?? child.signalCode, `the broker ended by itself:\n${output()}`).toBeNull();
+    const exitCode = await signalGroup(broker.process, 'SIGINT');
+    if (broker.isOttla) expect(exitCode, output()).toBe(0);
+  }
+}
+
+/** A terminal signals the whole process group, which here includes npm and the brokers of a cluster. */
+function signalGroup(running: RunningProcess, signal: NodeJS.Signals): Promise<number | null> {
+  try {
+    process.kill(-running.pid, signal);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+  }
+  return running.exited;
+}

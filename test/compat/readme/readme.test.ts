@@ -1,0 +1,78 @@
+// Runs every command and example of the README in order, in a copy of the repository, and then those of the pages that continue from it.
+// The copy keeps only two test files, so that the README's `npm test` does not repeat the whole suite.
+
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { stepsOf } from '../../support/page-steps.ts';
+import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+import { prepareJava, prepareKcat, suiteTitle } from '../../support/toolchain.ts';
+import { Reader } from './reader.ts';
+
+const KEPT_TESTS = ['test/unit/docs.test.ts', 'test/unit/log/transaction-index.test.ts'];
+/** What npm and Vitest set for this run, and what would configure the brokers. */
+const NOT_INHERITED = /^(npm_(package|lifecycle)_|npm_config_local_prefix$|INIT_CWD$|VITEST|NODE_ENV$|OTTLA_|KAFKA_)/;
+
+const kcat = await prepareKcat();
+const java = await prepareJava();
+
+describe.skipIf(kcat.kind === 'missing')(suiteTitle('the documented commands', kcat), { timeout: 900_000 }, () => {
+  let folder: ReturnType<typeof temporaryFolder>;
+  let reader: Reader;
+
+  async function follow(page: string, directory: string): Promise<void> {
+    reader.directory = join(folder.path, directory);
+    await reader.follow(stepsOf(readFileSync(join(repositoryPath, page), 'utf8')));
+  }
+
+  const outputOf = (command: RegExp) => [...reader.outputs].findLast(([text]) => command.test(text))?.[1];
+
+  beforeAll(async () => {
+    folder = temporaryFolder('readme');
+    const files = await runOrThrow('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard']);
+    for (const path of files.split('\0')) {
+      if (path === '' || !existsSync(join(repositoryPath, path))) continue;
+      if (path.endsWith('.test.ts') && !KEPT_TESTS.includes(path)) continue;
+      cpSync(join(repositoryPath, path), join(folder.path, 'ottla', path));
+    }
+    // Apache Kafka's scripts: the tests' wrappers, and one more for the server.
+    const bin = join(folder.path, 'bin');
+    mkdirSync(bin);
+    writeFileSync(
+      join(bin, 'kafka-server-start.sh'),
+      '#!/bin/sh\nexec kafka-run-class.sh -Xmx512m kafka.Kafka "$@"\n',
+      {
+        mode: 0o755,
+      },
+    );
+    const env = {
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !NOT_INHERITED.test(name))),
+      PATH: [bin, join(repositoryPath, 'test/compat/java/bin'), process.env['PATH']].join(delimiter),
+      OTTLA_KAFKA_CLASSPATH: java.kind === 'ready' ? java.tools.classPath : '',
+      npm_config_prefer_offline: 'true',
+      npm_config_audit: 'false',
+    };
+    reader = new Reader({ directory: folder.path, scratchPath: folder.path, env });
+  });
+
+  afterAll(() => folder.remove());
+
+  test('README.md', async () => {
+    await follow('README.md', 'ottla');
+    expect(outputOf(/^kcat .* -C/)).toBe('hello\n');
+    expect(outputOf(/^npm test$/)).toMatch(/^[1-9]\d* passed, 0 failed$/m);
+  });
+
+  test('docs/cluster.md', async () => {
+    await follow('docs/cluster.md', 'ottla');
+    expect(outputOf(/^kcat .* -L/)).toContain('topic "orders" with 6 partitions');
+  });
+
+  test('docs/embedding.md', () => follow('docs/embedding.md', 'my-app'));
+
+  test.skipIf(java.kind === 'missing')(suiteTitle('docs/migrating.md', java), async () => {
+    await follow('docs/migrating.md', 'ottla');
+    // The record that the README produced has moved to Apache Kafka.
+    expect(outputOf(/^kafka-get-offsets/)).toContain('greetings:0:1\n');
+  });
+});

@@ -1,0 +1,40 @@
+// Turns a Markdown page into the steps that a reader would take. A code block that cannot be turned into a step is an error.
+
+export type Step =
+  /** One line of an `sh` block, with its continuation lines. */
+  | { readonly kind: 'command'; readonly text: string }
+  /** A `js` block, which must be a complete ES module. */
+  | { readonly kind: 'program'; readonly text: string }
+  /** A `properties` block, after a sentence that ends with "as `name`:". */
+  | { readonly kind: 'file'; readonly name: string; readonly text: string }
+  /** The prose mentions Ctrl-C. */
+  | { readonly kind: 'interrupt' };
+
+const FENCED_BLOCK = /^```(.*)\n([\s\S]*?)^```$/gm;
+/** An indented block, a fence of tildes, a fence in a list or a quote, an unclosed fence, or HTML. */
+const OTHER_CODE = /\n\n( {4}|\t).*|^[ >]*(```|~~~).*|<pre\b.*/m;
+
+export function stepsOf(markdown: string): Step[] {
+  const steps: Step[] = [];
+  let position = 0;
+  const readProse = (end: number): string => {
+    const prose = markdown.slice(position, end);
+    const other = OTHER_CODE.exec(prose);
+    if (other !== null) throw new Error(`Cannot run the code block at "${other[0].trim()}": use an unindented fence.`);
+    if (prose.includes('Ctrl-C')) steps.push({ kind: 'interrupt' });
+    return prose;
+  };
+  for (const block of markdown.matchAll(FENCED_BLOCK)) {
+    const [whole, language, text = ''] = block;
+    const name = /\bas\s`([\w.-]+)`:\s*$/.exec(readProse(block.index))?.[1];
+    position = block.index + whole.length;
+    if (language === 'sh') {
+      const commands = text.split(/(?<!\\)\n/).filter((line) => line.trim() !== '');
+      steps.push(...commands.map((command) => ({ kind: 'command', text: command }) as const));
+    } else if (language === 'js') steps.push({ kind: 'program', text });
+    else if (language === 'properties' && name !== undefined) steps.push({ kind: 'file', name, text });
+    else throw new Error(`Cannot run the "${language}" code block that begins with "${text.split('\n')[0]}".`);
+  }
+  readProse(markdown.length);
+  return steps;
+}

@@ -1,0 +1,36 @@
+// How a page becomes steps. test/compat/readme/ runs them.
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { stepsOf } from '../support/page-steps.ts';
+
+const block = (language: string, text: string) => `\n\n\`\`\`${language}\n${text}\n\`\`\`\n\n`;
+
+test('commands, files, programs and Ctrl-C are taken in the order of the page', () => {
+  const page = `Save it as \`a.properties\`:${block('properties', 'a=1')}${block('sh', 'one\ntwo \\\n  more')}Press Ctrl-C.${block('js', 'run();')}`;
+  expect(stepsOf(page)).toEqual([
+    { kind: 'file', name: 'a.properties', text: 'a=1\n' },
+    { kind: 'command', text: 'one' },
+    { kind: 'command', text: 'two \\\n  more' },
+    { kind: 'interrupt' },
+    { kind: 'program', text: 'run();\n' },
+  ]);
+});
+
+test.each([
+  ['an unknown language', block('python', 'pass')],
+  ['no language', block('', 'npm start')],
+  ['a file without a name', block('properties', 'a=1')],
+  ['an indented block', 'Run:\n\n    npm start\n'],
+  ['a fence in a list', '- Run:\n  ```sh\n  npm start\n  ```\n'],
+  ['a fence of tildes', '~~~sh\nnpm start\n~~~\n'],
+  ['an unclosed fence', '```sh\nnpm start\n'],
+])('%s is an error', (_, page) => {
+  expect(() => stepsOf(page)).toThrow('Cannot run');
+});
+
+test.each(['README.md', 'docs/cluster.md', 'docs/embedding.md', 'docs/migrating.md'])(
+  'every code block of %s can be run',
+  (page) => {
+    expect(stepsOf(readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8'))).not.toEqual([]);
+  },
+);
