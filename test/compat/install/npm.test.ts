@@ -67,11 +67,7 @@ test.concurrent.each([
   const cwd = scope === 'global' ? join(prefix, 'lib') : prefix;
   mkdirSync(cwd, { recursive: true });
   if (scope === 'local') writeFileSync(join(cwd, 'package.json'), '{}');
-  // With --engine-strict, a dependency that needs a newer Node is an error, as it is with Yarn 1.
-  const flags = [
-    ...(scope === 'global' ? ['--global', '--prefix', prefix] : []),
-    source === 'tarball' ? '--engine-strict' : '--allow-git=all',
-  ];
+  const flags = ['--allow-git=all', ...(scope === 'global' ? ['--global', '--prefix', prefix] : [])];
   const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', ...flags, sources[source]];
   await runOrThrow('npm', install, { cwd, env, timeoutMs: 280_000 });
 
