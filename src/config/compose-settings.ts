@@ -38,6 +38,8 @@ export interface ComposedSettings {
   readonly profile: Profile;
   readonly clusterSize: number;
   readonly clientListenerName: string | null;
+  /** Whether `--host` was given. */
+  readonly hasHostFlag: boolean;
   readonly clusterId: string | undefined;
   readonly topics: readonly StartTopic[];
   readonly findings: ConfigFindings;
@@ -77,12 +79,14 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   const defaults = !isKraft
     ? developerSettings(clusterSize)
     : isBitnami(variables)
-      ? bitnamiSettings()
+      ? bitnamiSettings(given)
       : new Map<string, string>();
   if (image.logLevel !== null) defaults.set('ottla.log.level', image.logLevel);
   const settings = withDefaults(defaults, new Map([...given].map(([name, { text }]) => [name, text])));
   const chosen = applyListenerFlags({ given, settings, profile, findings }, sources.listenerFlags ?? {});
   // The first listener of a local cluster's member is its client listener.
   const clientListenerName = sources.clusterSize === undefined ? chosen : null;
-  return { given, settings, profile, clusterSize, clientListenerName, clusterId: image.clusterId, topics, findings };
+  const hasHostFlag = (sources.listenerFlags?.host ?? null) !== null;
+  const { clusterId } = image;
+  return { given, settings, profile, clusterSize, clientListenerName, hasHostFlag, clusterId, topics, findings };
 }

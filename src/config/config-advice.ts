@@ -2,7 +2,9 @@
 import { brokerConfigs } from './broker-configs.ts';
 import type { BrokerSettings } from './broker-settings.ts';
 import { findKey } from './config-key.ts';
+import { DIRECTORY_SETTINGS } from './directory-settings.ts';
 import { type ConfigFindings, type GivenSettings, spelledLike } from './given-settings.ts';
+import { syntaxSlip } from './setting-checks.ts';
 import { baseName, likelySetting, unknownNames } from './setting-names.ts';
 
 /** The log names the settings as they were typed. */
@@ -23,6 +25,15 @@ export function adviseOnNames(
   if (withoutGuess.length > 0) findings.warn('settings that Kafka does not know', { names: withoutGuess.map(typed) });
   if (ignored.length > 0) findings.warn('settings that have no effect in Ottla yet', { names: ignored.map(typed) });
   return { unknown, ignored };
+}
+
+/** A setting that takes any text, such as `broker.rack`, would otherwise keep quotes or a comment without a word. */
+export function adviseOnValues(given: GivenSettings, findings: ConfigFindings): void {
+  for (const [name, { text, typed }] of given) {
+    const slip = syntaxSlip(text);
+    if (slip === null || DIRECTORY_SETTINGS.includes(name) || findKey(brokerConfigs, name)?.acts !== true) continue;
+    findings.warn(`${typed} is taken literally. ${slip}`);
+  }
 }
 
 /** For a node whose configuration shows how many brokers there are. */

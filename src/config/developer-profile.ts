@@ -1,4 +1,7 @@
 /** The defaults beneath a configuration that does not describe a KRaft node itself, and those of Bitnami's image. */
+import { elementsOf } from './config-value.ts';
+import type { GivenSettings } from './given-settings.ts';
+import { formatEndpoint, splitListener } from './listeners.ts';
 
 export type Profile = 'developer' | 'kafka';
 
@@ -39,12 +42,27 @@ export function developerSettings(clusterSize: number): Map<string, string> {
 }
 
 /** The image edits Kafka's sample file, which has one replica for internal topics. Its data directory is a path in the image. */
-export function bitnamiSettings(): Map<string, string> {
-  return new Map([
+export function bitnamiSettings(given: GivenSettings): Map<string, string> {
+  const settings = new Map([
     ...[...INTERNAL_REPLICATION_FACTORS, ...INTERNAL_MIN_ISRS].map((name) => [name, '1'] as const),
     ['controller.listener.names', 'CONTROLLER'],
     ['log.dirs', DEFAULT_DATA_DIRECTORY],
   ]);
+  const list = (name: string): string[] => elementsOf(given.get(name)?.text ?? settings.get(name) ?? '');
+  const controllerName = list('controller.listener.names')[0]?.toUpperCase();
+  if (controllerName !== undefined && ['broker', 'controller'].every((role) => list('process.roles').includes(role))) {
+    // These are the image's ports, on loopback as everywhere that no address is given.
+    const controller = `${controllerName}://${DEFAULT_HOST}:${DEFAULT_PORT + 1}`;
+    settings.set('listeners', `PLAINTEXT://${DEFAULT_HOST}:${DEFAULT_PORT},${controller}`);
+  }
+  // Since 4.0, the image's own Compose file names no quorum, and means a node that is its own.
+  const own = list('listeners')
+    .map(splitListener)
+    .find((listener) => listener?.name === controllerName);
+  if (own && !given.has('controller.quorum.voters') && !given.has('initial.controllers')) {
+    settings.set('controller.quorum.bootstrap.servers', formatEndpoint({ host: DEFAULT_HOST, port: own.port }));
+  }
+  return settings;
 }
 
 /** Lays the settings over the defaults. A default never stands against a synonym that was set. */

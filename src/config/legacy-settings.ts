@@ -49,6 +49,8 @@ export function dropObsolete(given: GivenSettings, findings: ConfigFindings): vo
     const classes = setting?.text.split(',').map((text) => text.trim()) ?? [];
     const foreign = classes.filter((text) => text !== '' && (text !== JMX_REPORTER || name !== 'metric.reporters'));
     if (setting === undefined || foreign.length === 0) continue;
+    // Validation refuses an empty element, as Kafka does.
+    if (classes.includes('')) continue;
     given.delete(name);
     findings.warn(`${setting.typed} is ignored, because Ottla runs no Java classes; use --metrics-port instead`, {
       classes: foreign,

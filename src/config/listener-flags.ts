@@ -107,6 +107,14 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
       },
     );
   }
+  const isOnlyLocal = listeners.filter(isOfBroker).every((listener) => isLoopback(listener.host));
+  const isForeign = (listener: NamedEndpoint): boolean =>
+    !isLoopback(advertisedAs(listener).host) && !isEveryAddress(advertisedAs(listener).host);
+  if (isFromDeployment && advertise === null && isOnlyLocal && brokerListeners.every(isForeign)) {
+    findings.warn(
+      `clients are sent to ${advertisedAs(client).host}; if that is not this machine, add --advertise localhost:${port ?? client.port}`,
+    );
+  }
   return ((port ?? advertise) === null ? candidates[0]! : client).name;
 }
 

@@ -2,7 +2,7 @@
 import { brokerConfigs } from './broker-configs.ts';
 import { BrokerSettings } from './broker-settings.ts';
 import { type ComposedSettings, composeSettings, type NodeConfigSources } from './compose-settings.ts';
-import { adviseOnNames, adviseOnReplicas } from './config-advice.ts';
+import { adviseOnNames, adviseOnReplicas, adviseOnValues } from './config-advice.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { type ParsedValue, parseConfig, resolve } from './config-value.ts';
 import type { Profile } from './developer-profile.ts';
@@ -60,6 +60,8 @@ const PLACEHOLDERS = new Map([
 export interface BoundListener extends Listener {
   /** Empty: every address, IPv4 and IPv6. */
   readonly bindAddresses: readonly string[];
+  /** Bound instead if the host turns out not to be this machine. */
+  readonly fallbackAddress?: string | undefined;
 }
 
 export class NodeConfig extends BrokerSettings {
@@ -129,7 +131,16 @@ export class NodeConfig extends BrokerSettings {
     );
     refuseSecureListeners(this, findings);
     findings.attempt(() => this.#assertListenerSettings());
-    this.controllerListeners = this.listeners.filter((listener) => this.#isControllerListener(listener));
+    this.quorumVoters = parseVoters(this.list('controller.quorum.voters'));
+    this.quorumBootstrapServers = parseBootstrapServers(this.list('controller.quorum.bootstrap.servers'));
+    const isWholeCluster =
+      this.isController && this.quorumVoters.length <= 1 && this.quorumBootstrapServers.length <= 1;
+    // --host leaves the controller listener alone, because other brokers may dial it and it must not be exposed more widely. But a
+    // single node that is taken out of its container cannot bind the container's name, and needs that listener for nothing.
+    const fallback = composed.hasHostFlag && this.isBroker && isWholeCluster ? { fallbackAddress: '127.0.0.1' } : {};
+    this.controllerListeners = this.listeners
+      .filter((listener) => this.#isControllerListener(listener))
+      .map((listener) => ({ ...listener, ...fallback }));
     this.brokerListeners = this.listeners.filter((listener) => !this.#isControllerListener(listener));
     const advertised = this.listOrNull('advertised.listeners');
     this.advertisedListenersConfigured = advertised !== null;
@@ -148,8 +159,6 @@ export class NodeConfig extends BrokerSettings {
       return found === undefined ? [] : [found];
     });
     this.interBrokerListenerName = this.#interBrokerListenerName();
-    this.quorumVoters = parseVoters(this.list('controller.quorum.voters'));
-    this.quorumBootstrapServers = parseBootstrapServers(this.list('controller.quorum.bootstrap.servers'));
     this.logDirs = this.listOrNull('log.dirs') ?? this.list('log.dir');
     this.metadataLogDir = this.textOrNull('metadata.log.dir') ?? this.logDirs[0]!;
     this.metricsEndpoint = this.#metricsEndpoint();
@@ -161,8 +170,7 @@ export class NodeConfig extends BrokerSettings {
     this.ephemeralMaxBytes = ephemeralMaxBytes === null ? null : Number(ephemeralMaxBytes);
     this.clusterSize = clusterSize;
     checkTopology(this, findings);
-    const isWholeCluster =
-      this.isController && this.quorumVoters.length <= 1 && this.quorumBootstrapServers.length <= 1;
+    adviseOnValues(given, findings);
     if (this.isBroker && (clusterSize > 1 || isWholeCluster)) adviseOnReplicas(this, given, clusterSize, findings);
   }
 

@@ -39,7 +39,7 @@ export function checkEncoding(
   for (const name of DIRECTORY_SETTINGS) {
     const setting = given.get(name);
     if (setting?.source !== 'file' || !/\P{ASCII}/u.test(setting.text) || bytes.includes(0)) continue;
-    const other = parseProperties(bytes.toString(isUtf8(bytes) ? 'latin1' : 'utf8')).get(name);
+    const other = parseProperties(misread(bytes)).get(name);
     if (other === undefined || other === setting.text) continue;
     if (isUtf8(bytes)) {
       const escaped = setting.text.replace(
@@ -56,6 +56,11 @@ export function checkEncoding(
       );
     }
   }
+}
+
+/** Decodes the bytes in the other encoding. A byte order mark is dropped, or it would hide the setting on the first line. */
+function misread(bytes: Buffer): string {
+  return bytes.toString(isUtf8(bytes) ? 'latin1' : 'utf8').replace(/^(\xef\xbb\xbf|\ufeff)/, '');
 }
 
 /** An env file or a Compose file parses as properties, but all that it asks for, security included, would be dropped. */

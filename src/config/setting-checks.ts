@@ -24,12 +24,27 @@ export function removeInvalid(settings: Map<string, string>, findings: ConfigFin
 function checkValue(name: string, text: string): void {
   const configKey = findKey(brokerConfigs, name) ?? findKey(ottlaConfigs, name);
   if (configKey === undefined) return;
+  const slip = syntaxSlip(text);
   try {
     parseConfig(name, configKey, text);
+    checkElements(name, text);
+    // These are parsed later, together, where the error would no longer name the cause.
+    if (slip !== null && /^[a-z.]*listener(s|\.names?|\.security\.protocol\.map)$/.test(name)) {
+      throw new ConfigError(`${name} is ${text}`);
+    }
   } catch (error) {
-    if (!(error instanceof ConfigError) || !/\s#/.test(text)) throw error;
-    throw new ConfigError(`${error.message}. A comment cannot follow a value; put it on a line of its own.`);
+    if (!(error instanceof ConfigError) || slip === null) throw error;
+    throw new ConfigError(`${error.message.replace(/\.$/, '')}. ${slip}`);
   }
+}
+
+/** Returns advice if the value has syntax of a shell or of YAML, which Kafka takes as part of the value. */
+export function syntaxSlip(text: string): string | null {
+  if (/\s#/.test(text)) return 'A comment cannot follow a value; put it on a line of its own.';
+  return /^["'“‘].*["'”’]$/.test(text.trim()) ? 'Quotes are part of the value; remove them.' : null;
+}
+
+function checkElements(name: string, text: string): void {
   const elements = elementsOf(text);
   if (classValuedNames.includes(name)) for (const className of elements) assertKnownClass(name, className);
   if (name === 'controller.quorum.voters') parseVoters(elements);

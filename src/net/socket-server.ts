@@ -23,6 +23,8 @@ export interface ListenerOptions {
   readonly securityProtocol: Peer['securityProtocol'];
   /** Addresses to bind; `''` is every address (Kafka's empty host). The first one must be bindable. */
   readonly addresses: readonly string[];
+  /** Bound instead if the first address is unknown or is not one of this machine. */
+  readonly fallbackAddress?: string | undefined;
   /** 0: the system picks one, the same for all addresses. */
   readonly port: number;
 }
@@ -207,7 +209,12 @@ export class SocketServer {
         await closeAll(servers);
         // A free port on one address may be taken on the next.
         if (listener.port === 0 && servers.length > 0 && attempt < FREE_PORT_ATTEMPTS && isInUse(error)) continue;
-        throw bindError(listener, port, error);
+        const { fallbackAddress, ...rest } = listener;
+        if (fallbackAddress === undefined || !isForeignHost(error)) throw bindError(listener, port, error);
+        this.#options.logger.warn(
+          `listener ${listener.name} cannot be bound to ${listener.addresses[0]}, which is not this machine; using ${fallbackAddress} instead`,
+        );
+        return this.#bindListener({ ...rest, addresses: [fallbackAddress] }, connected);
       }
       return { name: listener.name, securityProtocol: listener.securityProtocol, addresses, port, servers };
     }
@@ -391,6 +398,13 @@ function isAddressMissing(error: unknown): boolean {
   return ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'].includes(codeOf(error));
 }
 
+/** A resolver without a name server reports EAI_AGAIN for every unknown name. */
+function isForeignHost(error: unknown): boolean {
+  return ['ENOTFOUND', 'EAI_AGAIN', 'EADDRNOTAVAIL'].includes(codeOf(error));
+}
+
+const USE_OWN_ADDRESS =
+  'If it belongs to a container or another machine, put an address of this one in listeners, or run a single node with --host 127.0.0.1.';
 const RESERVED = 'Windows keeps it for something else, see `netsh int ipv4 show excludedportrange tcp`.';
 
 function bindError(listener: ListenerOptions, port: number, error: unknown): BindError {
@@ -405,9 +419,10 @@ function bindError(listener: ListenerOptions, port: number, error: unknown): Bin
         `Cannot listen on ${where}: ${process.platform === 'win32' ? RESERVED : 'this user may not use the port.'}`,
       );
     case 'EADDRNOTAVAIL':
-      return new BindError(`Cannot listen on ${where}: this machine has no such address.`);
+      return new BindError(`Cannot listen on ${where}: this machine has no such address. ${USE_OWN_ADDRESS}`);
     case 'ENOTFOUND':
-      return new BindError(`Cannot listen on ${where}: the host name is not known.`);
+    case 'EAI_AGAIN':
+      return new BindError(`Cannot listen on ${where}: the host name is not known. ${USE_OWN_ADDRESS}`);
     default:
       return new BindError(`Cannot listen on ${where}: ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -12,7 +12,7 @@ import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
 import { type Endpoint, formatEndpoint } from '../config/listeners.ts';
 import { atomicWriteFile } from '../io/atomic-write.ts';
 import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
-import { META_PROPERTIES } from '../log/directory-files.ts';
+import { META_PROPERTIES, readMetaProperties } from '../log/directory-files.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type Voter } from '../raft/voter-set.ts';
 import { CLUSTER_FILE, warnOfForeignEntries } from './directory-contents.ts';
 import { FirstStart } from './first-start.ts';
@@ -188,9 +188,7 @@ export class ClusterDirectory {
   static async open(options: ClusterDirectoryOptions): Promise<ClusterDirectory> {
     const { fileSystem, path, brokers } = options;
     if (fileSystem.exists(`${path}/${META_PROPERTIES}`)) {
-      throw new ClusterError(
-        `${path} holds the data of a single broker. Start it without --brokers, or choose another directory for the cluster.`,
-      );
+      throw new ClusterError(whyNoCluster(fileSystem, path));
     }
     const memberPaths = nodeIdsOf(options).map((nodeId) => memberPathOf(path, nodeId));
     const firstStart = FirstStart.begin(fileSystem, [path, ...memberPaths]);
@@ -275,6 +273,16 @@ export class ClusterDirectory {
     const text = JSON.stringify(kept, null, 2);
     atomicWriteFile(this.#fileSystem, `${this.#path}/${CLUSTER_FILE}`, `${text}\n`);
   }
+}
+
+/** Advises a start without --brokers only if that can work, which it cannot with the data of ZooKeeper mode. */
+function whyNoCluster(fileSystem: FileSystem, path: string): string {
+  try {
+    readMetaProperties(fileSystem, path);
+  } catch (error) {
+    if (error instanceof Error) return error.message;
+  }
+  return `${path} holds the data of a single broker. Start it without --brokers, or choose another directory for the cluster.`;
 }
 
 function memberPathOf(path: string, nodeId: number): string {

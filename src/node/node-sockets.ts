@@ -58,10 +58,11 @@ export class NodeSockets {
       platform.clock,
     );
     const server = new SocketServer({
-      listeners: listeners.map(({ name, securityProtocol, bindAddresses, port }) => ({
+      listeners: listeners.map(({ name, securityProtocol, bindAddresses, fallbackAddress, port }) => ({
         name,
         securityProtocol,
         addresses: bindAddresses.length === 0 ? [''] : bindAddresses,
+        fallbackAddress,
         port,
       })),
       frameSizeMax: config.number('socket.request.max.bytes'),

@@ -70,6 +70,7 @@ const addresses: readonly Readonly<Record<string, string>>[] = [
     'advertised.listeners': 'PLAINTEXT://localhost:9092',
   },
   { 'advertised.listeners': 'PLAINTEXT://localhost:9092,CONTROLLER://0.0.0.0:9093' },
+  { 'advertised.listeners': 'localhost:9092' },
   { 'process.roles': 'controller', listeners: 'CONTROLLER://0.0.0.0:9093' },
 ];
 
@@ -141,6 +142,12 @@ const meant: readonly {
     apache: /begin 0, end -1/,
     ottla: /^says "Error parsing configuration property/,
     documented: 'an entry without a colon in `listener.security.protocol.map`',
+  },
+  {
+    setting: /^advertised\.listeners=localhost:/,
+    apache: /Unable to parse/,
+    ottla: /PLAINTEXT:\/\/ is missing/,
+    documented: 'a listener without `PLAINTEXT://`',
   },
 ];
 

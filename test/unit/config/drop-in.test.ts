@@ -328,3 +328,47 @@ describe('a properties file', () => {
     );
   });
 });
+
+describe('quotes and trailing comments', () => {
+  test.each([
+    'auto.create.topics.enable="false"',
+    'listeners="PLAINTEXT://localhost:9092"',
+    "controller.quorum.voters='1@localhost:9093'",
+    'listener.security.protocol.map="PLAINTEXT:PLAINTEXT"',
+    'inter.broker.listener.name=“PLAINTEXT”',
+  ])('%s is refused with the cause', (line) => {
+    expect(() => loadNodeConfig({ file: named(line) })).toThrow(/line 1: .*Quotes are part of the value/);
+  });
+
+  test('a comment after a listener is refused with the cause', () => {
+    expect(() => loadNodeConfig({ file: 'listeners=PLAINTEXT://:9092 # mine' })).toThrow(/A comment cannot follow/);
+  });
+
+  test.each(['broker.rack="a"', 'broker.rack=a # the first'])('%s keeps its value, with a warning', (file) => {
+    const config = loadNodeConfig({ file });
+    expect(config.text('broker.rack')).toBe(file.slice('broker.rack='.length));
+    expect(notesOf(config)).toContain('broker.rack is taken literally');
+  });
+});
+
+test("Bitnami's variables make a node its own quorum only if they name no other controllers", () => {
+  const node = {
+    KAFKA_CFG_NODE_ID: '0',
+    KAFKA_CFG_PROCESS_ROLES: 'controller,broker',
+    KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:7',
+  };
+  expect(fromEnvironment(node).quorumBootstrapServers).toEqual([{ host: 'localhost', port: 7 }]);
+  expect(fromEnvironment({ ...node, KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '0@a:7' }).quorumBootstrapServers).toEqual([]);
+  expect(() => fromEnvironment({ ...node, KAFKA_INITIAL_CONTROLLERS: '0@a:7:x,1@b:7:y' })).toThrow(
+    /bootstrap\.servers/,
+  );
+});
+
+test("Bitnami's variables need no listeners for a combined node", () => {
+  const config = fromEnvironment({
+    KAFKA_CFG_NODE_ID: '0',
+    KAFKA_CFG_PROCESS_ROLES: 'controller,broker',
+    KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '0@kafka:9093',
+  });
+  expect(addressesOf(config)[0]).toBe('PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093');
+});
