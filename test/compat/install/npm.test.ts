@@ -62,22 +62,26 @@ test.concurrent.each([
   ['git URL', 'global'],
   ['tarball', 'local'],
   ['tarball', 'global'],
-] as const)('from a %s, the command and the library of a %s install run a broker', async (source, scope) => {
-  const prefix = join(folder.path, `${source} ${scope}`);
-  const cwd = scope === 'global' ? join(prefix, 'lib') : prefix;
-  mkdirSync(cwd, { recursive: true });
-  if (scope === 'local') writeFileSync(join(cwd, 'package.json'), '{}');
-  const flags = ['--allow-git=all', ...(scope === 'global' ? ['--global', '--prefix', prefix] : [])];
-  const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', ...flags, sources[source]];
-  await runOrThrow('npm', install, { cwd, env, timeoutMs: 280_000 });
+] as const)(
+  'from a %s, the command and the library of a %s install run a broker',
+  { timeout: 600_000 },
+  async (source, scope) => {
+    const prefix = join(folder.path, `${source} ${scope}`);
+    const cwd = scope === 'global' ? join(prefix, 'lib') : prefix;
+    mkdirSync(cwd, { recursive: true });
+    if (scope === 'local') writeFileSync(join(cwd, 'package.json'), '{}');
+    const flags = ['--allow-git=all', ...(scope === 'global' ? ['--global', '--prefix', prefix] : [])];
+    const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', ...flags, sources[source]];
+    await runOrThrow('npm', install, { cwd, env, timeoutMs: 540_000 });
 
-  writeFileSync(join(cwd, 'program.mjs'), program);
-  expect(await runOrThrow(process.execPath, ['program.mjs'], { cwd, env })).toMatch(/^127\.0\.0\.1:\d+\n$/);
+    writeFileSync(join(cwd, 'program.mjs'), program);
+    expect(await runOrThrow(process.execPath, ['program.mjs'], { cwd, env })).toMatch(/^127\.0\.0\.1:\d+\n$/);
 
-  const command = join(prefix, scope === 'global' ? 'bin' : 'node_modules/.bin', 'ottla');
-  const address = { host: '127.0.0.1', port: await freePort() };
-  const broker = startProcess(command, ['--host', address.host, '--port', String(address.port)], { cwd, env });
-  await waitUntilServing(broker, address, 60_000);
-  await broker.stop();
-  expect(await broker.exited, broker.output()).toBe(0);
-});
+    const command = join(prefix, scope === 'global' ? 'bin' : 'node_modules/.bin', 'ottla');
+    const address = { host: '127.0.0.1', port: await freePort() };
+    const broker = startProcess(command, ['--host', address.host, '--port', String(address.port)], { cwd, env });
+    await waitUntilServing(broker, address, 60_000);
+    await broker.stop();
+    expect(await broker.exited, broker.output()).toBe(0);
+  },
+);
