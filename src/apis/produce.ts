@@ -37,6 +37,8 @@ import {
 } from './whole-request-rewind.ts';
 
 export interface ProduceServices {
+  /** See new-topic-wait.ts. */
+  readonly waitForNewTopics?: (entries: readonly AppendEntry[]) => Promise<void> | undefined;
   /** Absent where there is always room. */
   readonly admit?: Admit;
   /** Called for each batch that is not acknowledged, for the log. */
@@ -91,7 +93,11 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
         }
       }
       const verified = services.verification.verify(request.transactionalId, context.apiVersion, entries.known);
-      const before = waiting.get(connection);
+      const earlier = waiting.get(connection);
+      const topicsKnown = rewindsWholeRequest(context.apiVersion)
+        ? services.waitForNewTopics?.(entries.known)
+        : undefined;
+      const before = topicsKnown === undefined ? earlier : Promise.all([earlier, topicsKnown]);
       const answer = (appended: readonly Appended[]) => {
         const results = joined(appended);
         const told = (known: readonly EntryResult[]) => {

@@ -5,6 +5,7 @@ import type { ReplicaSelector } from '../apis/fetch.ts';
 import { configsView, createApiTable, createDispatch } from '../apis/index.ts';
 import type { LoggerLevels } from '../apis/logger-levels.ts';
 import type { MetadataView } from '../apis/metadata-view.ts';
+import { waitForNewTopics } from '../apis/new-topic-wait.ts';
 import { reportRejectedBatch } from '../apis/produce-events.ts';
 import { ProduceVerification } from '../apis/produce-verification.ts';
 import type { QuorumReplica } from '../apis/quorum-replica.ts';
@@ -145,6 +146,11 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
         options.roomForResponse(FETCH_RESPONSE_BYTES_MIN, FETCH_RESPONSE_BYTES_MAX),
       ),
     onBatchRejected: (batch, client) => reportRejectedBatch({ events, partitions: parts.partitions }, batch, client),
+    waitForNewTopics: (entries) =>
+      waitForNewTopics(
+        { partitions: parts.partitions, timer: options.timer, hasPeers: () => image().brokers.size > 1 },
+        entries,
+      ),
     admit: (entries, isIdempotent) => options.logDirectories.admit(entries, isIdempotent),
     transactions,
     transactionsAnywhere,

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { waitForNewTopics } from '../../../src/apis/new-topic-wait.ts';
 import { type ProduceServices, produceHandler } from '../../../src/apis/produce.ts';
 import type { Turns } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { type ProduceRequest, produceResponse } from '../../../src/wire/schema/produce.ts';
-import { batchOf } from '../../support/logs.ts';
+import { batchOf, VirtualTime } from '../../support/logs.ts';
 import { neverSpent, OneStepTurns } from '../../support/turns.ts';
 import { Hosted, newBatch, newPartitionState, outcome, topicId } from '../replication/fakes.ts';
 import { broker, contextOf, noQuotas, partition, topic, view } from './api-fakes.ts';
@@ -166,5 +167,42 @@ describe("after a producer's first batch was rejected", () => {
     await send(0);
     lead();
     expect(await send(2)).toBe('NONE');
+  });
+});
+
+describe('Produce to a topic that the broker has not heard of yet', () => {
+  function start(version: number, hasPeers = true) {
+    const [hosted, timer] = [new Hosted(), new VirtualTime()];
+    const { partitions } = hosted;
+    const handler = produceHandler({
+      ...{ partitions, metadata, verification, quotas: noQuotas, turns: neverSpent },
+      waitForNewTopics: (entries) => waitForNewTopics({ partitions, timer, hasPeers: () => hasPeers }, entries),
+    });
+    const context = contextOf(version);
+    const send = async () => {
+      const { errorCode, baseOffset } = (await handler.handle(newRequest(1, 'new', ZERO_UUID), context))!.responses![0]!
+        .partitionResponses![0]!;
+      return errorCode === 0 ? baseOffset : errorName(errorCode!);
+    };
+    return { hosted, timer, send };
+  }
+
+  test('waits for it in a cluster if the client may be kafkajs, and keeps the order of requests', async () => {
+    const { hosted, timer, send } = start(7);
+    const first = send();
+    timer.advance(100);
+    hosted.setTopic('new', [newPartitionState()]);
+    const second = send();
+    timer.advance(10);
+    expect([await first, await second]).toEqual([0, 1]);
+  });
+
+  test('fails after a second, and at once on a single broker or for a newer client', async () => {
+    const { timer, send } = start(7);
+    const late = send();
+    timer.advance(1000);
+    expect(await Promise.all([late, start(7, false).send(), start(8).send()])).toEqual(
+      Array(3).fill('UNKNOWN_TOPIC_OR_PARTITION'),
+    );
   });
 });
