@@ -27,9 +27,12 @@ const OTHER_COMPAT_FILES = [
   'test/chaos/process/transactional-copy.test.ts',
   // These need only Node.js, but are slow.
   'test/chaos/process/cluster-refusals.test.ts',
+  'test/chaos/process/compaction-thread.test.ts',
   'test/chaos/process/ephemeral-memory.test.ts',
   'test/chaos/process/quorum.test.ts',
   'test/chaos/process/recovery-threads.test.ts',
+  'test/chaos/process/stop.test.ts',
+  'test/chaos/process/terminal.test.ts',
   'test/chaos/sim/sim.test.ts',
   'test/release/stored-data.test.ts',
 ];

@@ -68,7 +68,10 @@ describe('a file lock', () => {
     }
   });
 
-  test('of a process whose id a younger one has is taken over, also where /proc does not tell', () => {
+  // Slim container images have no ps.
+  const hasPs = spawnSync('ps').error === undefined;
+
+  test.runIf(hasPs)('of a process whose id a younger one has is taken over, also where /proc does not tell', () => {
     const child = spawn('sleep', ['30']);
     try {
       writeFileSync(path, JSON.stringify({ pid: child.pid, startTime: null, nonce: 0 }));
