@@ -29,6 +29,7 @@ const OTHER_COMPAT_FILES = [
   'test/chaos/process/cluster-refusals.test.ts',
   'test/chaos/process/compaction-thread.test.ts',
   'test/chaos/process/ephemeral-memory.test.ts',
+  'test/chaos/process/garbage-collection.test.ts',
   'test/chaos/process/quorum.test.ts',
   'test/chaos/process/recovery-threads.test.ts',
   'test/chaos/process/stop.test.ts',
