@@ -2,7 +2,14 @@ import { afterAll, expect, test, vi } from 'vitest';
 
 const DAY_MS = 86_400_000;
 
-// Only who comes before the module can replace its timers.
+// The broker bypasses fake timers, so this test replaces the module that finds the real ones.
+vi.mock('../../../src/base/real-timers.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  realTimeout: () => (action: () => void, delayMs: number) => {
+    const timer = setTimeout(action, delayMs);
+    return { cancel: () => clearTimeout(timer) };
+  },
+}));
 vi.useFakeTimers();
 const { systemTimer } = await import('../../../src/base/system.ts');
 afterAll(() => void vi.useRealTimers());
