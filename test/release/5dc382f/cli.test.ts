@@ -231,13 +231,13 @@ describe('release 5dc382f: the metrics port', () => {
 });
 
 describe('release 5dc382f: wait', () => {
-  test('exits with 0 once a broker serves, with 1 after --timeout, and with 2 without --bootstrap', async () => {
+  test('exits with 0 once a broker serves, with 1 after --timeout, and with 2 for a malformed address', async () => {
     const port = await freePort();
     expect(await exitCodeOf(`wait --bootstrap 127.0.0.1:${port} --timeout 0.1`)).toBe(1);
     const waiting = exitCodeOf(`wait --bootstrap 127.0.0.1:${port}`);
     await using _cli = start(`--ephemeral --port ${port}`);
     expect(await waiting).toBe(0);
-    expect(await exitCodeOf('wait')).toBe(2);
+    expect(await exitCodeOf('wait --bootstrap no-port')).toBe(2);
     expect(readdirSync(cwd)).toEqual([]);
   });
 });
