@@ -31,6 +31,7 @@ const OTHER_COMPAT_FILES = [
   'test/chaos/process/ephemeral-memory.test.ts',
   'test/chaos/process/garbage-collection.test.ts',
   'test/chaos/process/quorum.test.ts',
+  'test/chaos/process/real-configurations.test.ts',
   'test/chaos/process/recovery-threads.test.ts',
   'test/chaos/process/stop.test.ts',
   'test/chaos/process/terminal.test.ts',
