@@ -17,6 +17,7 @@ import {
 import { initProducerIdRequest, initProducerIdResponse } from '../wire/schema/init-producer-id.ts';
 import { joinGroupRequest, joinGroupResponse } from '../wire/schema/join-group.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../wire/schema/offset-commit.ts';
+import { saslHandshakeRequest, saslHandshakeResponse } from '../wire/schema/sasl-handshake.ts';
 import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../wire/schema/txn-offset-commit.ts';
 import type { InputOf } from '../wire/schema.ts';
 import { type Client, observerOf, type ResponseObserver, rejectionEvent } from './response-observer.ts';
@@ -124,6 +125,10 @@ export function rejectionObservers({ events, limitOf }: RejectionServices): (rea
       if (error !== 'PRODUCER_FENCED' && error !== 'INVALID_PRODUCER_EPOCH') return;
       const message = 'producer fenced: its transaction timed out, or another producer uses its transactional id';
       events.report(rejectionEvent({ message, error, subject: { transactionalId } }, client));
+    }),
+    observerOf(saslHandshakeRequest, saslHandshakeResponse, ({ mechanism }, _response, client) => {
+      const message = 'a client asked for SASL, but the listener is PLAINTEXT; set its security.protocol to PLAINTEXT';
+      events.report(rejectionEvent({ message, error: 'ILLEGAL_SASL_STATE', subject: { mechanism } }, client));
     }),
     observerOf(alterConfigsRequest, alterConfigsResponse, configsAltered),
     observerOf(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, configsAltered),

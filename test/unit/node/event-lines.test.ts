@@ -224,3 +224,9 @@ test('too few in-sync replicas are reported for a producer and for the transacti
     { topic: '__transaction_state', message: expect.stringContaining('transaction.state.log.min.isr=1') },
   ]);
 });
+
+test('a client that is configured for SASL is named, with the setting to change', async () => {
+  const { client, events } = await start();
+  await client.send('SaslHandshake', 1, { mechanism: 'PLAIN' });
+  expect(events()).toMatchObject([{ mechanism: 'PLAIN', message: expect.stringContaining('security.protocol') }]);
+});
