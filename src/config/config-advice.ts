@@ -7,6 +7,13 @@ import { type ConfigFindings, type GivenSettings, spelledLike } from './given-se
 import { syntaxSlip } from './setting-checks.ts';
 import { baseName, likelySetting, unknownNames } from './setting-names.ts';
 
+/** For a name that is no setting; null if none is similar. */
+export function guessAt(given: GivenSettings, name: string): string | null {
+  const [setting, likely] = [given.get(name)!, likelySetting(name)];
+  if (likely === null) return null;
+  return `${setting.typed} is not a broker setting and is ignored; did you mean ${spelledLike(setting, likely)}?`;
+}
+
 /** The log names the settings as they were typed. */
 export function adviseOnNames(
   given: GivenSettings,
@@ -16,9 +23,8 @@ export function adviseOnNames(
   const unknown = unknownNames(given.keys());
   const ignored = [...given.keys()].filter((name) => findKey(brokerConfigs, baseName(name))?.acts === false);
   const withoutGuess = unknown.filter((name) => {
-    const likely = likelySetting(name);
-    if (likely === null) return true;
-    const message = `${typed(name)} is not a broker setting and is ignored; did you mean ${spelledLike(given.get(name), likely)}?`;
+    const message = guessAt(given, name);
+    if (message === null) return true;
     findings.warn(message, { names: [typed(name)] });
     return false;
   });

@@ -21,14 +21,9 @@ export interface ConfigNote {
 }
 
 /** Everything that is wrong with a configuration. */
-export class ConfigProblems extends ConfigError {
+export interface ConfigProblems extends ConfigError {
   /** Each problem without the place where its setting was given. */
   readonly reasons: readonly string[];
-
-  constructor(message: string, reasons: readonly string[]) {
-    super(message);
-    this.reasons = reasons;
-  }
 }
 
 /** Collects problems and notes, so that the user sees all of them at once. */
@@ -63,13 +58,16 @@ export class ConfigFindings {
     }
   }
 
-  throwProblems(): void {
+  /** `hints` are called for only if there are problems, and follow them. */
+  throwProblems(hints: () => readonly string[]): void {
     const lines = [...this.#problems].map(([reason, places]) =>
       printable(places.length === 0 ? reason : `${places.join(', ')}: ${reason}`),
     );
     if (lines.length === 0) return;
     const list = [`The configuration has ${lines.length} problems:`, ...lines].join('\n  - ');
-    throw new ConfigProblems(lines.length === 1 ? lines[0]! : list, [...this.#problems.keys()]);
+    const error = new ConfigError([lines.length === 1 ? lines[0]! : list, ...hints().map(printable)].join('\n'));
+    // Not enumerable, or Node would print every problem a second time.
+    throw Object.defineProperty(error, 'reasons', { value: [...this.#problems.keys()] });
   }
 }
 

@@ -31,7 +31,7 @@ export function dropZooKeeper(given: GivenSettings, isOwnCluster: boolean, findi
   const names = take(given, OF_ZOOKEEPER);
   if (names.length === 0) return false;
   const message = isOwnCluster
-    ? 'ZooKeeper is not needed: this node is a cluster of its own. For several brokers, run ottla --brokers 3'
+    ? 'ZooKeeper is not needed: this node is a cluster of its own. For several brokers, run ottla --brokers 3 --data-dir ./cluster-data without this configuration'
     : 'ZooKeeper is not needed: the cluster keeps its metadata itself';
   findings.notes.push({ level: 'info', message, fields: { ignored: names } });
   return true;

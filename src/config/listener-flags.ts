@@ -115,7 +115,8 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
       `clients are sent to ${advertisedAs(client).host}; if that is not this machine, add --advertise localhost:${port ?? client.port}`,
     );
   }
-  return ((port ?? advertise) === null ? candidates[0]! : client).name;
+  // Where the user listed the listeners, their order says which one to show.
+  return ((port ?? advertise) === null && given.has('listeners') ? candidates[0]! : client).name;
 }
 
 /** Null if the setting is absent or malformed. */

@@ -2,7 +2,7 @@
 import { brokerConfigs } from './broker-configs.ts';
 import { BrokerSettings } from './broker-settings.ts';
 import { type ComposedSettings, composeSettings, type NodeConfigSources } from './compose-settings.ts';
-import { adviseOnNames, adviseOnReplicas, adviseOnValues } from './config-advice.ts';
+import { adviseOnNames, adviseOnReplicas, adviseOnValues, guessAt } from './config-advice.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { type ParsedValue, parseConfig, resolve } from './config-value.ts';
 import type { Profile } from './developer-profile.ts';
@@ -22,8 +22,8 @@ import {
 } from './listeners.ts';
 import { checkSettings, checkTopology } from './node-consistency.ts';
 import { type OttlaConfigName, ottlaConfigs } from './ottla-configs.ts';
-import { refuseSecureListeners, refuseUnenforced, removeInvalid } from './setting-checks.ts';
-import { baseName } from './setting-names.ts';
+import { completeRequired, refuseSecureListeners, refuseUnenforced, removeInvalid } from './setting-checks.ts';
+import { baseName, unknownNames } from './setting-names.ts';
 
 export type { NodeConfigSources };
 export type ProcessRole = 'broker' | 'controller';
@@ -35,7 +35,8 @@ const TOPOLOGY =
 /** Reads and validates the sources. Throws a ConfigError that lists every problem. */
 export function loadNodeConfig(sources: NodeConfigSources): NodeConfig {
   const composed = composeSettings(sources);
-  const { settings, findings } = composed;
+  const { given, settings, findings } = composed;
+  const isIncomplete = completeRequired(composed);
   const hasTopology = !removeInvalid(settings, findings).some((name) => TOPOLOGY.test(name));
   refuseUnenforced(settings, findings);
   let config: NodeConfig | undefined;
@@ -45,7 +46,10 @@ export function loadNodeConfig(sources: NodeConfigSources): NodeConfig {
   if (!hasTopology || !findings.attempt(construct)) {
     checkSettings(new BrokerSettings(new Map([...PLACEHOLDERS, ...settings])), findings);
   }
-  findings.throwProblems();
+  findings.throwProblems(() => [
+    ...unknownNames(given.keys()).flatMap((name) => guessAt(given, name) ?? []),
+    ...(isIncomplete ? [`For a single developer broker, remove ${given.get('process.roles')?.typed} instead.`] : []),
+  ]);
   return config!;
 }
 

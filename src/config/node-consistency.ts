@@ -31,6 +31,7 @@ export function checkTopology(config: NodeView, findings: ConfigFindings): void 
   }
   checkSettings(config, findings);
   // Within each of these, later rules would only report consequences of the first.
+  findings.attempt(() => assertQuorumIsNamed(config));
   findings.attempt(() => assertQuorum(config));
   findings.attempt(() => assertListeners(config));
 }
@@ -154,15 +155,21 @@ function atLeast(
   require(config.number(upper) >= config.number(lower), `${upper} must be greater than or equal to ${lower}`);
 }
 
-function assertQuorum(config: NodeView): void {
-  const voterIds = config.quorumVoters.map((voter) => voter.voterId);
-  const isLone = config.profile === 'developer' && config.isController && config.isBroker;
-  if (voterIds.length === 0 && config.quorumBootstrapServers.length === 0 && !isLone) {
+function isLone(config: NodeView): boolean {
+  return config.profile === 'developer' && config.isController && config.isBroker;
+}
+
+function assertQuorumIsNamed(config: NodeView): void {
+  if (config.quorumVoters.length === 0 && config.quorumBootstrapServers.length === 0 && !isLone(config)) {
     throw new ConfigError(
       'If using process.roles, either controller.quorum.bootstrap.servers must contain the set of bootstrap controllers ' +
         'or controller.quorum.voters must contain a parseable set of controllers.',
     );
   }
+}
+
+function assertQuorum(config: NodeView): void {
+  const voterIds = config.quorumVoters.map((voter) => voter.voterId);
   const voters = `controller.quorum.voters=Set(${voterIds.join(', ')})`;
   if (config.isController) {
     require(voterIds.length === 0 ||
@@ -170,7 +177,7 @@ function assertQuorum(config: NodeView): void {
         config.nodeId,
       ), `If process.roles contains the 'controller' role, the node id ${config.nodeId} must be included in the set of voters ${voters}`);
     // A lone developer node is its own quorum and opens no port for it.
-    if (isLone && config.controllerListeners.length === 0) return;
+    if (isLone(config) && config.controllerListeners.length === 0) return;
     require(config.advertisedControllerListeners.length >
       0, "controller.listener.names must contain at least one value appearing in the 'listeners' configuration when running the KRaft controller role");
     const names = config.listeners.map((listener) => listener.name);

@@ -65,6 +65,13 @@ function misread(bytes: Buffer): string {
 
 /** An env file or a Compose file parses as properties, but all that it asks for, security included, would be dropped. */
 export function refuseVariablesInFile(given: GivenSettings, findings: ConfigFindings): void {
+  if (given.get('services')?.source === 'file') {
+    findings.problem(
+      'This is a Compose file. Export the variables of its Kafka service and start Ottla without the file.',
+      ['services'],
+    );
+    return;
+  }
   const found = [...given].find(
     ([name, { source, text }]) => source === 'file' && /^((export|-) )?["']?KAFKA_\w+/.test(`${name} ${text}`),
   );

@@ -1,8 +1,9 @@
 /** Checks settings one by one, so that one bad value does not hide the next. */
 import { brokerConfigs } from './broker-configs.ts';
+import type { ComposedSettings } from './compose-settings.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { elementsOf, parseConfig } from './config-value.ts';
-import type { ConfigFindings } from './given-settings.ts';
+import { type ConfigFindings, spelledLike } from './given-settings.ts';
 import { assertKnownClass, classValuedNames } from './known-classes.ts';
 import {
   formatListener,
@@ -13,6 +14,22 @@ import {
   splitListener,
 } from './listeners.ts';
 import { ottlaConfigs } from './ottla-configs.ts';
+
+/** Reports the required settings that are missing, and puts in likely values so that the checks go on. True if any is missing. */
+export function completeRequired({ given, settings, findings }: ComposedSettings): boolean {
+  const isController = settings.get('process.roles')?.includes('controller') === true;
+  const firstVoter = /^\s*(\d+)@/.exec(settings.get('controller.quorum.voters') ?? '')?.[1];
+  const missing = new Map<string, string>();
+  if (!settings.has('node.id') && !settings.has('broker.id'))
+    missing.set('node.id', isController ? (firstVoter ?? '1') : '100');
+  if (!settings.has('controller.listener.names')) missing.set('controller.listener.names', 'CONTROLLER');
+  for (const [name, likely] of missing) {
+    const line = `${spelledLike(given.get('process.roles'), name)}=${likely}`;
+    findings.problem(`Missing required configuration "${name}". Add a setting such as ${line}.`, []);
+    settings.set(name, likely);
+  }
+  return missing.size > 0;
+}
 
 /** Removes the settings whose values are invalid, and returns their names. */
 export function removeInvalid(settings: Map<string, string>, findings: ConfigFindings): string[] {

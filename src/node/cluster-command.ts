@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { Logger } from '../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
-import { settingsFromEnvironment } from '../config/environment.ts';
+import { givenInEnvironment } from '../config/environment.ts';
 import { formatEndpoint } from '../config/listeners.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
@@ -44,6 +44,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     fileSystem: ephemeral ? new MemoryFileSystem() : new NodeFileSystem(),
     path,
     brokers,
+    topics,
     clusterId: config.clusterId,
     // Its own as long as this process runs.
     freePorts: (count, except) => new FreePorts(systemRandom).take(count, [...ports, ...except]),
@@ -125,5 +126,6 @@ function refuseOptions({ propertiesFile, format, overrides }: StartCommand): voi
   if (!format) {
     throw new ClusterError('--no-format cannot be used with --brokers, which formats the directories of its brokers.');
   }
-  refuseMemberSettings([...settingsFromEnvironment(process.env).keys(), ...overrides.keys()]);
+  const variables = givenInEnvironment(process.env);
+  refuseMemberSettings([...variables.keys(), ...overrides.keys()], (name) => variables.get(name)?.typed ?? name);
 }

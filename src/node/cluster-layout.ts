@@ -126,8 +126,8 @@ const memberSettingNames: ReadonlySet<string> = new Set([
 ]);
 
 /** Settings that say who a node is cannot be the same for all of them. */
-export function refuseMemberSettings(names: Iterable<string>): void {
-  const own = [...names].filter((name) => memberSettingNames.has(name));
+export function refuseMemberSettings(names: Iterable<string>, typed = (name: string): string => name): void {
+  const own = [...names].filter((name) => memberSettingNames.has(name)).map(typed);
   if (own.length === 0) return;
   throw new ClusterError(
     `${own.join(', ')} cannot be set for a cluster of several brokers, each of which has its own. Leave it out, or start each ` +
@@ -157,6 +157,8 @@ export interface ClusterDirectoryOptions {
   readonly brokers: number;
   /** For a cluster that is made now; chosen by chance when absent. */
   readonly clusterId?: string | undefined;
+  /** To be created at start. */
+  readonly topics?: readonly { readonly name: string; readonly replicationFactor: number }[];
   /** None of `except`, which may be free as long as the cluster does not run. */
   readonly freePorts: (count: number, except: readonly number[]) => Promise<number[]>;
   readonly random: Random;
@@ -214,6 +216,15 @@ export class ClusterDirectory {
       if (known !== null && options.clusterId !== undefined && known.clusterId !== options.clusterId) {
         throw new ClusterError(
           `${path} holds the cluster ${known.clusterId}, but cluster ${options.clusterId} is expected.`,
+        );
+      }
+      // A cluster cannot shrink, so a start that is bound to fail must not grow it.
+      const tooWide = options.topics?.find(({ replicationFactor }) => replicationFactor > brokers);
+      if (known !== null && brokers > known.brokers && tooWide !== undefined) {
+        throw new ClusterError(
+          `Topic "${tooWide.name}" needs ${tooWide.replicationFactor} replicas, but the cluster would have ${brokers} brokers. ` +
+            'Lower its replication factor, or start more brokers.',
+          { code: 'OTTLA_INVALID_OPTION' },
         );
       }
       const cluster = known?.brokers === brokers ? known : await clusterOf(options, known);

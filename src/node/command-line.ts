@@ -116,7 +116,7 @@ export function parseCommandLine(
     .argument('[server.properties]', "a file with Kafka's settings")
     .option('--override <name=value>', "one of Kafka's settings; repeatable", collectOverride)
     .option('--port <port>', 'port to listen on; 0 takes any free one (default 9092)', parsePort)
-    .option('--host <address>', 'address to listen on (default: both loopbacks)')
+    .option('--host <address>', 'address to listen on (default: both loopbacks)', parseHost)
     .option(
       '--advertise <host:port>',
       'the address that clients are told to dial, as behind a port mapping',
@@ -306,6 +306,11 @@ function parsePort(text: string): number {
   const port = Number(text);
   if (!/^\d+$/.test(text) || port > 65_535) throw new InvalidArgumentError('It must be a number from 0 to 65535.');
   return port;
+}
+
+function parseHost(text: string): string {
+  if (parseEndpoint(text) !== null) throw new InvalidArgumentError('Give the address alone, and the port with --port.');
+  return text.replace(/^\[(.*)\]$/, '$1');
 }
 
 function parseAdvertised(text: string): Endpoint {

@@ -315,7 +315,7 @@ function checkMetaProperties(
   if (properties.nodeId !== nodeId) {
     throw new FormatError(
       `The directory ${directory} belongs to node ${properties.nodeId}, but node.id is ${nodeId}. If the data was moved, ` +
-        'correct node.id; for a new node, use an empty directory.',
+        'correct node.id (or broker.id); for a new node, choose an empty directory with --data-dir or log.dirs.',
     );
   }
   if (clusterId !== null && properties.clusterId !== clusterId) {

@@ -100,6 +100,7 @@ export class LocalCluster {
       fileSystem: dataDir === null ? new MemoryFileSystem() : new NodeFileSystem(),
       path: dataDir ?? 'cluster',
       brokers,
+      topics,
       freePorts: (count, except) => freePorts.take(count, [...ports, ...except]),
       random: systemRandom,
       logger: options.logger.child('cluster'),

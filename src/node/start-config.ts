@@ -58,7 +58,10 @@ function readPropertiesFile(path: string): PropertiesFile {
       closeSync(file);
     }
   } catch (error) {
-    throw new ConfigError(`cannot read ${path}: ${error instanceof Error ? error.message : String(error)}`);
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new ConfigError(
+      `cannot read ${path}: ${code === 'ENOENT' ? `there is no such file in ${process.cwd()}` : message}`,
+    );
   }
   if (size > PROPERTIES_BYTES_MAX) throw new ConfigError(`cannot read ${path}: a properties file has at most 1 MiB`);
   return { path, bytes: buffer.subarray(0, size) };

@@ -264,6 +264,23 @@ describe('messages', () => {
     expect(notesOf(loadNodeConfig(sources))).toContain(warning);
   });
 
+  test('list all that an incomplete KRaft configuration lacks, and misspelt names', () => {
+    expect(() => fromEnvironment({ KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_NUM_PARTITON: '3' })).toThrow(
+      /4 problems.*KAFKA_NODE_ID=1.*KAFKA_CONTROLLER_LISTENER_NAMES=.*controller.quorum.voters.*'listeners'.*did you mean KAFKA_NUM_PARTITIONS.*remove KAFKA_PROCESS_ROLES/s,
+    );
+  });
+
+  test('name a Compose file as one', () => {
+    expect(() => loadNodeConfig({ file: named('services:\n  kafka:\n    image: apache/kafka') })).toThrow(
+      'This is a Compose file',
+    );
+  });
+
+  test('show the listener that is not the inter-broker one', () => {
+    const environment = { ...TWO_ADVERTISED, KAFKA_ADVERTISED_LISTENERS: 'A://localhost:1,B://localhost:2' };
+    expect(fromEnvironment(environment).clientListenerName).toBe('B');
+  });
+
   test('do not warn of replicas on one of several controllers', () => {
     expect(notesOf(loadNodeConfig({ file: `${KRAFT}controller.quorum.voters=1@a:1,2@b:1,3@c:1` }))).toBe('');
   });
