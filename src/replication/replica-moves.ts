@@ -66,6 +66,8 @@ const ASSIGN_RETRY_MS = 1000;
 const SHORTAGE_RETRY_MS = 500;
 /** A move that is throttled looks this often whether it may go on; the setting may have changed, too. */
 const HELD_BACK_MS = 250;
+/** A truncation may wait seconds for a slow disk, and the move must not spin meanwhile. */
+const TRUNCATION_CHECK_MS = 10;
 const LOGS_PER_STEP = 256;
 const FOLDER_NAME_MAX = 255;
 /** What `.<32 hex digits>-future` adds to the name of a partition's folder. */
@@ -286,6 +288,7 @@ class ReplicaMove {
         await this.#switch();
         return true;
       }
+      if (this.#partition.busy !== null) await this.#pause(TRUNCATION_CHECK_MS);
     }
   }
 

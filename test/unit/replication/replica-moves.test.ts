@@ -1,5 +1,5 @@
 // Moves of a follower's replica between log directories. Those of a whole node are in test/unit/node/replica-moves.test.ts.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { LogDirectories } from '../../../src/log/log-directories.ts';
 import { HostedPartitions } from '../../../src/replication/hosted-partitions.ts';
@@ -108,7 +108,7 @@ async function moveUnderWay(prepare: (partition: Partition) => Promise<void> | v
     expect(directories.directoryOf('t', 0)?.path).toBe('/b');
     return directories.log('t', 0)!;
   };
-  return { partition, follow, ended };
+  return { partition, follow, ended, release, time };
 }
 
 test.each([4, 6])('a log that is cut and grows to %i while its copy is synced gets nothing back', async (end) => {
@@ -120,6 +120,21 @@ test.each([4, 6])('a log that is cut and grows to %i while its copy is synced ge
   for (let offset = 2; offset < end; offset++) partition.appendAsFollower(replicated(offset, 2));
   const expected = Array.from({ length: end }, (_, offset) => `${offset} of ${offset < 2 ? 1 : 2}`);
   expect(await readValues(await ended())).toEqual(expected);
+});
+
+test('a move lets time pass while its partition is being truncated, instead of spinning', async () => {
+  const { partition, ended, release, time } = await moveUnderWay(
+    (moved) => void moved.appendAsFollower(replicated(0, 1)),
+  );
+  const busy = vi.spyOn(partition, 'busy', 'get').mockReturnValue(new Promise(() => {}));
+  release();
+  for (let turn = 0; turn < 50; turn++) {
+    time.advance(0);
+    await allSettled();
+  }
+  expect(busy.mock.calls.length).toBeLessThan(5);
+  busy.mockRestore();
+  expect(await readValues(await ended())).toEqual(['0 of 1']);
 });
 
 test('an empty log that is to begin in the middle of a batch, and gets it while its copy is synced, is copied whole', async () => {
