@@ -150,7 +150,11 @@ test('offsets go into a transaction that another broker coordinates than their g
   await producer.connect();
   // These make the internal topics.
   await (await producer.transaction()).abort();
-  await admin.fetchOffsets({ groupId: 'g0', topics: ['t'] });
+  // The coordinator may not have applied the new topic yet, and this call of kafkajs does not retry NOT_COORDINATOR.
+  await until(
+    () => admin.fetchOffsets({ groupId: 'g0', topics: ['t'] }),
+    () => true,
+  );
   const coordinator = await coordinatorOf(admin, '__transaction_state', 'x');
   const elsewhere: string[] = [];
   for (const groupId of ['g0', 'g1', 'g2']) {
