@@ -22,10 +22,6 @@ export function givenInEnvironment(environment: Environment): GivenSettings {
   return given;
 }
 
-export function settingsFromEnvironment(environment: Environment): Map<string, string> {
-  return new Map([...givenInEnvironment(environment)].map(([name, { text }]) => [name, text]));
-}
-
 export function settingName(variable: string): string {
   const rest = variable.slice((variable.startsWith(BITNAMI_PREFIX) ? BITNAMI_PREFIX : PREFIX).length);
   // The official image's order of replacements, so that runs of four and more underscores come out as there.

@@ -3,7 +3,6 @@ import { DEFAULT_HOST, DEFAULT_PORT, INTERNAL_MIN_ISRS, INTERNAL_REPLICATION_FAC
 import type { ConfigFindings, GivenSetting, GivenSettings } from './given-settings.ts';
 import type { StartTopic } from './image-variables.ts';
 import { formatEndpoint } from './listeners.ts';
-import { isKnown } from './setting-names.ts';
 
 const OF_ZOOKEEPER = /^zookeeper\./;
 const OBSOLETE = new RegExp(
@@ -66,7 +65,7 @@ export function translateAddresses(given: GivenSettings, findings: ConfigFinding
   const read = (name: string): GivenSetting | undefined => {
     const setting = given.get(name);
     const isForeign = setting?.source === 'environment' && (!isForBroker || setting.text.startsWith('tcp://'));
-    if (setting === undefined || isForeign || isKnown(name)) return undefined;
+    if (setting === undefined || isForeign) return undefined;
     given.delete(name);
     const text = setting.text.trim();
     if (!name.endsWith('port') || /^\d+$/.test(text)) return text === '' ? undefined : { ...setting, text };

@@ -389,12 +389,10 @@ export class LogDirectories {
    */
   admit(batches: readonly IncomingBatch[], isIdempotent: boolean): (string | null)[] | null {
     const { memoryLimit } = this.#options;
-    if (memoryLimit === undefined && !isIdempotent) return null;
-    const [only] = this.#directories;
-    if (memoryLimit !== undefined || (only !== undefined && this.#directories.length === 1)) {
-      const reason = memoryLimit === undefined ? only!.admit(batches) : memoryLimit.refusal();
-      return reason === null ? null : batches.map(() => reason);
-    }
+    const forAll = (reason: string | null): string[] | null => (reason === null ? null : batches.map(() => reason));
+    if (memoryLimit !== undefined) return forAll(memoryLimit.refusal());
+    if (!isIdempotent) return null;
+    if (this.#directories.length === 1) return forAll(this.#directories[0]!.admit(batches));
     const holders = batches.map(({ topic, partition }) => this.#holder(topic, partition));
     const reasons = new Map(
       [...new Set(holders)].map((holder) => [

@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
-import { settingName, settingsFromEnvironment } from '../../../src/config/environment.ts';
+import { givenInEnvironment, settingName } from '../../../src/config/environment.ts';
 import { parseProperties } from '../../../src/config/properties.ts';
+
+function settingsFromEnvironment(environment: Record<string, string | undefined>) {
+  return [...givenInEnvironment(environment)].map(([name, { text }]) => [name, text]);
+}
 
 function parse(text: string): Record<string, string> {
   return Object.fromEntries(parseProperties(text));
