@@ -136,7 +136,7 @@ async function build() {
   // Threads of their own, which compaction-thread.ts and recovery-thread.ts look for beside themselves.
   const workers = ['compaction-worker', 'recovery-worker'];
   const worker = await rolldown({
-    input: Object.fromEntries(workers.map((name) => [name, join(root, 'dist/src/node', `${name}.js`)])),
+    input: Object.fromEntries(workers.map((name) => [name, join(root, 'dist/src/workers', `${name}.js`)])),
     platform: 'node',
     // What is installed stays outside; node resolves it.
     external: (id) => isInstalled(id),

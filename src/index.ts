@@ -16,15 +16,15 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import { inspect } from 'node:util';
 import { type LogSink, loggerTo } from './base/logger.ts';
+import { isFormatted } from './cli/start-config.ts';
 import { ConfigError } from './config/config-key.ts';
 import { loadNodeConfig } from './config/node-config.ts';
 import { likelySetting, unknownNames } from './config/setting-names.ts';
+import type { TopicSpec } from './config/topic-spec.ts';
 import type { Policies } from './controller/policies.ts';
-import { checkOptions, invalidOption, type OptionType } from './node/checked-options.ts';
-import { rejectClusterChange, rejectStart } from './node/coded-rejection.ts';
-import { LocalCluster } from './node/local-cluster.ts';
-import { isFormatted } from './node/start-config.ts';
-import type { TopicSpec } from './node/topic-spec.ts';
+import { checkOptions, invalidOption, type OptionType } from './local/checked-options.ts';
+import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
+import { LocalCluster } from './local/local-cluster.ts';
 import { Node } from './node.ts';
 
 export type { LogSink } from './base/logger.ts';

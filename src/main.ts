@@ -1,31 +1,31 @@
 // The command line: reads the configuration, starts a node, stops it on a signal.
 import { isatty } from 'node:tty';
+import { WantedTopicError } from './apis/admin/topic-service.ts';
 import type { Logger } from './base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from './base/system.ts';
+import { version } from './base/version.ts';
+import { banner } from './cli/banner.ts';
+import { startCluster } from './cli/cluster-command.ts';
+import { runClusterMember } from './cli/cluster-member.ts';
+import { type FormatCommand, parseCommandLine, type StartCommand, type WaitCommand } from './cli/command-line.ts';
+import { runControlCommand } from './cli/control-commands.ts';
+import { formatNode } from './cli/format-command.ts';
+import { createLogger, openOutput, STDERR, STDOUT } from './cli/logger.ts';
+import { ownMachine } from './cli/machine.ts';
+import { prepareForLoad } from './cli/process-tuning.ts';
+import { firstAddress, InstanceRecord } from './cli/running-brokers.ts';
+import { loadFormatConfig, loadStartConfig, startTopics } from './cli/start-config.ts';
+import { onStopSignals } from './cli/stop-signals.ts';
 import { ConfigError } from './config/config-key.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
 import { NodeFileSystem } from './io/node-file-system.ts';
+import { ClusterError } from './local/cluster-layout.ts';
 import { addressOf } from './net/host-lookup.ts';
 import { waitUntilServing } from './net/wait-until-serving.ts';
-import { banner } from './node/banner.ts';
-import { startCluster } from './node/cluster-command.ts';
-import { ClusterError } from './node/cluster-layout.ts';
-import { runClusterMember } from './node/cluster-member.ts';
-import { type FormatCommand, parseCommandLine, type StartCommand, type WaitCommand } from './node/command-line.ts';
-import { runControlCommand } from './node/control-commands.ts';
-import { FormatError } from './node/format.ts';
-import { formatNode } from './node/format-command.ts';
-import { createLogger, openOutput, STDERR, STDOUT } from './node/logger.ts';
-import { ownMachine } from './node/machine.ts';
 import { StartError } from './node/node-options.ts';
-import { prepareForLoad } from './node/own-process.ts';
 import { systemPlatform } from './node/platform.ts';
-import { firstAddress, InstanceRecord } from './node/running-brokers.ts';
-import { loadFormatConfig, loadStartConfig, startTopics } from './node/start-config.ts';
-import { onStopSignals } from './node/stop-signals.ts';
-import { WantedTopicError } from './node/topic-service.ts';
-import { version } from './node/version.ts';
 import { Node } from './node.ts';
+import { FormatError } from './quorum/format.ts';
 
 /** How long a start may still take that is no longer wanted. */
 const STARTING_GRACE_MS = 2000;

@@ -17,7 +17,7 @@ import {
   addPartitionsToTxnResponse,
 } from '../wire/schema/add-partitions-to-txn.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface AddPartitionsToTxnServices {
   readonly transactions: Pick<TransactionCoordinator, 'addPartitions' | 'verifyPartitions'>;

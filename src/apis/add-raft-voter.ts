@@ -8,7 +8,7 @@
 import { errorCode } from '../wire/errors.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../wire/schema/add-raft-voter.ts';
 import type { Handler } from './handler.ts';
-import { clusterProblem, clusterProblemMessage, type QuorumServices } from './quorum-replica.ts';
+import { clusterProblem, clusterProblemMessage, type QuorumServices } from './shared/quorum-replica.ts';
 
 /** The leader asks the new voter itself. */
 const UNKNOWN_KRAFT_VERSIONS = { min: 0, max: 0 };

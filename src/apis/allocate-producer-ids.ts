@@ -5,7 +5,7 @@
  */
 import { errorCode } from '../wire/errors.ts';
 import { allocateProducerIdsRequest, allocateProducerIdsResponse } from '../wire/schema/allocate-producer-ids.ts';
-import type { ControllerOfBrokers } from './controller-of-brokers.ts';
+import type { ControllerOfBrokers } from './admin/controller-of-brokers.ts';
 import type { Handler } from './handler.ts';
 
 export function allocateProducerIdsHandler(services: {

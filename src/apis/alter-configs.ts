@@ -17,9 +17,9 @@ import {
   isStoredResourceType,
   repeatedResourceProblem,
   repeatedResources,
-} from './alter-configs-preprocess.ts';
+} from './admin/alter-configs-preprocess.ts';
+import type { Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
-import type { Problem } from './logger-levels.ts';
 
 type Resource = AlterConfigsRequest['resources'][number];
 

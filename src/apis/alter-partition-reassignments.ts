@@ -10,7 +10,7 @@ import {
   alterPartitionReassignmentsRequest,
   alterPartitionReassignmentsResponse,
 } from '../wire/schema/alter-partition-reassignments.ts';
-import type { ClusterController } from './cluster-controller.ts';
+import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
 
 export function alterPartitionReassignmentsHandler(services: {

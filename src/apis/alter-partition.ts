@@ -8,7 +8,7 @@
  */
 import { errorCode } from '../wire/errors.ts';
 import { alterPartitionRequest, alterPartitionResponse } from '../wire/schema/alter-partition.ts';
-import type { ControllerOfBrokers } from './controller-of-brokers.ts';
+import type { ControllerOfBrokers } from './admin/controller-of-brokers.ts';
 import type { Handler } from './handler.ts';
 
 export function alterPartitionHandler(services: {

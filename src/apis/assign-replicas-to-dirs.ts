@@ -6,7 +6,7 @@
  */
 import { errorCode } from '../wire/errors.ts';
 import { assignReplicasToDirsRequest, assignReplicasToDirsResponse } from '../wire/schema/assign-replicas-to-dirs.ts';
-import type { ControllerOfBrokers } from './controller-of-brokers.ts';
+import type { ControllerOfBrokers } from './admin/controller-of-brokers.ts';
 import type { Handler } from './handler.ts';
 
 export function assignReplicasToDirsHandler(services: {

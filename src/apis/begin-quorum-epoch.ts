@@ -8,7 +8,7 @@ import { beginQuorumEpochFrom } from '../raft/raft-wire.ts';
 import { errorCode } from '../wire/errors.ts';
 import { beginQuorumEpochRequest, beginQuorumEpochResponse } from '../wire/schema/begin-quorum-epoch.ts';
 import type { Handler } from './handler.ts';
-import { handleLeaderEpoch, type QuorumServices } from './quorum-replica.ts';
+import { handleLeaderEpoch, type QuorumServices } from './shared/quorum-replica.ts';
 
 export function beginQuorumEpochHandler(
   services: QuorumServices,

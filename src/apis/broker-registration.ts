@@ -7,7 +7,7 @@
  */
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { brokerRegistrationRequest, brokerRegistrationResponse } from '../wire/schema/broker-registration.ts';
-import type { ControllerOfBrokers } from './controller-of-brokers.ts';
+import type { ControllerOfBrokers } from './admin/controller-of-brokers.ts';
 import type { Handler } from './handler.ts';
 
 export function brokerRegistrationHandler(services: {

@@ -9,8 +9,8 @@ import type { DescribedConsumerGroup, GroupCoordinator } from '../coordinator/gr
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { consumerGroupDescribeRequest, consumerGroupDescribeResponse } from '../wire/schema/consumer-group-describe.ts';
-import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './authorized-operations.ts';
 import type { Handler } from './handler.ts';
+import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
 
 export interface ConsumerGroupDescribeServices {
   readonly groups: Pick<GroupCoordinator, 'describeConsumerGroups'>;

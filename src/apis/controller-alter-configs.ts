@@ -13,7 +13,6 @@ import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
 } from '../wire/schema/incremental-alter-configs.ts';
-import type { AlterConfigsController } from './alter-configs.ts';
 import {
   type AlterConfigsResult,
   allFailed,
@@ -22,10 +21,11 @@ import {
   isStoredResourceType,
   loggerNameProblem,
   type ResourceName,
-} from './alter-configs-preprocess.ts';
+} from './admin/alter-configs-preprocess.ts';
+import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
+import type { AlterConfigsController } from './alter-configs.ts';
 import type { Handler } from './handler.ts';
 import type { IncrementalAlterConfigsController } from './incremental-alter-configs.ts';
-import { alterLoggerLevels, type LoggerLevels, type Problem } from './logger-levels.ts';
 
 export function controllerAlterConfigsHandler(services: {
   readonly controller: AlterConfigsController;

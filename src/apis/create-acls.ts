@@ -6,8 +6,8 @@
  */
 import { errorCode } from '../wire/errors.ts';
 import { createAclsRequest, createAclsResponse } from '../wire/schema/create-acls.ts';
-import { withoutAuthorizer } from './authorized-operations.ts';
 import type { Handler } from './handler.ts';
+import { withoutAuthorizer } from './shared/authorized-operations.ts';
 
 export const createAclsHandler: Handler<typeof createAclsRequest, typeof createAclsResponse> = {
   request: createAclsRequest,

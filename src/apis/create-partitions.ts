@@ -8,9 +8,9 @@
 import { errorCode } from '../wire/errors.ts';
 import { createPartitionsRequest, createPartitionsResponse } from '../wire/schema/create-partitions.ts';
 import type { InputOf } from '../wire/schema.ts';
-import type { ClientQuotas } from './client-quotas.ts';
+import type { TopicController } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
-import type { TopicController } from './topic-controller.ts';
+import type { ClientQuotas } from './pipeline/client-quotas.ts';
 
 type Result = NonNullable<InputOf<typeof createPartitionsResponse>['results']>[number];
 

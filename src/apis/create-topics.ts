@@ -12,10 +12,10 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { errorCode } from '../wire/errors.ts';
 import { type CreateTopicsRequest, createTopicsRequest, createTopicsResponse } from '../wire/schema/create-topics.ts';
 import type { InputOf } from '../wire/schema.ts';
-import type { ClientQuotas } from './client-quotas.ts';
+import type { CreatableTopicResult, ShownTopics, TopicController } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
-import type { CreatableTopicResult, ShownTopics, TopicController } from './topic-controller.ts';
-import { CLUSTER_METADATA_TOPIC } from './topic-names.ts';
+import type { ClientQuotas } from './pipeline/client-quotas.ts';
+import { CLUSTER_METADATA_TOPIC } from './shared/topic-names.ts';
 
 const firstVersionWithStrictQuota = 6;
 

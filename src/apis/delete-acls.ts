@@ -6,8 +6,8 @@
  */
 import { errorCode } from '../wire/errors.ts';
 import { deleteAclsRequest, deleteAclsResponse } from '../wire/schema/delete-acls.ts';
-import { withoutAuthorizer } from './authorized-operations.ts';
 import type { Handler } from './handler.ts';
+import { withoutAuthorizer } from './shared/authorized-operations.ts';
 
 export const deleteAclsHandler: Handler<typeof deleteAclsRequest, typeof deleteAclsResponse> = {
   request: deleteAclsRequest,

@@ -9,10 +9,10 @@ import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type DeleteTopicsRequest, deleteTopicsRequest, deleteTopicsResponse } from '../wire/schema/delete-topics.ts';
 import type { InputOf } from '../wire/schema.ts';
-import type { ClientQuotas } from './client-quotas.ts';
+import type { ShownTopics, TopicController } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
-import type { ShownTopics, TopicController } from './topic-controller.ts';
+import type { ClientQuotas } from './pipeline/client-quotas.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface DeleteTopicsServices {
   readonly metadata: MetadataView;

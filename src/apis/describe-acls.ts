@@ -6,8 +6,8 @@
  */
 import { errorCode } from '../wire/errors.ts';
 import { describeAclsRequest, describeAclsResponse } from '../wire/schema/describe-acls.ts';
-import { withoutAuthorizer } from './authorized-operations.ts';
 import type { Handler } from './handler.ts';
+import { withoutAuthorizer } from './shared/authorized-operations.ts';
 
 export const describeAclsHandler: Handler<typeof describeAclsRequest, typeof describeAclsResponse> = {
   request: describeAclsRequest,

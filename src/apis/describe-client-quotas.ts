@@ -13,7 +13,7 @@ import {
   describeClientQuotasResponse,
 } from '../wire/schema/describe-client-quotas.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 const matchType = { exact: 0, default: 1, any: 2 } as const;
 const entityTypes: readonly string[] = ['user', 'client-id', 'ip'];

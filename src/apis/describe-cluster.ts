@@ -7,9 +7,9 @@
 import { errorCode } from '../wire/errors.ts';
 import { describeClusterRequest, describeClusterResponse } from '../wire/schema/describe-cluster.ts';
 import type { InputOf } from '../wire/schema.ts';
-import { ALL_CLUSTER_OPERATIONS, OPERATIONS_NOT_ASKED } from './authorized-operations.ts';
 import type { Handler } from './handler.ts';
-import { controllerIdForClients, endpointFor, type MetadataView } from './metadata-view.ts';
+import { ALL_CLUSTER_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
+import { controllerIdForClients, endpointFor, type MetadataView } from './shared/metadata-view.ts';
 
 const BROKER_ENDPOINT = 1;
 const CONTROLLER_ENDPOINT = 2;

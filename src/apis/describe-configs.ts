@@ -26,9 +26,9 @@ import {
   describeConfigsRequest,
   describeConfigsResponse,
 } from '../wire/schema/describe-configs.ts';
+import { type LoggerLevels, parseNodeId } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
-import { type LoggerLevels, parseNodeId } from './logger-levels.ts';
-import type { RequestUsage } from './request-usage.ts';
+import type { RequestUsage } from './pipeline/request-usage.ts';
 
 /** The configs that the metadata holds, as committed. */
 export interface ConfigsView {

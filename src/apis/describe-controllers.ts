@@ -6,8 +6,8 @@
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeClusterRequest, describeClusterResponse } from '../wire/schema/describe-cluster.ts';
-import { ALL_CLUSTER_OPERATIONS, OPERATIONS_NOT_ASKED } from './authorized-operations.ts';
 import type { Handler } from './handler.ts';
+import { ALL_CLUSTER_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
 
 const BROKER_ENDPOINT = 1;
 const CONTROLLER_ENDPOINT = 2;

@@ -10,8 +10,8 @@ import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../wire/schema/describe-groups.ts';
-import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './authorized-operations.ts';
 import type { Handler } from './handler.ts';
+import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
 
 export interface DescribeGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'describeGroups'>;

@@ -8,7 +8,7 @@ import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../wire/schema/describe-producers.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface DescribeProducersServices {
   readonly partitions: Pick<HostedPartitions, 'activeProducers'>;

@@ -14,7 +14,7 @@ import {
 } from '../wire/schema/describe-quorum.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler } from './handler.ts';
-import type { QuorumServices } from './quorum-replica.ts';
+import type { QuorumServices } from './shared/quorum-replica.ts';
 
 export function describeQuorumHandler(
   services: QuorumServices,

@@ -13,10 +13,10 @@ import {
   describeTopicPartitionsResponse,
 } from '../wire/schema/describe-topic-partitions.ts';
 import type { InputOf } from '../wire/schema.ts';
-import { ALL_TOPIC_OPERATIONS } from './authorized-operations.ts';
 import type { Handler } from './handler.ts';
-import { type MetadataView, viewPartition } from './metadata-view.ts';
-import { missingTopicError } from './topic-names.ts';
+import { ALL_TOPIC_OPERATIONS } from './shared/authorized-operations.ts';
+import { type MetadataView, viewPartition } from './shared/metadata-view.ts';
+import { missingTopicError } from './shared/topic-names.ts';
 
 export interface DescribeTopicPartitionsServices {
   readonly metadata: MetadataView;

@@ -10,7 +10,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeTransactionsRequest, describeTransactionsResponse } from '../wire/schema/describe-transactions.ts';
 import type { Handler } from './handler.ts';
-import type { RequestUsage } from './request-usage.ts';
+import type { RequestUsage } from './pipeline/request-usage.ts';
 
 export interface DescribeTransactionsServices {
   readonly transactions: Pick<TransactionCoordinator, 'describeTransaction'>;

@@ -11,7 +11,7 @@ import {
   describeUserScramCredentialsResponse,
 } from '../wire/schema/describe-user-scram-credentials.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 export function describeUserScramCredentialsHandler(services: {
   readonly metadata: MetadataView;

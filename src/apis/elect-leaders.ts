@@ -7,7 +7,7 @@
  */
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { electLeadersRequest, electLeadersResponse } from '../wire/schema/elect-leaders.ts';
-import type { ClusterController } from './cluster-controller.ts';
+import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
 
 const elections = ['preferred', 'unclean'] as const;

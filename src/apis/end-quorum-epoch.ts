@@ -8,7 +8,7 @@ import { endQuorumEpochFrom } from '../raft/raft-wire.ts';
 import { errorCode } from '../wire/errors.ts';
 import { endQuorumEpochRequest, endQuorumEpochResponse } from '../wire/schema/end-quorum-epoch.ts';
 import type { Handler } from './handler.ts';
-import { handleLeaderEpoch, type QuorumServices } from './quorum-replica.ts';
+import { handleLeaderEpoch, type QuorumServices } from './shared/quorum-replica.ts';
 
 export function endQuorumEpochHandler(
   services: QuorumServices,

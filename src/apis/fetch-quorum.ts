@@ -10,7 +10,7 @@ import { fetchBodyOf, fetchFrom } from '../raft/raft-wire.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { fetchRequest, fetchResponse } from '../wire/schema/fetch.ts';
 import type { Handler } from './handler.ts';
-import { clusterProblem, type QuorumServices } from './quorum-replica.ts';
+import { clusterProblem, type QuorumServices } from './shared/quorum-replica.ts';
 
 export interface FetchQuorumServices extends QuorumServices {
   /** `controller.quorum.fetch.max.bytes` */

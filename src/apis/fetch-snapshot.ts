@@ -9,7 +9,7 @@ import { fetchSnapshotBodyOf, fetchSnapshotFrom } from '../raft/raft-wire.ts';
 import { errorCode } from '../wire/errors.ts';
 import { fetchSnapshotRequest, fetchSnapshotResponse } from '../wire/schema/fetch-snapshot.ts';
 import type { Handler } from './handler.ts';
-import { clusterProblem, type QuorumServices } from './quorum-replica.ts';
+import { clusterProblem, type QuorumServices } from './shared/quorum-replica.ts';
 
 export interface FetchSnapshotServices extends QuorumServices {
   /** `controller.quorum.fetch.snapshot.max.bytes` */

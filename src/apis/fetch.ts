@@ -30,11 +30,11 @@ import type { Partition } from '../replication/partition.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type FetchRequest, fetchRequest, fetchResponse } from '../wire/schema/fetch.ts';
-import type { ClientQuotas } from './client-quotas.ts';
-import { CurrentLeaders } from './current-leader.ts';
 import type { Handler, RequestContext } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
-import type { RequestMonitor } from './request-monitor.ts';
+import type { ClientQuotas } from './pipeline/client-quotas.ts';
+import type { RequestMonitor } from './pipeline/request-monitor.ts';
+import { CurrentLeaders } from './shared/current-leader.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface FetchServices {
   readonly partitions: Pick<HostedPartitions, 'fetch'>;

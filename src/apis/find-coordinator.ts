@@ -17,7 +17,7 @@ import {
   findCoordinatorResponse,
 } from '../wire/schema/find-coordinator.ts';
 import type { Handler, RequestContext } from './handler.ts';
-import { endpointFor, type MetadataView } from './metadata-view.ts';
+import { endpointFor, type MetadataView } from './shared/metadata-view.ts';
 
 /** One kind of coordinator: the internal topic whose partition leaders are the coordinators. */
 export interface CoordinatorKind {

@@ -1,6 +1,6 @@
 /**
  * What one Kafka API is here: two schemas and a function between them. A handler file exports a factory over the narrow
- * services it needs; `apis/index.ts` builds the table, `apis/dispatch.ts` is the only caller.
+ * services it needs; `apis/index.ts` builds the table, `apis/pipeline/dispatch.ts` is the only caller.
  *
  * Invariants: the part of `handle` before its first `await` runs in the order in which the requests of a connection
  * arrived; a handler touches no socket and no file; a `KafkaError` it throws fails the request as a whole.
@@ -9,7 +9,7 @@ import type { RequestTimes } from '../metrics/request-metrics.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../wire/schema.ts';
 import type { VersionRange } from '../wire/versions.ts';
-import type { RequestUsage } from './request-usage.ts';
+import type { RequestUsage } from './pipeline/request-usage.ts';
 
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
 

@@ -24,9 +24,9 @@ import {
   loggerNameProblem,
   repeatedResourceProblem,
   repeatedResources,
-} from './alter-configs-preprocess.ts';
+} from './admin/alter-configs-preprocess.ts';
+import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
-import { alterLoggerLevels, type LoggerLevels, type Problem } from './logger-levels.ts';
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number];
 

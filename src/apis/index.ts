@@ -6,6 +6,7 @@
 import { addOffsetsToTxnHandler } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxnHandler } from './add-partitions-to-txn.ts';
 import { addRaftVoterHandler } from './add-raft-voter.ts';
+import type { ShownTopics } from './admin/topic-controller.ts';
 import { alterClientQuotasHandler } from './alter-client-quotas.ts';
 import { alterConfigsHandler } from './alter-configs.ts';
 import { alterPartitionReassignmentsHandler } from './alter-partition-reassignments.ts';
@@ -32,12 +33,10 @@ import { describeQuorumHandler } from './describe-quorum.ts';
 import { describeTopicPartitionsHandler } from './describe-topic-partitions.ts';
 import { describeTransactionsHandler } from './describe-transactions.ts';
 import { describeUserScramCredentialsHandler } from './describe-user-scram-credentials.ts';
-import { type Api, type ApiTable, apiOf, apiTableOf } from './dispatch.ts';
 import { electLeadersHandler } from './elect-leaders.ts';
 import { endTxnHandler } from './end-txn.ts';
 import { fetchHandler } from './fetch.ts';
 import { findCoordinatorHandler } from './find-coordinator.ts';
-import { type Forwarding, forwarded } from './forwarding.ts';
 import { getTelemetrySubscriptionsHandler, type TelemetryServices } from './get-telemetry-subscriptions.ts';
 import { heartbeatHandler } from './heartbeat.ts';
 import { incrementalAlterConfigsHandler } from './incremental-alter-configs.ts';
@@ -54,14 +53,15 @@ import { offsetCommitHandler } from './offset-commit.ts';
 import { offsetDeleteHandler } from './offset-delete.ts';
 import { offsetFetchHandler } from './offset-fetch.ts';
 import { offsetForLeaderEpochHandler } from './offset-for-leader-epoch.ts';
+import { type Api, type ApiTable, apiOf, apiTableOf } from './pipeline/dispatch.ts';
+import { type Forwarding, forwarded } from './pipeline/forwarding.ts';
 import { produceHandler } from './produce.ts';
 import { pushTelemetryHandler } from './push-telemetry.ts';
-import type { QuorumServices } from './quorum-replica.ts';
 import { removeRaftVoterHandler } from './remove-raft-voter.ts';
 import { saslAuthenticateHandler } from './sasl-authenticate.ts';
 import { saslHandshakeHandler } from './sasl-handshake.ts';
+import type { QuorumServices } from './shared/quorum-replica.ts';
 import { syncGroupHandler } from './sync-group.ts';
-import type { ShownTopics } from './topic-controller.ts';
 import { txnOffsetCommitHandler } from './txn-offset-commit.ts';
 import { unregisterBrokerHandler } from './unregister-broker.ts';
 import { updateFeaturesHandler } from './update-features.ts';
@@ -69,7 +69,7 @@ import { writeTxnMarkersHandler } from './write-txn-markers.ts';
 
 export { type ControllerApiServices, createControllerApiTable, createForwardedApiTable } from './controller-table.ts';
 export { configsView } from './describe-configs.ts';
-export { type Api, type ApiTable, createDispatch, type DispatchOptions, type Reply } from './dispatch.ts';
+export { type Api, type ApiTable, createDispatch, type DispatchOptions, type Reply } from './pipeline/dispatch.ts';
 
 /** What a factory in the list below asks for; `apis` of ApiVersions is the table itself. */
 type ServicesOf<Factory extends (services: never) => unknown> = Parameters<Factory>[0];

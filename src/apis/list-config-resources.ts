@@ -8,7 +8,7 @@ import { configResourceType } from '../config/config-resource.ts';
 import { errorCode } from '../wire/errors.ts';
 import { listConfigResourcesRequest, listConfigResourcesResponse } from '../wire/schema/list-config-resources.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 /** In the order in which Apache Kafka lists them. */
 const listableTypes: readonly number[] = [

@@ -8,7 +8,7 @@ import {
   listPartitionReassignmentsRequest,
   listPartitionReassignmentsResponse,
 } from '../wire/schema/list-partition-reassignments.ts';
-import type { ClusterController } from './cluster-controller.ts';
+import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
 
 export function listPartitionReassignmentsHandler(services: {

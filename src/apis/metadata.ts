@@ -15,16 +15,16 @@ import type { MetadataImage, TopicImage } from '../metadata/metadata-image.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type MetadataRequest, metadataRequest, metadataResponse } from '../wire/schema/metadata.ts';
 import type { InputOf } from '../wire/schema.ts';
-import { ALL_CLUSTER_OPERATIONS, ALL_TOPIC_OPERATIONS, OPERATIONS_NOT_ASKED } from './authorized-operations.ts';
 import type { ConnectionContext, Handler, RequestContext } from './handler.ts';
+import { ALL_CLUSTER_OPERATIONS, ALL_TOPIC_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
 import {
   aliveBrokers,
   aliveReplicas,
   controllerIdForClients,
   type MetadataView,
   viewPartition,
-} from './metadata-view.ts';
-import { CLUSTER_METADATA_TOPIC, missingTopicError } from './topic-names.ts';
+} from './shared/metadata-view.ts';
+import { CLUSTER_METADATA_TOPIC, missingTopicError } from './shared/topic-names.ts';
 
 /** Creates topics that clients name without having created them (auto.create.topics.enable). */
 export interface AutoTopicCreation {

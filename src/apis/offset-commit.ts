@@ -13,7 +13,7 @@ import type { GroupCoordinator, OffsetCommitInput } from '../coordinator/group/g
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetCommitRequest, offsetCommitRequest, offsetCommitResponse } from '../wire/schema/offset-commit.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetCommitServices {
   readonly groups: Pick<GroupCoordinator, 'commitOffsets'>;

@@ -8,7 +8,7 @@ import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { offsetDeleteRequest, offsetDeleteResponse } from '../wire/schema/offset-delete.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetDeleteServices {
   readonly groups: Pick<GroupCoordinator, 'deleteOffsets'>;

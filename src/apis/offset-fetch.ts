@@ -13,7 +13,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetFetchRequest, offsetFetchRequest, offsetFetchResponse } from '../wire/schema/offset-fetch.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetFetchServices {
   readonly groups: Pick<GroupCoordinator, 'fetchOffsets'>;

@@ -22,19 +22,19 @@ import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { ATTRIBUTES_POSITION, attributes, isTransactional, MAGIC_POSITION } from '../wire/records/record-batch.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../wire/schema/produce.ts';
-import type { ClientQuotas } from './client-quotas.ts';
-import { CurrentLeaders } from './current-leader.ts';
 import type { ConnectionContext, Handler, RequestContext } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
-import type { RejectedBatch } from './produce-events.ts';
-import type { ProduceVerification } from './produce-verification.ts';
-import { RejectedFirstBatches } from './rejected-first-batches.ts';
+import type { ClientQuotas } from './pipeline/client-quotas.ts';
+import { CurrentLeaders } from './shared/current-leader.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
+import type { RejectedBatch } from './shared/produce-events.ts';
+import type { ProduceVerification } from './shared/produce-verification.ts';
+import { RejectedFirstBatches } from './shared/rejected-first-batches.ts';
 import {
   type Admit,
   rejectAllIfOneIsTooLarge,
   rejectWithoutRoom,
   rewindsWholeRequest,
-} from './whole-request-rewind.ts';
+} from './shared/whole-request-rewind.ts';
 
 export interface ProduceServices {
   /** See new-topic-wait.ts. */

@@ -7,7 +7,7 @@
 import { errorCode } from '../wire/errors.ts';
 import { removeRaftVoterRequest, removeRaftVoterResponse } from '../wire/schema/remove-raft-voter.ts';
 import type { Handler } from './handler.ts';
-import { clusterProblem, clusterProblemMessage, type QuorumServices } from './quorum-replica.ts';
+import { clusterProblem, clusterProblemMessage, type QuorumServices } from './shared/quorum-replica.ts';
 
 export function removeRaftVoterHandler(
   services: QuorumServices,

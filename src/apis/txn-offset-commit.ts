@@ -22,7 +22,7 @@ import {
   txnOffsetCommitResponse,
 } from '../wire/schema/txn-offset-commit.ts';
 import type { Handler } from './handler.ts';
-import type { MetadataView } from './metadata-view.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface TxnOffsetCommitServices {
   readonly groups: Pick<GroupCoordinator, 'commitTransactionalOffsets' | 'guardTransaction' | 'partitionFor'>;

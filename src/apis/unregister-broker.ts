@@ -5,7 +5,7 @@
  */
 import { errorCode } from '../wire/errors.ts';
 import { unregisterBrokerRequest, unregisterBrokerResponse } from '../wire/schema/unregister-broker.ts';
-import type { ClusterController } from './cluster-controller.ts';
+import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
 
 export function unregisterBrokerHandler(services: {

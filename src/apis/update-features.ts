@@ -7,7 +7,7 @@
 import type { UpgradeType } from '../controller/feature-control.ts';
 import { errorCode } from '../wire/errors.ts';
 import { updateFeaturesRequest, updateFeaturesResponse } from '../wire/schema/update-features.ts';
-import type { ClusterController } from './cluster-controller.ts';
+import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
 
 /** By number. */

@@ -12,7 +12,7 @@ import {
 } from '../wire/schema/update-raft-voter.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler } from './handler.ts';
-import { clusterProblem, type QuorumServices } from './quorum-replica.ts';
+import { clusterProblem, type QuorumServices } from './shared/quorum-replica.ts';
 
 export function updateRaftVoterHandler(
   services: QuorumServices,

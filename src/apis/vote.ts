@@ -11,7 +11,7 @@ import { voteBodyOf, voteFrom } from '../raft/raft-wire.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { voteRequest, voteResponse } from '../wire/schema/vote.ts';
 import type { Handler } from './handler.ts';
-import { clusterProblem, NO_LIMITS, type QuorumServices } from './quorum-replica.ts';
+import { clusterProblem, NO_LIMITS, type QuorumServices } from './shared/quorum-replica.ts';
 
 const NO_LEADER = -1;
 

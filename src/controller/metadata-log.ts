@@ -1,4 +1,4 @@
-/** What the active controller needs of the metadata quorum; `node/metadata-quorum.ts` plugs it in. */
+/** What the active controller needs of the metadata quorum; `quorum/metadata-quorum.ts` plugs it in. */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Steps } from '../base/steps.ts';
 

@@ -9,7 +9,7 @@
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { FileSystem } from '../io/file-system.ts';
-import { type EpochEntry, readLeaderEpochCheckpoint, writeLeaderEpochCheckpoint } from './checkpoint-file.ts';
+import { type EpochEntry, readLeaderEpochCheckpoint, writeLeaderEpochCheckpoint } from './directory/checkpoint-file.ts';
 
 export class LeaderEpochCache {
   readonly #fileSystem: FileSystem;

@@ -3,11 +3,11 @@ import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import type { FileSystem } from '../io/file-system.ts';
+import type { PendingRemovals } from './directory/pending-removals.ts';
 import type { TailBudget } from './log-tail.ts';
 import type { TopicPartition } from './log-types.ts';
-import type { OpenFiles } from './open-files.ts';
-import type { PendingRemovals } from './pending-removals.ts';
-import type { SegmentWrites } from './segment-writes.ts';
+import type { OpenFiles } from './segment/open-files.ts';
+import type { SegmentWrites } from './segment/segment-writes.ts';
 import type { StorageError } from './storage-error.ts';
 
 /** What the logs of one directory share, and what they tell it. */

@@ -4,12 +4,12 @@ import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import { readRecords } from '../wire/records/records.ts';
-import { scanBatches } from './batch-scanner.ts';
 import type { LogEnvironment } from './log-environment.ts';
-import type { LogSegment } from './log-segment.ts';
 import type { ReadOptions } from './log-types.ts';
-import type { OpenFiles } from './open-files.ts';
-import { ReadRun } from './read-run.ts';
+import { scanBatches } from './segment/batch-scanner.ts';
+import type { LogSegment } from './segment/log-segment.ts';
+import type { OpenFiles } from './segment/open-files.ts';
+import { ReadRun } from './segment/sequential-reads.ts';
 
 export type ReadEnvironment = Pick<LogEnvironment, 'files' | 'clock'>;
 

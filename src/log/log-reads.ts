@@ -8,8 +8,8 @@ import type { Long } from '../base/long.ts';
 import { PackageLoadError } from '../base/packages.ts';
 import type { LogState } from './log-state.ts';
 import type { FailedRead, LogReadResult, ReadOptions, TimestampOffset } from './log-types.ts';
+import type { AbortedTransaction } from './segment/transaction-index.ts';
 import { isDiskError, isShortage, StorageError } from './storage-error.ts';
-import type { AbortedTransaction } from './transaction-index.ts';
 
 const EMPTY = Buffer.alloc(0);
 

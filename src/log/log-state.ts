@@ -9,12 +9,12 @@ import type { LeaderEpochCache } from './leader-epoch-cache.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import { PARTITION_METADATA } from './log-files.ts';
-import type { LoadedLog } from './log-loader.ts';
-import { LogSegments } from './log-segments.ts';
 import { LogTail } from './log-tail.ts';
 import type { TopicPartition } from './log-types.ts';
 import { LogWriter } from './log-writer.ts';
-import type { ProducerState } from './producer-state.ts';
+import type { ProducerState } from './producers/producer-state.ts';
+import type { LoadedLog } from './recovery/log-loader.ts';
+import { LogSegments } from './segment/log-segments.ts';
 import { isShortage } from './storage-error.ts';
 
 export interface PartitionLogOptions {

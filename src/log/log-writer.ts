@@ -17,9 +17,9 @@ import type { Offset } from '../base/flavor.ts';
 import type { FileHandle } from '../io/file-system.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import { CLUSTER_METADATA_TOPIC } from './log-files.ts';
-import type { LogSegment } from './log-segment.ts';
 import type { LogTail, TailBlock } from './log-tail.ts';
 import type { TopicPartition } from './log-types.ts';
+import type { LogSegment } from './segment/log-segment.ts';
 import { isFailedSync, isShortage, StorageError } from './storage-error.ts';
 
 /** Whoever sets a longer `flush.ms`, as Kafka's default is, leaves it to the system: no log needs a timer for that. */

@@ -18,10 +18,10 @@ import { atOnce, type Steps, type Turns } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import * as batch from '../wire/records/record-batch.ts';
-import type { EpochEntry } from './checkpoint-file.ts';
-import type { CleanablePart } from './cleanable-part.ts';
-import type { CleanedGroup, CompactionSegment, LastOfProducer } from './compaction.ts';
-import { cleanablePart, compactionSegments, replaceSegments } from './log-cleaning.ts';
+import type { CleanablePart } from './cleaner/cleanable-part.ts';
+import type { CleanedGroup, CompactionSegment, LastOfProducer } from './cleaner/compaction.ts';
+import { cleanablePart, compactionSegments, replaceSegments } from './cleaner/log-cleaning.ts';
+import type { EpochEntry } from './directory/checkpoint-file.ts';
 import type { LogConfig } from './log-config.ts';
 import { CLUSTER_METADATA_TOPIC, LEADER_EPOCH_CHECKPOINT } from './log-files.ts';
 import { LogReads } from './log-reads.ts';
@@ -42,10 +42,10 @@ import type {
 } from './log-types.ts';
 import { type AppendOrigin, type ValidationOptions, validateAndAssignOffsets } from './log-validator.ts';
 import { checkReadyBatches } from './ready-batches.ts';
-import { deleteSegmentsBefore, roll, rollIfNeeded, takeProducerSnapshot } from './segment-changes.ts';
-import { deleteOldSegments } from './segment-deletion.ts';
+import { deleteSegmentsBefore, roll, rollIfNeeded, takeProducerSnapshot } from './segment/segment-changes.ts';
+import { deleteOldSegments } from './segment/segment-deletion.ts';
+import type { AbortedTransaction } from './segment/transaction-index.ts';
 import type { StorageError } from './storage-error.ts';
-import type { AbortedTransaction } from './transaction-index.ts';
 import { truncateFullyAndStartAt, truncateTo } from './truncation.ts';
 
 export type * from './log-types.ts';

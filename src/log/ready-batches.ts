@@ -3,7 +3,7 @@
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import * as batch from '../wire/records/record-batch.ts';
-import { isBehindWideGap, RELATIVE_OFFSET_MAX } from './log-segment.ts';
+import { isBehindWideGap, RELATIVE_OFFSET_MAX } from './segment/log-segment.ts';
 
 export interface ReadyBatches {
   readonly kind: 'ready';

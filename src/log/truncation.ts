@@ -8,10 +8,10 @@
 import { assert } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
 import { CLUSTER_METADATA_TOPIC, DELETED_SUFFIX, LOG_SUFFIX, segmentFileName } from './log-files.ts';
-import { rebuildProducerState } from './log-loader.ts';
-import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
-import { beginSegment, removeSegments, removeSnapshots } from './segment-changes.ts';
+import { rebuildProducerState } from './recovery/log-loader.ts';
+import type { LogSegment } from './segment/log-segment.ts';
+import { beginSegment, removeSegments, removeSnapshots } from './segment/segment-changes.ts';
 import { StorageError } from './storage-error.ts';
 
 const RETRY_MS = 500;

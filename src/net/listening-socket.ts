@@ -1,7 +1,7 @@
 /** A port that is listened on, behind functions, so that a simulation can put its own network there. */
 import { connect, createServer, isIPv6, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { type ShortCuts, withShortCuts } from './socket-short-cuts.ts';
+import { type ShortCuts, withShortCuts } from './socket-fast-path.ts';
 
 /** What the server's side uses of a TCP socket. */
 export type ClientSocket = Duplex &

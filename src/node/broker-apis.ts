@@ -1,17 +1,21 @@
 /** What the requests of a broker's clients come to: the table of its APIs, over its parts and the controller. */
 
-import type { ClientQuotas } from '../apis/client-quotas.ts';
+import type { ClusterChanges } from '../apis/admin/cluster-changes.ts';
+import { LocalClusterController } from '../apis/admin/cluster-service.ts';
+import type { LoggerLevels } from '../apis/admin/logger-levels.ts';
+import { AutoTopics, LocalTopicController } from '../apis/admin/topic-service.ts';
 import type { ReplicaSelector } from '../apis/fetch.ts';
 import { configsView, createApiTable, createDispatch } from '../apis/index.ts';
-import type { LoggerLevels } from '../apis/logger-levels.ts';
-import type { MetadataView } from '../apis/metadata-view.ts';
-import { waitForNewTopics } from '../apis/new-topic-wait.ts';
-import { reportRejectedBatch } from '../apis/produce-events.ts';
-import { ProduceVerification } from '../apis/produce-verification.ts';
-import type { QuorumReplica } from '../apis/quorum-replica.ts';
-import { rejectionObservers } from '../apis/rejection-events.ts';
-import type { RequestMonitor } from '../apis/request-monitor.ts';
-import { metadataObserver, topicObservers } from '../apis/topic-events.ts';
+import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
+import type { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
+import { rejectionObservers } from '../apis/pipeline/rejection-events.ts';
+import type { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
+import { metadataObserver, topicObservers } from '../apis/pipeline/topic-events.ts';
+import type { MetadataView } from '../apis/shared/metadata-view.ts';
+import { waitForNewTopics } from '../apis/shared/new-topic-wait.ts';
+import { reportRejectedBatch } from '../apis/shared/produce-events.ts';
+import { ProduceVerification } from '../apis/shared/produce-verification.ts';
+import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
 import type { AssertionError } from '../base/assert.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventLog } from '../base/event-log.ts';
@@ -23,23 +27,19 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { Controller } from '../controller/controller.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
-import type { LogDirectories } from '../log/log-directories.ts';
+import type { LogDirectories } from '../log/directory/log-directories.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
 import { type MetadataImage, NO_LEADER } from '../metadata/metadata-image.ts';
 import type { Dispatch } from '../net/connection.ts';
 import { addressOf } from '../net/host-lookup.ts';
+import type { BrokerPeers } from '../peers/broker-peers.ts';
+import { RemoteTransactions } from '../peers/remote-transactions.ts';
 import type { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { nearestReplica } from '../replication/nearest-replica.ts';
 import type { ReplicaMoves } from '../replication/replica-moves.ts';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
-import type { BrokerPeers } from './broker-peers.ts';
-import type { ClusterChanges } from './cluster-changes.ts';
-import { LocalClusterController } from './cluster-service.ts';
-import type { ForwardedRequests } from './forwarded-requests.ts';
-import { RemoteTransactions } from './remote-transactions.ts';
-import { AutoTopics, LocalTopicController } from './topic-service.ts';
 
 export interface BrokerApisOptions {
   readonly config: NodeConfig;

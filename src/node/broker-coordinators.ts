@@ -2,11 +2,13 @@
  * The coordinators of a broker, of groups and of transactions: each serves the partitions of its internal topic that this broker leads. And
  * the internal topics, which are made when they are first wanted.
  */
+
+import type { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import {
   InternalTopicCreation,
   offsetsTopicConfigs,
   transactionTopicConfigs,
-} from '../apis/internal-topic-creation.ts';
+} from '../apis/admin/internal-topic-creation.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventLog } from '../base/event-log.ts';
 import type { Random } from '../base/random.ts';
@@ -21,16 +23,15 @@ import { coordinatorMetrics, groupMetrics } from '../http/group-metrics.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
+import type { BrokerPeers } from '../peers/broker-peers.ts';
+import type { ControllerChannel } from '../peers/controller-channel.ts';
+import { RemoteMarkers } from '../peers/remote-markers.ts';
+import { TransactionMarkers } from '../peers/transaction-markers.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { Partition } from '../replication/partition.ts';
 import { ProducerIds } from '../replication/producer-ids.ts';
-import type { BrokerPeers } from './broker-peers.ts';
-import type { ClusterChanges } from './cluster-changes.ts';
-import { consumerGroupConfig } from './consumer-group-settings.ts';
-import type { ControllerChannel } from './controller-channel.ts';
 import { newCoordinatorWriter } from './coordinator-writer.ts';
-import { RemoteMarkers } from './remote-markers.ts';
-import { TransactionMarkers } from './transaction-markers.ts';
+import { consumerGroupConfig } from './settings/consumer-group-settings.ts';
 
 export interface BrokerCoordinatorsOptions {
   readonly config: NodeConfig;

@@ -4,6 +4,9 @@
  *     image ──> dynamic configs ──> partitions ──> coordinators             (in this order, for each published image)
  *     frame ──> dispatch ──> handler ──> one of them, or the controller
  */
+
+import { ClusterChanges } from '../apis/admin/cluster-changes.ts';
+import { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Offset } from '../base/flavor.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
@@ -11,14 +14,17 @@ import { clientMetricsSubscription } from '../config/client-metrics-config.ts';
 import { ConfigError } from '../config/config-key.ts';
 import { configResourceType } from '../config/config-resource.ts';
 import { partitionMetrics } from '../http/broker-metrics.ts';
-import type { CompactionRunner } from '../log/log-cleaner.ts';
-import type { LogDirectories, WantedLog } from '../log/log-directories.ts';
-import type { FoundLog } from '../log/log-directory.ts';
+import type { CompactionRunner } from '../log/cleaner/log-cleaner.ts';
+import type { LogDirectories, WantedLog } from '../log/directory/log-directories.ts';
+import type { FoundLog } from '../log/directory/log-directory.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';
 import { emptyImage, type MetadataImage } from '../metadata/metadata-image.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
 import type { Dispatch } from '../net/connection.ts';
+import { BrokerPeers } from '../peers/broker-peers.ts';
+import type { ControllerChannel } from '../peers/controller-channel.ts';
+import type { DirectoryReports } from '../peers/directory-reports.ts';
 import { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { IsrChanges } from '../replication/isr-changes.ts';
@@ -28,15 +34,10 @@ import { KafkaError } from '../wire/errors.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { type BrokerApisOptions, newBrokerDispatch } from './broker-apis.ts';
 import { BrokerCoordinators, type BrokerCoordinatorsOptions } from './broker-coordinators.ts';
-import { BrokerPeers } from './broker-peers.ts';
-import { cleanerSettings } from './cleaner-settings.ts';
-import { ClusterChanges } from './cluster-changes.ts';
-import type { ControllerChannel } from './controller-channel.ts';
-import type { DirectoryReports } from './directory-reports.ts';
-import { ForwardedRequests } from './forwarded-requests.ts';
-import { ReplicationThrottles } from './replication-throttles.ts';
-import { updateStoredSettings } from './stored-settings.ts';
-import { TopicSettings } from './topic-settings.ts';
+import { cleanerSettings } from './settings/cleaner-settings.ts';
+import { ReplicationThrottles } from './settings/replication-throttles.ts';
+import { updateStoredSettings } from './settings/stored-settings.ts';
+import { TopicSettings } from './settings/topic-settings.ts';
 
 export interface BrokerOptions extends BrokerCoordinatorsOptions, BrokerApisOptions {
   readonly readBuffers: BufferPool | undefined;

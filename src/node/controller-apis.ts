@@ -1,6 +1,8 @@
 /** What a controller answers on its own listener, and what brokers send on to it. */
 
-import { type ClientQuotas, noTimeQuota } from '../apis/client-quotas.ts';
+import { LocalClusterController } from '../apis/admin/cluster-service.ts';
+import type { LoggerLevels } from '../apis/admin/logger-levels.ts';
+import { LocalTopicController } from '../apis/admin/topic-service.ts';
 import {
   configsView,
   createControllerApiTable,
@@ -8,9 +10,9 @@ import {
   createForwardedApiTable,
   type DispatchOptions,
 } from '../apis/index.ts';
-import type { LoggerLevels } from '../apis/logger-levels.ts';
-import type { QuorumReplica } from '../apis/quorum-replica.ts';
-import { topicObservers } from '../apis/topic-events.ts';
+import { type ClientQuotas, noTimeQuota } from '../apis/pipeline/client-quotas.ts';
+import { topicObservers } from '../apis/pipeline/topic-events.ts';
+import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
 import type { Timer } from '../base/clock.ts';
 import type { EventSink } from '../base/event-log.ts';
 import type { Turns } from '../base/steps.ts';
@@ -18,9 +20,7 @@ import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
 import type { Dispatch } from '../net/connection.ts';
 import { addressOf } from '../net/host-lookup.ts';
-import { LocalClusterController } from './cluster-service.ts';
-import type { MetadataQuorum } from './metadata-quorum.ts';
-import { LocalTopicController } from './topic-service.ts';
+import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 
 export interface ControllerDispatchOptions extends Omit<DispatchOptions, 'table' | 'quotas'> {
   readonly quorum: MetadataQuorum;

@@ -3,7 +3,7 @@ import type { Logger } from '../base/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { availableMemoryBytes } from '../io/available-memory.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
-import { MemoryLimit } from '../log/memory-limit.ts';
+import { MemoryLimit } from '../log/directory/memory-limit.ts';
 import type { Platform } from './platform.ts';
 
 /** What a broker under load needs beside its data: code, heap, the tail cache, and requests that await collection. */

@@ -6,17 +6,17 @@
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
+import { KAFKA_RELEASE, version } from '../base/version.ts';
 import type { Endpoint } from '../config/listeners.ts';
 import { connectionMetrics, logMetrics } from '../http/broker-metrics.ts';
 import { clusterMetrics } from '../http/cluster-metrics.ts';
-import type { LogDirectories } from '../log/log-directories.ts';
+import type { LogDirectories } from '../log/directory/log-directories.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
 import { RequestMetricsTable } from '../metrics/request-metrics.ts';
 import type { SocketServer } from '../net/socket-server.ts';
+import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerParts } from './broker.ts';
-import type { MetadataQuorum } from './metadata-quorum.ts';
-import { KAFKA_RELEASE, version } from './version.ts';
 
 /** Kafka's numbers of a broker's states. */
 export const nodeState = { STARTING: 1, RECOVERY: 2, RUNNING: 3, CONTROLLED_SHUTDOWN: 6, SHUTTING_DOWN: 7 } as const;

@@ -2,10 +2,10 @@
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
+import { version } from '../base/version.ts';
 import { NodeConnection } from '../net/node-connection.ts';
 import type { NodeSocketFactory } from '../net/node-socket.ts';
 import type { NodeClients } from '../wire/node-client.ts';
-import { version } from './version.ts';
 
 /** What is outside of this process; a simulation has its own. */
 export interface NodeClientEnvironment {

@@ -4,20 +4,20 @@ import type { Logger } from '../base/logger.ts';
 import type { OttlaErrorCode } from '../base/ottla-error.ts';
 import { PackageLoadError } from '../base/packages.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import type { TopicSpec } from '../config/topic-spec.ts';
 import type { Policies } from '../controller/policies.ts';
 import type { FileSystem } from '../io/file-system.ts';
-import { DuplicateLogError } from '../log/log-directories.ts';
-import { LogDirectoryLockedError } from '../log/log-directory.ts';
+import { DuplicateLogError } from '../log/directory/log-directories.ts';
+import { LogDirectoryLockedError } from '../log/directory/log-directory.ts';
 import { CorruptFileError, isDiskError, isShortage, StorageError } from '../log/storage-error.ts';
 import { BindError } from '../net/socket-server.ts';
+import { FormatError, type FormatOptions } from '../quorum/format.ts';
+import { type MetadataQuorum, RegistrationError } from '../quorum/metadata-quorum.ts';
+import { QuorumStorageError } from '../quorum/quorum-storage.ts';
 import type { BrokerParts } from './broker.ts';
-import { FormatError, type FormatOptions } from './format.ts';
-import { type MetadataQuorum, RegistrationError } from './metadata-quorum.ts';
 import { MonitoringPortError } from './monitoring.ts';
 import type { Platform } from './platform.ts';
 import { StartError, WantedTopicError } from './public-errors.ts';
-import { QuorumStorageError } from './quorum-storage.ts';
-import type { TopicSpec } from './topic-spec.ts';
 
 export interface NodeObserver {
   quorumOpened(quorum: MetadataQuorum): void;

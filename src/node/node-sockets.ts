@@ -7,9 +7,9 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { RequestGathering } from '../net/request-gathering.ts';
 import { ServerMemory } from '../net/server-memory.ts';
 import { SocketServer } from '../net/socket-server.ts';
-import { ConnectionSettings } from './connection-settings.ts';
 import type { DispatchGate } from './dispatch-gate.ts';
 import type { Platform } from './platform.ts';
+import { ConnectionSettings } from './settings/connection-settings.ts';
 
 export interface NodeSocketsOptions {
   readonly config: NodeConfig;

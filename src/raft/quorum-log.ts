@@ -1,4 +1,4 @@
-/** What the quorum needs of storage; `node/quorum-storage.ts` implements it over a partition log and small files. */
+/** What the quorum needs of storage; `quorum/quorum-storage.ts` implements it over a partition log and small files. */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Uuid } from '../base/uuid.ts';
 

@@ -1,4 +1,4 @@
-/** What the quorum needs of the network; `node/raft-transport.ts` implements it over connections to other nodes. */
+/** What the quorum needs of the network; `quorum/raft-transport.ts` implements it over connections to other nodes. */
 import type { ErrorName } from '../wire/errors.ts';
 import type { RaftRequest, RaftResponse, ReplicaKey } from './raft-message.ts';
 import type { VoterEndpoint } from './voter-set.ts';

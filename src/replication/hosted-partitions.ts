@@ -15,7 +15,7 @@ import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import { atOnce, inTurns, type Steps, type Turns } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
-import { FolderTakenError } from '../log/folder-claim.ts';
+import { FolderTakenError } from '../log/directory/folder-claim.ts';
 import type { LogConfig } from '../log/log-config.ts';
 import { causeOf, isShortage } from '../log/storage-error.ts';
 import { TopicMetricsTable } from '../metrics/topic-metrics.ts';

@@ -1,5 +1,5 @@
 /** The part of `log/` that replication uses: one replica's files, and the directory that holds them. */
-import type { LogDirectories } from '../log/log-directories.ts';
+import type { LogDirectories } from '../log/directory/log-directories.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 
 export type {

@@ -164,7 +164,7 @@ export function errorName(code: number): ErrorName {
 }
 
 /**
- * A whole request that fails. Thrown by services and handlers, caught once, in `apis/dispatch.ts`, which asks the handler
+ * A whole request that fails. Thrown by services and handlers, caught once, in `apis/pipeline/dispatch.ts`, which asks the handler
  * for its all-failed response. The failure of one item of a request is a value instead, never an exception.
  */
 export class KafkaError extends Error {

@@ -1,9 +1,9 @@
 // One way to compact a log in a test, in line and on virtual time; and a consumer's view of it.
 
 import type { FileSystem } from '../../src/io/file-system.ts';
-import { InlineCompaction } from '../../src/log/inline-compaction.ts';
-import type { CleanerOptions, CleanerSettings } from '../../src/log/log-cleaner.ts';
-import type { LogDirectory } from '../../src/log/log-directory.ts';
+import { InlineCompaction } from '../../src/log/cleaner/inline-compaction.ts';
+import type { CleanerOptions, CleanerSettings } from '../../src/log/cleaner/log-cleaner.ts';
+import type { LogDirectory } from '../../src/log/directory/log-directory.ts';
 import type { PartitionLog } from '../../src/log/partition-log.ts';
 import { readEndTransactionMarker } from '../../src/wire/records/control-batch.ts';
 import * as batch from '../../src/wire/records/record-batch.ts';

@@ -7,7 +7,7 @@ import {
   type RecoveryThread,
   type RecoveryThreads,
   recoverLog,
-} from '../../src/log/log-recovery.ts';
+} from '../../src/log/recovery/log-recovery.ts';
 
 export class RecoveryInTurns implements RecoveryThreads {
   readonly #fileSystem: FileSystem;

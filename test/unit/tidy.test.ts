@@ -1,6 +1,6 @@
 /**
- * Keeps the house in order: who may import whom, calls that only one file may make, leftovers, handler cards, cycles.
- * The rules are those of STYLE; a folder that is not in the table is an error, so that it cannot be forgotten.
+ * Checks the structure of the source: which folder may import which, restricted modules and calls, import cycles, and the
+ * header of each API handler. A folder without a row in the table is an error, so that a new one cannot be forgotten.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -28,14 +28,17 @@ const rules: Record<string, readonly string[]> = {
   coordinator: ['base', 'wire', 'metadata', 'metrics'],
   security: ['base', 'wire', 'metadata', 'metrics'],
   replication: ['base', 'wire', 'log', 'metadata', 'metrics'],
-  apis: SERVED,
+  quorum: ['base', 'wire', 'io', 'log', 'raft', 'metadata', 'controller'],
+  peers: ['base', 'wire', 'net', 'raft', 'metadata', 'controller', 'coordinator', 'replication', 'quorum'],
+  workers: ['base', 'io', 'log'],
+  apis: [...SERVED, 'peers'],
   http: SERVED,
   console: SERVED,
   net: ['base', 'wire', 'security', 'metrics'],
 };
 
-/** Composition: these import everything and only each other import them. `node/` holds node.ts's adapters. */
-const composition = new Set(['main.ts', 'index.ts', 'node.ts', 'node']);
+/** The entry points and the wiring. They may import everything, hold no Kafka rule, and are imported only by each other. */
+const composition = new Set(['main.ts', 'index.ts', 'cli', 'local', 'node.ts', 'node']);
 
 /** Files that alone may import a module of Node's or of npm's; folders end with a slash. */
 const restrictedModules: Record<string, readonly string[]> = {
@@ -43,13 +46,13 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:tls': ['net/'],
   'node:dns': ['net/'],
   'node:dns/promises': ['net/'],
-  'node:fs': ['io/', 'main.ts', 'node/', 'node.ts', 'net/socket-short-cuts.ts'],
-  'node:fs/promises': ['io/', 'main.ts', 'node/', 'node.ts'],
+  'node:fs': ['io/', 'cli/', 'net/socket-fast-path.ts', 'quorum/first-start.ts'],
+  'node:fs/promises': ['io/'],
   'node:http': ['http/', 'console/'],
-  'node:child_process': ['main.ts', 'node/', 'io/'],
+  'node:child_process': ['cli/', 'io/'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],
-  pino: ['main.ts', 'node.ts', 'node/'],
+  pino: ['cli/'],
 };
 
 /** Time, chance and waiting reach code through interfaces; only base/system.ts has the real ones. */
@@ -134,7 +137,8 @@ describe('tidy:', () => {
         const path = target(file, specifier);
         if (path === null) continue;
         const other = folderOf(path);
-        if ((other !== folder && !rule.includes(other)) || (realOnes.has(path) && !realOnes.has(file.path)))
+        const mayUseSystem = realOnes.has(file.path) || /^workers\/.*-worker\.ts$/.test(file.path);
+        if ((other !== folder && !rule.includes(other)) || (realOnes.has(path) && !mayUseSystem))
           wrong.push(`${file.path} imports ${path}`);
       }
     }

@@ -1,4 +1,4 @@
-import type { ConsumerGroupConfig } from './consumer-group-config.ts';
+import type { ConsumerGroupConfig } from './consumer/consumer-group-config.ts';
 
 /** Kafka's constant of five minutes, for `newMemberJoinTimeoutMs`. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;

@@ -26,9 +26,9 @@ import {
   joinGroupFailure,
   syncGroupFailure,
 } from './commands.ts';
-import { noConsumerGroup } from './consumer-group-description.ts';
-import { heartbeatFailure } from './consumer-groups.ts';
-import { refuseConsumerHeartbeat } from './consumer-heartbeat-check.ts';
+import { noConsumerGroup } from './consumer/consumer-group-description.ts';
+import { heartbeatFailure } from './consumer/consumer-groups.ts';
+import { refuseConsumerHeartbeat } from './consumer/consumer-heartbeat-check.ts';
 import type { GroupConfig } from './group-config.ts';
 import {
   type ConsumerGroupHeartbeatInput,

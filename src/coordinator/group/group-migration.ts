@@ -9,8 +9,8 @@
  */
 import { KafkaError } from '../../wire/errors.ts';
 import { WireError } from '../../wire/wire-error.ts';
-import { ClassicGroup, metadataOf } from './classic-group.ts';
-import type { ClassicGroups } from './classic-groups.ts';
+import { ClassicGroup, metadataOf } from './classic/classic-group.ts';
+import type { ClassicGroups } from './classic/classic-groups.ts';
 import { joinGroupFailure, syncGroupFailure, type Turn } from './commands.ts';
 import {
   type Assignment,
@@ -22,13 +22,13 @@ import {
   newMemberRecord,
   newTargetRecord,
   sortedOnce,
-} from './consumer-group.ts';
-import type { ConsumerGroupRecord } from './consumer-group-records.ts';
-import type { Migration, Replacement } from './consumer-groups.ts';
-import { hasUserData, readAssignment, readSubscription, writeAssignment } from './embedded-protocol.ts';
+} from './consumer/consumer-group.ts';
+import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
+import type { Migration, Replacement } from './consumer/consumer-groups.ts';
+import { hasUserData, readAssignment, readSubscription, writeAssignment } from './consumer/embedded-protocol.ts';
+import { groupMetadataHash } from './consumer/metadata-hash.ts';
 import type { GroupConfig } from './group-config.ts';
 import { type GroupRecord, newGroupMetadataRecord } from './group-records.ts';
-import { groupMetadataHash } from './metadata-hash.ts';
 
 export class GroupMigration implements Migration {
   readonly #config: GroupConfig;

@@ -29,7 +29,7 @@ import {
   type ConsumerGroupRecord,
   decodeConsumerGroupRecord,
   encodeConsumerGroupRecord,
-} from './consumer-group-records.ts';
+} from './consumer/consumer-group-records.ts';
 
 export interface OffsetCommitRecord {
   readonly kind: 'offsetCommit';

@@ -9,8 +9,8 @@ import type { Offset } from '../../base/flavor.ts';
 import type { SnapshotRegistry } from '../../base/timeline-map.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { CoordinatorShard, RecordOrigin } from '../shard.ts';
-import { metadataOf } from './classic-group.ts';
-import { ClassicGroups } from './classic-groups.ts';
+import { metadataOf } from './classic/classic-group.ts';
+import { ClassicGroups } from './classic/classic-groups.ts';
 import {
   type DeletedGroup,
   type GroupCommand,
@@ -20,10 +20,10 @@ import {
   type GroupResponse,
   Turn,
 } from './commands.ts';
-import { ConsumerClassicMembers } from './consumer-classic-members.ts';
-import { groupTombstones } from './consumer-group.ts';
-import { describeConsumerGroup, noConsumerGroup } from './consumer-group-description.ts';
-import { ConsumerGroups } from './consumer-groups.ts';
+import { ConsumerClassicMembers } from './consumer/consumer-classic-members.ts';
+import { groupTombstones } from './consumer/consumer-group.ts';
+import { describeConsumerGroup, noConsumerGroup } from './consumer/consumer-group-description.ts';
+import { ConsumerGroups } from './consumer/consumer-groups.ts';
 import type { GroupConfig } from './group-config.ts';
 import type {
   DescribedConsumerGroup,
@@ -33,11 +33,11 @@ import type {
   OffsetFetchResult,
 } from './group-coordinator.ts';
 import { GroupMigration } from './group-migration.ts';
-import { GroupOffsets } from './group-offsets.ts';
 import { type GroupRecord, newGroupMetadataTombstone, type OtherGroupRecord } from './group-records.ts';
 import { GroupStore } from './group-store.ts';
-import { OffsetExpiry } from './offset-expiry.ts';
-import { OffsetStore } from './offset-store.ts';
+import { GroupOffsets } from './offsets/group-offsets.ts';
+import { OffsetExpiry } from './offsets/offset-expiry.ts';
+import { OffsetStore } from './offsets/offset-store.ts';
 
 const EXPIRY_KEY = 'expire offsets';
 const NO_BYTES = Buffer.alloc(0);

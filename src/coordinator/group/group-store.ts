@@ -8,8 +8,8 @@
  */
 import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
-import { ConsumerGroup } from './consumer-group.ts';
-import type { ConsumerGroupRecord } from './consumer-group-records.ts';
+import { ConsumerGroup } from './consumer/consumer-group.ts';
+import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
 import type { GroupMetadataRecord, GroupRecord, OtherGroupRecord } from './group-records.ts';
 
 export interface PersistedMember {

@@ -1,4 +1,4 @@
-// That the V8 of this Node still does what src/node/garbage-collection.ts counts on. Collections are counted, not timed.
+// That the V8 of this Node still does what src/cli/garbage-collection.ts counts on. Collections are counted, not timed.
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,7 +9,7 @@ import { startOttla } from '../../support/brokers.ts';
 import { repositoryPath, runOrThrow } from '../../support/processes.ts';
 import { RawConnection } from '../../support/raw-client.ts';
 
-const moduleUrl = pathToFileURL(join(repositoryPath, 'dist/src/node/garbage-collection.js'));
+const moduleUrl = pathToFileURL(join(repositoryPath, 'dist/src/cli/garbage-collection.js'));
 
 /** In what `--trace-gc` prints, but for those that `gc()` asked for. */
 const fullCollections = (printed: string): number =>

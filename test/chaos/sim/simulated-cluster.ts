@@ -5,13 +5,13 @@
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { Uuid } from '../../../src/base/uuid.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
-import { readMetaProperties } from '../../../src/log/directory-files.ts';
+import { readMetaProperties } from '../../../src/log/directory/directory-files.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { StorageError } from '../../../src/log/storage-error.ts';
 import type { BrokerParts } from '../../../src/node/broker.ts';
-import type { MetadataQuorum } from '../../../src/node/metadata-quorum.ts';
 import type { Platform } from '../../../src/node/platform.ts';
 import { Node } from '../../../src/node.ts';
+import type { MetadataQuorum } from '../../../src/quorum/metadata-quorum.ts';
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { MachineClock } from './machine-clock.ts';

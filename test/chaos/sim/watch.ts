@@ -16,7 +16,7 @@
  * epochs are looked at; its replicas must agree in the end.
  */
 import type { MetadataImage } from '../../../src/metadata/metadata-image.ts';
-import type { MetadataQuorum } from '../../../src/node/metadata-quorum.ts';
+import type { MetadataQuorum } from '../../../src/quorum/metadata-quorum.ts';
 import type { Partition } from '../../../src/replication/partition.ts';
 import {
   decodeCoordinatorKey,

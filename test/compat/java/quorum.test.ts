@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock, systemRandom } from '../../../src/base/system.ts';
+import { formatNode } from '../../../src/cli/format-command.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { NodeFileSystem } from '../../../src/io/node-file-system.ts';
-import { formatNode } from '../../../src/node/format-command.ts';
 import { readQuorumChange } from '../../../src/raft/control-records.ts';
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
 import { attributes, isControl } from '../../../src/wire/records/record-batch.ts';

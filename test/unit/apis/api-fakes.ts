@@ -1,8 +1,8 @@
-import { ClientQuotas } from '../../../src/apis/client-quotas.ts';
-import { type Api, apiOf } from '../../../src/apis/dispatch.ts';
 import type { ConnectionContext, Handler, RequestContext } from '../../../src/apis/handler.ts';
-import type { MetadataView } from '../../../src/apis/metadata-view.ts';
-import { RequestUsage } from '../../../src/apis/request-usage.ts';
+import { ClientQuotas } from '../../../src/apis/pipeline/client-quotas.ts';
+import { type Api, apiOf } from '../../../src/apis/pipeline/dispatch.ts';
+import { RequestUsage } from '../../../src/apis/pipeline/request-usage.ts';
+import type { MetadataView } from '../../../src/apis/shared/metadata-view.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import type { BrokerImage, MetadataImage, PartitionImage, TopicImage } from '../../../src/metadata/metadata-image.ts';
 import type { MessageSchema } from '../../../src/wire/schema.ts';

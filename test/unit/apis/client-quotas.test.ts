@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { ClientQuotas } from '../../../src/apis/client-quotas.ts';
 import type { RequestContext } from '../../../src/apis/handler.ts';
-import { RequestUsage } from '../../../src/apis/request-usage.ts';
+import { ClientQuotas } from '../../../src/apis/pipeline/client-quotas.ts';
+import { RequestUsage } from '../../../src/apis/pipeline/request-usage.ts';
 import type { ClientQuotaImage } from '../../../src/metadata/metadata-image.ts';
 import { contextOf } from './api-fakes.ts';
 

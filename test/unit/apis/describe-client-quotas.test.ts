@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { describeClientQuotasHandler } from '../../../src/apis/describe-client-quotas.ts';
-import type { MetadataView } from '../../../src/apis/metadata-view.ts';
+import type { MetadataView } from '../../../src/apis/shared/metadata-view.ts';
 import { contextOf } from './api-fakes.ts';
 
 const PRODUCER = 'producer_byte_rate';

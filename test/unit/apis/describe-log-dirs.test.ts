@@ -4,7 +4,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import type { Turns } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
-import { LogDirectories } from '../../../src/log/log-directories.ts';
+import { LogDirectories } from '../../../src/log/directory/log-directories.ts';
 import { ReplicaMoves } from '../../../src/replication/replica-moves.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { describeLogDirsResponse } from '../../../src/wire/schema/describe-log-dirs.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Api, apiOf, createDispatch, type Reply } from '../../../src/apis/dispatch.ts';
 import type { Handler } from '../../../src/apis/handler.ts';
+import { type Api, apiOf, createDispatch, type Reply } from '../../../src/apis/pipeline/dispatch.ts';
 import { AssertionError } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import type { Logger } from '../../../src/base/logger.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import type { ShownTopics, TopicController } from '../../../src/apis/admin/topic-controller.ts';
 import { createdTopicsShown, createTopicsHandler } from '../../../src/apis/create-topics.ts';
 import { type DeleteTopicsServices, deletedTopicsGone, deleteTopicsHandler } from '../../../src/apis/delete-topics.ts';
-import { type Forwarding, forwarded, ofActiveController } from '../../../src/apis/forwarding.ts';
 import type { Handler } from '../../../src/apis/handler.ts';
-import type { ShownTopics, TopicController } from '../../../src/apis/topic-controller.ts';
+import { type Forwarding, forwarded, ofActiveController } from '../../../src/apis/pipeline/forwarding.ts';
 import { emptyImage, type MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import { errorCode, KafkaError } from '../../../src/wire/errors.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../../src/wire/schema/add-raft-voter.ts';

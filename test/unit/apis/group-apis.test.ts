@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { InternalTopicCreation, offsetsTopicConfigs } from '../../../src/apis/admin/internal-topic-creation.ts';
 import { deleteGroupsHandler } from '../../../src/apis/delete-groups.ts';
 import { describeGroupsHandler } from '../../../src/apis/describe-groups.ts';
 import { findCoordinatorHandler } from '../../../src/apis/find-coordinator.ts';
 import type { Handler } from '../../../src/apis/handler.ts';
 import { heartbeatHandler } from '../../../src/apis/heartbeat.ts';
-import { InternalTopicCreation, offsetsTopicConfigs } from '../../../src/apis/internal-topic-creation.ts';
 import { joinGroupHandler } from '../../../src/apis/join-group.ts';
 import { leaveGroupHandler } from '../../../src/apis/leave-group.ts';
 import { listGroupsHandler } from '../../../src/apis/list-groups.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type MetadataServices, metadataHandler } from '../../../src/apis/metadata.ts';
-import type { MetadataView } from '../../../src/apis/metadata-view.ts';
+import type { MetadataView } from '../../../src/apis/shared/metadata-view.ts';
 import type { Turns } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';

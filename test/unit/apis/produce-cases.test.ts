@@ -5,13 +5,13 @@
 
 import { describe, expect, test } from 'vitest';
 import { produceHandler } from '../../../src/apis/produce.ts';
-import { ProduceVerification } from '../../../src/apis/produce-verification.ts';
+import { ProduceVerification } from '../../../src/apis/shared/produce-verification.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { LONG_MAX, toLong } from '../../../src/base/long.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
+import { LogDirectories } from '../../../src/log/directory/log-directories.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
-import { LogDirectories } from '../../../src/log/log-directories.ts';
 import { HostedPartitions } from '../../../src/replication/hosted-partitions.ts';
 import { decode, encode, type InputOf } from '../../../src/wire/codec.ts';
 import { errorName, KafkaError } from '../../../src/wire/errors.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { waitForNewTopics } from '../../../src/apis/new-topic-wait.ts';
 import { type ProduceServices, produceHandler } from '../../../src/apis/produce.ts';
+import { waitForNewTopics } from '../../../src/apis/shared/new-topic-wait.ts';
 import type { Turns } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';

@@ -1,11 +1,11 @@
 // The request log, through dispatch: one line for each request that is done, only while it is wanted.
 import { describe, expect, test } from 'vitest';
 import { apiVersionsHandler } from '../../../src/apis/api-versions.ts';
-import { noTimeQuota } from '../../../src/apis/client-quotas.ts';
-import { apiOf, createDispatch } from '../../../src/apis/dispatch.ts';
 import type { ConnectionContext } from '../../../src/apis/handler.ts';
-import { loggableMessage } from '../../../src/apis/loggable-message.ts';
-import { RequestMonitor } from '../../../src/apis/request-monitor.ts';
+import { noTimeQuota } from '../../../src/apis/pipeline/client-quotas.ts';
+import { apiOf, createDispatch } from '../../../src/apis/pipeline/dispatch.ts';
+import { loggableMessage } from '../../../src/apis/pipeline/loggable-message.ts';
+import { RequestMonitor } from '../../../src/apis/pipeline/request-monitor.ts';
 import { type Logger, silentLogger } from '../../../src/base/logger.ts';
 import { RequestMetricsTable } from '../../../src/metrics/request-metrics.ts';
 import { encodeInto } from '../../../src/wire/codec.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { TopicController, TopicError } from '../../../src/apis/admin/topic-controller.ts';
 import { createPartitionsHandler } from '../../../src/apis/create-partitions.ts';
 import { createTopicsHandler } from '../../../src/apis/create-topics.ts';
 import { deleteTopicsHandler } from '../../../src/apis/delete-topics.ts';
-import type { TopicController, TopicError } from '../../../src/apis/topic-controller.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import type { DeleteTopicsRequest } from '../../../src/wire/schema/delete-topics.ts';

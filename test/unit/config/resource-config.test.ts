@@ -4,7 +4,7 @@ import { effectiveGroupConfigs } from '../../../src/config/group-config.ts';
 import { resolveTopicConfig } from '../../../src/config/topic-config.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import type { MetadataImage } from '../../../src/metadata/metadata-image.ts';
-import { consumerGroupConfig } from '../../../src/node/consumer-group-settings.ts';
+import { consumerGroupConfig } from '../../../src/node/settings/consumer-group-settings.ts';
 import { testBrokerConfig } from './fixture.ts';
 
 const map = (configs: Record<string, string>) => new Map(Object.entries(configs));

@@ -6,8 +6,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FileSystem } from '../../../src/io/file-system.ts';
+import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
-import type { LogDirectory } from '../../../src/log/log-directory.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import { cleanerSettings, letClean, readCommitted, startCleaner } from '../../support/compaction.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { readOffsetCheckpoint } from '../../../src/log/checkpoint-file.ts';
-import { groupSegments } from '../../../src/log/compaction.ts';
-import { KeyOffsetMap } from '../../../src/log/key-offset-map.ts';
-import type { CleanerSettings } from '../../../src/log/log-cleaner.ts';
+import { groupSegments } from '../../../src/log/cleaner/compaction.ts';
+import { KeyOffsetMap } from '../../../src/log/cleaner/key-offset-map.ts';
+import type { CleanerSettings } from '../../../src/log/cleaner/log-cleaner.ts';
+import { readOffsetCheckpoint } from '../../../src/log/directory/checkpoint-file.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { StorageError } from '../../../src/log/storage-error.ts';

@@ -4,8 +4,8 @@
  * and keep them again when the power goes right after that start.
  */
 import { describe, expect, test } from 'vitest';
+import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
-import type { LogDirectory } from '../../../src/log/log-directory.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import { lastValues, letClean, readCommitted, startCleaner } from '../../support/compaction.ts';

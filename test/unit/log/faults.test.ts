@@ -4,8 +4,8 @@
  * faults and crashes one after the other, from a seed.
  */
 import { describe, expect, test } from 'vitest';
+import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
-import type { LogDirectory } from '../../../src/log/log-directory.ts';
 import { letClean, startCleaner } from '../../support/compaction.ts';
 import { LogHistory } from '../../support/log-history.ts';
 import { append, batchOf, openLog, readAll, readValues, VirtualTime } from '../../support/logs.ts';

@@ -10,7 +10,7 @@ import {
   readOffsetCheckpoint,
   writeLeaderEpochCheckpoint,
   writeOffsetCheckpoint,
-} from '../../../src/log/checkpoint-file.ts';
+} from '../../../src/log/directory/checkpoint-file.ts';
 import {
   readCleanShutdownMarker,
   readMetaProperties,
@@ -18,13 +18,13 @@ import {
   writeCleanShutdownMarker,
   writeMetaProperties,
   writePartitionMetadata,
-} from '../../../src/log/directory-files.ts';
+} from '../../../src/log/directory/directory-files.ts';
 import * as names from '../../../src/log/log-files.ts';
-import { OffsetIndex } from '../../../src/log/offset-index.ts';
-import { encodeProducerSnapshot, readProducerSnapshot } from '../../../src/log/producer-snapshot.ts';
-import { TimeIndex } from '../../../src/log/time-index.ts';
-import { TransactionIndex } from '../../../src/log/transaction-index.ts';
-import { QuorumStateFile } from '../../../src/node/quorum-storage.ts';
+import { encodeProducerSnapshot, readProducerSnapshot } from '../../../src/log/producers/producer-snapshot.ts';
+import { OffsetIndex } from '../../../src/log/segment/offset-index.ts';
+import { TimeIndex } from '../../../src/log/segment/time-index.ts';
+import { TransactionIndex } from '../../../src/log/segment/transaction-index.ts';
+import { QuorumStateFile } from '../../../src/quorum/quorum-storage.ts';
 import { crc32c } from '../../../src/wire/crc32c.ts';
 import { readInt64, writeInt64 } from '../../../src/wire/int64.ts';
 import { encodeMetadataRecord } from '../../../src/wire/record-framing.ts';

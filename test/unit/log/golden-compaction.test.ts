@@ -1,7 +1,7 @@
 // Segments that the official cleaner replaced, cleaned again by ours: the same bytes come out.
 import { expect, test } from 'vitest';
 import type { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
-import { readOffsetCheckpoint } from '../../../src/log/checkpoint-file.ts';
+import { readOffsetCheckpoint } from '../../../src/log/directory/checkpoint-file.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { letClean, readCommitted, startCleaner } from '../../support/compaction.ts';
 import { readExpectedDirectory, unpackDataDirectory } from '../../support/data-directory.ts';

@@ -3,13 +3,13 @@
 import { dirname } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
-import type { LogDirectory } from '../../../src/log/log-directory.ts';
+import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import { SegmentPlace } from '../../../src/log/log-files.ts';
-import { OffsetIndex } from '../../../src/log/offset-index.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
-import { readProducerSnapshot } from '../../../src/log/producer-snapshot.ts';
-import { TimeIndex } from '../../../src/log/time-index.ts';
-import { TransactionIndex } from '../../../src/log/transaction-index.ts';
+import { readProducerSnapshot } from '../../../src/log/producers/producer-snapshot.ts';
+import { OffsetIndex } from '../../../src/log/segment/offset-index.ts';
+import { TimeIndex } from '../../../src/log/segment/time-index.ts';
+import { TransactionIndex } from '../../../src/log/segment/transaction-index.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { readRecords } from '../../../src/wire/records/records.ts';
 import {

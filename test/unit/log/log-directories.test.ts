@@ -4,7 +4,11 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { atOnce } from '../../../src/base/steps.ts';
 import { ONE_UUID, ZERO_UUID } from '../../../src/base/uuid.ts';
 import type { FileSystem } from '../../../src/io/file-system.ts';
-import { LogDirectories, type LogDirectoriesOptions, type OfflineDirectory } from '../../../src/log/log-directories.ts';
+import {
+  LogDirectories,
+  type LogDirectoriesOptions,
+  type OfflineDirectory,
+} from '../../../src/log/directory/log-directories.ts';
 import { LogDirectoryLockedError } from '../../../src/log/storage-error.ts';
 import {
   append,

@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { LogDirectory } from '../../../src/log/log-directory.ts';
+import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { append, batchOf, openLog, readAll, VirtualTime } from '../../support/logs.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';

@@ -1,10 +1,10 @@
 /** Logs that are recovered beside the event loop: what comes of it is what the event loop makes of them. */
 import { describe, expect, test } from 'vitest';
 import { type Logger, silentLogger } from '../../../src/base/logger.ts';
-import type { LogDirectory } from '../../../src/log/log-directory.ts';
-import type { RecoveryThreads } from '../../../src/log/log-recovery.ts';
+import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
-import { ProducerState } from '../../../src/log/producer-state.ts';
+import { ProducerState } from '../../../src/log/producers/producer-state.ts';
+import type { RecoveryThreads } from '../../../src/log/recovery/log-recovery.ts';
 import { UnsupportedFormatError } from '../../../src/log/storage-error.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import { setBaseOffset } from '../../../src/wire/records/record-batch.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { readOffsetCheckpoint } from '../../../src/log/checkpoint-file.ts';
-import { type FoundLog, LogDirectoryLockedError } from '../../../src/log/log-directory.ts';
+import { readOffsetCheckpoint } from '../../../src/log/directory/checkpoint-file.ts';
+import { type FoundLog, LogDirectoryLockedError } from '../../../src/log/directory/log-directory.ts';
 import { SegmentPlace } from '../../../src/log/log-files.ts';
-import { OffsetIndex } from '../../../src/log/offset-index.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
+import { OffsetIndex } from '../../../src/log/segment/offset-index.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { letClean, readCommitted, startCleaner } from '../../support/compaction.ts';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import type { LogDirectory } from '../../../src/log/log-directory.ts';
+import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import { append, batchOf, defaultLogConfig, openLog, readValues, TOPIC_ID } from '../../support/logs.ts';
 import { SlowDisk } from '../../support/slow-disk.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { SegmentPlace } from '../../../src/log/log-files.ts';
-import { type AbortedTransaction, TransactionIndex } from '../../../src/log/transaction-index.ts';
+import { type AbortedTransaction, TransactionIndex } from '../../../src/log/segment/transaction-index.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
 
 test('a read looks at the aborted transactions that it meets, not at all that the segment has', () => {

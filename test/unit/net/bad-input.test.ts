@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { createDispatch } from '../../../src/apis/dispatch.ts';
+import { createDispatch } from '../../../src/apis/pipeline/dispatch.ts';
 import { systemClock } from '../../../src/base/system.ts';
 import type { Dispatch } from '../../../src/net/connection.ts';
 import { readGolden } from '../../support/golden.ts';

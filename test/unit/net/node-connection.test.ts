@@ -1,8 +1,8 @@
 // The client's side of a connection between nodes: over real sockets where bytes matter, over a scripted socket where time does.
 import { afterEach, describe, expect, test } from 'vitest';
 import { apiVersionsHandler } from '../../../src/apis/api-versions.ts';
-import { noTimeQuota } from '../../../src/apis/client-quotas.ts';
-import { type Api, apiOf, createDispatch } from '../../../src/apis/dispatch.ts';
+import { noTimeQuota } from '../../../src/apis/pipeline/client-quotas.ts';
+import { type Api, apiOf, createDispatch } from '../../../src/apis/pipeline/dispatch.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock, systemTimer } from '../../../src/base/system.ts';
 import { NodeConnection, type NodeConnectionOptions } from '../../../src/net/node-connection.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { withShortCuts } from '../../../src/net/socket-short-cuts.ts';
+import { withShortCuts } from '../../../src/net/socket-fast-path.ts';
 
 /** Both ends of a connection; the client reads nothing until it is told. */
 async function connected() {

@@ -1,12 +1,12 @@
 // Metadata of a topic that nobody has created yet, while no controller answers.
 import { expect, test } from 'vitest';
+import { ClusterChanges } from '../../../src/apis/admin/cluster-changes.ts';
+import { AutoTopics } from '../../../src/apis/admin/topic-service.ts';
 import { metadataHandler } from '../../../src/apis/metadata.ts';
+import { ForwardedRequests } from '../../../src/apis/pipeline/forwarded-requests.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
-import { ClusterChanges } from '../../../src/node/cluster-changes.ts';
-import type { ControllerChannel } from '../../../src/node/controller-channel.ts';
-import { ForwardedRequests } from '../../../src/node/forwarded-requests.ts';
-import { AutoTopics } from '../../../src/node/topic-service.ts';
+import type { ControllerChannel } from '../../../src/peers/controller-channel.ts';
 import { errorCode, KafkaError } from '../../../src/wire/errors.ts';
 import { turnsOf } from '../../support/turns.ts';
 import { broker, contextOf, noQuotas, topic, topicIdA, view } from '../apis/api-fakes.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
-import { ClusterDirectory } from '../../../src/node/cluster-layout.ts';
+import { ClusterDirectory } from '../../../src/local/cluster-layout.ts';
 import { seededRandom } from '../../support/logs.ts';
 
 test('a cluster does not grow for a start whose topic could not be created', async () => {

@@ -1,8 +1,8 @@
 // A node with several log directories: who lies where, what the metadata says of it, and a disk that fails.
 import { afterEach, describe, expect, test } from 'vitest';
 import type { FileSystem } from '../../../src/io/file-system.ts';
-import { readMetaProperties, writeMetaProperties } from '../../../src/log/directory-files.ts';
-import { formatStorage } from '../../../src/node/format.ts';
+import { readMetaProperties, writeMetaProperties } from '../../../src/log/directory/directory-files.ts';
+import { formatStorage } from '../../../src/quorum/format.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import {
   createTopic,

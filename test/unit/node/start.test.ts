@@ -8,10 +8,10 @@ import { configOperation } from '../../../src/config/incremental-configs.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { FreePorts } from '../../../src/net/free-ports.ts';
 import type { BrokerParts } from '../../../src/node/broker.ts';
-import type { MetadataQuorum } from '../../../src/node/metadata-quorum.ts';
 import type { NodeOptions } from '../../../src/node/node-options.ts';
 import { type Platform, systemPlatform } from '../../../src/node/platform.ts';
 import { Node } from '../../../src/node.ts';
+import type { MetadataQuorum } from '../../../src/quorum/metadata-quorum.ts';
 import { connectTo, createTopic, newDisk, produce, startNode, stopNodes, until } from '../../support/jbod-node.ts';
 import type { SimulatedDisk } from '../../support/simulated-disk.ts';
 

@@ -1,5 +1,5 @@
 /** Transactions over real logs, with both coordinators, as a broker joins them; on virtual time and a simulated disk. */
-import { ProduceVerification } from '../../../src/apis/produce-verification.ts';
+import { ProduceVerification } from '../../../src/apis/shared/produce-verification.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { GROUP_METADATA_TOPIC } from '../../../src/coordinator/group/group-coordinator.ts';
@@ -7,8 +7,8 @@ import { GroupCoordinatorService } from '../../../src/coordinator/group/group-co
 import { TRANSACTION_STATE_TOPIC } from '../../../src/coordinator/transaction/transaction-coordinator.ts';
 import { TransactionCoordinatorService } from '../../../src/coordinator/transaction/transaction-coordinator-service.ts';
 import type { FileSystem } from '../../../src/io/file-system.ts';
-import { LogDirectories } from '../../../src/log/log-directories.ts';
-import { TransactionMarkers } from '../../../src/node/transaction-markers.ts';
+import { LogDirectories } from '../../../src/log/directory/log-directories.ts';
+import { TransactionMarkers } from '../../../src/peers/transaction-markers.ts';
 import { CoordinatorPartitions } from '../../../src/replication/coordinator-partitions.ts';
 import { HostedPartitions } from '../../../src/replication/hosted-partitions.ts';
 import type { ErrorName } from '../../../src/wire/errors.ts';

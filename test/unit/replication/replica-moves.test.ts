@@ -1,7 +1,7 @@
 // Moves of a follower's replica between log directories. Those of a whole node are in test/unit/node/replica-moves.test.ts.
 import { expect, test, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
-import { LogDirectories } from '../../../src/log/log-directories.ts';
+import { LogDirectories } from '../../../src/log/directory/log-directories.ts';
 import { HostedPartitions } from '../../../src/replication/hosted-partitions.ts';
 import { Partition } from '../../../src/replication/partition.ts';
 import { ReplicaMoves } from '../../../src/replication/replica-moves.ts';

@@ -1,6 +1,6 @@
 // Each command of the classic protocol in each state of a group: the exact records, answers and effects.
 import { expect, test } from 'vitest';
-import type { ClassicGroupState } from '../../../../src/coordinator/group/classic-group.ts';
+import type { ClassicGroupState } from '../../../../src/coordinator/group/classic/classic-group.ts';
 import type { GroupCommand } from '../../../../src/coordinator/group/commands.ts';
 import type {
   HeartbeatInput,

@@ -3,11 +3,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SnapshotRegistry } from '../../../../src/base/timeline-map.ts';
-import type { ConsumerGroup } from '../../../../src/coordinator/group/consumer-group.ts';
+import type { ConsumerGroup } from '../../../../src/coordinator/group/consumer/consumer-group.ts';
 import type { JoinGroupResult } from '../../../../src/coordinator/group/group-coordinator.ts';
 import { type GroupRecord, groupRecordCodec } from '../../../../src/coordinator/group/group-records.ts';
 import { GroupStore } from '../../../../src/coordinator/group/group-store.ts';
-import { OffsetStore } from '../../../../src/coordinator/group/offset-store.ts';
+import { OffsetStore } from '../../../../src/coordinator/group/offsets/offset-store.ts';
 import { ConsumerGroupFixture, idOf, imageOf } from './consumer-group-fixture.ts';
 import { writeAssignment, writeSubscription } from './embedded-clients.ts';
 

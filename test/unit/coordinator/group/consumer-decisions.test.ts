@@ -2,8 +2,8 @@
 // effects.
 import { expect, test } from 'vitest';
 import type { GroupCommand } from '../../../../src/coordinator/group/commands.ts';
-import type { ConsumerGroupState, MemberState } from '../../../../src/coordinator/group/consumer-group.ts';
-import { writeAssignment } from '../../../../src/coordinator/group/embedded-protocol.ts';
+import type { ConsumerGroupState, MemberState } from '../../../../src/coordinator/group/consumer/consumer-group.ts';
+import { writeAssignment } from '../../../../src/coordinator/group/consumer/embedded-protocol.ts';
 import type {
   ConsumerGroupHeartbeatInput,
   JoinGroupInput,

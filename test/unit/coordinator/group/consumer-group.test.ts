@@ -9,7 +9,7 @@ import {
   newConsumerMember,
   newCurrentRecord,
   newMemberRecord,
-} from '../../../../src/coordinator/group/consumer-group.ts';
+} from '../../../../src/coordinator/group/consumer/consumer-group.ts';
 import { ConsumerGroupFixture, idOf, imageOf, owned } from './consumer-group-fixture.ts';
 import { writeSubscription } from './embedded-clients.ts';
 

@@ -1,6 +1,6 @@
 // Online migration between the classic and the KIP-848 protocol.
 import { describe, expect, test } from 'vitest';
-import { readAssignment, writeAssignment } from '../../../../src/coordinator/group/embedded-protocol.ts';
+import { readAssignment, writeAssignment } from '../../../../src/coordinator/group/consumer/embedded-protocol.ts';
 import type { JoinGroupResult } from '../../../../src/coordinator/group/group-coordinator.ts';
 import { ConsumerGroupFixture, idOf, imageOf, owned } from './consumer-group-fixture.ts';
 import { ServiceFixture } from './service-fixture.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import type { GroupCommand } from '../../../../src/coordinator/group/commands.ts';
-import { writeAssignment } from '../../../../src/coordinator/group/embedded-protocol.ts';
+import { writeAssignment } from '../../../../src/coordinator/group/consumer/embedded-protocol.ts';
 import type {
   OffsetCommitInput,
   OffsetFetchInput,

@@ -1,0 +1,116 @@
+/** Creates topics that no client asked for by CreateTopics, and changes configs, at the active controller wherever it is. */
+
+import type { Timer } from '../../base/clock.ts';
+import type { EventSink } from '../../base/event-log.ts';
+import type { Controller } from '../../controller/controller.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import { errorName } from '../../wire/errors.ts';
+import { alterConfigsRequest, alterConfigsResponse } from '../../wire/schema/alter-configs.ts';
+import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/create-topics.ts';
+import {
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsResponse,
+} from '../../wire/schema/incremental-alter-configs.ts';
+import type { AlterConfigsController } from '../alter-configs.ts';
+import { showsCreated } from '../create-topics.ts';
+import type { IncrementalAlterConfigsController } from '../incremental-alter-configs.ts';
+import type { AskingClient, ForwardedRequests } from '../pipeline/forwarded-requests.ts';
+import { type CreationOrigin, reportCreation } from '../pipeline/topic-events.ts';
+import type { AlterConfigsResult } from './alter-configs-preprocess.ts';
+import type { ShownTopics, TopicController } from './topic-controller.ts';
+
+const CREATE_TOPICS_VERSION = 7;
+const ALTER_CONFIGS_VERSION = 2;
+const INCREMENTAL_ALTER_CONFIGS_VERSION = 1;
+const IMAGE_CHECK_MS = 10;
+const IMAGE_WAIT_MS = 5_000;
+const TIMEOUT_MS = 30_000;
+
+export interface ClusterChangesOptions {
+  readonly forwarding: ForwardedRequests;
+  readonly image: () => MetadataImage;
+  readonly timer: Timer;
+  readonly events?: EventSink;
+}
+
+type CreateTopics = TopicController['createTopics'];
+interface CreateTopicsCommand extends Omit<Parameters<CreateTopics>[0], 'timeoutMs'> {
+  /** Without it a controller is looked for as long as for any request. */
+  readonly timeoutMs?: number;
+  /** Whose `mutationQuota` it is: a controller elsewhere has its own count of what the client has used. */
+  readonly client?: AskingClient;
+}
+
+export class ClusterChanges implements ShownTopics {
+  readonly #options: ClusterChangesOptions;
+
+  constructor(options: ClusterChangesOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when this broker's image has the topics, as far as they could be created. */
+  async createTopics({ client, ...command }: CreateTopicsCommand): ReturnType<CreateTopics> {
+    const { forwarding, events, image } = this.#options;
+    const here = (controller: Controller) => controller.createTopics(command);
+    const elsewhere = async () => {
+      const exchange = { request: createTopicsRequest, response: createTopicsResponse };
+      const body = { topics: command.topics, timeoutMs: TIMEOUT_MS, validateOnly: command.validateOnly };
+      const { topics } = await forwarding.ask(exchange, CREATE_TOPICS_VERSION, body, client);
+      await this.untilShown((image) => showsCreated(image, topics));
+      return topics;
+    };
+    const results = await forwarding.atActiveController({ here, elsewhere }, command.timeoutMs);
+    if (events !== undefined && !command.validateOnly) {
+      const origin: CreationOrigin = client === undefined ? { cause: 'broker' } : { cause: 'implicit', client };
+      reportCreation({ events, image }, command.topics, results, origin);
+    }
+    return results;
+  }
+
+  async untilShown(isShown: (image: MetadataImage) => boolean): Promise<void> {
+    const { image, timer } = this.#options;
+    for (let waitedMs = 0; waitedMs < IMAGE_WAIT_MS; waitedMs += IMAGE_CHECK_MS) {
+      if (isShown(image())) return;
+      await new Promise<void>((resolve) => timer.schedule(IMAGE_CHECK_MS, resolve));
+    }
+  }
+
+  incrementalAlterConfigs(
+    ...[resources, { validateOnly }]: Parameters<IncrementalAlterConfigsController['incrementalAlterConfigs']>
+  ): Promise<readonly AlterConfigsResult[]> {
+    const { forwarding } = this.#options;
+    return forwarding.atActiveController({
+      here: (controller) => controller.incrementalAlterConfigs(resources, { validateOnly }),
+      elsewhere: async () => {
+        const exchange = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
+        const body = { resources, validateOnly };
+        const { responses } = await forwarding.ask(exchange, INCREMENTAL_ALTER_CONFIGS_VERSION, body);
+        return responses.map(resultOf);
+      },
+    });
+  }
+
+  alterConfigs(
+    ...[resources, { validateOnly }]: Parameters<AlterConfigsController['alterConfigs']>
+  ): Promise<readonly AlterConfigsResult[]> {
+    const { forwarding } = this.#options;
+    return forwarding.atActiveController({
+      here: (controller) => controller.alterConfigs(resources, { validateOnly }),
+      elsewhere: async () => {
+        const exchange = { request: alterConfigsRequest, response: alterConfigsResponse };
+        const { responses } = await forwarding.ask(exchange, ALTER_CONFIGS_VERSION, { resources, validateOnly });
+        return responses.map(resultOf);
+      },
+    });
+  }
+}
+
+function resultOf(response: {
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+  readonly resourceType: number;
+  readonly resourceName: string;
+}): AlterConfigsResult {
+  const { errorCode, errorMessage: message, resourceType, resourceName } = response;
+  return { resourceType, resourceName, error: errorName(errorCode), message };
+}

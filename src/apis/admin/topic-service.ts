@@ -1,0 +1,156 @@
+/**
+ * The topic APIs' way to the controller, and the topics that nobody created by hand: those that a client merely names, and
+ * those that are wanted at start.
+ */
+
+import type { Clock, Timer } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { TopicSpec } from '../../config/topic-spec.ts';
+import { DIFFERS_IN_CASE } from '../../controller/case-collisions.ts';
+import type { Controller } from '../../controller/controller.ts';
+import { WantedTopicError } from '../../node/public-errors.ts';
+import { errorName, errors, KafkaError } from '../../wire/errors.ts';
+import type { RequestContext } from '../handler.ts';
+import type { AutoTopicCreation } from '../metadata.ts';
+import type { ClientQuotas } from '../pipeline/client-quotas.ts';
+import type { ClusterChanges } from './cluster-changes.ts';
+import type { CreatableTopic, TopicController } from './topic-controller.ts';
+import { withinTimeout } from './within-timeout.ts';
+
+const BROKER_DEFAULT = -1;
+
+/** The controller of this very process. Its commands resolve when this broker's image and partitions show their effect. */
+export class LocalTopicController implements TopicController {
+  readonly #controller: Controller;
+  readonly #timer: Timer;
+
+  constructor(controller: Controller, timer: Timer) {
+    this.#controller = controller;
+    this.#timer = timer;
+  }
+
+  createTopics(command: Parameters<TopicController['createTopics']>[0]): ReturnType<TopicController['createTopics']> {
+    return withinTimeout(this.#timer, command.timeoutMs, () => this.#controller.createTopics(command));
+  }
+
+  deleteTopics(command: Parameters<TopicController['deleteTopics']>[0]): ReturnType<TopicController['deleteTopics']> {
+    return withinTimeout(this.#timer, command.timeoutMs, () => this.#controller.deleteTopics(command));
+  }
+
+  createPartitions(
+    command: Parameters<TopicController['createPartitions']>[0],
+  ): ReturnType<TopicController['createPartitions']> {
+    return withinTimeout(this.#timer, command.timeoutMs, () => this.#controller.createPartitions(command));
+  }
+}
+
+export interface AutoTopicsOptions {
+  /** `auto.create.topics.enable` */
+  readonly enabled: () => boolean;
+  readonly changes: Pick<ClusterChanges, 'createTopics'>;
+  readonly isInternal: (topic: string) => boolean;
+  /** Internal topics have settings of their own. */
+  readonly createInternal: (topic: string, context: RequestContext) => Promise<void>;
+  readonly quotas: Pick<ClientQuotas, 'mutations'>;
+  readonly timer: Timer;
+  readonly logger: Logger;
+}
+
+/** The client waits for the other topics that it named, too, and for no longer than its own `request.timeout.ms`. */
+const CREATION_TIMEOUT_MS = 2000;
+const LOGGED_TOPICS_MAX = 10;
+
+/** Creates topics with the broker's defaults when a client names them. */
+export class AutoTopics implements AutoTopicCreation {
+  readonly #options: AutoTopicsOptions;
+
+  constructor(options: AutoTopicsOptions) {
+    this.#options = options;
+  }
+
+  get enabled(): boolean {
+    return this.#options.enabled();
+  }
+
+  async create(topics: readonly string[], context: RequestContext): Promise<ReadonlySet<string>> {
+    const { timer, logger } = this.#options;
+    try {
+      await withinTimeout(timer, CREATION_TIMEOUT_MS, () => this.#create(topics, context));
+    } catch (error) {
+      // The answer shows what is there; the client asks again.
+      // A rejection has been reported as an event, with the setting involved.
+      const level = error instanceof WantedTopicError && !isTransient(error) ? 'debug' : 'warn';
+      logger[level]('topics could not be created automatically', {
+        topics: topics.slice(0, LOGGED_TOPICS_MAX),
+        error: String(error),
+      });
+      if (error instanceof WantedTopicError && error.message.includes(DIFFERS_IN_CASE)) return new Set([error.topic]);
+    }
+    return new Set();
+  }
+
+  async #create(topics: readonly string[], context: RequestContext): Promise<void> {
+    const { isInternal, createInternal, changes, quotas } = this.#options;
+    const internal = topics.filter((topic) => isInternal(topic));
+    const plain = topics.filter((topic) => !isInternal(topic)).map((name) => newTopic(name));
+    for (const topic of internal) await createInternal(topic, context);
+    if (plain.length === 0) return;
+    const mutationQuota = quotas.mutations(context, true);
+    await createTopics(changes, plain, { mutationQuota, client: context, timeoutMs: CREATION_TIMEOUT_MS });
+  }
+}
+
+export { WantedTopicError };
+
+/** How long whoever starts is willing to wait for an active controller: brokers that start together may keep each other waiting. */
+const PATIENCE_MS = 30_000;
+const RETRY_MS = 200;
+
+/** Creates what is wanted at start unless it exists. Rejects with WantedTopicError. */
+export async function createWantedTopics(
+  changes: Pick<ClusterChanges, 'createTopics'>,
+  wanted: readonly TopicSpec[],
+  { clock, timer }: { readonly clock: Clock; readonly timer: Timer },
+): Promise<void> {
+  if (wanted.length === 0) return;
+  const topics = wanted.map(({ name, partitions, replicationFactor, configs }) => ({
+    ...newTopic(name),
+    numPartitions: partitions,
+    replicationFactor,
+    configs: [...configs].map(([key, value]) => ({ name: key, value })),
+  }));
+  const deadlineMs = clock.monotonicMs() + PATIENCE_MS;
+  for (;;) {
+    try {
+      return await createTopics(changes, topics);
+    } catch (error) {
+      if (!isTransient(error) || clock.monotonicMs() >= deadlineMs) throw error;
+      await new Promise<void>((resolve) => timer.schedule(RETRY_MS, resolve));
+    }
+  }
+}
+
+/** Such as that the active controller is another one by now. */
+function isTransient(error: unknown): boolean {
+  const known = error instanceof WantedTopicError || error instanceof KafkaError;
+  return known && 'retriable' in errors[error.error];
+}
+
+async function createTopics(
+  changes: Pick<ClusterChanges, 'createTopics'>,
+  topics: readonly CreatableTopic[],
+  options: Omit<Parameters<ClusterChanges['createTopics']>[0], 'topics' | 'validateOnly'> = {},
+): Promise<void> {
+  const results = await changes.createTopics({ topics, validateOnly: false, ...options });
+  for (const { name = '', errorCode = 0, errorMessage } of results) {
+    const error = errorName(errorCode);
+    // Two clients may name the same new topic at the same time.
+    if (error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS') {
+      throw new WantedTopicError(name, error, errorMessage ?? error);
+    }
+  }
+}
+
+function newTopic(name: string): CreatableTopic {
+  return { name, numPartitions: BROKER_DEFAULT, replicationFactor: BROKER_DEFAULT, assignments: [], configs: [] };
+}

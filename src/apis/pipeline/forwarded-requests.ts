@@ -1,0 +1,175 @@
+/**
+ * Sends on to the active controller what clients ask this broker and only the controller can decide (KIP-590): the request as
+ * it came, in an Envelope with who asked. While no controller answers, or the one that was asked is no longer the active one,
+ * whichever is active then is asked until `timeoutMs` is over.
+ */
+
+import type { Clock, Timer } from '../../base/clock.ts';
+import type { Controller } from '../../controller/controller.ts';
+import type { ControllerChannel } from '../../peers/controller-channel.ts';
+import { decodeFrom, encode, encodeInto } from '../../wire/codec.ts';
+import { errorName, KafkaError } from '../../wire/errors.ts';
+import { Reader } from '../../wire/reader.ts';
+import { defaultPrincipalData } from '../../wire/schema/default-principal-data.ts';
+import { envelopeRequest, envelopeResponse } from '../../wire/schema/envelope.ts';
+import { requestHeader } from '../../wire/schema/request-header.ts';
+import { responseHeader } from '../../wire/schema/response-header.ts';
+import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
+import { parseVersions } from '../../wire/versions.ts';
+import { Writer } from '../../wire/writer.ts';
+import type { RequestContext } from '../handler.ts';
+import type { Forwarding } from './forwarding.ts';
+
+export interface ForwardedRequestsOptions {
+  readonly channel: ControllerChannel;
+  readonly clock: Clock;
+  readonly timer: Timer;
+  /** `request.timeout.ms` */
+  readonly timeoutMs: number;
+}
+
+type Exchange<Req extends MessageSchema, Res extends MessageSchema> = {
+  readonly request: Req;
+  readonly response: Res;
+};
+
+const RETRY_MS = 50;
+const PRINCIPAL_VERSION = 0;
+const VERSION_BYTES = 2;
+
+/** On whose behalf the controller is asked: it draws on that client's quotas. */
+export type AskingClient = Pick<RequestContext, 'clientId' | 'correlationId'> & {
+  readonly connection: Pick<RequestContext['connection'], 'principal' | 'clientAddress'>;
+};
+
+const THIS_BROKER: AskingClient = {
+  clientId: null,
+  correlationId: 0,
+  connection: { principal: 'User:ANONYMOUS', clientAddress: '127.0.0.1' },
+};
+
+export class ForwardedRequests implements Forwarding {
+  readonly #options: ForwardedRequestsOptions;
+
+  constructor(options: ForwardedRequestsOptions) {
+    this.#options = options;
+  }
+
+  async atActiveController<T>(
+    ways: { readonly here: (controller: Controller) => Promise<T>; readonly elsewhere: () => Promise<T> },
+    timeoutMs = this.#options.timeoutMs,
+  ): Promise<T> {
+    const { channel, clock, timer } = this.#options;
+    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    for (;;) {
+      const { local } = channel;
+      try {
+        return await (local === null ? ways.elsewhere() : ways.here(local));
+      } catch (error) {
+        if (!(error instanceof KafkaError) || error.error !== 'NOT_CONTROLLER') throw error;
+      }
+      if (clock.monotonicMs() >= deadlineMs || channel.isClosed) throw new KafkaError('REQUEST_TIMED_OUT');
+      await new Promise<void>((resolve) => timer.schedule(RETRY_MS, resolve));
+    }
+  }
+
+  async forward<Req extends MessageSchema, Res extends MessageSchema>(
+    exchange: Exchange<Req, Res>,
+    body: ValueOf<Req>,
+    context: RequestContext,
+  ): Promise<InputOf<Res>> {
+    // What was decoded can be encoded: a field that the version lacks has its default.
+    const answer = await this.ask(exchange, context.apiVersion, body as unknown as InputOf<Req>, context);
+    // The other way round: what an answer must have, it has.
+    return answer as unknown as InputOf<Res>;
+  }
+
+  /** As `forward`: what the broker itself wants, on its own or on behalf of a client whose request is another one. */
+  async ask<Req extends MessageSchema, Res extends MessageSchema>(
+    exchange: Exchange<Req, Res>,
+    apiVersion: number,
+    body: InputOf<Req>,
+    { clientId, correlationId, connection }: AskingClient = THIS_BROKER,
+  ): Promise<ValueOf<Res>> {
+    const answer = await this.#send({
+      requestData: encodeRequest(exchange.request, { apiVersion, clientId, correlationId }, body),
+      requestPrincipal: encodePrincipal(connection.principal),
+      clientHostAddress: encodeAddress(connection.clientAddress),
+    });
+    return decodeResponse(exchange, apiVersion, answer);
+  }
+
+  /** Rejects with NOT_CONTROLLER also where none is known, or it cannot be reached. */
+  async #send(body: InputOf<typeof envelopeRequest>): Promise<Buffer> {
+    const exchange = { request: envelopeRequest, response: envelopeResponse };
+    const answer = await this.#options.channel.send(exchange, { body }).catch((error: unknown) => {
+      throw error instanceof KafkaError ? error : new KafkaError('NOT_CONTROLLER');
+    });
+    const { errorCode, responseData } = answer.body;
+    if (errorCode !== 0) throw new KafkaError(errorName(errorCode));
+    if (responseData === null) throw new KafkaError('UNKNOWN_SERVER_ERROR');
+    return responseData;
+  }
+}
+
+function isFlexible(schema: MessageSchema, apiVersion: number): boolean {
+  const { min, max } = parseVersions(schema.flexibleVersions);
+  return apiVersion >= min && apiVersion <= max;
+}
+
+function encodeRequest<Req extends MessageSchema>(
+  schema: Req,
+  header: { readonly apiVersion: number; readonly clientId: string | null; readonly correlationId: number },
+  body: InputOf<Req>,
+): Buffer {
+  const { apiVersion, clientId, correlationId } = header;
+  const writer = new Writer();
+  const requestApiKey = schema.apiKey ?? -1;
+  const headerVersion = isFlexible(schema, apiVersion) ? 2 : 1;
+  encodeInto(
+    requestHeader,
+    headerVersion,
+    { requestApiKey, requestApiVersion: apiVersion, correlationId, clientId },
+    writer,
+  );
+  encodeInto(schema, apiVersion, body, writer);
+  return Buffer.concat(writer.chunks());
+}
+
+function decodeResponse<Req extends MessageSchema, Res extends MessageSchema>(
+  { request, response }: Exchange<Req, Res>,
+  apiVersion: number,
+  bytes: Buffer,
+): ValueOf<Res> {
+  const reader = new Reader(bytes);
+  decodeFrom(responseHeader, isFlexible(request, apiVersion) ? 1 : 0, reader);
+  return decodeFrom(response, apiVersion, reader);
+}
+
+/** As Apache Kafka's brokers write it: a version, then the message. */
+function encodePrincipal(principal: string): Buffer {
+  const colon = principal.indexOf(':');
+  const [type, name] = [principal.slice(0, colon), principal.slice(colon + 1)];
+  const version = Buffer.alloc(VERSION_BYTES);
+  version.writeInt16BE(PRINCIPAL_VERSION);
+  const message = encode(defaultPrincipalData, PRINCIPAL_VERSION, { type, name, tokenAuthenticated: false });
+  return Buffer.concat([version, message]);
+}
+
+function encodeAddress(address: string): Buffer {
+  // An IPv4 address may come as one of IPv6 (`::ffff:127.0.0.1`).
+  const ipv4 = /^(?:::ffff:)?(\d+\.\d+\.\d+\.\d+)$/.exec(address)?.[1];
+  if (ipv4 !== undefined) return Buffer.from(ipv4.split('.').map(Number));
+  const bytes = Buffer.alloc(16);
+  const [head = '', tail] = address.split('%')[0]!.split('::');
+  const groups = (text: string): number[] =>
+    text === '' ? [] : text.split(':').map((group) => Number.parseInt(group, 16));
+  groups(head).forEach((group, index) => {
+    bytes.writeUInt16BE(group, 2 * index);
+  });
+  const last = groups(tail ?? '');
+  last.forEach((group, index) => {
+    bytes.writeUInt16BE(group, 16 - 2 * (last.length - index));
+  });
+  return bytes;
+}

@@ -1,0 +1,145 @@
+/**
+ * Reports rejected requests about groups, transactions and configs, with the setting involved. Errors that are part of a protocol's
+ * normal course, such as MEMBER_ID_REQUIRED or NOT_COORDINATOR, are not reported.
+ */
+import type { EventSink } from '../../base/event-log.ts';
+import { type ErrorName, errorCode, errorName } from '../../wire/errors.ts';
+import { alterConfigsRequest, alterConfigsResponse } from '../../wire/schema/alter-configs.ts';
+import {
+  consumerGroupHeartbeatRequest,
+  consumerGroupHeartbeatResponse,
+} from '../../wire/schema/consumer-group-heartbeat.ts';
+import { endTxnRequest, endTxnResponse } from '../../wire/schema/end-txn.ts';
+import {
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsResponse,
+} from '../../wire/schema/incremental-alter-configs.ts';
+import { initProducerIdRequest, initProducerIdResponse } from '../../wire/schema/init-producer-id.ts';
+import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-group.ts';
+import { offsetCommitRequest, offsetCommitResponse } from '../../wire/schema/offset-commit.ts';
+import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
+import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../wire/schema/txn-offset-commit.ts';
+import type { InputOf } from '../../wire/schema.ts';
+import { type Client, observerOf, type ResponseObserver, rejectionEvent } from './response-observer.ts';
+
+export interface RejectionServices {
+  readonly events: EventSink;
+  /** The value of a numeric broker setting. */
+  readonly limitOf: (setting: LimitSetting) => number;
+}
+
+type LimitSetting =
+  | 'group.min.session.timeout.ms'
+  | 'group.max.session.timeout.ms'
+  | 'group.max.size'
+  | 'group.consumer.max.size'
+  | 'offset.metadata.max.bytes'
+  | 'transaction.max.timeout.ms';
+
+type Explanation = readonly [why: string, details?: Readonly<Record<string, unknown>>];
+
+export function rejectionObservers({ events, limitOf }: RejectionServices): (readonly [number, ResponseObserver])[] {
+  const limit = (setting: LimitSetting) => ({ setting, limit: limitOf(setting) });
+  const joinRejected = (group: string, error: ErrorName, explanation: Explanation | null, client: Client): void => {
+    if (explanation === null) return;
+    const [why, details] = explanation;
+    events.report(rejectionEvent({ message: `member rejected: ${why}`, error, subject: { group }, details }, client));
+  };
+  const offsetsCommitted = (
+    { groupId: group }: { readonly groupId: string },
+    { topics = [] }: InputOf<typeof offsetCommitResponse> | InputOf<typeof txnOffsetCommitResponse>,
+    client: Client,
+  ): void => {
+    const error = 'OFFSET_METADATA_TOO_LARGE';
+    const code = errorCode(error);
+    if (!topics.some(({ partitions = [] }) => partitions.some((partition) => partition.errorCode === code))) return;
+    const message = 'offset commit rejected: its metadata is too large';
+    const details = limit('offset.metadata.max.bytes');
+    events.report(rejectionEvent({ message, error, subject: { group }, details }, client));
+  };
+  const configsAltered = (
+    { validateOnly }: { readonly validateOnly: boolean },
+    { responses = [] }: InputOf<typeof alterConfigsResponse>,
+    client: Client,
+  ): void => {
+    if (validateOnly) return;
+    for (const { resourceName: resource, errorCode = 0, errorMessage: reason } of responses) {
+      const error = errorName(errorCode);
+      if (error !== 'INVALID_CONFIG' && error !== 'INVALID_REQUEST' && error !== 'POLICY_VIOLATION') continue;
+      const message = 'configuration change rejected';
+      events.report(rejectionEvent({ message, error, subject: { resource }, details: { reason } }, client));
+    }
+  };
+  return [
+    observerOf(joinGroupRequest, joinGroupResponse, (request, { errorCode = 0 }, client) => {
+      const error = errorName(errorCode);
+      const explain = (): Explanation | null => {
+        if (error === 'GROUP_MAX_SIZE_REACHED') return ['the group is full', limit('group.max.size')];
+        if (error === 'INCONSISTENT_GROUP_PROTOCOL') {
+          const protocols = request.protocols.slice(0, LOGGED_PROTOCOLS_MAX).map(({ name }) => name);
+          const details = { setting: 'partition.assignment.strategy', protocolType: request.protocolType, protocols };
+          return ['it has no protocol or assignor in common with the group', details];
+        }
+        if (error !== 'INVALID_SESSION_TIMEOUT') return explainMembership(error, request.groupInstanceId);
+        const requested = request.sessionTimeoutMs;
+        return requested < limitOf('group.min.session.timeout.ms')
+          ? ['its session timeout is too short', { requested, ...limit('group.min.session.timeout.ms') }]
+          : ['its session timeout is too long', { requested, ...limit('group.max.session.timeout.ms') }];
+      };
+      joinRejected(request.groupId, error, explain(), client);
+    }),
+    observerOf(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse, (request, response, client) => {
+      const error = errorName(response.errorCode ?? 0);
+      if (error === 'NONE') return;
+      const reason = response.errorMessage;
+      const explain = (): Explanation | null => {
+        switch (error) {
+          case 'GROUP_MAX_SIZE_REACHED':
+            return ['the group is full', limit('group.consumer.max.size')];
+          case 'UNSUPPORTED_ASSIGNOR':
+            return ['its assignor is not available', { reason, setting: 'group.consumer.assignors' }];
+          case 'INVALID_REGULAR_EXPRESSION':
+          case 'INVALID_REQUEST':
+          case 'UNSUPPORTED_VERSION':
+            return ['its heartbeat is invalid', { reason }];
+          case 'GROUP_ID_NOT_FOUND':
+            return request.memberEpoch === 0 ? ['the group uses another protocol', { reason }] : null;
+          default:
+            return explainMembership(error, request.instanceId);
+        }
+      };
+      joinRejected(request.groupId, error, explain(), client);
+    }),
+    observerOf(offsetCommitRequest, offsetCommitResponse, offsetsCommitted),
+    observerOf(txnOffsetCommitRequest, txnOffsetCommitResponse, offsetsCommitted),
+    observerOf(initProducerIdRequest, initProducerIdResponse, (request, { errorCode = 0 }, client) => {
+      const error = errorName(errorCode);
+      if (error !== 'INVALID_TRANSACTION_TIMEOUT') return;
+      const { transactionalId, transactionTimeoutMs: requested } = request;
+      const message = 'producer rejected: its transaction timeout is out of range';
+      const details = { requested, ...limit('transaction.max.timeout.ms') };
+      events.report(rejectionEvent({ message, error, subject: { transactionalId }, details }, client));
+    }),
+    observerOf(endTxnRequest, endTxnResponse, ({ transactionalId }, { errorCode = 0 }, client) => {
+      const error = errorName(errorCode);
+      if (error !== 'PRODUCER_FENCED' && error !== 'INVALID_PRODUCER_EPOCH') return;
+      const message = 'producer fenced: its transaction timed out, or another producer uses its transactional id';
+      events.report(rejectionEvent({ message, error, subject: { transactionalId } }, client));
+    }),
+    observerOf(saslHandshakeRequest, saslHandshakeResponse, ({ mechanism }, _response, client) => {
+      const message = 'a client asked for SASL, but the listener is PLAINTEXT; set its security.protocol to PLAINTEXT';
+      events.report(rejectionEvent({ message, error: 'ILLEGAL_SASL_STATE', subject: { mechanism } }, client));
+    }),
+    observerOf(alterConfigsRequest, alterConfigsResponse, configsAltered),
+    observerOf(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, configsAltered),
+  ];
+}
+
+const LOGGED_PROTOCOLS_MAX = 10;
+
+/** The errors that both group protocols have. */
+function explainMembership(error: ErrorName, instanceId: string | null): Explanation | null {
+  if (error === 'INVALID_GROUP_ID') return ['its group id is invalid', { setting: 'group.id' }];
+  if (error !== 'FENCED_INSTANCE_ID' && error !== 'UNRELEASED_INSTANCE_ID') return null;
+  return ['another member has its instance id', { setting: 'group.instance.id', instanceId }];
+}

@@ -1,0 +1,150 @@
+/** Reports topics that were created or deleted, and requests about topics that were rejected. */
+import type { EventSink } from '../../base/event-log.ts';
+import { isInternalTopic } from '../../base/topic-name.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import { type ErrorName, errorCode, errorName } from '../../wire/errors.ts';
+import { createPartitionsRequest, createPartitionsResponse } from '../../wire/schema/create-partitions.ts';
+import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/create-topics.ts';
+import { deleteTopicsRequest, deleteTopicsResponse } from '../../wire/schema/delete-topics.ts';
+import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
+import type { CreatableTopic, CreatableTopicResult } from '../admin/topic-controller.ts';
+import { type Client, clientFields, observerOf, type ResponseObserver, rejectionEvent } from './response-observer.ts';
+
+export interface TopicEventServices {
+  readonly events: EventSink;
+  readonly image: () => MetadataImage;
+}
+
+/** Applications create and delete topics without checking first, and they retry when no controller responds. */
+const routineErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
+  'TOPIC_ALREADY_EXISTS',
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'UNKNOWN_TOPIC_ID',
+  'NOT_CONTROLLER',
+  'REQUEST_TIMED_OUT',
+]);
+
+const replicationFactorSettings: ReadonlyMap<string, { readonly setting: string; readonly users: string }> = new Map([
+  ['__consumer_offsets', { setting: 'offsets.topic.replication.factor', users: 'consumer groups' }],
+  ['__transaction_state', { setting: 'transaction.state.log.replication.factor', users: 'transactions' }],
+]);
+
+const BROKER_DEFAULT = -1;
+const LOGGED_TOPICS_MAX = 10;
+
+export function topicObservers(services: TopicEventServices): (readonly [number, ResponseObserver])[] {
+  const { events } = services;
+  return [
+    observerOf(createTopicsRequest, createTopicsResponse, (request, { topics = [] }, client) => {
+      if (!request.validateOnly) reportCreation(services, request.topics, topics, { cause: 'request', client });
+    }),
+    observerOf(deleteTopicsRequest, deleteTopicsResponse, (_request, { responses = [] }, client) => {
+      for (const { name: topic, errorCode = 0, errorMessage: reason } of responses) {
+        const error = errorName(errorCode);
+        if (error === 'NONE') {
+          events.report({
+            kind: 'topic-deleted',
+            message: 'topic deleted',
+            fields: { topic, ...clientFields(client) },
+          });
+        } else if (!routineErrors.has(error)) {
+          const details = { reason, setting: error === 'TOPIC_DELETION_DISABLED' ? 'delete.topic.enable' : null };
+          events.report(rejectionEvent({ message: 'topic not deleted', error, subject: { topic }, details }, client));
+        }
+      }
+    }),
+    observerOf(createPartitionsRequest, createPartitionsResponse, (request, { results = [] }, client) => {
+      if (request.validateOnly) return;
+      for (const { name: topic, errorCode = 0, errorMessage: reason } of results) {
+        const error = errorName(errorCode);
+        if (error === 'NONE' || routineErrors.has(error)) continue;
+        const message = 'partitions not added';
+        events.report(rejectionEvent({ message, error, subject: { topic }, details: { reason } }, client));
+      }
+    }),
+  ];
+}
+
+/** Reports the topics that a client wanted to have created implicitly and that cannot be. */
+export function metadataObserver(
+  events: EventSink,
+  isAutoCreationEnabled: () => boolean,
+): readonly [number, ResponseObserver] {
+  return observerOf(metadataRequest, metadataResponse, (request, response, client) => {
+    // Without the flag the client only checks whether the topics exist.
+    if (!request.allowAutoTopicCreation) return;
+    const report = (error: ErrorName, message: string, details?: Readonly<Record<string, unknown>>): void => {
+      const code = errorCode(error);
+      const failed = (response.topics ?? []).filter((topic) => topic.errorCode === code);
+      if (failed.length === 0) return;
+      const topics = failed.slice(0, LOGGED_TOPICS_MAX).map(({ name }) => name);
+      events.report(rejectionEvent({ message, error, subject: { topics }, details }, client));
+    };
+    report('INVALID_TOPIC_EXCEPTION', 'topic name is invalid');
+    if (isAutoCreationEnabled()) return;
+    const message = 'topic does not exist, and automatic topic creation is off';
+    report('UNKNOWN_TOPIC_OR_PARTITION', message, { setting: 'auto.create.topics.enable' });
+  });
+}
+
+/** `implicit`: a client used a topic that did not exist. `broker`: an internal topic, or one that the configuration lists. */
+export type CreationOrigin =
+  | { readonly cause: 'request' | 'implicit'; readonly client: Client }
+  | { readonly cause: 'broker' };
+
+export function reportCreation(
+  services: TopicEventServices,
+  asked: readonly CreatableTopic[],
+  results: readonly CreatableTopicResult[],
+  origin: CreationOrigin,
+): void {
+  const { events } = services;
+  const factors = new Map(asked.map(({ name, replicationFactor }) => [name, replicationFactor]));
+  for (const { name: topic = '', errorCode = 0, errorMessage: reason } of results) {
+    const error = errorName(errorCode);
+    if (error === 'NONE') {
+      if (origin.cause !== 'broker' || !isInternalTopic(topic)) reportCreated(services, topic, origin);
+    } else if (origin.cause === 'broker') {
+      // A topic of the configuration that cannot be created stops the start with its own message.
+      if (error === 'INVALID_REPLICATION_FACTOR') reportTooFewBrokers(services, topic, factors.get(topic) ?? 0);
+    } else if (!routineErrors.has(error)) {
+      const usesDefault = error === 'INVALID_REPLICATION_FACTOR' && factors.get(topic) === BROKER_DEFAULT;
+      const details = { reason, setting: usesDefault ? 'default.replication.factor' : null };
+      events.report(
+        rejectionEvent({ message: 'topic not created', error, subject: { topic }, details }, origin.client),
+      );
+    }
+  }
+}
+
+function reportCreated({ events, image }: TopicEventServices, topic: string, origin: CreationOrigin): void {
+  // Responses before version 5 do not have these numbers.
+  const partitions = image().topicsByName.get(topic)?.partitions;
+  const implicit = origin.cause === 'implicit';
+  events.report({
+    kind: 'topic-created',
+    message: 'topic created',
+    fields: {
+      topic,
+      partitions: partitions?.size,
+      replicationFactor: partitions?.get(0)?.replicas.length,
+      implicit,
+      ...(origin.cause === 'broker' ? {} : clientFields(origin.client)),
+    },
+  });
+}
+
+function reportTooFewBrokers({ events, image }: TopicEventServices, topic: string, replicationFactor: number): void {
+  const known = replicationFactorSettings.get(topic);
+  const brokers = image().brokers.size;
+  if (known === undefined || brokers === 0 || replicationFactor <= brokers) return;
+  const { setting, users } = known;
+  events.report({
+    kind: 'internal-topic-unavailable',
+    message:
+      `${users} cannot work: ${topic} needs ${replicationFactor} replicas, but the cluster has ${brokers} ` +
+      `${brokers === 1 ? 'broker' : 'brokers'}. Add ${setting}=${brokers} to the configuration, or start more brokers`,
+    fields: { topic, error: 'INVALID_REPLICATION_FACTOR', setting },
+    repeatKey: topic,
+  });
+}

@@ -1,0 +1,79 @@
+/** Reports a batch that Produce rejected, with the topic config involved. Accepted batches never come here. */
+import type { EventSink } from '../../base/event-log.ts';
+import type { EntryResult } from '../../replication/append-records.ts';
+import type { Partition } from '../../replication/partition.ts';
+import type { PartitionLookup } from '../../replication/partition-lookup.ts';
+import type { ErrorName } from '../../wire/errors.ts';
+import { type Client, rejectionEvent } from '../pipeline/response-observer.ts';
+
+export interface RejectedBatch {
+  readonly topic: string;
+  readonly partition: number;
+  readonly records: Buffer | null;
+  readonly result: EntryResult;
+}
+
+/** The client recovers from these by itself, or the broker has already logged the cause. */
+const unreportedErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
+  'NOT_LEADER_OR_FOLLOWER',
+  'UNKNOWN_TOPIC_ID',
+  'CONCURRENT_TRANSACTIONS',
+  'DUPLICATE_SEQUENCE_NUMBER',
+  'REQUEST_TIMED_OUT',
+  'KAFKA_STORAGE_ERROR',
+]);
+
+export function reportRejectedBatch(
+  { events, partitions }: { readonly events: EventSink; readonly partitions: PartitionLookup },
+  batch: RejectedBatch,
+  client: Client,
+): void {
+  const { topic, result } = batch;
+  const { error } = result;
+  // With a message, this error stands for a transaction coordinator that is not ready yet.
+  if (unreportedErrors.has(error) || (error === 'NOT_ENOUGH_REPLICAS' && result.message !== null)) return;
+  const found = partitions.find(topic, batch.partition);
+  const reason = result.recordErrors[0]?.message ?? result.message;
+  const [message, details] = explain(batch, reason, typeof found === 'string' ? null : found);
+  const rejection = { message, error, subject: { topic }, details: { partition: batch.partition, ...details } };
+  events.report(rejectionEvent(rejection, client, 'record-rejected'));
+}
+
+function explain(
+  { result: { error }, records }: RejectedBatch,
+  reason: string | null,
+  partition: Partition | null,
+): readonly [message: string, details: object] {
+  const config = partition?.log.config;
+  const bytes = records?.length;
+  // With a reason, the batch is too large only when it is decompressed, and no setting changes that limit.
+  if (error === 'MESSAGE_TOO_LARGE' && reason === null) {
+    const details = { bytes, setting: 'max.message.bytes', limit: config?.maxMessageBytes };
+    return ['records rejected: the batch is too large', details];
+  }
+  if (error === 'RECORD_LIST_TOO_LARGE') {
+    const details = { bytes, setting: 'segment.bytes', limit: config?.segmentBytes };
+    return ['records rejected: the batch is larger than a segment', details];
+  }
+  if (error === 'INVALID_TIMESTAMP') {
+    return ['records rejected: a timestamp is invalid', { setting: timestampSetting(reason), reason }];
+  }
+  if (error === 'INVALID_RECORD' && reason?.startsWith('Compacted topic') === true) {
+    return ['records rejected: a compacted topic requires a key', { setting: 'cleanup.policy' }];
+  }
+  if (error === 'NOT_ENOUGH_REPLICAS' || error === 'NOT_ENOUGH_REPLICAS_AFTER_APPEND') {
+    const outcome = error === 'NOT_ENOUGH_REPLICAS' ? 'rejected' : 'not acknowledged';
+    const limit = partition?.effectiveMinInsyncReplicas;
+    const details = { isr: partition?.state.isr, setting: 'min.insync.replicas', limit };
+    return [`records ${outcome}: too few replicas are in sync`, details];
+  }
+  if (error === 'UNKNOWN_TOPIC_OR_PARTITION') return ['records rejected: the topic or partition does not exist', {}];
+  return ['records rejected', { reason }];
+}
+
+/** Which end of the allowed range the timestamp missed, read from the record's error message, whose wording is Kafka's. */
+function timestampSetting(reason: string | null): string | null {
+  const [, timestamp, earliest] = /^Timestamp (-?\d+) .* within \[(-?\d+),/.exec(reason ?? '') ?? [];
+  if (timestamp === undefined || earliest === undefined) return null;
+  return BigInt(timestamp) < BigInt(earliest) ? 'message.timestamp.before.max.ms' : 'message.timestamp.after.max.ms';
+}

@@ -1,0 +1,61 @@
+/**
+ * Protects kafkajs from errors that Apache Kafka would not return.
+ *
+ * When one partition of a Produce request fails, kafkajs rewinds the sequences of all partitions in the request. Its next batch to
+ * a partition that was appended then looks like a duplicate, and is acknowledged without being stored. An error of Ottla's own must
+ * therefore either spare such a client or fail the whole request before anything is appended.
+ */
+import type { AppendEntry } from '../../replication/append-records.ts';
+import { DECOMPRESSED_SIZE_MAX } from '../../wire/records/compression.ts';
+import * as batch from '../../wire/records/record-batch.ts';
+
+/** kafkajs sends no later version. */
+const LAST_REWINDING_VERSION = 7;
+const GZIP_TRAILER_SIZE = 8;
+
+const TOO_LARGE: AppendEntry['rejection'] = {
+  error: 'MESSAGE_TOO_LARGE',
+  message: `A batch of the request takes more than ${DECOMPRESSED_SIZE_MAX} bytes uncompressed.`,
+};
+
+/** Whether the client may be one that rewinds. */
+export function rewindsWholeRequest(produceVersion: number): boolean {
+  return produceVersion <= LAST_REWINDING_VERSION;
+}
+
+/** Returns the entries, all rejected if one is an idempotent batch that will exceed the limit on decompressed size. */
+export function rejectAllIfOneIsTooLarge(entries: readonly AppendEntry[]): readonly AppendEntry[] {
+  if (entries.length <= 1 || !entries.some(announcesTooLargeSize)) return entries;
+  return entries.map((entry) => ({ ...entry, rejection: TOO_LARGE }));
+}
+
+/** Returns the reason for each batch for which the broker has no room, or null if it has room for all. */
+export type Admit = (entries: readonly AppendEntry[], isIdempotent: boolean) => readonly (string | null)[] | null;
+
+/** Returns the entries, with a rejection on those for which there is no room; on all of them if the client may rewind. */
+export function rejectWithoutRoom(
+  entries: readonly AppendEntry[],
+  admit: Admit,
+  rewinds: boolean,
+): readonly AppendEntry[] {
+  const reasons = admit(entries, isIdempotentBatch(entries[0]?.records ?? null));
+  if (reasons === null) return entries;
+  const shared = rewinds ? (reasons.find((reason) => reason !== null) ?? null) : null;
+  return entries.map((entry, index) => {
+    const message = reasons[index] ?? shared;
+    return message === null ? entry : { ...entry, rejection: { error: 'KAFKA_STORAGE_ERROR', message } };
+  });
+}
+
+/** gzip, the only codec that kafkajs ships, ends with the decompressed size. Validation enforces the limit if that size is false. */
+function announcesTooLargeSize({ records }: AppendEntry): boolean {
+  if (!isIdempotentBatch(records) || batch.compressionType(batch.attributes(records, 0)) !== 'gzip') return false;
+  if (records.length < batch.recordsPosition(0) + GZIP_TRAILER_SIZE) return false;
+  return records.readUInt32LE(records.length - 4) > DECOMPRESSED_SIZE_MAX;
+}
+
+/** Reads only the header, and is safe on bytes that have not been validated. */
+export function isIdempotentBatch(records: Buffer | null): records is Buffer {
+  if (records === null || records.length < batch.recordsPosition(0)) return false;
+  return batch.magic(records, 0) === 2 && batch.producerId(records, 0) >= 0;
+}

@@ -1,0 +1,60 @@
+/** What a person wants to know of a broker or a cluster that has just started. */
+import { printable } from '../base/printable.ts';
+import { KAFKA_RELEASE, version } from '../base/version.ts';
+import { formatEndpoint } from '../config/listeners.ts';
+import { invocation } from './invocation.ts';
+import { type Address, firstAddress, type InstanceRecord } from './running-brokers.ts';
+
+/** `isBroker` is false for a node that is only a controller, and so serves no clients. */
+export function banner({ facts, isPublished }: InstanceRecord, { isBroker }: { readonly isBroker: boolean }): string {
+  const { brokers, listening, advertised } = facts;
+  const [command, pid] = [invocation(), process.pid];
+  const bootstrapServers = brokers.map((broker) => broker.bootstrapServers).join(',');
+  const first = firstAddress(bootstrapServers);
+  const isCluster = brokers.length > 1;
+  const status = isPublished ? `${command} status --port ${first.port}` : null;
+  const next = isBroker ? `kcat -b ${formatEndpoint(first)} -L` : null;
+  const lines = table([
+    ['bootstrap', bootstrapServers],
+    ['listens on', listening.map(formatEndpoint).join(', ')],
+    ['advertised', isBroker ? advertisedText(advertised) : null],
+    ...(isBroker && !listening.every(isLoopback) ? portMappingAdvice(advertised) : []).map(
+      (line) => ['', line] as const,
+    ),
+    isCluster
+      ? ['brokers', brokers.map((broker) => `${broker.nodeId} (process ${broker.pid})`).join(', ')]
+      : ['node id', String(brokers[0]?.nodeId)],
+    ['cluster id', facts.clusterId],
+    ['data', dataText(facts.dataDirectories)],
+    ['process id', isCluster ? `${pid} (supervisor)` : String(pid)],
+    ['try', [status, next].filter((text) => text !== null).join('   or   ') || null],
+    ['stop', `Ctrl-C   or   ${isPublished ? `${command} stop --port ${first.port}` : `kill ${pid}`}`],
+  ]);
+  return ['', `  Ottla ${version}, speaking Apache Kafka ${KAFKA_RELEASE}`, '', ...lines, ''].join('\n');
+}
+
+/** The Kafka protocol does not carry the address that a client dialled, so the broker cannot detect a port mapping. */
+function portMappingAdvice(advertised: readonly string[]): string[] {
+  if (advertised.length > 0) return ['Clients must be able to reach this. Change it with --advertise host:port.'];
+  return [
+    'Behind a port mapping (a container, a tunnel), that is the inner address, which clients',
+    'cannot reach. Give the outer one with --advertise host:port.',
+  ];
+}
+
+function isLoopback({ host }: Address): boolean {
+  return host === 'localhost' || host === '::1' || host.startsWith('127.');
+}
+
+export function advertisedText(advertised: readonly string[]): string {
+  return advertised.length === 0 ? 'the address on which each connection arrives' : advertised.join(', ');
+}
+
+export function dataText(dataDirectories: readonly string[]): string {
+  return dataDirectories.length === 0 ? 'in memory only (ephemeral)' : dataDirectories.join(', ');
+}
+
+/** Rows without a value are left out. */
+export function table(rows: readonly (readonly [string, string | null])[]): string[] {
+  return rows.flatMap(([name, value]) => (value === null ? [] : [`    ${name.padEnd(12)}${printable(value)}`]));
+}

@@ -1,0 +1,131 @@
+/** `ottla --brokers N`, from the command line to the banner. */
+import { resolve } from 'node:path';
+import { LoggerLevelTable, leveledLogger } from '../base/leveled-logger.ts';
+import type { Logger } from '../base/logger.ts';
+import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
+import { givenInEnvironment } from '../config/environment.ts';
+import { formatEndpoint } from '../config/listeners.ts';
+import { MemoryFileSystem } from '../io/memory-file-system.ts';
+import { NodeFileSystem } from '../io/node-file-system.ts';
+import { brokerPorts, ClusterDirectory, ClusterError, refuseMemberSettings } from '../local/cluster-layout.ts';
+import { createTopicsAt } from '../local/cluster-topics.ts';
+import { FreePorts } from '../net/free-ports.ts';
+import { banner } from './banner.ts';
+import type { StartCommand } from './command-line.ts';
+import { createLogger } from './logger.ts';
+import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from './running-brokers.ts';
+import { loadStartConfig, startTopics } from './start-config.ts';
+import { onStopSignals } from './stop-signals.ts';
+import { Supervisor } from './supervisor.ts';
+
+const DEFAULT_PORT = 9092;
+const DEFAULT_HOST = 'localhost';
+/** Longer than a broker takes that finds no controller to let it go. */
+const LEAVING_MS = 15_000;
+const LEAVING_CHECK_MS = 50;
+
+/** Resolves when all brokers serve; ends the process when they have been stopped. Rejects with ClusterError or WantedTopicError. */
+export async function startCluster(command: StartCommand): Promise<void> {
+  const { brokers, port, host, metricsPort, overrides, ephemeral, advertise } = command;
+  refuseOptions(command);
+  const config = loadStartConfig(command);
+  const topics = startTopics(command, config);
+  const advertised =
+    advertise === null ? null : brokerPorts(advertise.port, brokers).map((each) => ({ ...advertise, port: each }));
+  const levels = new LoggerLevelTable();
+  levels.setLevel('root', config.logLevel);
+  const pretty = process.stdout.isTTY === true;
+  const output = createLogger({ pretty });
+  const logger = leveledLogger(output, levels).child('cluster');
+  const ports = brokerPorts(port ?? DEFAULT_PORT, brokers);
+  const metricsPorts = metricsPort === null ? null : brokerPorts(metricsPort, brokers);
+  const path = resolve(command.dataDir ?? DEFAULT_DATA_DIR);
+  const directory = await ClusterDirectory.open({
+    fileSystem: ephemeral ? new MemoryFileSystem() : new NodeFileSystem(),
+    path,
+    brokers,
+    topics,
+    clusterId: config.clusterId,
+    // Its own as long as this process runs.
+    freePorts: (count, except) => new FreePorts(systemRandom).take(count, [...ports, ...except]),
+    random: systemRandom,
+    logger,
+  });
+  await untilLeft(directory, logger);
+  const { clusterId } = directory.layout;
+  const listening = ports.map((each) => ({ host: host ?? DEFAULT_HOST, port: each }));
+  const record = new InstanceRecord({ listening, dataDirectories: ephemeral ? [] : [path] });
+  record.update({ clusterId, advertised: advertised?.map(formatEndpoint) ?? [] });
+  const supervisor = new Supervisor({
+    directory,
+    ports,
+    host: host ?? DEFAULT_HOST,
+    advertised,
+    logLevel: config.logLevel.toLowerCase(),
+    metricsPorts,
+    overrides,
+    ephemeral,
+    pretty,
+    script: process.argv[1]!,
+    onChange: (members) =>
+      record.update({
+        brokers: members,
+        // The ports that the system chose are known only now.
+        listening: listening.map((address, index) => {
+          const served = members[index]?.bootstrapServers ?? null;
+          return served === null ? address : { ...address, port: firstAddress(served).port };
+        }),
+      }),
+    timer: systemTimer,
+    logger,
+  });
+  onStopSignals(systemClock, {
+    stop(signal) {
+      record.update({ state: 'stopping' });
+      logger.info('stopping', { signal });
+      void supervisor.stop().then(() => {
+        directory.close();
+        // Like the banner, this line is written at every log level.
+        output.child('cluster').info('stopped');
+        process.exit(0);
+      });
+    },
+    hurry: () => void supervisor.kill().finally(() => process.exit(1)),
+  });
+  try {
+    await supervisor.start();
+    await createTopicsAt(firstAddress(supervisor.bootstrapServers), topics);
+  } catch (error) {
+    await supervisor.stop();
+    directory.close();
+    directory.undoFirstStart();
+    throw error;
+  }
+  record.update({ state: 'serving' });
+  logger.info('the cluster serves', { bootstrapServers: supervisor.bootstrapServers, clusterId });
+  console.error(banner(record, { isBroker: true }));
+}
+
+/** Brokers whose supervisor was killed stop by themselves, and have their ports until then. Who stays is named by the start that fails. */
+async function untilLeft(directory: ClusterDirectory, logger: Logger): Promise<void> {
+  if (!directory.isHeldByMembers) return;
+  logger.info('brokers of an earlier run are still stopping');
+  const deadlineMs = systemClock.monotonicMs() + LEAVING_MS;
+  while (directory.isHeldByMembers && systemClock.monotonicMs() < deadlineMs) {
+    await new Promise<void>((resolve) => systemTimer.schedule(LEAVING_CHECK_MS, resolve));
+  }
+}
+
+function refuseOptions({ propertiesFile, format, overrides }: StartCommand): void {
+  if (propertiesFile !== null) {
+    throw new ClusterError(
+      `${propertiesFile} describes one broker, --brokers starts several. Give settings for all of them with --override, or start ` +
+        'each with a file of its own.',
+    );
+  }
+  if (!format) {
+    throw new ClusterError('--no-format cannot be used with --brokers, which formats the directories of its brokers.');
+  }
+  const variables = givenInEnvironment(process.env);
+  refuseMemberSettings([...variables.keys(), ...overrides.keys()], (name) => variables.get(name)?.typed ?? name);
+}

@@ -1,0 +1,340 @@
+// What the command line says, turned into settings. main.ts carries it out.
+import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { type Endpoint, isEveryAddress, parseEndpoint } from '../config/listeners.ts';
+import { parseTopicSpec, type TopicSpec } from '../config/topic-spec.ts';
+import { BROKERS_MAX } from '../local/cluster-layout.ts';
+import type { StatusCommand, StopCommand } from './control-commands.ts';
+import type { FormatArguments } from './format-command.ts';
+import { configureHelp } from './help-text.ts';
+import type { Selector } from './running-brokers.ts';
+import { COMMAND_NAMES, type Flag, flagsSwallowedByNpm, slipOfWord, withAdvice } from './usage-hints.ts';
+
+export interface StartCommand {
+  readonly kind: 'start';
+  /** Path of a properties file; null when none was named. */
+  readonly propertiesFile: string | null;
+  readonly overrides: ReadonlyMap<string, string>;
+  readonly port: number | null;
+  readonly host: string | null;
+  /** What clients are told to dial; it does not change what is listened on. */
+  readonly advertise: Endpoint | null;
+  readonly logLevel: string | null;
+  readonly dataDir: string | null;
+  /** Null: no metrics are served, unless a setting says otherwise. */
+  readonly metricsPort: number | null;
+  readonly ephemeral: boolean;
+  /** False (`--no-format`): an unformatted directory is refused. */
+  readonly format: boolean;
+  readonly topics: readonly TopicSpec[];
+  /** 1: a broker by itself, in this process. */
+  readonly brokers: number;
+}
+
+export interface WaitCommand {
+  readonly kind: 'wait';
+  readonly host: string;
+  readonly port: number;
+  readonly timeoutMs: number;
+}
+
+/** The arguments of `kafka-storage.sh format`. */
+export interface FormatCommand extends FormatArguments {
+  readonly kind: 'format';
+  readonly propertiesFile: string;
+}
+
+/** A broker of a cluster that another process has started. */
+export interface MemberCommandLine {
+  readonly kind: 'member';
+}
+
+/** `exit`: help or version was printed, or the arguments were wrong and said so. */
+export type CommandLine =
+  | StartCommand
+  | StatusCommand
+  | StopCommand
+  | WaitCommand
+  | FormatCommand
+  | MemberCommandLine
+  | { readonly kind: 'exit'; readonly code: number };
+
+interface StartFlags {
+  override?: Map<string, string>;
+  port?: number;
+  host?: string;
+  advertise?: Endpoint;
+  logLevel?: string;
+  dataDir?: string;
+  metricsPort?: number;
+  ephemeral?: boolean;
+  format: boolean;
+  topic?: TopicSpec[];
+  brokers: number;
+}
+
+interface SelectionFlags {
+  dataDir?: string;
+  port?: number;
+  bootstrap?: Endpoint;
+  json?: boolean;
+}
+
+interface FormatFlags {
+  config: string;
+  clusterId: string;
+  standalone?: boolean;
+  /** False: --no-initial-controllers. */
+  initialControllers?: string | boolean;
+  releaseVersion?: string;
+  feature: string[];
+  ignoreFormatted?: boolean;
+  addScram: string[];
+}
+
+const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
+const DEFAULT_ADDRESS: Endpoint = { host: 'localhost', port: 9092 };
+const USAGE_EXIT_CODE = 2;
+/** Of `format`, as `kafka-storage.sh format` has it for whatever is wrong. */
+const FORMAT_EXIT_CODE = 1;
+/** Of the processes that `--brokers` starts. */
+export const MEMBER_COMMAND = 'cluster-member';
+
+export function parseCommandLine(
+  args: readonly string[],
+  version: string,
+  environment: NodeJS.ProcessEnv = {},
+): CommandLine {
+  let command: CommandLine = { kind: 'exit', code: 0 };
+  const program = new Command('ottla')
+    .description('A Kafka broker in Node.js.')
+    .version(version, '-v, --version', 'print the version')
+    .exitOverride()
+    .configureOutput({ outputError: (message, write) => write(withAdvice(message, args)) });
+  const startCommand = program
+    .command('start', { isDefault: true })
+    .description('start a broker (the default)')
+    .argument('[server.properties]', "a file with Kafka's settings")
+    .option('--override <name=value>', "one of Kafka's settings; repeatable", collectOverride)
+    .option('--port <port>', 'port to listen on; 0 takes any free one (default 9092)', parsePort)
+    .option('--host <address>', 'address to listen on (default: both loopbacks)', parseHost)
+    .option(
+      '--advertise <host:port>',
+      'the address that clients are told to dial, as behind a port mapping',
+      parseAdvertised,
+    )
+    .option('--log-level <level>', `${LOG_LEVELS.join(', ')} (default info)`, parseLogLevel)
+    .option('--brokers <count>', 'start that many brokers as a cluster, each a process of its own', parseBrokers, 1)
+    .option('--data-dir <folder>', 'where the data is (default ./data)')
+    .option(
+      '--metrics-port <port>',
+      'serve /metrics, /healthz and /readyz on this port; 0 takes any free one',
+      parsePort,
+    )
+    .addOption(new Option('--ephemeral', 'keep everything in memory, leave nothing behind').conflicts('dataDir'))
+    .option('--no-format', 'refuse to start on a directory that is not formatted')
+    .option('--topic <name:partitions[:rf[:k=v,…]]>', 'a topic to create unless it exists; repeatable', collectTopic)
+    .action((propertiesFile: string | undefined, flags: StartFlags) => {
+      if (propertiesFile !== undefined && args[0] !== 'start') refuseSlip(propertiesFile);
+      command = {
+        kind: 'start',
+        propertiesFile: propertiesFile ?? null,
+        overrides: flags.override ?? new Map(),
+        port: flags.port ?? null,
+        host: flags.host ?? null,
+        advertise: flags.advertise ?? null,
+        logLevel: flags.logLevel ?? null,
+        dataDir: flags.dataDir ?? null,
+        metricsPort: flags.metricsPort ?? null,
+        ephemeral: flags.ephemeral ?? false,
+        format: flags.format,
+        topics: flags.topic ?? [],
+        brokers: flags.brokers,
+      };
+    });
+  const refuseSlip = (word: string): void => {
+    const slip = slipOfWord(word, flagsOf(startCommand));
+    if (slip !== null) program.error(`error: ${slip}`);
+  };
+  withSelection(program.command('status').description('report whether a broker or cluster is running')).action(
+    (flags: SelectionFlags) => {
+      command = { kind: 'status', selector: selectorOf(flags), json: flags.json ?? false };
+    },
+  );
+  withSelection(program.command('stop').description('stop a broker or cluster, and wait until it has ended'))
+    .option('--timeout <seconds>', 'stop waiting after this many seconds', parseSeconds, 60)
+    .action((flags: SelectionFlags & { timeout: number }) => {
+      command = {
+        kind: 'stop',
+        selector: selectorOf(flags),
+        json: flags.json ?? false,
+        timeoutMs: flags.timeout * 1000,
+      };
+    });
+  program
+    .command('wait')
+    .description('return when a broker serves')
+    .option('--bootstrap <host:port>', 'the broker (default localhost:9092)', parseAddress)
+    .addOption(
+      new Option('--port <port>', 'the broker on this port of localhost').argParser(parsePort).conflicts('bootstrap'),
+    )
+    .option('--timeout <seconds>', 'give up after this many seconds', parseSeconds, 60)
+    .action(({ bootstrap, port = DEFAULT_ADDRESS.port, timeout }: SelectionFlags & { timeout: number }) => {
+      command = { kind: 'wait', ...(bootstrap ?? { ...DEFAULT_ADDRESS, port }), timeoutMs: timeout * 1000 };
+    });
+  program.command(MEMBER_COMMAND, { hidden: true }).action(() => {
+    command = { kind: 'member' };
+  });
+  const formatCommand = program
+    .command('format')
+    .description('format the directories of a node, as kafka-storage.sh format does')
+    .requiredOption('-c, --config <server.properties>', "a file with Kafka's settings")
+    .requiredOption('-t, --cluster-id <id>', 'the cluster; the same for all its nodes')
+    .option('-s, --standalone', 'this controller is the first and only voter of a dynamic quorum')
+    .addOption(
+      new Option(
+        '-I, --initial-controllers <id@host:port:directoryId,…>',
+        'the voters of a dynamic quorum; the same list for each of them',
+      ).conflicts('standalone'),
+    )
+    .addOption(
+      new Option('-N, --no-initial-controllers', 'a controller that joins a quorum later, or a broker').conflicts(
+        'standalone',
+      ),
+    )
+    .option('-r, --release-version <version>', 'the release whose features are used; the newest when left out')
+    .option('-f, --feature <name=level>', 'a level other than the release has; repeatable', collectText, [])
+    .option(
+      '-S, --add-scram <mechanism=[…]>',
+      'a user, as in SCRAM-SHA-256=[name=alice,password=secret]; repeatable',
+      collectText,
+      [],
+    )
+    .option('-g, --ignore-formatted', 'leave directories that are formatted already as they are')
+    .action((flags: FormatFlags) => {
+      command = {
+        kind: 'format',
+        propertiesFile: flags.config,
+        clusterId: flags.clusterId,
+        standalone: flags.standalone ?? false,
+        initialControllers: typeof flags.initialControllers === 'string' ? flags.initialControllers : null,
+        noInitialControllers: flags.initialControllers === false,
+        releaseVersion: flags.releaseVersion ?? null,
+        features: flags.feature,
+        ignoreFormatted: flags.ignoreFormatted ?? false,
+        scram: flags.addScram,
+      };
+    });
+  refuseBothControllerOptions(formatCommand);
+  configureHelp(program, startCommand);
+  try {
+    const [first = '-'] = args;
+    const target = program.commands.find((each) => each.name() === first) ?? startCommand;
+    const swallowed = flagsSwallowedByNpm(args, flagsOf(target), environment);
+    if (swallowed?.isCertain === true) program.error(`error: ${swallowed.message}`);
+    else if (swallowed !== null) process.stderr.write(`warning: ${swallowed.message}\n`);
+    // This comes before parsing, which would complain about the options of a mistyped command instead.
+    if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseSlip(first);
+    program.parse(args, { from: 'user' });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    if (error.exitCode === 0) return { kind: 'exit', code: 0 };
+    return { kind: 'exit', code: args[0] === formatCommand.name() ? FORMAT_EXIT_CODE : USAGE_EXIT_CODE };
+  }
+  return command;
+}
+
+function flagsOf(command: Command): Flag[] {
+  return command.options.map((option) => ({ name: option.name(), takesValue: option.required }));
+}
+
+function withSelection(command: Command): Command {
+  return command
+    .addOption(new Option('--data-dir <folder>', 'the one that uses this directory').conflicts(['port', 'bootstrap']))
+    .addOption(
+      new Option('--port <port>', 'the one that listens on this port').argParser(parsePort).conflicts('bootstrap'),
+    )
+    .option('--bootstrap <host:port>', 'the one that listens on this address', parseAddress)
+    .option('--json', 'print the result as one line of JSON')
+    .addHelpText('after', '\nWithout an option, it selects what was started in this directory or uses ./data.');
+}
+
+function selectorOf({ dataDir, port, bootstrap }: SelectionFlags): Selector {
+  if (dataDir !== undefined) return { kind: 'dataDir', path: dataDir };
+  if (bootstrap !== undefined) return { kind: 'address', ...bootstrap };
+  return port === undefined ? { kind: 'default' } : { kind: 'address', host: null, port };
+}
+
+/** To the parser they are one option that is given twice, of which the last counts. */
+function refuseBothControllerOptions(formatCommand: Command): void {
+  let given: string | null = null;
+  for (const name of ['initial-controllers', 'no-initial-controllers']) {
+    formatCommand.on(`option:${name}`, () => {
+      if (given !== null && given !== name)
+        formatCommand.error(`error: option --${name} cannot be used with option --${given}`);
+      given = name;
+    });
+  }
+}
+
+function collectOverride(text: string, overrides = new Map<string, string>()): Map<string, string> {
+  const equals = text.indexOf('=');
+  if (equals <= 0) throw new InvalidArgumentError('It must be of the form name=value.');
+  return overrides.set(text.slice(0, equals).trim(), text.slice(equals + 1).trim());
+}
+
+function collectTopic(text: string, topics: TopicSpec[] = []): TopicSpec[] {
+  try {
+    return [...topics, parseTopicSpec(text)];
+  } catch (error) {
+    throw new InvalidArgumentError(error instanceof Error ? error.message : String(error));
+  }
+}
+
+function collectText(text: string, texts: string[]): string[] {
+  return [...texts, text];
+}
+
+function parseBrokers(text: string): number {
+  const brokers = Number(text);
+  if (!/^\d+$/.test(text) || brokers < 1 || brokers > BROKERS_MAX) {
+    throw new InvalidArgumentError(`It must be a number from 1 to ${BROKERS_MAX}.`);
+  }
+  return brokers;
+}
+
+function parsePort(text: string): number {
+  const port = Number(text);
+  if (!/^\d+$/.test(text) || port > 65_535) throw new InvalidArgumentError('It must be a number from 0 to 65535.');
+  return port;
+}
+
+function parseHost(text: string): string {
+  if (parseEndpoint(text) !== null) throw new InvalidArgumentError('Give the address alone, and the port with --port.');
+  return text.replace(/^\[(.*)\]$/, '$1');
+}
+
+function parseAdvertised(text: string): Endpoint {
+  const endpoint = parseEndpoint(text);
+  if (endpoint === null) throw new InvalidArgumentError('It must be of the form host:port, such as localhost:29092.');
+  if (isEveryAddress(endpoint.host))
+    throw new InvalidArgumentError('Clients cannot dial that address; to listen on it, use --host.');
+  return endpoint;
+}
+
+function parseLogLevel(text: string): string {
+  if (!LOG_LEVELS.includes(text.toLowerCase()))
+    throw new InvalidArgumentError(`It must be one of ${LOG_LEVELS.join(', ')}.`);
+  return text.toLowerCase();
+}
+
+function parseSeconds(text: string): number {
+  const seconds = Number(text);
+  if (!(seconds > 0)) throw new InvalidArgumentError('It must be a number of seconds.');
+  return seconds;
+}
+
+function parseAddress(text: string): { host: string; port: number } {
+  const match = /^(?:\[([^\]]+)\]|([^:]+)):(\d+)$/.exec(text);
+  if (match === null) throw new InvalidArgumentError('It must be of the form host:port.');
+  return { host: match[1] ?? match[2]!, port: parsePort(match[3]!) };
+}

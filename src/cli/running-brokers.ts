@@ -1,0 +1,159 @@
+/** What a CLI process publishes about its broker or cluster, and how `ottla status` and `ottla stop` select one. */
+import { readlinkSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { version } from '../base/version.ts';
+import { findRecords, type OwnRecord, publishRecord } from '../io/process-records.ts';
+
+export const DEFAULT_DATA_DIR = './data';
+const RECORD_FORMAT = 1;
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface BrokerFacts {
+  readonly nodeId: number;
+  /** Null while the supervisor waits to restart it. */
+  readonly pid: number | null;
+  /** Null until it has served. */
+  readonly bootstrapServers: string | null;
+}
+
+/** One broker, or a cluster under its supervisor. */
+export interface InstanceFacts {
+  readonly state: 'starting' | 'serving' | 'stopping';
+  /** Each address that is listened on. While it starts, these are the configured ones. */
+  readonly listening: readonly Address[];
+  /** Empty if clients are sent to the address that they connected to. */
+  readonly advertised: readonly string[];
+  readonly clusterId: string | null;
+  /** Empty for an ephemeral broker. */
+  readonly dataDirectories: readonly string[];
+  readonly brokers: readonly BrokerFacts[];
+}
+
+interface Published extends InstanceFacts {
+  readonly format: typeof RECORD_FORMAT;
+  readonly version: string;
+  readonly workingDirectory: string;
+  /** Ports mean nothing outside it. */
+  readonly networkNamespace: string | null;
+}
+
+export interface Instance extends Published {
+  readonly pid: number;
+  readonly startTime: string | null;
+}
+
+/** Only the CLI creates one. A program that embeds a broker is never found, and so never signalled. */
+export class InstanceRecord {
+  readonly #record: OwnRecord | null;
+  #published: Published;
+
+  constructor(facts: Pick<InstanceFacts, 'listening' | 'dataDirectories'>) {
+    this.#published = {
+      format: RECORD_FORMAT,
+      version,
+      workingDirectory: realPath('.'),
+      networkNamespace: networkNamespace(),
+      state: 'starting',
+      listening: facts.listening.map(({ host, port }) => ({ host, port })),
+      advertised: [],
+      clusterId: null,
+      dataDirectories: facts.dataDirectories.map(realPath),
+      brokers: [],
+    };
+    this.#record = publishRecord(this.#published);
+  }
+
+  get facts(): InstanceFacts {
+    return this.#published;
+  }
+
+  /** False if `ottla status` and `ottla stop` cannot find this process. */
+  get isPublished(): boolean {
+    return this.#record !== null;
+  }
+
+  update(changes: Partial<Omit<InstanceFacts, 'dataDirectories'>>): void {
+    const state = this.#published.state === 'stopping' ? 'stopping' : (changes.state ?? this.#published.state);
+    this.#published = { ...this.#published, ...changes, state };
+    this.#record?.update(this.#published);
+  }
+}
+
+export function runningInstances(): Instance[] {
+  return findRecords().flatMap(({ pid, startTime, content }) => {
+    const published = content as Published | null;
+    return published?.format === RECORD_FORMAT ? [{ ...published, pid, startTime }] : [];
+  });
+}
+
+export type Selector =
+  | { readonly kind: 'default' }
+  | { readonly kind: 'dataDir'; readonly path: string }
+  /** A null host matches any. */
+  | { readonly kind: 'address'; readonly host: string | null; readonly port: number };
+
+export function isSelected(instance: Instance, selector: Selector): boolean {
+  switch (selector.kind) {
+    case 'default':
+      return (
+        instance.workingDirectory === realPath('.') || instance.dataDirectories.includes(realPath(DEFAULT_DATA_DIR))
+      );
+    case 'dataDir':
+      return instance.dataDirectories.includes(realPath(selector.path));
+    case 'address':
+      return (
+        sharesNetwork(instance) &&
+        instance.listening.some(({ host, port }) => port === selector.port && accepts(host, selector.host))
+      );
+  }
+}
+
+export function sharesNetwork(instance: Instance): boolean {
+  return instance.networkNamespace === networkNamespace();
+}
+
+/** The same port on another machine must not select a local broker, so a wildcard stands for local addresses only. */
+function accepts(listening: string, wanted: string | null): boolean {
+  if (wanted === null || wanted === listening) return true;
+  const loopbacks = ['localhost', '127.0.0.1', '::1'];
+  if (!['', '*', '0.0.0.0', '::'].includes(listening)) {
+    return [listening, wanted].includes('localhost') && [listening, wanted].every((host) => loopbacks.includes(host));
+  }
+  const { hostname, networkInterfaces } = process.getBuiltinModule('node:os');
+  const addresses = Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
+  return [...loopbacks, '0.0.0.0', '::', hostname(), ...addresses].includes(wanted);
+}
+
+/** Splits the first `host:port` of a comma-separated list. */
+export function firstAddress(addresses: string): Address {
+  const [first = ''] = addresses.split(',');
+  const colon = first.lastIndexOf(':');
+  return { host: first.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(first.slice(colon + 1)) };
+}
+
+/** Resolves symbolic links as far as the path exists. */
+function realPath(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch {
+    try {
+      const absolute = resolve(path);
+      return absolute === dirname(absolute) ? absolute : join(realPath(dirname(absolute)), basename(absolute));
+    } catch {
+      // The working directory was deleted.
+      return path;
+    }
+  }
+}
+
+function networkNamespace(): string | null {
+  try {
+    return readlinkSync('/proc/self/ns/net');
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,68 @@
+/** Turns the command line, the environment and the file that was named into a node's configuration. */
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { ConfigError } from '../config/config-key.ts';
+import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
+import type { PropertiesFile } from '../config/properties-file.ts';
+import type { TopicSpec } from '../config/topic-spec.ts';
+import { META_PROPERTIES } from '../log/directory/directory-files.ts';
+import { CLUSTER_FILE } from '../quorum/directory-contents.ts';
+import type { StartCommand } from './command-line.ts';
+
+const PROPERTIES_BYTES_MAX = 1024 * 1024;
+
+export function isFormatted(path: string): boolean {
+  return existsSync(`${path}/${META_PROPERTIES}`) || existsSync(`${path}/${CLUSTER_FILE}`);
+}
+
+/** For a cluster, this is what all its brokers have in common. Throws ConfigError. */
+export function loadStartConfig(command: StartCommand): NodeConfig {
+  const { host, port, advertise, brokers } = command;
+  const flags = new Map<string, string>();
+  if (command.dataDir !== null) flags.set('log.dirs', command.dataDir);
+  if (command.metricsPort !== null) flags.set('ottla.metrics.port', String(command.metricsPort));
+  if (command.logLevel !== null) flags.set('ottla.log.level', command.logLevel);
+  return loadNodeConfig({
+    file: command.propertiesFile === null ? null : readPropertiesFile(command.propertiesFile),
+    environment: process.env,
+    flags,
+    listenerFlags: { host, port, advertise },
+    overrides: command.overrides,
+    isFormatted: command.ephemeral ? undefined : isFormatted,
+    ...(brokers > 1 ? { clusterSize: brokers } : {}),
+  });
+}
+
+/** For `ottla format`, which reads no variables, as `kafka-storage.sh` reads none. */
+export function loadFormatConfig(path: string): NodeConfig {
+  const config = loadNodeConfig({ file: readPropertiesFile(path), isFormatted });
+  if (config.profile === 'kafka') return config;
+  throw new ConfigError(`${path} does not set process.roles, so its node formats itself: run ottla start ${path}`);
+}
+
+/** Those of `--topic`, and those of KAFKA_CREATE_TOPICS that have other names. */
+export function startTopics({ topics }: StartCommand, config: NodeConfig): TopicSpec[] {
+  return [...new Map([...config.topics, ...topics].map((topic) => [topic.name, topic])).values()];
+}
+
+/** Reads in pieces, because the file may be a pipe. */
+function readPropertiesFile(path: string): PropertiesFile {
+  const buffer = Buffer.allocUnsafe(PROPERTIES_BYTES_MAX + 1);
+  let size = 0;
+  try {
+    const file = openSync(path, 'r');
+    try {
+      for (let count = 1; count > 0 && size < buffer.length; size += count) {
+        count = readSync(file, buffer, size, buffer.length - size, null);
+      }
+    } finally {
+      closeSync(file);
+    }
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new ConfigError(
+      `cannot read ${path}: ${code === 'ENOENT' ? `there is no such file in ${process.cwd()}` : message}`,
+    );
+  }
+  if (size > PROPERTIES_BYTES_MAX) throw new ConfigError(`cannot read ${path}: a properties file has at most 1 MiB`);
+  return { path, bytes: buffer.subarray(0, size) };
+}

@@ -1,0 +1,77 @@
+/**
+ * Which broker incarnations have an open connection to this controller's listener. The kernel closes the connections of a process that
+ * ends, so an open one shows that the broker may be alive, whatever its advertised port does. Two kinds of connection count:
+ *
+ * - `heartbeat`: a BrokerHeartbeat request has arrived on it. Every broker, Apache Kafka's too, has one to the active controller.
+ * - `presence`: an Ottla broker keeps one to every voter (broker-presence.ts), and names itself in the client id.
+ */
+
+import { decodeFrom } from '../wire/codec.ts';
+import { Reader } from '../wire/reader.ts';
+import { apiVersionsRequest } from '../wire/schema/api-versions.ts';
+import { brokerHeartbeatRequest } from '../wire/schema/broker-heartbeat.ts';
+import { requestHeader } from '../wire/schema/request-header.ts';
+import type { BrokerOfEpoch } from './commands.ts';
+
+export interface BrokerConnection extends BrokerOfEpoch {
+  readonly kind: 'heartbeat' | 'presence';
+}
+
+const PRESENCE_CLIENT_ID = /^broker-presence-(\d+)-(\d+)$/;
+
+export function presenceClientId({ brokerId, brokerEpoch }: BrokerOfEpoch): string {
+  return `broker-presence-${brokerId}-${brokerEpoch}`;
+}
+
+export class BrokerConnections {
+  /** By the object that identifies the connection. */
+  readonly #open = new Map<object, BrokerConnection>();
+  /** Requests that arrived whole are still dispatched after their connection has closed. */
+  readonly #closed = new WeakSet<object>();
+  readonly #closeListeners: ((connection: BrokerConnection) => void)[] = [];
+
+  /** Called with every request frame of the controller listener. */
+  received(frame: Buffer, peer: object): void {
+    const connection = identify(frame);
+    if (connection !== null && !this.#closed.has(peer)) this.#open.set(peer, connection);
+  }
+
+  closed(peer: object): void {
+    this.#closed.add(peer);
+    const connection = this.#open.get(peer);
+    if (connection === undefined) return;
+    this.#open.delete(peer);
+    for (const listener of this.#closeListeners) listener(connection);
+  }
+
+  onClosed(listener: (connection: BrokerConnection) => void): void {
+    this.#closeListeners.push(listener);
+  }
+
+  isConnected({ brokerId, brokerEpoch }: BrokerOfEpoch): boolean {
+    for (const open of this.#open.values()) {
+      if (open.brokerId === brokerId && open.brokerEpoch === brokerEpoch) return true;
+    }
+    return false;
+  }
+}
+
+/** Returns null for a request that does not name a broker incarnation. */
+function identify(frame: Buffer): BrokerConnection | null {
+  try {
+    const apiKey = frame.readInt16BE(0);
+    if (apiKey === brokerHeartbeatRequest.apiKey) {
+      const reader = new Reader(frame);
+      const { requestApiVersion } = decodeFrom(requestHeader, 2, reader);
+      const { brokerId, brokerEpoch } = decodeFrom(brokerHeartbeatRequest, requestApiVersion, reader);
+      return { kind: 'heartbeat', brokerId, brokerEpoch };
+    }
+    if (apiKey !== apiVersionsRequest.apiKey) return null;
+    // Version 1 of the header is a prefix of version 2, and ends with the client id.
+    const match = PRESENCE_CLIENT_ID.exec(decodeFrom(requestHeader, 1, new Reader(frame)).clientId ?? '');
+    return match === null ? null : { kind: 'presence', brokerId: Number(match[1]), brokerEpoch: Number(match[2]) };
+  } catch {
+    // Dispatch decodes the frame again, and rejects it with the reason.
+    return null;
+  }
+}

@@ -1,0 +1,374 @@
+/**
+ * A cluster on one machine: brokers with the ids 1, 2, … of which the first three are controllers, too (of one or two brokers
+ * only the first: two voters would need each other). What must stay the same over restarts is kept in the cluster's directory:
+ *
+ *     <data-dir>/cluster.json    cluster id, how many brokers, ports and directory ids of the first controllers
+ *     <data-dir>/broker-1/ …     the data of each
+ *     <data-dir>/.lock           held by whoever runs the cluster
+ */
+import type { Logger } from '../base/logger.ts';
+import type { Random } from '../base/random.ts';
+import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
+import { type Endpoint, formatEndpoint } from '../config/listeners.ts';
+import { atomicWriteFile } from '../io/atomic-write.ts';
+import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
+import { META_PROPERTIES, readMetaProperties } from '../log/directory/directory-files.ts';
+import { ClusterError } from '../node/public-errors.ts';
+import { CLUSTER_FILE, warnOfForeignEntries } from '../quorum/directory-contents.ts';
+import { FirstStart } from '../quorum/first-start.ts';
+import type { FormatOptions } from '../quorum/format.ts';
+import { SUPPORTED_KRAFT_VERSIONS, type Voter } from '../raft/voter-set.ts';
+
+const LOCK_FILE = '.lock';
+const CONTROLLER_LISTENER = 'CONTROLLER';
+const INTERNAL_LISTENER = 'INTERNAL';
+const CONTROLLER_HOST = '127.0.0.1';
+const CONTROLLERS_MAX = 3;
+const PORT_MAX = 65_535;
+export const BROKERS_MAX = 1000;
+
+export { ClusterError };
+
+export interface ClusterController {
+  readonly nodeId: number;
+  readonly port: number;
+  /** Of the directory with which the cluster began; one that was emptied, or came later, gets another. */
+  readonly directoryId: Uuid;
+}
+
+export interface ClusterLayout {
+  readonly clusterId: Uuid;
+  readonly brokers: number;
+  readonly controllers: readonly ClusterController[];
+}
+
+export function controllerCount(brokers: number): number {
+  return brokers < CONTROLLERS_MAX ? 1 : CONTROLLERS_MAX;
+}
+
+export function nodeIdsOf({ brokers }: Pick<ClusterLayout, 'brokers'>): number[] {
+  return Array.from({ length: brokers }, (_, index) => index + 1);
+}
+
+/** How a member's directory is formatted if it is not yet. `isFormed`: the first controllers have been formatted before. */
+export function memberQuorum(layout: ClusterLayout, nodeId: number, isFormed: boolean): FormatOptions['quorum'] {
+  const isController = layout.controllers.some((controller) => controller.nodeId === nodeId);
+  // A voter that has lost its disk must not vote as if it had not: it is a new one, which joins.
+  if (!isController || isFormed) return { kind: 'static' };
+  return {
+    kind: 'initialControllers',
+    voters: layout.controllers.map(
+      (controller): Voter => ({
+        voterId: controller.nodeId,
+        directoryId: controller.directoryId,
+        endpoints: [{ name: CONTROLLER_LISTENER, host: CONTROLLER_HOST, port: controller.port }],
+        kraftVersions: SUPPORTED_KRAFT_VERSIONS,
+      }),
+    ),
+  };
+}
+
+/** What makes a node a member of this cluster; the rest of its settings is that of any node. */
+export function memberSettings(
+  layout: ClusterLayout,
+  member: {
+    readonly nodeId: number;
+    readonly host: string;
+    readonly port: number;
+    readonly dataDir: string;
+    readonly advertise?: Endpoint | undefined;
+  },
+): Map<string, string> {
+  const { nodeId, host, port, dataDir, advertise } = member;
+  const own = layout.controllers.find((controller) => controller.nodeId === nodeId);
+  const listeners = [`PLAINTEXT://${formatEndpoint({ host, port })}`];
+  if (own !== undefined) {
+    listeners.push(`${CONTROLLER_LISTENER}://${formatEndpoint({ host: CONTROLLER_HOST, port: own.port })}`);
+  }
+  const settings = new Map([
+    ['node.id', String(nodeId)],
+    ['process.roles', own === undefined ? 'broker' : 'broker,controller'],
+    ['listeners', listeners.join(',')],
+    ['controller.listener.names', CONTROLLER_LISTENER],
+    [
+      'controller.quorum.bootstrap.servers',
+      layout.controllers.map((controller) => `${CONTROLLER_HOST}:${controller.port}`).join(','),
+    ],
+    ['log.dirs', dataDir],
+  ]);
+  if (own !== undefined) settings.set('controller.quorum.auto.join.enable', 'true');
+  if (advertise !== undefined) {
+    // The advertised address may lead nowhere from inside a container, so the brokers reach each other on loopback.
+    const internal = `${INTERNAL_LISTENER}://${CONTROLLER_HOST}:0`;
+    settings.set('listeners', [...listeners, internal].join(','));
+    settings.set('advertised.listeners', `PLAINTEXT://${formatEndpoint(advertise)},${internal}`);
+    settings.set('inter.broker.listener.name', INTERNAL_LISTENER);
+    const names = ['PLAINTEXT', INTERNAL_LISTENER, CONTROLLER_LISTENER];
+    settings.set('listener.security.protocol.map', names.map((name) => `${name}:PLAINTEXT`).join(','));
+  }
+  return settings;
+}
+
+const memberSettingNames: ReadonlySet<string> = new Set([
+  'node.id',
+  'broker.id',
+  'process.roles',
+  'listeners',
+  'advertised.listeners',
+  'advertised.host.name',
+  'advertised.port',
+  'log.dirs',
+  'log.dir',
+  'metadata.log.dir',
+  'controller.listener.names',
+  'controller.quorum.voters',
+  'controller.quorum.bootstrap.servers',
+]);
+
+/** Settings that say who a node is cannot be the same for all of them. */
+export function refuseMemberSettings(names: Iterable<string>, typed = (name: string): string => name): void {
+  const own = [...names].filter((name) => memberSettingNames.has(name)).map(typed);
+  if (own.length === 0) return;
+  throw new ClusterError(
+    `${own.join(', ')} cannot be set for a cluster of several brokers, each of which has its own. Leave it out, or start each ` +
+      'broker by itself with a server.properties of its own.',
+    { code: 'OTTLA_INVALID_CONFIG' },
+  );
+}
+
+/** The ports of brokers: counted up from the first one, or all of them 0. */
+export function brokerPorts(first: number, brokers: number): number[] {
+  if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
+    throw new ClusterError(`A cluster has 1 to ${BROKERS_MAX} brokers, not ${brokers}.`, {
+      code: 'OTTLA_INVALID_OPTION',
+    });
+  }
+  if (first + brokers - 1 > PORT_MAX) {
+    throw new ClusterError(`${brokers} brokers from port ${first} on need ports above ${PORT_MAX}.`, {
+      code: 'OTTLA_INVALID_OPTION',
+    });
+  }
+  return Array.from({ length: brokers }, (_, index) => (first === 0 ? 0 : first + index));
+}
+
+export interface ClusterDirectoryOptions {
+  readonly fileSystem: FileSystem;
+  readonly path: string;
+  readonly brokers: number;
+  /** For a cluster that is made now; chosen by chance when absent. */
+  readonly clusterId?: string | undefined;
+  /** To be created at start. */
+  readonly topics?: readonly { readonly name: string; readonly replicationFactor: number }[];
+  /** None of `except`, which may be free as long as the cluster does not run. */
+  readonly freePorts: (count: number, except: readonly number[]) => Promise<number[]>;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** The cluster's directory, locked. */
+export class ClusterDirectory {
+  readonly layout: ClusterLayout;
+  readonly #fileSystem: FileSystem;
+  readonly #path: string;
+  readonly #lock: FileLock;
+  #firstStart: FirstStart | null = null;
+  #isFormed: boolean;
+  /** A cluster that grows may go back to this as long as not all new brokers have served. */
+  #keptBrokers: number;
+
+  private constructor(options: ClusterDirectoryOptions, lock: FileLock, kept: KeptCluster, keptBrokers: number) {
+    this.#fileSystem = options.fileSystem;
+    this.#path = options.path;
+    this.#lock = lock;
+    const { isFormed, ...layout } = kept;
+    this.layout = layout;
+    this.#isFormed = isFormed;
+    this.#keptBrokers = keptBrokers;
+  }
+
+  /** Rejects with ClusterError where the directory is in use, or is not that of such a cluster. */
+  static async open(options: ClusterDirectoryOptions): Promise<ClusterDirectory> {
+    const { fileSystem, path, brokers } = options;
+    if (fileSystem.exists(`${path}/${META_PROPERTIES}`)) {
+      throw new ClusterError(whyNoCluster(fileSystem, path));
+    }
+    const memberPaths = nodeIdsOf(options).map((nodeId) => memberPathOf(path, nodeId));
+    const firstStart = FirstStart.begin(fileSystem, [path, ...memberPaths]);
+    const lock = lockDirectory(fileSystem, path);
+    if (isRefusal(lock)) {
+      throw new ClusterError(
+        lock.isCertain
+          ? `The cluster in ${path} is running already. Stop it first, or choose another directory for a second one. It is held by ${lock.holder}.`
+          : lockRefusalMessage(path, `${path}/${LOCK_FILE}`, lock),
+        { code: 'OTTLA_DIRECTORY_LOCKED' },
+      );
+    }
+    try {
+      const file = `${path}/${CLUSTER_FILE}`;
+      const known = fileSystem.exists(file) ? parseCluster(file, fileSystem.readFile(file).toString('utf8')) : null;
+      // Until all first controllers have been formatted, more of them would be another quorum.
+      if (known !== null && (brokers < known.brokers || (brokers > known.brokers && !known.isFormed))) {
+        throw new ClusterError(
+          `${path} holds a cluster of ${known.brokers} brokers, not of ${brokers}. Start it with ${known.brokers}, or choose another ` +
+            'directory for a new one.',
+        );
+      }
+      if (known !== null && options.clusterId !== undefined && known.clusterId !== options.clusterId) {
+        throw new ClusterError(
+          `${path} holds the cluster ${known.clusterId}, but cluster ${options.clusterId} is expected.`,
+        );
+      }
+      // A cluster cannot shrink, so a start that is bound to fail must not grow it.
+      const tooWide = options.topics?.find(({ replicationFactor }) => replicationFactor > brokers);
+      if (known !== null && brokers > known.brokers && tooWide !== undefined) {
+        throw new ClusterError(
+          `Topic "${tooWide.name}" needs ${tooWide.replicationFactor} replicas, but the cluster would have ${brokers} brokers. ` +
+            'Lower its replication factor, or start more brokers.',
+          { code: 'OTTLA_INVALID_OPTION' },
+        );
+      }
+      const cluster = known?.brokers === brokers ? known : await clusterOf(options, known);
+      const directory = new ClusterDirectory(options, lock, cluster, known?.brokers ?? brokers);
+      directory.#firstStart = firstStart;
+      if (known === null) warnOfForeignEntries(options, path, memberPaths);
+      if (cluster !== known) directory.#write();
+      return directory;
+    } catch (error) {
+      lock.release();
+      firstStart?.removeEmptyDirectories();
+      throw error;
+    }
+  }
+
+  /** All members have been formatted. */
+  get isFormed(): boolean {
+    return this.#isFormed;
+  }
+
+  memberPath(nodeId: number): string {
+    return memberPathOf(this.#path, nodeId);
+  }
+
+  /** A process has a member's directory: a broker of an earlier run, whose supervisor was killed, is about to stop. */
+  get isHeldByMembers(): boolean {
+    return nodeIdsOf(this.layout).some((nodeId) => {
+      const path = this.memberPath(nodeId);
+      if (!this.#fileSystem.exists(path)) return false;
+      const lock = this.#fileSystem.lock(`${path}/${LOCK_FILE}`);
+      if (isRefusal(lock)) return lock.isCertain;
+      lock.release();
+      return false;
+    });
+  }
+
+  /** All brokers have served. From now on a controller whose directory is empty is a new one, and none of the brokers can be left out. */
+  formed(): void {
+    const { brokers } = this.layout;
+    if (this.#isFormed && this.#keptBrokers === brokers) return;
+    this.#isFormed = true;
+    this.#keptBrokers = brokers;
+    this.#write();
+  }
+
+  close(): void {
+    this.#lock.release();
+  }
+
+  /** Call this after `close` if the start failed. It does nothing for a cluster that existed before or that has records. */
+  undoFirstStart(): void {
+    this.#firstStart?.undo();
+  }
+
+  #write(): void {
+    const kept = { version: 1, ...this.layout, brokers: this.#keptBrokers, isFormed: this.#isFormed };
+    const text = JSON.stringify(kept, null, 2);
+    atomicWriteFile(this.#fileSystem, `${this.#path}/${CLUSTER_FILE}`, `${text}\n`);
+  }
+}
+
+/** Advises a start without --brokers only if that can work, which it cannot with the data of ZooKeeper mode. */
+function whyNoCluster(fileSystem: FileSystem, path: string): string {
+  try {
+    readMetaProperties(fileSystem, path);
+  } catch (error) {
+    if (error instanceof Error) return error.message;
+  }
+  return `${path} holds the data of a single broker. Start it without --brokers, or choose another directory for the cluster.`;
+}
+
+function memberPathOf(path: string, nodeId: number): string {
+  return `${path}/broker-${nodeId}`;
+}
+
+function lockDirectory(fileSystem: FileSystem, path: string): FileLock | LockRefusal {
+  try {
+    fileSystem.makeDirectory(path);
+    return fileSystem.lock(`${path}/${LOCK_FILE}`);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new ClusterError(`The cluster cannot have its data in ${path}: ${reason}`, { cause: error });
+  }
+}
+
+interface KeptCluster extends ClusterLayout {
+  readonly isFormed: boolean;
+}
+
+/** A new one, or `known` with more brokers and, if it had too few, controllers: they join the quorum when they start. */
+async function clusterOf(options: ClusterDirectoryOptions, known: KeptCluster | null): Promise<KeptCluster> {
+  const { brokers, clusterId, freePorts, random } = options;
+  const controllers = [...(known?.controllers ?? [])];
+  const ports = controllers.map(({ port }) => port);
+  for (const port of await freePorts(controllerCount(brokers) - controllers.length, ports)) {
+    controllers.push({ nodeId: controllers.length + 1, port, directoryId: randomUuid(random) });
+  }
+  return {
+    clusterId: known?.clusterId ?? clusterId ?? randomUuid(random),
+    brokers,
+    controllers,
+    isFormed: known?.isFormed ?? false,
+  };
+}
+
+function parseCluster(file: string, text: string): KeptCluster {
+  const unreadable = new ClusterError(
+    `${file} cannot be understood. It says which ports and ids the cluster's controllers have; restore it, or begin with an empty ` +
+      'directory.',
+  );
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch {
+    throw unreadable;
+  }
+  if (!isKeptCluster(parsed)) throw unreadable;
+  const { clusterId, brokers, controllers, isFormed } = parsed;
+  return { clusterId, brokers, controllers, isFormed };
+}
+
+function isKeptCluster(value: unknown): value is KeptCluster {
+  if (typeof value !== 'object' || value === null) return false;
+  const { version, clusterId, brokers, controllers, isFormed } = value as Record<string, unknown>;
+  return (
+    version === 1 &&
+    typeof clusterId === 'string' &&
+    Number.isInteger(brokers) &&
+    typeof isFormed === 'boolean' &&
+    Array.isArray(controllers) &&
+    controllers.length > 0 &&
+    controllers.every(isController)
+  );
+}
+
+function isController(value: unknown): value is ClusterController {
+  if (typeof value !== 'object' || value === null) return false;
+  const { nodeId, port, directoryId } = value as Record<string, unknown>;
+  return (
+    Number.isInteger(nodeId) &&
+    Number.isInteger(port) &&
+    Number(port) > 0 &&
+    Number(port) <= PORT_MAX &&
+    typeof directoryId === 'string' &&
+    isUuid(directoryId)
+  );
+}

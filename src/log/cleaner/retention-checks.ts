@@ -1,0 +1,119 @@
+/**
+ * Looks through all logs of a directory now and then, by one timer each: for old segments (what is old is retention.ts), and for
+ * producers that have been silent for so long that they are forgotten.
+ */
+import type { Timer, TimerHandle } from '../../base/clock.ts';
+import type { Offset } from '../../base/flavor.ts';
+import type { Logger } from '../../base/logger.ts';
+import { inTurns, type Steps, type Turns } from '../../base/steps.ts';
+import { partitionDirectoryName } from '../log-files.ts';
+import type { PartitionLog } from '../partition-log.ts';
+
+export interface RetentionOptions {
+  /** `log.retention.check.interval.ms` */
+  readonly checkIntervalMs: number;
+  /** `log.initial.task.delay.ms` */
+  readonly initialDelayMs: number;
+  /** `producer.id.expiration.check.interval.ms` */
+  readonly producerExpirationCheckIntervalMs: number;
+  /** Of the partition that the log belongs to; null while nobody serves it. */
+  readonly highWatermark: (log: PartitionLog) => Offset | null;
+  /** The budget of long work: neither ten thousand logs nor ten thousand segments of one may block requests. */
+  readonly turns: Turns;
+}
+
+interface RetentionRoundsOptions extends RetentionOptions {
+  readonly timer: Timer;
+  readonly logger: Logger;
+  readonly logs: () => Iterable<PartitionLog>;
+  /** False for logs that another one looks after. */
+  readonly isOurs: (log: PartitionLog) => boolean;
+}
+
+export class RetentionRounds {
+  readonly #rounds: readonly Rounds[];
+
+  constructor(options: RetentionRoundsOptions) {
+    const { timer, turns, logs, checkIntervalMs, initialDelayMs, producerExpirationCheckIntervalMs } = options;
+    this.#rounds = [
+      new Rounds({
+        ...{ timer, turns, logs, initialDelayMs, intervalMs: checkIntervalMs },
+        visit: (log) => deleteOldSegments(log, options),
+      }),
+      new Rounds({
+        ...{ timer, turns, logs, initialDelayMs: producerExpirationCheckIntervalMs },
+        intervalMs: producerExpirationCheckIntervalMs,
+        visit: (log) => {
+          log.removeExpiredProducers();
+          return [];
+        },
+      }),
+    ];
+  }
+
+  start(): void {
+    for (const rounds of this.#rounds) rounds.start();
+  }
+
+  stop(): void {
+    for (const rounds of this.#rounds) rounds.stop();
+  }
+}
+
+function* deleteOldSegments(log: PartitionLog, { highWatermark, isOurs, logger }: RetentionRoundsOptions): Steps<void> {
+  if (!isOurs(log) || highWatermark(log) === null) return;
+  const segmentCount = yield* log.deleteOldSegmentsInSteps(() => highWatermark(log));
+  if (segmentCount === 0) return;
+  const { topic, partition } = log.topicPartition;
+  logger.info('retention deleted old segments', {
+    log: partitionDirectoryName(topic, partition),
+    segmentCount,
+    logStartOffset: log.logStartOffset,
+  });
+}
+
+interface RoundsOptions {
+  readonly timer: Timer;
+  readonly initialDelayMs: number;
+  readonly intervalMs: number;
+  readonly logs: () => Iterable<PartitionLog>;
+  readonly turns: Turns;
+  /** Returns the steps that are left to do for this log. */
+  readonly visit: (log: PartitionLog) => Iterable<void>;
+}
+
+class Rounds {
+  readonly #options: RoundsOptions;
+  #timer: TimerHandle | null = null;
+  #stopped = false;
+
+  constructor(options: RoundsOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    this.#schedule(this.#options.initialDelayMs);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#timer?.cancel();
+    this.#timer = null;
+  }
+
+  #schedule(delayMs: number): void {
+    this.#timer = this.#options.timer.schedule(delayMs, () => {
+      // A disk that fails in a visit ends the rounds.
+      void inTurns(this.#pass(), this.#options.turns, () => !this.#stopped);
+    });
+  }
+
+  *#pass(): Steps<void> {
+    const { logs, visit, intervalMs } = this.#options;
+    for (const log of [...logs()]) {
+      yield* visit(log);
+      yield;
+    }
+    this.#schedule(intervalMs);
+  }
+}

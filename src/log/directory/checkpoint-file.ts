@@ -1,0 +1,152 @@
+/**
+ * Kafka's checkpoint files: text lines of version (0), number of entries, then one entry a line with fields parted by
+ * single spaces. `leader-epoch-checkpoint` has `epoch startOffset`; the offset checkpoints `topic partition offset`.
+ */
+import type { Offset } from '../../base/flavor.ts';
+import { atomicWriteFile, ReplacedFile, replaceFileSynced, replaceFileUnsynced } from '../../io/atomic-write.ts';
+import type { FileSystem } from '../../io/file-system.ts';
+import { CorruptFileError } from '../storage-error.ts';
+
+function render(lines: readonly string[]): string {
+  const body = lines.length === 0 ? '' : `${lines.join('\n')}\n`;
+  return `0\n${lines.length}\n${body}`;
+}
+
+/** The fields of each entry; empty when the file is absent or empty (a crash of Kafka may leave it so). */
+function readLines(fileSystem: FileSystem, path: string, fieldCount: number): string[][] {
+  if (!fileSystem.exists(path)) return [];
+  const text = fileSystem.readFile(path).toString('utf8');
+  if (text === '') return [];
+  // The last number may be a part of itself.
+  if (!text.endsWith('\n')) throw new CorruptFileError(`${path}: the last line is torn`);
+  const lines = text.split('\n');
+  lines.pop();
+  if (lines[0] !== '0') throw new CorruptFileError(`${path}: unknown version ${JSON.stringify(lines[0])}`);
+  const entries = lines.slice(2).map((line) => line.split(' '));
+  if (String(entries.length) !== lines[1]) {
+    throw new CorruptFileError(`${path}: ${lines[1]} entries announced, ${entries.length} there`);
+  }
+  for (const fields of entries) {
+    if (
+      fields.length !== fieldCount ||
+      !fields.slice(fieldCount === 2 ? 0 : 1).every((field) => /^-?\d+$/.test(field))
+    ) {
+      throw new CorruptFileError(`${path}: malformed line ${JSON.stringify(fields.join(' '))}`);
+    }
+  }
+  return entries;
+}
+
+/** Keys are `topic-partition`, as the folders are named. */
+export function readOffsetCheckpoint(fileSystem: FileSystem, path: string): Map<string, Offset> {
+  const offsets = new Map<string, Offset>();
+  for (const [topic, partition, offset] of readLines(fileSystem, path, 3)) {
+    offsets.set(`${topic}-${partition}`, Number(offset));
+  }
+  return offsets;
+}
+
+export function writeOffsetCheckpoint(
+  fileSystem: FileSystem,
+  path: string,
+  offsets: ReadonlyMap<string, Offset>,
+): void {
+  atomicWriteFile(fileSystem, path, renderOffsets(offsets));
+}
+
+function renderOffsets(offsets: ReadonlyMap<string, Offset>): string {
+  const lines: string[] = [];
+  for (const [key, offset] of offsets) {
+    const dash = key.lastIndexOf('-');
+    lines.push(`${key.slice(0, dash)} ${key.slice(dash + 1)} ${offset}`);
+  }
+  return render(lines);
+}
+
+/** One offset checkpoint that is kept up to date: what its file says, and what it is about to say. */
+export class OffsetCheckpoint {
+  readonly #file: ReplacedFile;
+  #offsets: ReadonlyMap<string, Offset>;
+  /** Begun, and not known to have ended well: the file says this, or still `offsets`. */
+  #underWay: ReadonlyMap<string, Offset> | null = null;
+
+  constructor(fileSystem: FileSystem, path: string, offsets: ReadonlyMap<string, Offset>) {
+    this.#file = new ReplacedFile(fileSystem, path);
+    this.#offsets = offsets;
+  }
+
+  /** What the file says of `key`, as far as is known. */
+  get(key: string): Offset | undefined {
+    return this.#offsets.get(key);
+  }
+
+  /** What the file says, or is about to. */
+  latest(wanted: (key: string) => boolean): Map<string, Offset> {
+    return new Map([...(this.#underWay ?? this.#offsets)].filter(([key]) => wanted(key)));
+  }
+
+  /** Whether the file may say something of `key`. */
+  mayHave(key: string): boolean {
+    return this.#offsets.has(key) || this.#underWay?.has(key) === true;
+  }
+
+  /** Beside other work; a younger write may take its place. */
+  async write(offsets: ReadonlyMap<string, Offset>): Promise<void> {
+    if (this.holds(offsets)) return;
+    this.#underWay = offsets;
+    if (!(await this.#file.write(renderOffsets(offsets)))) return;
+    // A later write finished while the directory was being synced.
+    if (this.#underWay === null) return;
+    this.#offsets = offsets;
+    if (this.#underWay === offsets) this.#underWay = null;
+  }
+
+  /** The file says it when this returns. */
+  writeNow(offsets: ReadonlyMap<string, Offset>): void {
+    if (this.holds(offsets)) return;
+    this.#underWay = offsets;
+    this.#file.writeNow(renderOffsets(offsets));
+    this.#offsets = offsets;
+    this.#underWay = null;
+  }
+
+  /** Ends what is under way, now. */
+  settle(): void {
+    if (this.#underWay !== null) this.writeNow(this.#underWay);
+  }
+
+  /** What is under way does not reach the file any more, unless it is settled. */
+  cancel(): void {
+    this.#file.cancel();
+  }
+
+  /** Whether the file durably holds exactly these offsets, with no write in flight. */
+  holds(offsets: ReadonlyMap<string, Offset>): boolean {
+    if (this.#underWay !== null || this.#offsets.size !== offsets.size) return false;
+    for (const [key, offset] of offsets) if (this.#offsets.get(key) !== offset) return false;
+    return true;
+  }
+}
+
+export interface EpochEntry {
+  readonly epoch: number;
+  readonly startOffset: Offset;
+}
+
+export function readLeaderEpochCheckpoint(fileSystem: FileSystem, path: string): EpochEntry[] {
+  return readLines(fileSystem, path, 2).map(([epoch, startOffset]) => ({
+    epoch: Number(epoch),
+    startOffset: Number(startOffset),
+  }));
+}
+
+export function writeLeaderEpochCheckpoint(
+  fileSystem: FileSystem,
+  path: string,
+  entries: readonly EpochEntry[],
+  syncContent: boolean,
+): void {
+  const text = render(entries.map((entry) => `${entry.epoch} ${entry.startOffset}`));
+  if (syncContent) replaceFileSynced(fileSystem, path, text);
+  else replaceFileUnsynced(fileSystem, path, text);
+}

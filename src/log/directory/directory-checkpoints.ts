@@ -1,0 +1,256 @@
+/**
+ * The offset checkpoints of a log directory: recovery points and log start offsets, written some time after they changed, and
+ * high watermarks, whose owner says when. They may lag behind the logs but never run ahead of them. What is written now and then
+ * waits for the disk beside other work: while much is written, a sync takes a tenth of a second and more.
+ */
+import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
+import type { Offset } from '../../base/flavor.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { FileSystem } from '../../io/file-system.ts';
+import {
+  CLEANER_OFFSET_CHECKPOINT,
+  LOG_START_OFFSET_CHECKPOINT,
+  RECOVERY_POINT_CHECKPOINT,
+  REPLICATION_OFFSET_CHECKPOINT,
+} from '../log-files.ts';
+import { CorruptFileError, isShortage } from '../storage-error.ts';
+import { OffsetCheckpoint, readOffsetCheckpoint } from './checkpoint-file.ts';
+
+export interface DirectoryCheckpointsOptions {
+  readonly path: string;
+  readonly fileSystem: FileSystem;
+  readonly clock: Clock;
+  readonly timer: Timer;
+  readonly logger: Logger;
+  /** `log.flush.offset.checkpoint.interval.ms` */
+  readonly recoveryPointCheckpointIntervalMs: number;
+  /** What the checkpoints are about, by `topic-partition`. */
+  readonly logs: () => Iterable<readonly [name: string, log: CheckpointedLog]>;
+  readonly onFailure: (error: unknown) => void;
+}
+
+interface CheckpointedLog {
+  readonly flushedEndOffset: Offset;
+  readonly logStartOffset: Offset;
+  readonly savedLogStartOffset: Offset;
+  readonly firstSegmentBaseOffset: Offset;
+  logStartOffsetSaved(offset: Offset): void;
+}
+
+interface CurrentOffsets {
+  readonly recoveryPoints: ReadonlyMap<string, Offset>;
+  readonly logStartOffsets: ReadonlyMap<string, Offset>;
+  /** The entries of `logStartOffsets` that a crash would still undo. */
+  readonly unsaved: readonly (readonly [log: CheckpointedLog, logStartOffset: Offset])[];
+}
+
+/** DeleteRecords waits for the log start offset checkpoint, so it is retried sooner than a recovery point. */
+const LOG_START_RETRY_MS = 1000;
+
+export class DirectoryCheckpoints {
+  /** As the last run left them. */
+  readonly highWatermarks: ReadonlyMap<string, Offset>;
+  readonly #options: DirectoryCheckpointsOptions;
+  /** The cleaner's own file, as the last run left it. */
+  readonly #cleaned: ReadonlyMap<string, Offset>;
+  readonly #recoveryPoints: OffsetCheckpoint;
+  readonly #logStartOffsets: OffsetCheckpoint;
+  readonly #highWatermarks: OffsetCheckpoint;
+  #timer: TimerHandle | null = null;
+  #dueMs = 0;
+  /** The last asynchronous write that was requested. They run one at a time, because a write cancels the one before it. */
+  #lastSave: Promise<void> = Promise.resolve();
+  /** The write that has not started yet, which new callers share. */
+  #queuedSave: Promise<void> | null = null;
+  /** A shortage has been logged, and no checkpoint has succeeded since. */
+  #isShort = false;
+  /** Until the logs are there, the files know more than we do and stay as they are. */
+  #begun = false;
+  #ended = false;
+
+  constructor(options: DirectoryCheckpointsOptions) {
+    this.#options = options;
+    this.highWatermarks = this.#read(REPLICATION_OFFSET_CHECKPOINT);
+    this.#highWatermarks = this.#checkpointOf(REPLICATION_OFFSET_CHECKPOINT, this.highWatermarks);
+    this.#recoveryPoints = this.#checkpointOf(RECOVERY_POINT_CHECKPOINT);
+    this.#logStartOffsets = this.#checkpointOf(LOG_START_OFFSET_CHECKPOINT);
+    this.#cleaned = this.#read(CLEANER_OFFSET_CHECKPOINT);
+  }
+
+  /** 0 where the file does not say. */
+  recoveryPoint(name: string): Offset {
+    return this.#recoveryPoints.get(name) ?? 0;
+  }
+
+  /** 0 where the file does not say. */
+  logStartOffset(name: string): Offset {
+    return this.#logStartOffsets.get(name) ?? 0;
+  }
+
+  /** A log of that name was compacted, whatever its topic's policy is now. */
+  wasCleaned(name: string): boolean {
+    return this.#cleaned.has(name);
+  }
+
+  /**
+   * A log of that name is about to be made, in this directory or another one: what the files may still say is of a deleted log, with
+   * other records. Throws.
+   */
+  forget(name: string): void {
+    if (!this.#begun || this.#ended) return;
+    if (this.#recoveryPoints.mayHave(name) || this.#logStartOffsets.mayHave(name)) this.write();
+    if (!this.#highWatermarks.mayHave(name)) return;
+    // All that are gone, at once: there may be thousands that are made anew.
+    const present = new Map(this.#options.logs());
+    this.#highWatermarks.writeNow(this.#highWatermarks.latest((other) => other !== name && present.has(other)));
+  }
+
+  /** All logs are loaded. */
+  begin(): void {
+    this.#begun = true;
+    this.checkpoint();
+  }
+
+  get begun(): boolean {
+    return this.#begun;
+  }
+
+  /** Nothing is written any more, but by `writeLast`. */
+  end(): void {
+    this.#ended = true;
+    for (const each of [this.#recoveryPoints, this.#logStartOffsets, this.#highWatermarks]) each.cancel();
+    this.#timer?.cancel();
+    this.#timer = null;
+  }
+
+  /** As `forget`; what goes wrong is told to the owner, unless it passes. */
+  tryToForget(name: string): void {
+    try {
+      this.forget(name);
+    } catch (error) {
+      this.#failed(error);
+    }
+  }
+
+  /** `replication-offset-checkpoint` */
+  writeHighWatermarks(highWatermarks: ReadonlyMap<string, Offset>): void {
+    if (this.#ended) return;
+    this.#highWatermarks.write(highWatermarks).catch((error: unknown) => this.#failed(error));
+  }
+
+  /** Recovery points and log start offsets, now; what goes wrong is told to the owner, unless it passes. */
+  checkpoint(): void {
+    if (this.#ended) return;
+    try {
+      this.write();
+    } catch (error) {
+      this.#failed(error);
+    }
+  }
+
+  #failed(error: unknown): void {
+    if (this.#ended) return;
+    if (isShortage(error)) {
+      // A checkpoint that could not be written for want of room is only late, which it may be.
+      const { logger, path, recoveryPointCheckpointIntervalMs } = this.#options;
+      if (!this.#isShort) logger.warn('a checkpoint is not written now', { directory: path, error });
+      this.#isShort = true;
+      this.later(this.#current().unsaved.length > 0 ? LOG_START_RETRY_MS : recoveryPointCheckpointIntervalMs);
+    } else {
+      this.#options.onFailure(error);
+    }
+  }
+
+  /** `checkpoint`, at the latest after this time, and beside other work. */
+  later(delayMs: number): void {
+    if (this.#ended) return;
+    const dueMs = this.#options.clock.monotonicMs() + delayMs;
+    if (this.#timer !== null) {
+      if (this.#dueMs <= dueMs) return;
+      this.#timer.cancel();
+    }
+    this.#dueMs = dueMs;
+    this.#timer = this.#options.timer.schedule(delayMs, () => {
+      this.#timer = null;
+      void this.save();
+    });
+  }
+
+  /** Writes the current offsets of the logs. Never rejects: on a full disk it resolves, and the write is retried later. */
+  save(): Promise<void> {
+    if (this.#queuedSave !== null) return this.#queuedSave;
+    this.#lastSave = this.#lastSave.then(() => {
+      this.#queuedSave = null;
+      return this.#writeBeside();
+    });
+    this.#queuedSave = this.#lastSave;
+    return this.#lastSave;
+  }
+
+  /** As `checkpoint`, but throws. */
+  write(): void {
+    if (!this.#begun) return;
+    const current = this.#current();
+    this.#recoveryPoints.writeNow(current.recoveryPoints);
+    this.#logStartOffsets.writeNow(current.logStartOffsets);
+    this.#confirmLogStartOffsets(current);
+  }
+
+  /** The logs are closed: all that there is to say. Throws. */
+  writeLast(): void {
+    this.#highWatermarks.settle();
+    this.write();
+  }
+
+  async #writeBeside(): Promise<void> {
+    if (!this.#begun || this.#ended) return;
+    const current = this.#current();
+    const results = await Promise.allSettled([
+      this.#recoveryPoints.write(current.recoveryPoints),
+      this.#logStartOffsets.write(current.logStartOffsets),
+    ]);
+    this.#confirmLogStartOffsets(current);
+    const failures = results.filter((result) => result.status === 'rejected');
+    if (failures.length === 0) this.#isShort = false;
+    for (const { reason } of failures) this.#failed(reason);
+  }
+
+  #confirmLogStartOffsets({ logStartOffsets, unsaved }: CurrentOffsets): void {
+    if (this.#logStartOffsets.holds(logStartOffsets)) {
+      for (const [log, logStartOffset] of unsaved) log.logStartOffsetSaved(logStartOffset);
+    } else if (unsaved.length > 0) {
+      // The write failed, or a synchronous one replaced it and may have failed.
+      this.later(LOG_START_RETRY_MS);
+    }
+  }
+
+  #current(): CurrentOffsets {
+    const recoveryPoints = new Map<string, Offset>();
+    const logStartOffsets = new Map<string, Offset>();
+    const unsaved: [CheckpointedLog, Offset][] = [];
+    for (const [name, log] of this.#options.logs()) {
+      recoveryPoints.set(name, log.flushedEndOffset);
+      const { logStartOffset } = log;
+      const isUnsaved = logStartOffset > log.savedLogStartOffset;
+      if (isUnsaved) unsaved.push([log, logStartOffset]);
+      // The first segment's name implies the offset only once the removal of earlier segments is durable.
+      if (isUnsaved || logStartOffset > log.firstSegmentBaseOffset) logStartOffsets.set(name, logStartOffset);
+    }
+    return { recoveryPoints, logStartOffsets, unsaved };
+  }
+
+  #checkpointOf(name: string, offsets: ReadonlyMap<string, Offset> = this.#read(name)): OffsetCheckpoint {
+    return new OffsetCheckpoint(this.#options.fileSystem, `${this.#options.path}/${name}`, offsets);
+  }
+
+  /** A checkpoint that cannot be read is worth a full recovery, not a refusal to start. */
+  #read(name: string): ReadonlyMap<string, Offset> {
+    try {
+      return readOffsetCheckpoint(this.#options.fileSystem, `${this.#options.path}/${name}`);
+    } catch (error) {
+      if (!(error instanceof CorruptFileError)) throw error;
+      this.#options.logger.warn('a checkpoint is broken and is ignored', { reason: error.message });
+      return new Map();
+    }
+  }
+}

@@ -1,0 +1,38 @@
+/** A new log never moves into a folder that belongs to something else. */
+import type { Uuid } from '../../base/uuid.ts';
+import type { FileSystem } from '../../io/file-system.ts';
+import { holdsLog } from '../log-files.ts';
+import { StorageError } from '../storage-error.ts';
+import { META_PROPERTIES, readPartitionMetadata } from './directory-files.ts';
+
+/** Only this partition is affected, and only until the folder is gone; the log directory stays online. */
+export class FolderTakenError extends StorageError {
+  override name = 'FolderTakenError';
+}
+
+/** Whether names that differ only in case are the same in this formatted directory. */
+export function ignoresCase(fileSystem: FileSystem, directory: string): boolean {
+  return fileSystem.exists(`${directory}/${META_PROPERTIES.toUpperCase()}`);
+}
+
+/** Throws FolderTakenError unless the folder `name` is absent, or can hold a log of this topic. Returns whether it exists. */
+export function checkFolder(fileSystem: FileSystem, directory: string, name: string, topicId: Uuid): boolean {
+  const path = `${directory}/${name}`;
+  if (!fileSystem.exists(path)) return false;
+  const names = fileSystem.list(directory);
+  if (!names.includes(name)) {
+    // The next start would read the folder's own spelling as the topic's name.
+    const existing = names.find((other) => other.toLowerCase() === name.toLowerCase()) ?? name;
+    throw new FolderTakenError(
+      `The folder for ${name} is taken by ${directory}/${existing}, because the file system is case-insensitive. ` +
+        'Delete one of the two topics, or use a case-sensitive file system.',
+    );
+  }
+  if (!fileSystem.stat(path).isDirectory) {
+    throw new FolderTakenError(`${path} is a file, but the partition needs a folder of that name. Move the file away.`);
+  }
+  if (holdsLog(fileSystem.list(path)) && readPartitionMetadata(fileSystem, path) !== topicId) {
+    throw new FolderTakenError(`${path} holds the log of another topic than ${topicId}. Move the folder away.`);
+  }
+  return true;
+}

@@ -1,0 +1,47 @@
+/**
+ * The limit on what an ephemeral broker stores.
+ *
+ * At the limit, whole Produce requests are refused before anything is appended. Nothing else is: a request that was admitted
+ * is stored whole, followers copy what their leaders admitted, and the metadata log and the coordinators' topics go on, so
+ * that groups can still consume and records can be deleted.
+ */
+import type { Logger } from '../../base/logger.ts';
+
+const MIB = 1024 * 1024;
+
+export interface MemoryLimitOptions {
+  readonly limitBytes: number;
+  readonly usedBytes: () => number;
+  readonly logger: Logger;
+}
+
+export class MemoryLimit {
+  readonly #options: MemoryLimitOptions;
+  readonly #message: string;
+  #isReached = false;
+
+  constructor(options: MemoryLimitOptions) {
+    this.#options = options;
+    this.#message =
+      `The ephemeral broker has reached its memory limit of ${Math.round(options.limitBytes / MIB)} MiB. Delete topics or ` +
+      'records, set retention.bytes, raise ottla.ephemeral.max.bytes, or keep the data on disk.';
+  }
+
+  /** Why producers are refused now; null while they are not. */
+  refusal(): string | null {
+    const { limitBytes, usedBytes, logger } = this.#options;
+    const isReached = usedBytes() >= limitBytes;
+    if (isReached !== this.#isReached) {
+      const fields = { usedBytes: usedBytes(), limitBytes };
+      if (isReached) logger.warn('records are rejected', { reason: this.#message, ...fields });
+      else logger.info('records are accepted again: memory was freed', fields);
+    }
+    this.#isReached = isReached;
+    return isReached ? this.#message : null;
+  }
+
+  /** More than half of the limit is used. */
+  get isTight(): boolean {
+    return this.#options.usedBytes() > this.#options.limitBytes / 2;
+  }
+}

@@ -1,0 +1,98 @@
+/** What the settings say of the metadata quorum, and of the controller that writes its log. */
+import { topicEntries } from '../../config/config-entries.ts';
+import { ConfigValidator } from '../../config/config-validator.ts';
+import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { ControllerDutiesOptions } from '../../controller/periodic-tasks.ts';
+import type { LogConfig } from '../../log/log-config.ts';
+import type { MetadataQuorumOptions } from '../../quorum/metadata-quorum.ts';
+import { metadataLogConfig } from '../../quorum/quorum-storage.ts';
+
+export type QuorumSettings = Pick<
+  MetadataQuorumOptions,
+  | 'staticVoters'
+  | 'isController'
+  | 'controllerListenerName'
+  | 'bootstrapServers'
+  | 'autoJoin'
+  | 'fetchMaxBytes'
+  | 'fetchSnapshotMaxBytes'
+  | 'requestTimeoutMs'
+  | 'timeouts'
+  | 'snapshots'
+  | 'brokerSessionTimeoutMs'
+  | 'rules'
+  | 'settings'
+>;
+
+export type DutySettings = Pick<
+  ControllerDutiesOptions,
+  'sessionTimeoutMs' | 'balanceIntervalMs' | 'uncleanIntervalMs' | 'noOpIntervalMs'
+>;
+
+const MS_PER_SECOND = 1000;
+
+export function metadataLogSettings(config: NodeConfig): LogConfig {
+  return metadataLogConfig({
+    segmentBytes:
+      config.numberOrNull('internal.metadata.log.segment.bytes') ?? config.number('metadata.log.segment.bytes'),
+    segmentMs: config.number('metadata.log.segment.ms'),
+    fileDeleteDelayMs: config.number('internal.metadata.delete.delay.millis'),
+  });
+}
+
+export function quorumSettings(
+  config: NodeConfig,
+  brokerConfig: DynamicBrokerConfig,
+  ignoresCase: boolean,
+): QuorumSettings {
+  const controllerListenerName = config.controllerListenerNames[0] ?? 'CONTROLLER';
+  return {
+    staticVoters:
+      config.quorumVoters.length === 0
+        ? null
+        : config.quorumVoters.map((voter) => ({ ...voter, name: controllerListenerName })),
+    isController: config.isController,
+    controllerListenerName,
+    bootstrapServers: config.quorumBootstrapServers,
+    autoJoin: config.boolean('controller.quorum.auto.join.enable'),
+    fetchMaxBytes: config.number('controller.quorum.fetch.max.bytes'),
+    fetchSnapshotMaxBytes: config.number('controller.quorum.fetch.snapshot.max.bytes'),
+    requestTimeoutMs: config.number('controller.quorum.request.timeout.ms'),
+    timeouts: {
+      electionTimeoutMs: config.number('controller.quorum.election.timeout.ms'),
+      electionBackoffMaxMs: config.number('controller.quorum.election.backoff.max.ms'),
+      fetchTimeoutMs: config.number('controller.quorum.fetch.timeout.ms'),
+      retryBackoffMs: config.number('controller.quorum.retry.backoff.ms'),
+    },
+    snapshots: {
+      maxBytesBetween: config.number('metadata.log.max.record.bytes.between.snapshots'),
+      maxIntervalMs: config.number('metadata.log.max.snapshot.interval.ms'),
+      retention: {
+        maxBytes: config.number('metadata.max.retention.bytes'),
+        maxMs: config.number('metadata.max.retention.ms'),
+      },
+    },
+    brokerSessionTimeoutMs: config.number('broker.session.timeout.ms'),
+    rules: new ConfigValidator(() => brokerConfig.current),
+    settings: () => ({
+      numPartitions: brokerConfig.current.number('num.partitions'),
+      defaultReplicationFactor: brokerConfig.current.number('default.replication.factor'),
+      minInsyncReplicas: config.number('min.insync.replicas'),
+      uncleanLeaderElectionEnable: config.boolean('unclean.leader.election.enable'),
+      ignoresCase,
+      effectiveTopicConfigs: (overrides) => topicEntries(brokerConfig, overrides),
+    }),
+  };
+}
+
+export function dutySettings(config: NodeConfig): DutySettings {
+  return {
+    sessionTimeoutMs: config.number('broker.session.timeout.ms'),
+    balanceIntervalMs: config.boolean('auto.leader.rebalance.enable')
+      ? config.number('leader.imbalance.check.interval.seconds') * MS_PER_SECOND
+      : null,
+    uncleanIntervalMs: config.number('unclean.leader.election.interval.ms'),
+    noOpIntervalMs: config.number('metadata.max.idle.interval.ms') || null,
+  };
+}

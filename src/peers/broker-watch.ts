@@ -1,0 +1,188 @@
+/**
+ * Detects the end of a broker's process without waiting for its session to expire. Each controller keeps an idle connection to every
+ * broker's advertised port. When a process ends, the kernel closes all its sockets and refuses new connections, so a broker counts as
+ * down only when both of these hold:
+ *
+ * 1. Its port, which accepted a connection before, refuses one.
+ * 2. The connections that this incarnation opened to this controller have all closed (broker-connections.ts). If it has opened
+ *    none yet and its node is a voter, that node's controller port must refuse connections too.
+ *
+ * Either sign alone has harmless causes: a proxy in front of the port restarts, or a connection is reset. A broker that is slow, paused
+ * or cut off, or whose machine lost power, shows neither sign, and is fenced only when its session expires.
+ */
+import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import type { BrokerConnection, BrokerConnections } from '../controller/broker-connections.ts';
+import type { BrokerOfEpoch } from '../controller/commands.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
+import type { NodeSocket, NodeSocketFactory } from '../net/node-socket.ts';
+import { PRESENCE_CHECK_MS } from './broker-presence.ts';
+import type { NodeAddress } from './controller-channel.ts';
+
+export interface BrokerWatchOptions {
+  /** Of this node, which has no need to watch itself. */
+  readonly nodeId: number;
+  /** Of the listener by which brokers reach each other. */
+  readonly listenerName: string;
+  readonly openSocket: NodeSocketFactory;
+  readonly connections: Pick<BrokerConnections, 'isConnected' | 'onClosed'>;
+  /** The controller listener of that node; null unless it is a voter. */
+  readonly voterAddress: (nodeId: number) => NodeAddress | null;
+  readonly isDown: (broker: BrokerOfEpoch) => void;
+  readonly clock: Clock;
+  readonly timer: Timer;
+}
+
+const RETRY_MS = 20;
+const RETRY_MAX_MS = 1000;
+/** Enough for a live Ottla broker to reopen its presence connection. */
+const RECONNECT_GRACE_MS = 2 * PRESENCE_CHECK_MS;
+
+export class BrokerWatch {
+  readonly #options: BrokerWatchOptions;
+  readonly #watched = new Map<number, WatchedBroker>();
+  #closed = false;
+
+  constructor(options: BrokerWatchOptions) {
+    this.#options = options;
+    options.connections.onClosed(({ brokerId, brokerEpoch, kind }) => {
+      const watched = this.#watched.get(brokerId);
+      if (watched?.broker.brokerEpoch === brokerEpoch) watched.connectionClosed(kind);
+    });
+  }
+
+  update({ brokers }: MetadataImage): void {
+    if (this.#closed) return;
+    for (const [brokerId, watched] of this.#watched) {
+      const broker = brokers.get(brokerId);
+      if (broker !== undefined && !broker.fenced && broker.brokerEpoch === watched.broker.brokerEpoch) continue;
+      watched.close();
+      this.#watched.delete(brokerId);
+    }
+    const { nodeId, listenerName } = this.#options;
+    for (const { brokerId, brokerEpoch, fenced, listeners } of brokers.values()) {
+      const address = listeners.find(({ name }) => name === listenerName);
+      if (fenced || brokerId === nodeId || address === undefined || this.#watched.has(brokerId)) continue;
+      this.#watched.set(brokerId, new WatchedBroker({ brokerId, brokerEpoch }, address, this.#options));
+    }
+  }
+
+  /** Whether the broker's port refuses connections, so that it could not take over a partition now. */
+  isRefusing(brokerId: number): boolean {
+    return this.#watched.get(brokerId)?.isRefusing === true;
+  }
+
+  /** Reports the brokers that went down while this controller was a standby. */
+  controllerActivated(): void {
+    for (const watched of [...this.#watched.values()]) watched.controllerActivated();
+  }
+
+  close(): void {
+    this.#closed = true;
+    for (const watched of this.#watched.values()) watched.close();
+    this.#watched.clear();
+  }
+}
+
+class WatchedBroker {
+  readonly broker: BrokerOfEpoch;
+  isRefusing = false;
+  readonly #address: NodeAddress;
+  readonly #options: BrokerWatchOptions;
+  #wasUp = false;
+  #lostHeartbeats = false;
+  #lostPresence = false;
+  #grace: TimerHandle | null = null;
+  /** The pending check of the node's controller port. */
+  #probe: TimerHandle | null = null;
+  #retryMs = RETRY_MS;
+  #socket: NodeSocket | null = null;
+  #retry: TimerHandle | null = null;
+
+  constructor(broker: BrokerOfEpoch, { host, port }: NodeAddress, options: BrokerWatchOptions) {
+    this.broker = broker;
+    this.#address = { host, port };
+    this.#options = options;
+    this.#connect();
+  }
+
+  close(): void {
+    this.#retry?.cancel();
+    this.#grace?.cancel();
+    this.#probe?.cancel();
+    this.#socket?.destroy();
+  }
+
+  /**
+   * If the port was already refusing, the two signs have separate causes, and the broker gets time to reconnect. A broker without a
+   * presence connection reconnects only for its next heartbeat, at an interval unknown here, so it keeps its whole session.
+   */
+  connectionClosed(kind: BrokerConnection['kind']): void {
+    if (kind === 'presence') this.#lostPresence = true;
+    else this.#lostHeartbeats = !this.isRefusing;
+    if (!this.isRefusing) return;
+    this.#grace?.cancel();
+    this.#grace = this.#options.timer.schedule(RECONNECT_GRACE_MS, () => {
+      this.#grace = null;
+      this.#reportIfDown();
+    });
+  }
+
+  controllerActivated(): void {
+    // A live broker closes its heartbeat connection when another controller becomes active.
+    this.#lostHeartbeats = false;
+    this.#reportIfDown();
+  }
+
+  get #isSuspect(): boolean {
+    return this.isRefusing && this.#grace === null && !this.#options.connections.isConnected(this.broker);
+  }
+
+  #reportIfDown(): void {
+    if (!this.#isSuspect) return;
+    if (this.#lostHeartbeats || this.#lostPresence) this.#options.isDown(this.broker);
+    else this.#probeControllerPort();
+  }
+
+  /** A node can die before it has connected to a controller that has just started or joined the quorum. */
+  #probeControllerPort(): void {
+    const { voterAddress, openSocket, timer, isDown } = this.#options;
+    const address = voterAddress(this.broker.brokerId);
+    if (address === null || this.#probe !== null) return;
+    this.#probe = timer.schedule(RECONNECT_GRACE_MS, () => {
+      const socket = openSocket(address, {
+        connected: () => {
+          this.#probe = null;
+          socket.destroy();
+        },
+        data: () => undefined,
+        closed: (_reason, isRefused) => {
+          this.#probe = null;
+          if (isRefused && this.#isSuspect) isDown(this.broker);
+        },
+      });
+      this.#probe = { cancel: () => socket.destroy() };
+    });
+  }
+
+  #connect(): void {
+    const { openSocket, clock, timer } = this.#options;
+    let upMs = Number.POSITIVE_INFINITY;
+    this.#socket = openSocket(this.#address, {
+      connected: () => {
+        upMs = clock.monotonicMs();
+        this.#wasUp = true;
+        this.isRefusing = false;
+      },
+      data: () => undefined,
+      closed: (_reason, isRefused) => {
+        // Who lets nobody stay is not asked all the time.
+        this.#retryMs =
+          clock.monotonicMs() - upMs >= RETRY_MAX_MS ? RETRY_MS : Math.min(RETRY_MAX_MS, 2 * this.#retryMs);
+        this.#retry = timer.schedule(this.#retryMs, () => this.#connect());
+        if (!isRefused || !this.#wasUp || this.isRefusing) return;
+        this.isRefusing = true;
+        this.#reportIfDown();
+      },
+    });
+  }
+}

@@ -1,0 +1,84 @@
+/** Carries the markers of transactions to the brokers that lead their partitions. */
+import type { TransactionEnd } from '../coordinator/shard.ts';
+import { type ErrorName, errorName } from '../wire/errors.ts';
+import {
+  type WriteTxnMarkersResponse,
+  writeTxnMarkersRequest,
+  writeTxnMarkersResponse,
+} from '../wire/schema/write-txn-markers.ts';
+import type { BrokerPeers } from './broker-peers.ts';
+import { GatheredRequests } from './coalesced-requests.ts';
+
+interface Marker {
+  readonly topic: string;
+  readonly partition: number;
+  readonly end: TransactionEnd;
+}
+
+export class RemoteMarkers {
+  readonly #peers: Pick<BrokerPeers, 'clientOf'>;
+  readonly #requests = new GatheredRequests<Marker, ErrorName>({
+    // A producer has two ends when this broker was elected again while a marker of its earlier term was on the way.
+    subjectOf: ({ end }) => end.producerId,
+    unitOf: ({ end }) => end,
+    ask: (leaderId, markers) => this.#ask(leaderId, markers),
+    unanswered: () => 'NETWORK_EXCEPTION',
+  });
+
+  constructor(peers: Pick<BrokerPeers, 'clientOf'>) {
+    this.#peers = peers;
+  }
+
+  /** NONE when the marker is committed there. `end` is one object for all partitions of the transaction. */
+  endTransaction(
+    leaderId: number,
+    { topic, partition }: { readonly topic: string; readonly partition: number },
+    end: TransactionEnd,
+  ): Promise<ErrorName> {
+    return this.#requests.ask(leaderId, { topic, partition, end });
+  }
+
+  async #ask(leaderId: number, markers: readonly Marker[]): Promise<(marker: Marker) => ErrorName> {
+    const client = this.#peers.clientOf(leaderId, 'markers');
+    if (client === null) return () => 'NOT_LEADER_OR_FOLLOWER';
+    const exchange = { request: writeTxnMarkersRequest, response: writeTxnMarkersResponse };
+    const { body } = await client.send(exchange, { body: { markers: byEnd(markers) } });
+    const errors = errorsOf(body);
+    return ({ topic, partition, end }) => errors.get(keyOf(end.producerId, topic, partition)) ?? 'UNKNOWN_SERVER_ERROR';
+  }
+}
+
+function byEnd(markers: readonly Marker[]) {
+  const ends = new Map<TransactionEnd, Map<string, number[]>>();
+  for (const { topic, partition, end } of markers) {
+    let topics = ends.get(end);
+    if (topics === undefined) {
+      topics = new Map();
+      ends.set(end, topics);
+    }
+    const partitions = topics.get(topic);
+    if (partitions === undefined) topics.set(topic, [partition]);
+    else partitions.push(partition);
+  }
+  return Array.from(ends, ([{ committed, ...producer }, topics]) => ({
+    ...producer,
+    transactionResult: committed,
+    topics: Array.from(topics, ([name, partitionIndexes]) => ({ name, partitionIndexes })),
+  }));
+}
+
+function errorsOf({ markers }: WriteTxnMarkersResponse): ReadonlyMap<string, ErrorName> {
+  const errors = new Map<string, ErrorName>();
+  for (const { producerId, topics } of markers) {
+    for (const { name, partitions } of topics) {
+      for (const { partitionIndex, errorCode } of partitions) {
+        errors.set(keyOf(producerId, name, partitionIndex), errorName(errorCode));
+      }
+    }
+  }
+  return errors;
+}
+
+function keyOf(producerId: number, topic: string, partition: number): string {
+  return `${producerId} ${topic}-${partition}`;
+}

@@ -1,0 +1,103 @@
+/**
+ * The transaction coordinator of a transactional id, wherever it is: in this process, or on the broker that leads its
+ * partition of `__transaction_state` (KIP-890). For brokers that verify what producers send them.
+ */
+import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
+import { type ErrorName, errorName } from '../wire/errors.ts';
+import { addPartitionsToTxnRequest, addPartitionsToTxnResponse } from '../wire/schema/add-partitions-to-txn.ts';
+import { MAX_STRING_BYTES } from '../wire/writer.ts';
+import type { BrokerPeers } from './broker-peers.ts';
+import { GatheredRequests } from './coalesced-requests.ts';
+
+export type TransactionVerifier = Pick<TransactionCoordinator, 'addPartitions' | 'verifyPartitions'>;
+
+export interface RemoteTransactionsOptions {
+  readonly brokerId: number;
+  readonly local: TransactionVerifier;
+  /** Who leads the id's partition; -1 where nobody does. */
+  readonly coordinatorOf: (transactionalId: string) => number;
+  readonly peers: Pick<BrokerPeers, 'clientOf'>;
+}
+
+type Producer = Parameters<TransactionVerifier['verifyPartitions']>[0];
+type Verified = Awaited<ReturnType<TransactionVerifier['verifyPartitions']>>;
+
+interface Question {
+  readonly producer: Producer;
+  readonly verifyOnly: boolean;
+}
+
+/** The versions in which brokers ask. */
+const VERSIONS = { min: 4, max: 5 };
+
+export class RemoteTransactions implements TransactionVerifier {
+  readonly #options: RemoteTransactionsOptions;
+  readonly #requests = new GatheredRequests<Question, Verified>({
+    subjectOf: ({ producer }) => producer.transactionalId,
+    unitOf: (question) => question,
+    ask: (brokerId, questions) => this.#ask(brokerId, questions),
+    unanswered: allWith('NETWORK_EXCEPTION'),
+  });
+
+  constructor(options: RemoteTransactionsOptions) {
+    this.#options = options;
+  }
+
+  async addPartitions(request: Parameters<TransactionVerifier['addPartitions']>[0]): Promise<ErrorName> {
+    const coordinator = this.#coordinatorElsewhere(request);
+    if (coordinator === null) return this.#options.local.addPartitions(request);
+    const results = await this.#resultsOf(coordinator, { producer: request, verifyOnly: false });
+    // Where one partition is refused, the others are not attempted, which is no reason and which no producer would get over.
+    return results.find(({ error }) => error !== 'NONE' && error !== 'OPERATION_NOT_ATTEMPTED')?.error ?? 'NONE';
+  }
+
+  async verifyPartitions(producer: Producer): ReturnType<TransactionVerifier['verifyPartitions']> {
+    const coordinator = this.#coordinatorElsewhere(producer);
+    if (coordinator === null) return this.#options.local.verifyPartitions(producer);
+    return this.#resultsOf(coordinator, { producer, verifyOnly: true });
+  }
+
+  /** Null where it is this broker. That one also tells of a coordinator that is nowhere, in the right words. */
+  #coordinatorElsewhere({ transactionalId }: Producer): number | null {
+    const { coordinatorOf, brokerId } = this.#options;
+    const coordinator = coordinatorOf(transactionalId);
+    return coordinator === brokerId || coordinator === -1 ? null : coordinator;
+  }
+
+  #resultsOf(coordinator: number, question: Question): Promise<Verified> {
+    // Bytes that are no text become three each. No message has room for such an id, so nobody could initialise it, and others are asked about with it.
+    const isSendable = Buffer.byteLength(question.producer.transactionalId) <= MAX_STRING_BYTES;
+    return isSendable
+      ? this.#requests.ask(coordinator, question)
+      : Promise.resolve(allWith('INVALID_PRODUCER_ID_MAPPING')(question));
+  }
+
+  async #ask(brokerId: number, questions: readonly Question[]): Promise<(question: Question) => Verified> {
+    const client = this.#options.peers.clientOf(brokerId, 'verification');
+    if (client === null) return allWith('COORDINATOR_NOT_AVAILABLE');
+    const exchange = { request: addPartitionsToTxnRequest, response: addPartitionsToTxnResponse };
+    const transactions = questions.map(({ producer, verifyOnly }) => {
+      const { transactionalId, producerId, producerEpoch, partitions } = producer;
+      const topics = partitions.map(({ topic, partitions: indexes }) => ({ name: topic, partitions: indexes }));
+      return { transactionalId, producerId, producerEpoch, verifyOnly, topics };
+    });
+    const { body } = await client.send(exchange, { versions: VERSIONS, body: { transactions } });
+    if (body.errorCode !== 0) return allWith(errorName(body.errorCode));
+    const answers = new Map(body.resultsByTransaction.map((each) => [each.transactionalId, each.topicResults]));
+    return (question) =>
+      answers.get(question.producer.transactionalId)?.flatMap(({ name, resultsByPartition }) =>
+        resultsByPartition.map(({ partitionIndex, partitionErrorCode }) => ({
+          topic: name,
+          partition: partitionIndex,
+          error: errorName(partitionErrorCode),
+        })),
+      ) ?? allWith('UNKNOWN_SERVER_ERROR')(question);
+  }
+}
+
+function allWith(error: ErrorName): (question: Question) => Verified {
+  return ({ producer }) =>
+    producer.partitions.flatMap(({ topic, partitions }) =>
+      partitions.map((partition) => ({ topic, partition, error })),
+    );
+}

@@ -1,0 +1,87 @@
+/** Distinguishes the files that a broker writes into a data directory from those of anybody else. */
+import type { Logger } from '../base/logger.ts';
+import type { FileSystem } from '../io/file-system.ts';
+import { META_PROPERTIES } from '../log/directory/directory-files.ts';
+import {
+  CLEAN_SHUTDOWN_MARKER,
+  CLEANER_OFFSET_CHECKPOINT,
+  CLUSTER_METADATA_TOPIC,
+  holdsLog,
+  LOCK_FILE,
+  LOG_START_OFFSET_CHECKPOINT,
+  parseDirectoryName,
+  RECOVERY_POINT_CHECKPOINT,
+  REPLICATION_OFFSET_CHECKPOINT,
+} from '../log/log-files.ts';
+import { BOOTSTRAP_CHECKPOINT } from './format.ts';
+
+/** Marks the directory of a local cluster, as `meta.properties` marks that of one broker. */
+export const CLUSTER_FILE = 'cluster.json';
+
+const BROKER_FILES: ReadonlySet<string> = new Set([
+  META_PROPERTIES,
+  CLUSTER_FILE,
+  BOOTSTRAP_CHECKPOINT,
+  CLEAN_SHUTDOWN_MARKER,
+  CLEANER_OFFSET_CHECKPOINT,
+  LOG_START_OFFSET_CHECKPOINT,
+  RECOVERY_POINT_CHECKPOINT,
+  REPLICATION_OFFSET_CHECKPOINT,
+]);
+/** A directory with only these counts as empty: they come with a new volume, a file manager or a placeholder in git. */
+const PLACEHOLDERS: ReadonlySet<string> = new Set([
+  'lost+found',
+  '.DS_Store',
+  'Thumbs.db',
+  '.gitkeep',
+  '.keep',
+  '.gitignore',
+]);
+const EXAMPLES_MAX = 3;
+
+/** Whether the entry `name` of `directory` is one that a broker writes. */
+export function isBrokerEntry(fileSystem: FileSystem, directory: string, name: string): boolean {
+  if (BROKER_FILES.has(name.replace(/\.tmp$/, '')) || name === LOCK_FILE || name.startsWith(`${LOCK_FILE}.`)) {
+    return true;
+  }
+  const parsed = parseDirectoryName(name);
+  if (parsed.kind === 'other') return false;
+  try {
+    const names = fileSystem.list(`${directory}/${name}`);
+    return parsed.topic === CLUSTER_METADATA_TOPIC || names.length === 0 || holdsLog(names);
+  } catch {
+    // It is a file or an unreadable folder whose name only resembles a partition's.
+    return false;
+  }
+}
+
+/** The entries of `directory` that no broker wrote, except those that contain one of `ownPaths`. */
+export function foreignEntries(fileSystem: FileSystem, directory: string, ownPaths: readonly string[]): string[] {
+  const isOwn = (name: string): boolean => ownPaths.some((path) => `${path}/`.startsWith(`${directory}/${name}/`));
+  try {
+    return fileSystem
+      .list(directory)
+      .filter((name) => !PLACEHOLDERS.has(name) && !isOwn(name) && !isBrokerEntry(fileSystem, directory, name));
+  } catch {
+    // The directory does not exist yet, or formatting will report why it cannot be used.
+    return [];
+  }
+}
+
+export const NON_EMPTY_WARNING =
+  'formatting a directory that is not empty; its files are kept, but the broker writes its own beside them';
+
+/** Call this before `directory` is formatted. Many projects have a `./data` of their own. */
+export function warnOfForeignEntries(
+  { fileSystem, logger }: { readonly fileSystem: FileSystem; readonly logger: Logger },
+  directory: string,
+  ownPaths: readonly string[],
+): void {
+  const entries = foreignEntries(fileSystem, directory, ownPaths);
+  if (entries.length === 0) return;
+  logger.warn(`${NON_EMPTY_WARNING} (choose another with --data-dir, dataDir or log.dirs)`, {
+    path: directory,
+    entries: entries.length,
+    examples: entries.slice(0, EXAMPLES_MAX),
+  });
+}

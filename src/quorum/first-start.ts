@@ -1,0 +1,119 @@
+/**
+ * Undoes a first start that failed, so that the next start finds the directories as they were. Otherwise the remains of a
+ * single broker would block `--brokers`, and those of a cluster would block a single broker.
+ *
+ * An entry is removed only if it is new and is one that a broker writes. Nothing at all is removed if a directory was
+ * formatted before, if another process holds one, or if any partition has a record.
+ */
+import { rmdirSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { type FileLock, type FileSystem, isRefusal } from '../io/file-system.ts';
+import { NodeFileSystem } from '../io/node-file-system.ts';
+import { META_PROPERTIES } from '../log/directory/directory-files.ts';
+import { CLUSTER_METADATA_TOPIC, isSegmentFile, LOCK_FILE, LOG_SUFFIX, parseDirectoryName } from '../log/log-files.ts';
+import { CLUSTER_FILE, isBrokerEntry } from './directory-contents.ts';
+
+export class FirstStart {
+  readonly #fileSystem: FileSystem;
+  /** The entries that each data directory had before the start. */
+  readonly #before = new Map<string, ReadonlySet<string>>();
+  /** Data directories and their parents that did not exist. */
+  readonly #missing = new Set<string>();
+
+  private constructor(fileSystem: FileSystem, directories: readonly string[]) {
+    this.#fileSystem = fileSystem;
+    for (const directory of directories.map((path) => resolve(path))) {
+      this.#before.set(directory, new Set(fileSystem.exists(directory) ? fileSystem.list(directory) : []));
+      for (let path = directory; !fileSystem.exists(path) && path !== dirname(path); path = dirname(path)) {
+        this.#missing.add(path);
+      }
+    }
+  }
+
+  /** Call this before anything is written. Returns null if this is not a first start on a real disk. */
+  static begin(fileSystem: FileSystem, directories: readonly string[]): FirstStart | null {
+    if (!(fileSystem instanceof NodeFileSystem)) return null;
+    try {
+      const isFormatted = (path: string): boolean =>
+        fileSystem.exists(`${path}/${META_PROPERTIES}`) || fileSystem.exists(`${path}/${CLUSTER_FILE}`);
+      return directories.some(isFormatted) ? null : new FirstStart(fileSystem, directories);
+    } catch {
+      // The start itself reports a directory that cannot be read.
+      return null;
+    }
+  }
+
+  /** Call this after a start that held the directories has released them. It never throws. */
+  undo(): void {
+    const fileSystem = this.#fileSystem;
+    const locks: FileLock[] = [];
+    try {
+      try {
+        const directories = [...this.#before.keys()].filter((path) => fileSystem.exists(path));
+        for (const directory of directories) {
+          const lock = fileSystem.lock(`${directory}/${LOCK_FILE}`);
+          if (isRefusal(lock)) return;
+          locks.push(lock);
+        }
+        if (directories.some((directory) => this.#hasRecords(directory))) return;
+        // A cluster's directory comes first in the list, and its cluster.json must outlast the data of its brokers.
+        for (const directory of directories.reverse()) this.#removeNewEntries(directory);
+      } finally {
+        for (const lock of locks) lock.release();
+      }
+    } catch {
+      // The error that ended the start is the one to report. What cannot be removed stays.
+    }
+    this.removeEmptyDirectories();
+  }
+
+  /** All there is to undo for a start that never held the directories: their content may be another broker's. */
+  removeEmptyDirectories(): void {
+    for (const path of [...this.#missing].sort((a, b) => b.length - a.length)) {
+      try {
+        rmdirSync(path);
+      } catch {
+        // It is not empty, or it was never created.
+      }
+    }
+  }
+
+  /** The brokers of a cluster serve one by one, so some may have acknowledged records before another one failed. */
+  #hasRecords(directory: string): boolean {
+    const fileSystem = this.#fileSystem;
+    return fileSystem.list(directory).some((name) => {
+      const parsed = parseDirectoryName(name);
+      if (parsed.kind === 'other' || parsed.topic === CLUSTER_METADATA_TOPIC) return false;
+      const path = `${directory}/${name}`;
+      if (!fileSystem.stat(path).isDirectory) return false;
+      const segments = fileSystem.list(path).filter((file) => isSegmentFile(file, LOG_SUFFIX));
+      return segments.some((file) => fileSystem.stat(`${path}/${file}`).size > 0);
+    });
+  }
+
+  #removeNewEntries(directory: string): void {
+    const fileSystem = this.#fileSystem;
+    const before = this.#before.get(directory)!;
+    // First, so that an interrupted removal leaves an unformatted directory and not one that has lost its metadata log.
+    fileSystem.remove(`${directory}/${META_PROPERTIES}`);
+    for (const name of fileSystem.list(directory)) {
+      if (before.has(name) || name.startsWith(LOCK_FILE) || this.#before.has(`${directory}/${name}`)) continue;
+      // A stray log is an older folder under a new name.
+      if (parseDirectoryName(name).kind === 'stray' || !isBrokerEntry(fileSystem, directory, name)) continue;
+      const path = `${directory}/${name}`;
+      if (fileSystem.stat(path).isDirectory) fileSystem.removeDirectory(path);
+      else fileSystem.remove(path);
+    }
+    this.#removeLockDrafts(directory, before);
+  }
+
+  /** A broker that was killed while it took the lock leaves a draft and a socket. Both have its process id in their names. */
+  #removeLockDrafts(directory: string, before: ReadonlySet<string>): void {
+    const own = `${LOCK_FILE}.${process.pid.toString(36)}-`;
+    for (const name of this.#fileSystem.list(directory)) {
+      if (name.startsWith(`${LOCK_FILE}.`) && !name.startsWith(own) && !before.has(name)) {
+        this.#fileSystem.remove(`${directory}/${name}`);
+      }
+    }
+  }
+}

@@ -1,0 +1,207 @@
+// `ottla format` on a file system in memory: what it writes, and what it refuses, in Kafka's words.
+import { expect, test } from 'vitest';
+import { type FormatArguments, formatNode, parseInitialControllers } from '../../../src/cli/format-command.ts';
+import { loadNodeConfig } from '../../../src/config/node-config.ts';
+import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
+import { readMetaProperties } from '../../../src/log/directory/directory-files.ts';
+import { FormatError } from '../../../src/quorum/format.ts';
+import { readSnapshotFile } from '../../../src/raft/snapshot-file.ts';
+import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
+import { seededRandom } from '../../support/logs.ts';
+
+const clusterId = 'hloYyovRSj-Y0Z7LtQuJ3A';
+const [first, second] = ['J8aAPcfLQt2bqs1JT_rMgQ', 'XAu5Std5QOyXTW_ObmDuyw'];
+const file = `
+  process.roles=broker,controller
+  node.id=2
+  listeners=PLAINTEXT://h2:9092,CTRL://h2:9093
+  controller.listener.names=CTRL
+  controller.quorum.bootstrap.servers=h1:9093
+  log.dirs=/a,/b
+  metadata.log.dir=/b
+`;
+
+const configuredFile = file.replace('bootstrap.servers=h1:9093', 'voters=2@h2:9093');
+
+function format(change: Partial<FormatArguments>, fileSystem = new MemoryFileSystem(), settings = file) {
+  const lines = formatNode(
+    {
+      clusterId,
+      standalone: false,
+      initialControllers: null,
+      noInitialControllers: false,
+      releaseVersion: null,
+      features: [],
+      ignoreFormatted: false,
+      scram: [],
+      ...change,
+    },
+    { config: loadNodeConfig({ file: settings }), fileSystem, random: seededRandom(3), nowMs: 1 },
+  );
+  return { lines, fileSystem };
+}
+
+const checkpoint = '/b/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint';
+
+test('the first voters are in the snapshot, and this one has the directory id that the list gives it', () => {
+  const { lines, fileSystem } = format({ initialControllers: `1@h1:9093:${first}, 2@[::1]:9093:${second}` });
+  expect(lines).toEqual([
+    'Formatting data directory /a with metadata.version 4.3-IV0.',
+    'Formatting dynamic metadata voter directory /b with metadata.version 4.3-IV0.',
+  ]);
+  expect(readMetaProperties(fileSystem, '/b')).toMatchObject({ clusterId, nodeId: 2, directoryId: second });
+  expect(readMetaProperties(fileSystem, '/a')?.directoryId).not.toBe(second);
+  const { quorum } = readSnapshotFile(fileSystem.readFile(checkpoint));
+  expect(quorum.kraftVersion).toBe(1);
+  expect(quorum.voters?.voters.map(({ voterId, directoryId, endpoints }) => [voterId, directoryId, endpoints])).toEqual(
+    [
+      [1, first, [{ name: 'CTRL', host: 'h1', port: 9093 }]],
+      [2, second, [{ name: 'CTRL', host: '::1', port: 9093 }]],
+    ],
+  );
+});
+
+test('the metadata log may have a directory of its own, which is formatted, too', () => {
+  const settings = file.replace('metadata.log.dir=/b', 'metadata.log.dir=/m');
+  const { lines, fileSystem } = format({ standalone: true }, new MemoryFileSystem(), settings);
+  expect(lines).toHaveLength(3);
+  expect(lines[2]).toBe('Formatting dynamic metadata voter directory /m with metadata.version 4.3-IV0.');
+  expect(fileSystem.exists(checkpoint.replace('/b', '/m'))).toBe(true);
+});
+
+test('a controller that joins later, and a broker, have no voters', () => {
+  const { lines, fileSystem } = format({ noInitialControllers: true, releaseVersion: '4.2' });
+  expect(lines[1]).toBe('Formatting metadata directory /b with metadata.version 4.2-IV1.');
+  expect(fileSystem.exists(checkpoint)).toBe(false);
+  // Its quorum has voters in its log all the same.
+  expect(format({ noInitialControllers: true, features: ['kraft.version=1'] }).lines).toHaveLength(2);
+});
+
+test('standalone advertises the controller listener', () => {
+  const { fileSystem } = format({ standalone: true });
+  const { quorum } = readSnapshotFile(fileSystem.readFile(checkpoint));
+  expect(quorum.voters?.voters[0]?.endpoints).toEqual([{ name: 'CTRL', host: 'h2', port: 9093 }]);
+});
+
+test('what is there already is left alone when asked to', () => {
+  const { fileSystem } = format({ standalone: true });
+  expect(() => format({ standalone: true }, fileSystem)).toThrow(
+    'Log directory /a is already formatted. Use --ignore-formatted to ignore this directory and format the others.',
+  );
+  const { lines } = format({ standalone: true, ignoreFormatted: true }, fileSystem);
+  expect(lines).toEqual(['All of the log directories are already formatted.']);
+});
+
+test('a directory of another node or cluster is refused', () => {
+  const { fileSystem } = format({ standalone: true });
+  const other = file.replace('node.id=2', 'node.id=3');
+  expect(() => format({ standalone: true, ignoreFormatted: true }, fileSystem, other)).toThrow(
+    'The directory /a belongs to node 2, but node.id is 3.',
+  );
+  expect(() => format({ standalone: true, ignoreFormatted: true, clusterId: first }, fileSystem)).toThrow(
+    `The directory /a belongs to cluster ${clusterId}, but cluster ${first} is expected.`,
+  );
+});
+
+test.each([
+  [{}, 'you must specify one of the following: --standalone, --initial-controllers, or --no-initial-controllers.'],
+  [{ noInitialControllers: true, features: ['kraft.version=0'] }, 'if controller.quorum.voters is empty and one of'],
+  [{ standalone: true, features: ['kraft.version=0'] }, 'Cannot set kraft.version to 0 if controller.quorum.voters is'],
+  [{ standalone: true, features: ['no.such=1'] }, 'Unsupported feature: no.such. Supported features are: '],
+  [{ standalone: true, features: ['group.version=9'] }, 'No feature:group.version with feature level 9'],
+  [{ standalone: true, features: ['group.version'] }, 'string group.version: equals sign not found.'],
+  [{ standalone: true, features: ['group.version=x'] }, 'string group.version=x: unable to parse x as a short.'],
+  [
+    { standalone: true, releaseVersion: '3.9', features: ['eligible.leader.replicas.version=1'] },
+    'eligible.leader.replicas.version could not be set to 1 because it depends on metadata.version level 23',
+  ],
+  [{ standalone: true, features: ['metadata.version=5'] }, 'No MetadataVersion with feature level 5.'],
+  [{ standalone: true, features: ['metadata.version=29'], releaseVersion: '4.2' }, 'Use --release-version instead of'],
+  [
+    { standalone: true, releaseVersion: '9.9' },
+    "Unknown metadata.version '9.9'. Supported metadata.version are: 3.3-IV3,",
+  ],
+  [{ standalone: true, releaseVersion: '3.4', scram: ['SCRAM-SHA-256=[name=a,password=b]'] }, '3.5-IV2 or later.'],
+] as const)('%o is refused', (change, message) => {
+  expect(() => format(change)).toThrow(message);
+});
+
+test.each([
+  [
+    { standalone: true },
+    'please remove controller.quorum.voters and specify controller.quorum.bootstrap.servers instead.',
+  ],
+  [
+    { initialControllers: `2@h2:9093:${first}` },
+    'You cannot specify controller.quorum.voters and format the node with',
+  ],
+  [
+    { features: ['kraft.version=1'] },
+    'Cannot set kraft.version to 1 unless controller.quorum.voters is empty and one of',
+  ],
+] as const)('%o is refused where the configuration names the voters', (change, message) => {
+  expect(() => format(change, new MemoryFileSystem(), configuredFile)).toThrow(message);
+});
+
+test('users are among the bootstrap records, behind the features; each salt is new where none is given', () => {
+  const scram = ['SCRAM-SHA-256=[name=alice,password=secret]', ' SCRAM-SHA-512=[name=bob,password="a=b"]'];
+  const { fileSystem } = format({ standalone: true, scram });
+  const records = readSnapshotFile(fileSystem.readFile('/a/bootstrap.checkpoint')).records.map(decodeMetadataRecord);
+  const credentials = records.slice(-2).map((record) => {
+    if (record.type !== 'UserScramCredentialRecord') throw new Error(record.type);
+    const { name, mechanism, iterations, salt } = record.value;
+    return { name, mechanism, iterations, saltBytes: salt.length, salt };
+  });
+  expect(credentials).toMatchObject([
+    { name: 'alice', mechanism: 1, iterations: 4096, saltBytes: 20 },
+    { name: 'bob', mechanism: 2, iterations: 4096, saltBytes: 20 },
+  ]);
+  expect(credentials[0]!.salt).not.toEqual(credentials[1]!.salt);
+  expect(records.slice(0, -2).map(({ type }) => type)).toEqual(records.slice(0, -2).map(() => 'FeatureLevelRecord'));
+});
+
+// What the official tool says.
+test.each([
+  ['nothing', "Failed to find equals sign in SCRAM argument 'nothing'"],
+  ['SCRAM-MD5=[name=a]', 'The add-scram mechanism SCRAM-MD5 is not supported.'],
+  ['SCRAM-SHA-256=name=a', 'Expected configuration string to start with ['],
+  ['SCRAM-SHA-256=[name=a', 'Expected configuration string to end with ]'],
+  ['SCRAM-SHA-256=[password=a]', "You must supply 'name' to add-scram"],
+  ['SCRAM-SHA-256=[name=a]', "You must supply one of 'password' or 'saltedpassword' to add-scram"],
+  ['SCRAM-SHA-256=[name=a,saltedpassword=YCE=]', "You must supply 'salt' with 'saltedpassword' to add-scram"],
+  ['SCRAM-SHA-256=[name=a,salt=!!,password=b]', 'Failed to decode given salt: !!'],
+  ['SCRAM-SHA-256=[name=a,salt=N3E=,saltedpassword=!!]', 'Failed to decode given saltedPassword: !!'],
+  ['SCRAM-SHA-256=[name=a,password=b,iterations=x]', 'Failed to parse iterations count: x'],
+  [
+    'SCRAM-SHA-256=[name=a,password=b,iterations=100]',
+    "The 'iterations' value must be >= 4096 for add-scram using SCRAM_SHA_256",
+  ],
+  [
+    'SCRAM-SHA-512=[name=a,password=b,iterations=100000]',
+    "The 'iterations' value must be <= 16384 for add-scram using SCRAM_SHA_512",
+  ],
+  ['SCRAM-SHA-256=[name=a,password=b,color=red,bike=1]', 'Unknown SCRAM configurations: bike, color'],
+  ['SCRAM-SHA-256=[name=a,password]', 'No equals sign found in SCRAM component: password'],
+  ['SCRAM-SHA-256=[]', 'No equals sign found in SCRAM component: '],
+])('the user %j is refused', (argument, message) => {
+  expect(() => format({ standalone: true, scram: [argument] })).toThrow(new FormatError(message));
+});
+
+test.each([
+  ['', 'No voters given.'],
+  ['1', 'No @ found'],
+  ['@h:1:x', 'Invalid @ at beginning'],
+  ['a@h:1:x', 'Failed to parse node id'],
+  ['-1@h:1:x', 'Invalid negative node id -1'],
+  ['1@', 'No hostname found'],
+  ['1@h', 'No colon following hostname'],
+  ['1@h:1', 'No colon following port'],
+  [`1@h:p:${first}`, 'Failed to parse port'],
+  [`1@h:70000:${first}`, 'Invalid port 70000'],
+  ['1@h:1:short', 'Failed to parse directory ID'],
+  [`1@h:1:${first},1@g:1:${second}`, 'Node id 1 was specified more than once.'],
+  [`1@h:1:${first},2@g:1:${first}`, 'was specified more than once.'],
+  [`1@h:1:${first},2@h:1:${second}`, 'The address h:1 was specified more than once.'],
+])('the list of controllers %j is refused', (text, message) => {
+  expect(() => parseInitialControllers(text, 'CTRL')).toThrow(message);
+});

@@ -1,0 +1,35 @@
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, test } from 'vitest';
+import { repositoryPath } from '../../support/processes.ts';
+
+/** What a process prints that logs a line and an error. */
+function printed(options: { readonly pretty: boolean }): string {
+  const logger = JSON.stringify(pathToFileURL(join(repositoryPath, 'dist/src/cli/logger.js')).href);
+  const program = `import { createLogger } from ${logger};
+    const logger = createLogger(${JSON.stringify(options)}).child('net');
+    logger.info('serving', { port: 9092, data: ['/a'] });
+    logger.error('failed', { port: 9092, error: new Error('no room') });`;
+  return execFileSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
+}
+
+test('on a terminal a line of the log is one line, and an error has its stack below', () => {
+  const lines = printed({ pretty: true })
+    .replace(/^[\d:.]+ /gm, '')
+    .split('\n');
+  expect(lines.slice(0, 2)).toEqual([
+    'INFO  net: serving  port=9092 data=["/a"]',
+    'ERROR net: failed  port=9092 error="Error: no room"',
+  ]);
+  expect(lines[2]).toMatch(/^ +at /);
+});
+
+test('a JSON line says what an error was', () => {
+  const [, line = ''] = printed({ pretty: false }).split('\n');
+  expect(JSON.parse(line)).toMatchObject({
+    msg: 'failed',
+    port: 9092,
+    error: expect.stringMatching(/^Error: no room\n +at /),
+  });
+});

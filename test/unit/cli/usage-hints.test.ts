@@ -1,0 +1,132 @@
+// The help text, the choice between a command and a file, and what is said about a mistyped command line.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { type CommandLine, parseCommandLine } from '../../../src/cli/command-line.ts';
+import { invocation } from '../../../src/cli/invocation.ts';
+import { temporaryFolder } from '../../support/processes.ts';
+
+const folder = temporaryFolder('slips');
+const previousDirectory = process.cwd();
+
+beforeAll(() => {
+  process.chdir(folder.path);
+  for (const name of ['stop', 'status', 'wait', 'stats']) writeFileSync(name, '');
+  mkdirSync('kafka-data');
+});
+
+afterAll(() => {
+  process.chdir(previousDirectory);
+  folder.remove();
+});
+
+function parse(line: string, environment: NodeJS.ProcessEnv = {}): { command: CommandLine; output: string } {
+  let output = '';
+  const spies = [process.stdout, process.stderr].map((stream) =>
+    vi.spyOn(stream, 'write').mockImplementation((text) => {
+      output += text;
+      return true;
+    }),
+  );
+  try {
+    const command = parseCommandLine(line === '' ? [] : line.split(' '), '9.9.9', environment);
+    return { command, output };
+  } finally {
+    for (const spy of spies) spy.mockRestore();
+  }
+}
+
+test.each(['--help', 'help', 'start --help', 'stop --help', '--port 1 --help'])(
+  '%s has one usage block and examples',
+  (line) => {
+    const { command, output } = parse(line);
+    expect(command).toEqual({ kind: 'exit', code: 0 });
+    expect(output.match(/Usage:/g)).toHaveLength(1);
+    expect(output).toContain('Examples:');
+    expect(output).toContain('--data-dir');
+  },
+);
+
+test('every example of the help is accepted', () => {
+  const help = ['', 'status ', 'stop ', 'wait ', 'format '].map((name) => parse(`${name}--help`).output).join('');
+  const examples = [...help.matchAll(/^ {2}\$ ottla ?(.*?)(?: {2,}.*)?$/gm)].map(([, line]) => line!);
+  expect(examples.length).toBeGreaterThan(10);
+  for (const line of examples) expect(parse(line).command.kind, line).not.toBe('exit');
+});
+
+test('wait has a default address', () => {
+  expect(parse('wait').command).toMatchObject({ kind: 'wait', host: 'localhost', port: 9092 });
+  expect(parse('wait --port 9000').command).toMatchObject({ host: 'localhost', port: 9000 });
+});
+
+test.each(['stop', 'status', 'wait'])('the command %s wins over a file, which start reads', (name) => {
+  expect(parse(name).command.kind).toBe(name);
+  expect(parse(`start ${name}`).command).toMatchObject({ kind: 'start', propertiesFile: name });
+  expect(parse(`./${name}`).command).toMatchObject({ kind: 'start', propertiesFile: `./${name}` });
+});
+
+test.each(['stats', 'missing.properties', 'start strat'])('%s names a file', (line) => {
+  expect(parse(line).command).toMatchObject({ kind: 'start', propertiesFile: line.split(' ').at(-1) });
+});
+
+test.each([
+  ['strat', 'ottla start'],
+  ['stauts --json', 'ottla status'],
+  ['version', 'ottla --version'],
+  ['down', 'ottla stop'],
+  ['ephemeral', 'ottla --ephemeral'],
+  ['port 9000', 'ottla --port <value>'],
+  ['9000', 'ottla --port 9000'],
+  ['--ephemeral 9000', 'ottla --port 9000'],
+  ['localhost:9000', 'ottla --host localhost --port 9000'],
+  ['num.partitions=3', 'ottla --override num.partitions=3'],
+  ['./kafka-data', 'ottla --data-dir ./kafka-data'],
+  ['--port 9000 stop', 'ottla stop [options]'],
+  ['--prot 9000', '--port'],
+  ['-p 9000', '--port'],
+  ['--stop', 'ottla stop'],
+  ['--config server.properties', 'ottla start FILE'],
+  ['wait --bootstrap-server localhost:1', '--bootstrap'],
+  ['stop 9000', 'ottla stop --port 9000'],
+  ['stop --port 1 --data-dir x', 'cannot be used with'],
+  ['frobnicate', 'The commands are start, status, stop'],
+  ['\u001b[2J', '\\u001b'],
+  ['--\u001b[2J', '\\u001b'],
+])('%j is refused, and the message has %j', (line, advice) => {
+  expect(parse(line)).toEqual({ command: { kind: 'exit', code: 2 }, output: expect.stringContaining(advice) });
+});
+
+describe('an option that npm took for itself', () => {
+  const npm = (event: string, script: string) => ({
+    npm_lifecycle_event: event,
+    npm_lifecycle_script: script,
+    npm_config_port: '3000',
+  });
+
+  test('stops npm start', () => {
+    expect(parse('', npm('start', 'ottla'))).toEqual({
+      command: { kind: 'exit', code: 2 },
+      output: expect.stringContaining('npm start -- --port 3000'),
+    });
+  });
+
+  test('gets a warning in another script, which may have inherited it', () => {
+    const { command, output } = parse('', npm('kafka', 'ottla'));
+    expect([command.kind, output]).toEqual(['start', expect.stringContaining('npm run kafka -- --port 3000')]);
+  });
+
+  test.each([
+    ['', 'ottla & vite'],
+    ['--port 9000', 'ottla --port 9000'],
+    ['--metrics-port 3000', 'ottla --metrics-port $npm_config_port'],
+  ])('is not reported for %j in the script %j', (line, script) => {
+    expect(parse(line, npm('start', script))).toMatchObject({ command: { kind: 'start' }, output: '' });
+  });
+});
+
+test.each([
+  ['/usr/local/bin/ottla', 'ottla'],
+  ['/app/node_modules/.bin/ottla', 'npx ottla'],
+  ['/my projects/main.cjs', "node '/my projects/main.cjs'"],
+])('a CLI that runs as %s suggests commands that begin with %s', (script, command) => {
+  expect(invocation(script, {})).toBe(command);
+});

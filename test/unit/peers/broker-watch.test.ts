@@ -1,0 +1,205 @@
+import { describe, expect, test } from 'vitest';
+import { BrokerConnections, presenceClientId } from '../../../src/controller/broker-connections.ts';
+import type { BrokerImage } from '../../../src/metadata/metadata-image.ts';
+import type { SocketEvents } from '../../../src/net/node-socket.ts';
+import { BrokerWatch } from '../../../src/peers/broker-watch.ts';
+import { encodeInto } from '../../../src/wire/codec.ts';
+import { brokerHeartbeatRequest } from '../../../src/wire/schema/broker-heartbeat.ts';
+import { requestHeader } from '../../../src/wire/schema/request-header.ts';
+import { Writer } from '../../../src/wire/writer.ts';
+import { broker as brokerImage, image } from '../apis/api-fakes.ts';
+import { FakeTime } from '../replication/fakes.ts';
+
+const broker = (brokerId: number, change: Partial<BrokerImage> = {}): BrokerImage =>
+  brokerImage(brokerId, {
+    brokerEpoch: 10 + brokerId,
+    listeners: [
+      { name: 'OUTSIDE', host: 'localhost', port: 1, securityProtocol: 0 },
+      { name: 'INSIDE', host: 'broker', port: 9000 + brokerId, securityProtocol: 0 },
+    ],
+    ...change,
+  });
+
+function heartbeatFrame(brokerEpoch: number): Buffer {
+  const writer = new Writer();
+  encodeInto(requestHeader, 2, { requestApiKey: 63, requestApiVersion: 1, correlationId: 1, clientId: '2' }, writer);
+  const heartbeat = { brokerId: 2, brokerEpoch, currentMetadataOffset: 0, wantFence: false, wantShutDown: false };
+  encodeInto(brokerHeartbeatRequest, 1, heartbeat, writer);
+  return writer.toBuffer();
+}
+
+function presenceFrame(brokerEpoch: number): Buffer {
+  const writer = new Writer();
+  const clientId = presenceClientId({ brokerId: 2, brokerEpoch });
+  encodeInto(requestHeader, 1, { requestApiKey: 18, requestApiVersion: 0, correlationId: 1, clientId }, writer);
+  return writer.toBuffer();
+}
+
+class World {
+  readonly connections = new BrokerConnections();
+  readonly time = new FakeTime();
+  /** By port. */
+  readonly open = new Map<number, SocketEvents>();
+  readonly down: number[] = [];
+  readonly watch = new BrokerWatch({
+    nodeId: 1,
+    listenerName: 'INSIDE',
+    openSocket: ({ port }, events) => {
+      this.open.set(port, events);
+      return { write: () => undefined, destroy: () => this.open.delete(port) };
+    },
+    connections: this.connections,
+    voterAddress: (nodeId) => (nodeId === 3 ? { host: 'broker', port: 9103 } : null),
+    isDown: ({ brokerEpoch }) => this.down.push(brokerEpoch),
+    clock: this.time,
+    timer: this.time,
+  });
+
+  update(...brokers: BrokerImage[]): void {
+    this.watch.update(image(brokers, []));
+  }
+
+  close(port: number, isRefused: boolean): void {
+    const events = this.open.get(port)!;
+    this.open.delete(port);
+    events.closed('', isRefused);
+  }
+
+  /** A connection to the controller on which `frame` arrives. Returns the function that closes it. */
+  inbound(frame: Buffer): () => void {
+    const peer = {};
+    this.connections.received(frame, peer);
+    return () => this.connections.closed(peer);
+  }
+
+  /** Until it tries again. */
+  again(port: number): SocketEvents {
+    this.time.advance(1000);
+    return this.open.get(port)!;
+  }
+}
+
+test('a broker is down when its connection has closed and its port, which accepted before, refuses', () => {
+  const world = new World();
+  world.update(broker(1), broker(2), broker(3, { fenced: true }));
+  expect([...world.open.keys()]).toEqual([9002]);
+  world.open.get(9002)!.connected();
+  world.inbound(presenceFrame(12))();
+  // A connection that is lost says nothing.
+  world.close(9002, false);
+  world.again(9002).connected();
+  world.close(9002, false);
+  expect(world.down).toEqual([]);
+  world.again(9002);
+  world.close(9002, true);
+  expect(world.down).toEqual([12]);
+  world.again(9002);
+  world.close(9002, true);
+  expect(world.down).toEqual([12]);
+  world.watch.controllerActivated();
+  expect(world.down).toEqual([12, 12]);
+  expect([2, 3].map((brokerId) => world.watch.isRefusing(brokerId))).toEqual([true, false]);
+  // It was another machine's fault: the broker is there.
+  world.again(9002).connected();
+  expect(world.watch.isRefusing(2)).toBe(false);
+  world.watch.controllerActivated();
+  expect(world.down).toEqual([12, 12]);
+  world.watch.close();
+  expect(world.open.size).toBe(0);
+});
+
+test('a port that never let this node in says nothing of its broker', () => {
+  const world = new World();
+  world.update(broker(2));
+  world.inbound(presenceFrame(12))();
+  world.close(9002, true);
+  world.again(9002);
+  world.close(9002, true);
+  world.watch.controllerActivated();
+  expect(world.down).toEqual([]);
+  world.watch.close();
+  expect(world.time.scheduled).toBe(0);
+});
+
+test('each run of a broker is looked at anew, and one that is fenced not at all', () => {
+  const world = new World();
+  world.update(broker(2));
+  world.open.get(9002)!.connected();
+  world.update(broker(2, { brokerEpoch: 20 }));
+  world.inbound(presenceFrame(20))();
+  world.close(9002, true);
+  expect(world.down).toEqual([]);
+  world.again(9002).connected();
+  world.update(broker(2, { brokerEpoch: 20, fenced: true }));
+  expect(world.open.size).toBe(0);
+  world.watch.close();
+  world.update(broker(2, { brokerEpoch: 30 }));
+  expect(world.open.size).toBe(0);
+});
+
+describe("a broker with only a heartbeat connection, like Apache Kafka's,", () => {
+  function watched() {
+    const world = new World();
+    world.update(broker(2));
+    world.open.get(9002)!.connected();
+    const refuse = () => {
+      world.close(9002, true);
+      world.time.advance(5000);
+    };
+    return { world, refuse };
+  }
+
+  test('is down when that connection has closed and its port refuses', () => {
+    const { world, refuse } = watched();
+    world.inbound(heartbeatFrame(12))();
+    refuse();
+    expect(world.down).toEqual([12]);
+  });
+
+  test('is not down while it is connected, nor when the connection is reset during an outage of its port', () => {
+    const { world, refuse } = watched();
+    world.inbound(heartbeatFrame(12))();
+    const reset = world.inbound(heartbeatFrame(12));
+    refuse();
+    reset();
+    world.time.advance(5000);
+    expect(world.down).toEqual([]);
+  });
+
+  test('is not down for a controller that it left, and that becomes active again', () => {
+    const { world, refuse } = watched();
+    world.inbound(heartbeatFrame(12))();
+    world.watch.controllerActivated();
+    refuse();
+    expect(world.down).toEqual([]);
+  });
+
+  test('is not kept alive by another incarnation, a malformed request or a request of a closed connection', () => {
+    const { world, refuse } = watched();
+    world.inbound(heartbeatFrame(12))();
+    world.inbound(heartbeatFrame(11));
+    for (const length of [1, 9, 20]) world.inbound(heartbeatFrame(12).subarray(0, length));
+    const peer = {};
+    world.connections.closed(peer);
+    world.connections.received(heartbeatFrame(12), peer);
+    refuse();
+    expect(world.down).toEqual([12]);
+  });
+});
+
+test.each([
+  { controllerPort: 'refuses', down: [13] },
+  { controllerPort: 'accepts', down: [] },
+])('a voter that never connected is down only if its controller port refuses too: it $controllerPort', (row) => {
+  const world = new World();
+  world.update(broker(3));
+  world.open.get(9003)!.connected();
+  world.close(9003, true);
+  expect(world.down).toEqual([]);
+  const probe = world.again(9103);
+  if (row.controllerPort === 'refuses') world.close(9103, true);
+  else probe.connected();
+  expect(world.down).toEqual(row.down);
+  world.watch.close();
+  expect([world.open.size, world.time.scheduled]).toEqual([0, 0]);
+});
