@@ -1,6 +1,7 @@
 // The command line: reads the configuration, starts a node, stops it on a signal.
 import { isatty } from 'node:tty';
 import { WantedTopicError } from './apis/admin/topic-service.ts';
+import { errorMessage, errorStack } from './base/error-text.ts';
 import type { Logger } from './base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from './base/system.ts';
 import { version } from './base/version.ts';
@@ -65,7 +66,7 @@ async function startBroker(command: StartCommand): Promise<void> {
   };
   const stop = (): void => {
     node?.stop().then(exit, (error: unknown) => {
-      logger.error('the stop failed', { error: error instanceof Error ? error.stack : String(error) });
+      logger.error('the stop failed', { error: errorStack(error) });
       process.exit(1);
     });
   };
@@ -143,7 +144,7 @@ async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
   try {
     await waitUntilServing({ host, port, timeoutMs, clock: systemClock, timer: systemTimer });
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     console.error(`ottla: no broker serves at ${host}:${port} after ${timeoutMs / 1000} s: ${reason}`);
     process.exitCode = 1;
   }

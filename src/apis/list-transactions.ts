@@ -5,6 +5,8 @@
  * Errors: COORDINATOR_LOAD_IN_PROGRESS (one partition is not loaded yet), COORDINATOR_NOT_AVAILABLE,
  * INVALID_REGULAR_EXPRESSION.
  */
+
+import { errorMessage } from '../base/error-text.ts';
 import { PackageLoadError } from '../base/packages.ts';
 import { compileExpression } from '../base/re2.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
@@ -52,7 +54,7 @@ function matcherOf(pattern: string | null): ((transactionalId: string) => boolea
     return compileExpression(pattern);
   } catch (error) {
     if (error instanceof PackageLoadError) throw error;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new KafkaError('INVALID_REGULAR_EXPRESSION', `Transactional id pattern \`${pattern}\`: ${reason}`);
   }
 }

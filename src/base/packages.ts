@@ -2,6 +2,8 @@
  * Loads the packages that are needed only on demand. One may be missing: most often `node_modules` was copied from another
  * platform, or installed without the optional dependencies that hold the native binaries.
  */
+
+import { errorMessage } from './error-text.ts';
 import type { Logger } from './logger.ts';
 
 /** It has neither `code` nor `syscall`, so nothing mistakes it for a disk failure. The message is safe to send to a client. */
@@ -43,7 +45,7 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
       failures.set(name, failure);
     }
   }
-  const reason = failure.cause instanceof Error ? failure.cause.message : String(failure.cause);
+  const reason = errorMessage(failure.cause);
   for (const [logger, reported] of loggers) {
     if (reported.has(name)) continue;
     reported.add(name);

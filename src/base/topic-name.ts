@@ -2,6 +2,9 @@
 
 const TOPIC_NAME_LENGTH_MAX = 249;
 
+/** The KRaft metadata log. Clients can neither create nor read it. */
+export const CLUSTER_METADATA_TOPIC = '__cluster_metadata';
+
 const INTERNAL_TOPICS: ReadonlySet<string> = new Set([
   '__consumer_offsets',
   '__transaction_state',

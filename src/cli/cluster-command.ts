@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { LoggerLevelTable, leveledLogger } from '../base/leveled-logger.ts';
 import type { Logger } from '../base/logger.ts';
+import { sleep } from '../base/sleep.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
 import { givenInEnvironment } from '../config/environment.ts';
 import { formatEndpoint } from '../config/listeners.ts';
@@ -112,7 +113,7 @@ async function untilLeft(directory: ClusterDirectory, logger: Logger): Promise<v
   logger.info('brokers of an earlier run are still stopping');
   const deadlineMs = systemClock.monotonicMs() + LEAVING_MS;
   while (directory.isHeldByMembers && systemClock.monotonicMs() < deadlineMs) {
-    await new Promise<void>((resolve) => systemTimer.schedule(LEAVING_CHECK_MS, resolve));
+    await sleep(systemTimer, LEAVING_CHECK_MS);
   }
 }
 

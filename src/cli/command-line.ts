@@ -1,5 +1,6 @@
 // What the command line says, turned into settings. main.ts carries it out.
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { errorMessage } from '../base/error-text.ts';
 import { type Endpoint, isEveryAddress, parseEndpoint } from '../config/listeners.ts';
 import { parseTopicSpec, type TopicSpec } from '../config/topic-spec.ts';
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
@@ -286,7 +287,7 @@ function collectTopic(text: string, topics: TopicSpec[] = []): TopicSpec[] {
   try {
     return [...topics, parseTopicSpec(text)];
   } catch (error) {
-    throw new InvalidArgumentError(error instanceof Error ? error.message : String(error));
+    throw new InvalidArgumentError(errorMessage(error));
   }
 }
 

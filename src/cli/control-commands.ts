@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { printable } from '../base/printable.ts';
+import { sleep } from '../base/sleep.ts';
 import { systemClock, systemTimer } from '../base/system.ts';
 import { formatEndpoint } from '../config/listeners.ts';
 import { refusalOf } from '../io/lock-holder.ts';
@@ -181,7 +182,7 @@ async function stop(instance: Instance, timeoutMs: number): Promise<Outcome> {
         `Process ${pid} has not ended after ${timeoutMs / 1000} s. ${advice}`,
       );
     }
-    await new Promise<void>((resolve) => systemTimer.schedule(POLL_MS, resolve));
+    await sleep(systemTimer, POLL_MS);
   }
   const address = bootstrapServersOf(instance);
   return outcome(exitCodes.ok, 'stopped', `Stopped Ottla${address === null ? '' : ` at ${address}`} (process ${pid}).`);

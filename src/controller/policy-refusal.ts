@@ -1,3 +1,4 @@
+import { errorMessage } from '../base/error-text.ts';
 import { type ControlFailure, failure } from './control-record.ts';
 
 /** Null: there is no policy, or it agrees. */
@@ -10,6 +11,6 @@ export function refusal(policy: (() => unknown) | null): ControlFailure | null {
     }
     return null;
   } catch (error) {
-    return failure('POLICY_VIOLATION', error instanceof Error ? error.message : String(error));
+    return failure('POLICY_VIOLATION', errorMessage(error));
   }
 }

@@ -6,12 +6,8 @@
  * by the high watermark alone. All offsets handed to a listener are exclusive ends.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
+import type { TopicPartition } from '../base/topic-partition.ts';
 import type { ErrorName } from '../wire/errors.ts';
-
-export interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
 
 /** Stands until its producer's transaction begins or ends in the partition; compared by identity. */
 export interface TransactionGuard {

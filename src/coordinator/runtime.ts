@@ -17,6 +17,7 @@ import type { Logger } from '../base/logger.ts';
 import { microtask } from '../base/microtask.ts';
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../base/steps.ts';
 import { SnapshotRegistry } from '../base/timeline-map.ts';
+import type { TopicPartition } from '../base/topic-partition.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
 import { type ErrorName, KafkaError } from '../wire/errors.ts';
 import { readEndTransactionMarker } from '../wire/records/control-batch.ts';
@@ -32,7 +33,7 @@ import {
 } from '../wire/records/record-batch.ts';
 import { batches, readRecords } from '../wire/records/records.ts';
 import { CoordinatorCounters } from './counters.ts';
-import type { PartitionWriter, TopicPartition } from './partition-writer.ts';
+import type { PartitionWriter } from './partition-writer.ts';
 import type { CoordinatorShard, Outcome, RecordCodec, TransactionEnd } from './shard.ts';
 import { ShardHost } from './shard-host.ts';
 

@@ -16,13 +16,14 @@ import type { BrokerEvent, EventSink } from '../base/event-log.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { SnapshotRegistry } from '../base/timeline-map.ts';
+import type { TopicPartition } from '../base/topic-partition.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
 import { type ErrorName, KafkaError } from '../wire/errors.ts';
 import { buildEndTransactionBatch } from '../wire/records/control-batch.ts';
 import type { CompressionType } from '../wire/records/record-batch.ts';
 import { buildBatch } from '../wire/records/records.ts';
 import type { CoordinatorCounters } from './counters.ts';
-import type { PartitionWriter, TopicPartition, TransactionGuard } from './partition-writer.ts';
+import type { PartitionWriter, TransactionGuard } from './partition-writer.ts';
 import type {
   CoordinatorShard,
   Decision,

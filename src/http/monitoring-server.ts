@@ -10,6 +10,7 @@
  * limited, request bodies are never read, and a scrape that fails is an answer of 500 with one log line.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { errorStack } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Exposition } from '../metrics/exposition.ts';
 
@@ -63,7 +64,7 @@ export class MonitoringServer {
       },
       (request, response) => {
         respond(answers, request, response).catch((error: unknown) => {
-          logger.error('a monitoring request failed', { error: textOf(error) });
+          logger.error('a monitoring request failed', { error: errorStack(error) });
           response.destroy();
         });
       },
@@ -81,7 +82,7 @@ export class MonitoringServer {
         resolve();
       });
     });
-    server.on('error', (error) => logger.error('the monitoring port failed', { error: textOf(error) }));
+    server.on('error', (error) => logger.error('the monitoring port failed', { error: errorStack(error) }));
     const address = server.address();
     return new MonitoringServer(server, address !== null && typeof address === 'object' ? address.port : port);
   }
@@ -123,7 +124,7 @@ class Answers {
       const body = await this.#scrape;
       return { status: 200, contentType: exposition.contentType, body };
     } catch (error) {
-      logger.error('collecting the metrics failed', { error: textOf(error) });
+      logger.error('collecting the metrics failed', { error: errorStack(error) });
       return text(500, 'collecting the metrics failed, see the log');
     }
   }
@@ -159,8 +160,4 @@ function isPath(path: string): path is Path {
 
 function text(status: number, line: string): Answer {
   return { status, contentType: TEXT, body: `${line}\n` };
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

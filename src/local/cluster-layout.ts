@@ -6,6 +6,8 @@
  *     <data-dir>/broker-1/ …     the data of each
  *     <data-dir>/.lock           held by whoever runs the cluster
  */
+
+import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
@@ -305,7 +307,7 @@ function lockDirectory(fileSystem: FileSystem, path: string): FileLock | LockRef
     fileSystem.makeDirectory(path);
     return fileSystem.lock(`${path}/${LOCK_FILE}`);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new ClusterError(`The cluster cannot have its data in ${path}: ${reason}`, { cause: error });
   }
 }

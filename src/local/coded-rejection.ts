@@ -1,15 +1,15 @@
 // The library's boundary: a failure that nothing below has classified still reaches the program as an exported class with a code.
+
+import { errorMessage } from '../base/error-text.ts';
 import { OttlaError } from '../base/ottla-error.ts';
 import { ClusterError, StartError } from '../node/public-errors.ts';
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
 export function rejectStart(cause: unknown): never {
-  throw cause instanceof OttlaError ? cause : new StartError(messageOf(cause), { cause });
+  throw cause instanceof OttlaError ? cause : new StartError(errorMessage(cause), { cause });
 }
 
 export function rejectClusterChange(cause: unknown): never {
   throw cause instanceof OttlaError
     ? cause
-    : new ClusterError(messageOf(cause), { code: 'OTTLA_CLUSTER_FAILED', cause });
+    : new ClusterError(errorMessage(cause), { code: 'OTTLA_CLUSTER_FAILED', cause });
 }

@@ -3,6 +3,7 @@
  * may be overtaken by what takes bytes away, at either end; it begins again then.
  */
 
+import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import { PackageLoadError } from '../base/packages.ts';
@@ -105,7 +106,7 @@ export class LogReads {
   #failed(error: unknown, details: object): string {
     const log = this.#log;
     if (isDiskError(error) || isShortage(error)) log.diskFailed(error);
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     log.environment.logger.error('a read failed', { log: log.name, ...details, reason });
     return reason;
   }

@@ -4,13 +4,13 @@
  */
 import { assert } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
+import type { TopicPartition } from '../base/topic-partition.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { LeaderEpochCache } from './leader-epoch-cache.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import { PARTITION_METADATA } from './log-files.ts';
 import { LogTail } from './log-tail.ts';
-import type { TopicPartition } from './log-types.ts';
 import { LogWriter } from './log-writer.ts';
 import type { ProducerState } from './producers/producer-state.ts';
 import type { LoadedLog } from './recovery/log-loader.ts';

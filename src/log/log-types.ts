@@ -6,11 +6,6 @@ import type { Long } from '../base/long.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { AppendOrigin } from './log-validator.ts';
 
-export interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
-
 export interface AppendAsLeaderOptions {
   readonly leaderEpoch: LeaderEpoch;
   readonly origin: AppendOrigin;

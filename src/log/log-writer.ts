@@ -13,12 +13,14 @@
  * write left behind is a torn tail, which the next start cuts.
  */
 import type { TimerHandle } from '../base/clock.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
+import { sleep } from '../base/sleep.ts';
+import type { TopicPartition } from '../base/topic-partition.ts';
 import type { FileHandle } from '../io/file-system.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import { CLUSTER_METADATA_TOPIC } from './log-files.ts';
 import type { LogTail, TailBlock } from './log-tail.ts';
-import type { TopicPartition } from './log-types.ts';
 import type { LogSegment } from './segment/log-segment.ts';
 import { isFailedSync, isShortage, StorageError } from './storage-error.ts';
 
@@ -275,7 +277,7 @@ export class LogWriter {
     this.#retryTimer = this.#environment.timer.schedule(HELD_RETRY_MS, () => this.retryHeld());
     this.#wakeWriteWaiters();
     if (this.#held !== null) return;
-    this.#held = new StorageError(error instanceof Error ? error.message : String(error), { cause: error });
+    this.#held = new StorageError(errorMessage(error), { cause: error });
     this.#environment.writesHeld(this.#topicPartition, this.#held);
   }
 
@@ -376,7 +378,7 @@ export class LogWriter {
           this.#syncWaiters.push(...waiters);
           for (const segment of segments) if (!segment.file.removed) this.addUnsyncedSegment(segment);
           for (const path of paths) this.addUnsyncedPath(path);
-          await new Promise<void>((resolve) => this.#environment.timer.schedule(HELD_RETRY_MS, resolve));
+          await sleep(this.#environment.timer, HELD_RETRY_MS);
           if (this.#failure !== null) return;
           continue;
         }
@@ -574,10 +576,7 @@ export class LogWriter {
 
   fail(cause: unknown): void {
     if (this.#failure !== null) return;
-    const error =
-      cause instanceof StorageError
-        ? cause
-        : new StorageError(cause instanceof Error ? cause.message : String(cause), { cause });
+    const error = cause instanceof StorageError ? cause : new StorageError(errorMessage(cause), { cause });
     this.stop(error);
     this.#environment.storageFailed(error);
   }

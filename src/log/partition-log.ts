@@ -15,6 +15,7 @@ import { assert } from '../base/assert.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import { atOnce, type Steps, type Turns } from '../base/steps.ts';
+import type { TopicPartition } from '../base/topic-partition.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import * as batch from '../wire/records/record-batch.ts';
@@ -36,7 +37,6 @@ import type {
   LogReadResult,
   ReadOptions,
   TimestampOffset,
-  TopicPartition,
   TransactionGuard,
   VerifiedProducer,
 } from './log-types.ts';

@@ -6,7 +6,9 @@
  * waits until it can be cut.
  */
 import { assert } from '../base/assert.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
+import { sleep } from '../base/sleep.ts';
 import { CLUSTER_METADATA_TOPIC, DELETED_SUFFIX, LOG_SUFFIX, segmentFileName } from './log-files.ts';
 import type { LogState } from './log-state.ts';
 import { rebuildProducerState } from './recovery/log-loader.ts';
@@ -137,7 +139,7 @@ async function change(log: LogState, prepare: () => void, act: () => void): Prom
     const refusal = attempt(log, prepare);
     if (refusal === null) break;
     if (log.topicPartition.topic !== CLUSTER_METADATA_TOPIC) throw refusal;
-    await new Promise<void>((resolve) => log.environment.timer.schedule(RETRY_MS, resolve));
+    await sleep(log.environment.timer, RETRY_MS);
   }
   try {
     act();
@@ -155,6 +157,6 @@ function attempt(log: LogState, prepare: () => void): StorageError | null {
   } catch (error) {
     log.diskFailed(error);
     if (log.writer.failure !== null) throw log.writer.failure;
-    return new StorageError(error instanceof Error ? error.message : String(error), { cause: error });
+    return new StorageError(errorMessage(error), { cause: error });
   }
 }

@@ -9,6 +9,7 @@ import type { Gauge as PromGauge } from 'prom-client';
 import type { Timer } from '../base/clock.ts';
 import { loadPackage } from '../base/packages.ts';
 import { requireFrom } from '../base/require.ts';
+import { sleep } from '../base/sleep.ts';
 import { MetricCollection, type MetricFamily, type MetricSource } from './metric-family.ts';
 
 type PromFamily = Awaited<ReturnType<PromGauge['get']>>;
@@ -67,7 +68,7 @@ export function loadExposition(sources: readonly MetricSource[], timer: Timer): 
         texts.push(await registry.getSingleMetricAsString(family.name));
         // With ten thousand partitions a family takes a while; requests get their turn in between.
         if (family.samples.length >= SAMPLES_PER_TURN) {
-          await new Promise<void>((resolve) => timer.schedule(0, resolve));
+          await sleep(timer, 0);
         }
       }
       return texts.join('\n\n').concat('\n');

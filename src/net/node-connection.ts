@@ -11,6 +11,7 @@
  * connect: whoever sends again decides that.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import { asError, errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { decodeFrom, encodeInto } from '../wire/codec.ts';
@@ -236,7 +237,7 @@ export class NodeConnection implements NodeClient {
       });
     } catch (error) {
       // A version that cannot be spoken or a body that cannot be encoded is this request's trouble alone.
-      if (settle(request)) request.reject(error instanceof Error ? error : new Error(String(error)));
+      if (settle(request)) request.reject(asError(error));
     }
   }
 
@@ -304,7 +305,7 @@ export class NodeConnection implements NodeClient {
         if (this.#socket !== socket) return;
       }
     } catch (error) {
-      this.#failed(`its answer cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+      this.#failed(`its answer cannot be read: ${errorMessage(error)}`);
       return;
     }
     this.#pump();

@@ -9,6 +9,7 @@
  */
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
 import { AcceptQueue, discard } from './accept-queue.ts';
@@ -424,7 +425,7 @@ function bindError(listener: ListenerOptions, port: number, error: unknown): Bin
     case 'EAI_AGAIN':
       return new BindError(`Cannot listen on ${where}: the host name is not known. ${USE_OWN_ADDRESS}`);
     default:
-      return new BindError(`Cannot listen on ${where}: ${error instanceof Error ? error.message : String(error)}`);
+      return new BindError(`Cannot listen on ${where}: ${errorMessage(error)}`);
   }
 }
 

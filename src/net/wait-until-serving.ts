@@ -1,6 +1,7 @@
 // Asks a broker, over and over, whether it serves: `ottla wait`.
 import { connect } from 'node:net';
 import type { Clock, Timer } from '../base/clock.ts';
+import { sleep } from '../base/sleep.ts';
 import { decodeFrom, encodeInto } from '../wire/codec.ts';
 import { errorName } from '../wire/errors.ts';
 import { Reader } from '../wire/reader.ts';
@@ -35,7 +36,7 @@ export async function waitUntilServing(options: WaitOptions): Promise<void> {
       return;
     } catch (error) {
       if (options.clock.monotonicMs() + retryMs >= deadline) throw error;
-      await new Promise<void>((resolve) => options.timer.schedule(retryMs, resolve));
+      await sleep(options.timer, retryMs);
     }
   }
 }

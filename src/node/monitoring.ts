@@ -4,6 +4,7 @@
  */
 
 import type { Clock, Timer } from '../base/clock.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
@@ -135,7 +136,7 @@ export class Monitoring {
       });
     } catch (error) {
       view.close();
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       throw new MonitoringPortError(`Cannot serve metrics on ${endpoint.host}, port ${endpoint.port}: ${reason}`, {
         cause: error,
       });

@@ -1,4 +1,6 @@
 /** What has been started, in order; stopped from the back. */
+
+import { errorStack } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 
 export interface StartedPart {
@@ -31,12 +33,8 @@ export class StartedParts {
         await (how === 'kill' ? (kill ?? stop) : stop)();
       } catch (error) {
         // The rest must still be stopped: the next start recovers what could not be closed.
-        this.#logger.error(`stopping the ${name} failed`, { error: textOf(error) });
+        this.#logger.error(`stopping the ${name} failed`, { error: errorStack(error) });
       }
     }
   }
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

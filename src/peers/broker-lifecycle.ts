@@ -7,8 +7,10 @@
  * `broker.session.timeout.ms` is fenced by the controller until its next heartbeat. What cannot be answered now is asked again.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
+import { sleep } from '../base/sleep.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { BrokerRegistration } from '../controller/broker-control.ts';
 import type { BrokerHeartbeatReply } from '../controller/commands.ts';
@@ -101,7 +103,7 @@ export class BrokerLifecycle {
         reason = text;
       } catch (error) {
         if (error instanceof RegistrationError) throw error;
-        reason = error instanceof Error ? error.message : String(error);
+        reason = errorMessage(error);
       }
       await this.#wait(RETRY_MS);
     }
@@ -213,6 +215,6 @@ export class BrokerLifecycle {
   }
 
   #wait(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.#options.timer.schedule(delayMs, resolve));
+    return sleep(this.#options.timer, delayMs);
   }
 }

@@ -4,6 +4,7 @@
  * newest word on each replica; failures go first, for a partition may get another leader by them.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -131,7 +132,7 @@ export class DirectoryReports {
       (error: unknown) => {
         this.#isSending = false;
         this.#options.logger.warn('the controller did not take what it was told of log directories; it is told again', {
-          reason: error instanceof Error ? error.message : String(error),
+          reason: errorMessage(error),
         });
         this.#sendLater();
       },

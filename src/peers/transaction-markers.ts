@@ -2,6 +2,8 @@
  * Where the markers of transactions go: into the logs that this broker leads, and, where a partition belongs to the group
  * coordinator, through that, which counts or drops the offsets of the transaction; for what other brokers lead, to them.
  */
+
+import type { TopicPartition } from '../base/topic-partition.ts';
 import type { GroupCoordinatorEvents } from '../coordinator/group/group-coordinator.ts';
 import type { TransactionEnd } from '../coordinator/shard.ts';
 import type { MarkerResult, MarkerWriter } from '../coordinator/transaction/transaction-coordinator.ts';
@@ -9,11 +11,6 @@ import { type MetadataImage, NO_LEADER } from '../metadata/metadata-image.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { RemoteMarkers } from './remote-markers.ts';
-
-interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
 
 export interface TransactionMarkersOptions {
   readonly groupTopic: string;

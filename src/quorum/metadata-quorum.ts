@@ -8,9 +8,11 @@
  * that waited for it.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import { asError } from '../base/error-text.ts';
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
+import { sleep } from '../base/sleep.ts';
 import { inTurns, type Turns } from '../base/steps.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { BrokerConnections } from '../controller/broker-connections.ts';
@@ -237,7 +239,7 @@ export class MetadataQuorum {
   }
 
   #moment(): Promise<void> {
-    return new Promise((resolve) => this.#options.timer.schedule(CATCH_UP_CHECK_MS, resolve));
+    return sleep(this.#options.timer, CATCH_UP_CHECK_MS);
   }
 
   #isCaughtUp(): boolean {
@@ -463,7 +465,7 @@ export class MetadataQuorum {
       if (written) logger.child('raft').debug('a snapshot of the metadata was written', id);
       this.#driver.clean(snapshots.retention);
     } catch (error) {
-      const cause = error instanceof Error ? error : new Error(String(error));
+      const cause = asError(error);
       // The log has all of it until the next one.
       if (isShortage(cause)) logger.child('raft').warn('no snapshot of the metadata now', { reason: cause.message });
       else this.#fatal(cause);
@@ -483,7 +485,7 @@ export class MetadataQuorum {
         for (const listener of this.#activationListeners) listener();
       },
       (error: unknown) => {
-        const cause = error instanceof Error ? error : new Error(String(error));
+        const cause = asError(error);
         if (activation !== null) activation.reject(cause);
         // Another leads by now: nothing was lost but this activation.
         else if (!(error instanceof KafkaError) || error.error !== 'NOT_CONTROLLER') this.#fatal(cause);

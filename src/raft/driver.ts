@@ -8,6 +8,7 @@
 
 import { assert, unreachable } from '../base/assert.ts';
 import type { TimerHandle } from '../base/clock.ts';
+import { asError } from '../base/error-text.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Steps } from '../base/steps.ts';
 import { KafkaError } from '../wire/errors.ts';
@@ -607,7 +608,7 @@ export class RaftDriver {
 
   #fatal(cause: unknown): void {
     if (this.#stopped) return;
-    const error = cause instanceof Error ? cause : new Error(String(cause));
+    const error = asError(cause);
     this.#stopped = true;
     this.#tick?.cancel();
     this.#delivery.failWaiting(error);

@@ -10,7 +10,6 @@ export type {
   LogReadResult,
   ReadOptions,
   TimestampOffset,
-  TopicPartition,
   TransactionGuard,
   TransactionOptions,
 } from '../log/partition-log.ts';

@@ -3,6 +3,8 @@
  * for what this broker fetches as a follower, one for what it serves as a leader. Only the replicas that a topic names are
  * limited: `*`, or `partition:broker` pairs.
  */
+
+import type { TopicPartition } from '../base/topic-partition.ts';
 import { SampledRate } from '../metrics/sampled-rate.ts';
 
 export interface ReplicationThrottleOptions {
@@ -13,11 +15,6 @@ export interface ReplicationThrottleOptions {
   readonly throttledReplicas: (topic: string) => string | undefined;
   readonly window: { readonly sampleCount: number; readonly sampleMs: number };
   readonly nowMs: () => number;
-}
-
-interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
 }
 
 export class ReplicationThrottle {

@@ -9,6 +9,7 @@
  * `terminating`, at any time. After that one its next push is refused.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { ONE_UUID, randomUuid, type Uuid, ZERO_UUID } from '../base/uuid.ts';
@@ -189,7 +190,7 @@ export class ClientTelemetry {
     } catch (error) {
       this.#failed++;
       instance.lastError = 'INVALID_RECORD';
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       this.#options.logger.error('client metrics that cannot be read', { clientInstanceId, reason });
       return 'INVALID_RECORD';
     }

@@ -4,6 +4,7 @@
  */
 
 import type { Worker } from 'node:worker_threads';
+import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { RecoveryProgress } from '../log/recovery/log-loader.ts';
 import type { RecoveredLog, RecoveryJob, RecoveryThread, RecoveryThreads } from '../log/recovery/log-recovery.ts';
@@ -66,7 +67,7 @@ class WorkerRecovery implements RecoveryThread {
     worker.on('message', (news: RecoveryNews) => this.#heard(news, worker));
     worker.on('error', (error: unknown) => {
       // Of the thread, not of the disk: it must not take the directory offline.
-      this.#failure = new Error(error instanceof Error ? error.message : String(error));
+      this.#failure = new Error(errorMessage(error));
     });
     // Only now nothing is written any more.
     worker.on('exit', () => {

@@ -1,4 +1,6 @@
 /** An error loses its class and its properties on the way from a worker thread: this is what of it counts. */
+
+import { errorMessage } from '../base/error-text.ts';
 import { UnsupportedFormatError } from '../log/storage-error.ts';
 
 export interface ThrownInThread {
@@ -13,7 +15,7 @@ export function thrownInThread(error: unknown): ThrownInThread {
   const property = (name: 'code' | 'syscall'): string | null =>
     error instanceof Error && name in error ? String((error as Error & Record<typeof name, unknown>)[name]) : null;
   return {
-    message: error instanceof Error ? error.message : String(error),
+    message: errorMessage(error),
     isUnsupportedFormat: error instanceof UnsupportedFormatError,
     code: property('code'),
     syscall: property('syscall'),

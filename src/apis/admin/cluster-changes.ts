@@ -2,6 +2,7 @@
 
 import type { Timer } from '../../base/clock.ts';
 import type { EventSink } from '../../base/event-log.ts';
+import { sleep } from '../../base/sleep.ts';
 import type { Controller } from '../../controller/controller.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { errorName } from '../../wire/errors.ts';
@@ -71,7 +72,7 @@ export class ClusterChanges implements ShownTopics {
     const { image, timer } = this.#options;
     for (let waitedMs = 0; waitedMs < IMAGE_WAIT_MS; waitedMs += IMAGE_CHECK_MS) {
       if (isShown(image())) return;
-      await new Promise<void>((resolve) => timer.schedule(IMAGE_CHECK_MS, resolve));
+      await sleep(timer, IMAGE_CHECK_MS);
     }
   }
 

@@ -5,6 +5,7 @@
 
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { sleep } from '../../base/sleep.ts';
 import type { TopicSpec } from '../../config/topic-spec.ts';
 import { DIFFERS_IN_CASE } from '../../controller/case-collisions.ts';
 import type { Controller } from '../../controller/controller.ts';
@@ -125,7 +126,7 @@ export async function createWantedTopics(
       return await createTopics(changes, topics);
     } catch (error) {
       if (!isTransient(error) || clock.monotonicMs() >= deadlineMs) throw error;
-      await new Promise<void>((resolve) => timer.schedule(RETRY_MS, resolve));
+      await sleep(timer, RETRY_MS);
     }
   }
 }

@@ -13,6 +13,7 @@
 import { inspect } from 'node:util';
 import { AssertionError } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
+import { errorMessage, errorStack } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { inTurns, type Steps, type Turns } from '../../base/steps.ts';
 import { decodeFrom, decodeInSteps, encodeInSteps, encodeInto } from '../../wire/codec.ts';
@@ -116,7 +117,7 @@ export function createDispatch(
         clientId: context.clientId,
         connection: context.connection.connectionId,
         request: requestText(loggableMessage(apiName, request)),
-        error: error instanceof Error ? (error.stack ?? error.message) : String(error),
+        error: errorStack(error),
       });
       if (error instanceof AssertionError) options.onBrokenInvariant?.(error);
     },
@@ -162,7 +163,7 @@ export function createDispatch(
         times,
       };
     } catch (error) {
-      return { close: `${api.name} request (version ${apiVersion}) with an unreadable header: ${messageOf(error)}` };
+      return { close: `${api.name} request (version ${apiVersion}) with an unreadable header: ${errorMessage(error)}` };
     }
     return api.serve(reader, context, surroundings);
   };
@@ -296,7 +297,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
   };
 
   const undecodable = (error: unknown, { apiVersion }: RequestContext): Reply => ({
-    close: `${name} request (version ${apiVersion}) that cannot be decoded: ${messageOf(error)}`,
+    close: `${name} request (version ${apiVersion}) that cannot be decoded: ${errorMessage(error)}`,
   });
 
   return {
@@ -374,10 +375,6 @@ function endFrame(writer: Writer): Buffer[] {
 function stableVersions(schema: MessageSchema): VersionRange {
   const { min, max } = parseVersions(schema.versions);
   return schema.latestVersionUnstable ? { min, max: max - 1 } : { min, max };
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** The request for the log, at a length that a log can bear; bytes and long lists are cut. */

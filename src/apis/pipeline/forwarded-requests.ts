@@ -5,6 +5,7 @@
  */
 
 import type { Clock, Timer } from '../../base/clock.ts';
+import { sleep } from '../../base/sleep.ts';
 import type { Controller } from '../../controller/controller.ts';
 import type { ControllerChannel } from '../../peers/controller-channel.ts';
 import { decodeFrom, encode, encodeInto } from '../../wire/codec.ts';
@@ -69,7 +70,7 @@ export class ForwardedRequests implements Forwarding {
         if (!(error instanceof KafkaError) || error.error !== 'NOT_CONTROLLER') throw error;
       }
       if (clock.monotonicMs() >= deadlineMs || channel.isClosed) throw new KafkaError('REQUEST_TIMED_OUT');
-      await new Promise<void>((resolve) => timer.schedule(RETRY_MS, resolve));
+      await sleep(timer, RETRY_MS);
     }
   }
 

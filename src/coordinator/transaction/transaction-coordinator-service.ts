@@ -8,11 +8,12 @@
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { inTurns } from '../../base/steps.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import type { TurnBudget } from '../../base/turn-budget.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { CoordinatorCounters } from '../counters.ts';
 import { partitionForKey } from '../partition-for-key.ts';
-import type { PartitionWriter, TopicPartition } from '../partition-writer.ts';
+import type { PartitionWriter } from '../partition-writer.ts';
 import { CoordinatorRuntime } from '../runtime.ts';
 import type { Outcome } from '../shard.ts';
 import type {

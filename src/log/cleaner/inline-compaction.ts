@@ -1,5 +1,6 @@
 /** Runs compactions in the event loop, a piece of I/O at a time: for disks in memory, and on virtual time. */
 import type { Timer, TimerHandle } from '../../base/clock.ts';
+import { asError } from '../../base/error-text.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import { type CompactionJob, type CompactionResult, compact } from './compaction.ts';
 import type { CompactionRunner, RunningCompaction, RunOptions } from './log-cleaner.ts';
@@ -33,7 +34,7 @@ export class InlineCompaction implements CompactionRunner {
           wait(step.value.kind === 'io' ? (step.value.bytes / bytesPerSecond) * 1000 : 0);
         } catch (error) {
           ended = true;
-          reject(error instanceof Error ? error : new Error(String(error)));
+          reject(asError(error));
         }
       };
       let timer: TimerHandle | null = null;

@@ -10,6 +10,7 @@
  * cleaned twice is the same. The work itself is a runner's: a thread, or the event loop in small pieces.
  */
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
@@ -267,7 +268,7 @@ export class LogCleaner {
     }
     if (isDiskError(error)) throw error;
     this.#uncleanable.set(log, log.config);
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     this.#directory.logger.error('a log cannot be compacted and is left alone until its config changes', {
       log: name,
       reason,

@@ -12,11 +12,11 @@
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Steps } from '../../base/steps.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { CleanerOptions, CleanerSettings } from '../cleaner/log-cleaner.ts';
 import type { LogConfig } from '../log-config.ts';
 import { partitionDirectoryName } from '../log-files.ts';
-import type { TopicPartition } from '../log-types.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { IncomingBatch } from '../producers/append-admission.ts';
 import { isDiskError, StorageError } from '../storage-error.ts';

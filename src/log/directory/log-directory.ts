@@ -12,10 +12,12 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Logger } from '../../base/logger.ts';
 import { microtask } from '../../base/microtask.ts';
 import type { Random } from '../../base/random.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import {
   type FileLock,
@@ -39,7 +41,6 @@ import {
   renamedDirectoryName,
 } from '../log-files.ts';
 import { TailBudget } from '../log-tail.ts';
-import type { TopicPartition } from '../log-types.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { AppendAdmission, type IncomingBatch } from '../producers/append-admission.ts';
 import { type LoadedLog, type LogLoaderOptions, loadLog } from '../recovery/log-loader.ts';
@@ -474,7 +475,7 @@ export class LogDirectory {
       if (error instanceof FolderTakenError) throw error;
       if (!isShortage(error)) throw this.#goOffline(error);
       if (!existed) this.#removeNow(directory);
-      throw new StorageError(error instanceof Error ? error.message : String(error), { cause: error });
+      throw new StorageError(errorMessage(error), { cause: error });
     }
   }
 
@@ -661,10 +662,7 @@ export class LogDirectory {
 
   #goOffline(cause: unknown): StorageError {
     if (this.#failure !== null) return this.#failure;
-    const error =
-      cause instanceof StorageError
-        ? cause
-        : new StorageError(cause instanceof Error ? cause.message : String(cause), { cause });
+    const error = cause instanceof StorageError ? cause : new StorageError(errorMessage(cause), { cause });
     this.#failure = error;
     this.#options.logger.error('the log directory goes offline', { directory: this.path, reason: error.message });
     this.#stopTimers();

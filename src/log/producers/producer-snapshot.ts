@@ -3,6 +3,8 @@
  * CRC-32C of everything behind it, array of entries (wire/schema/producer-snapshot.ts). Of the five batches of a producer
  * only the last is kept.
  */
+
+import { errorMessage } from '../../base/error-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import { decode, encode } from '../../wire/codec.ts';
@@ -74,7 +76,7 @@ export function decodeProducerSnapshot(bytes: Buffer, path: string): ProducerEnt
   try {
     decoded = decode(producerSnapshot, VERSION, bytes.subarray(2));
   } catch (error) {
-    throw new CorruptFileError(`${path}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new CorruptFileError(`${path}: ${errorMessage(error)}`);
   }
   return decoded.producerEntries.map((row) => {
     const entry = new ProducerEntry(row.producerId);

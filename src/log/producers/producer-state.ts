@@ -12,11 +12,12 @@
 
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../../base/flavor.ts';
 import { clampLong, type Long } from '../../base/long.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import { bumpsEpoch, readEndTransactionMarker } from '../../wire/records/control-batch.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import { readRecords } from '../../wire/records/records.ts';
-import type { AppendAsLeaderOptions, TopicPartition, TransactionGuard, VerifiedProducer } from '../log-types.ts';
+import type { AppendAsLeaderOptions, TransactionGuard, VerifiedProducer } from '../log-types.ts';
 import type { AbortedTransaction } from '../segment/transaction-index.ts';
 
 /** Clients keep at most five requests in flight to one broker. What comes again from further back: see `hasEarlier`. */

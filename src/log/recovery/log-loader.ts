@@ -14,6 +14,7 @@
 import type { FilePosition, Offset } from '../../base/flavor.ts';
 import type { Random } from '../../base/random.ts';
 import { atOnce } from '../../base/steps.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import { LeaderEpochCache } from '../leader-epoch-cache.ts';
@@ -36,7 +37,6 @@ import {
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
 } from '../log-files.ts';
-import type { TopicPartition } from '../log-types.ts';
 import {
   decodeProducerSnapshot,
   encodeProducerSnapshot,

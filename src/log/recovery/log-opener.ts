@@ -9,7 +9,9 @@
  *     the disk fails, or the directory is closed: nothing more is opened, threads are ended
  */
 import type { Clock, Timer } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
+import { sleep } from '../../base/sleep.ts';
 import { isDiskError, isFailedSync, isShortage, StorageError, UnsupportedFormatError } from '../storage-error.ts';
 import { type LoadedLog, type LogLoaderOptions, loadLogInSteps, type RecoveryProgress } from './log-loader.ts';
 import type { RecoveredLog, RecoveryThread, RecoveryThreads } from './log-recovery.ts';
@@ -141,7 +143,7 @@ export class LogsOpening {
     } catch (error) {
       this.#assertGoesOn();
       if (isAboutTheLog(error)) throw error;
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       logger.warn('a recovery thread failed; the log is recovered without it', { log: options.directory, reason });
       return null;
     }
@@ -160,7 +162,7 @@ export class LogsOpening {
     const nowMs = clock.monotonicMs();
     this.#report(progress, nowMs);
     if (nowMs - this.#turnMs < TURN_MS) return;
-    await new Promise<void>((resolve) => timer.schedule(0, resolve));
+    await sleep(timer, 0);
     // Another one may have the directory by now.
     this.#assertGoesOn();
     this.#turnMs = clock.monotonicMs();

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/error-text.ts';
 import { compressLz4, decompressLz4 } from './lz4.ts';
 import type { CompressionType } from './record-batch.ts';
 import { RecordError } from './record-error.ts';
@@ -61,6 +62,6 @@ function decompressGzip(bytes: Buffer, maxSize: number): Buffer {
     if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') {
       throw new RecordError('too-large', `The records take more than ${maxSize} bytes uncompressed`);
     }
-    throw new RecordError('broken-compression', `Broken gzip data: ${error instanceof Error ? error.message : error}`);
+    throw new RecordError('broken-compression', `Broken gzip data: ${errorMessage(error)}`);
   }
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/error-text.ts';
 import { loadPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
@@ -88,7 +89,7 @@ function decompressBlock(block: Buffer, maxSize: number): Buffer {
   try {
     return uncompressSync(block, { copyOutputData: true, asBuffer: true });
   } catch (error) {
-    throw broken(error instanceof Error ? error.message : String(error));
+    throw broken(errorMessage(error));
   }
 }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/error-text.ts';
 import { loadPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
@@ -55,7 +56,7 @@ function decompressFrame(zstd: Zstd, frame: Buffer, limit: number, cut: boolean,
   } catch (error) {
     if (error instanceof OutputTooSmall)
       throw cut ? tooLarge(maxSize) : broken('the content is longer than its frame says');
-    throw broken(error instanceof Error ? error.message : String(error));
+    throw broken(errorMessage(error));
   }
 }
 

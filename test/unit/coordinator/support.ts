@@ -1,12 +1,12 @@
 // A partition in memory and time that stands still until it is told to pass.
 import type { Clock, Timer, TimerHandle } from '../../../src/base/clock.ts';
 import type { Random } from '../../../src/base/random.ts';
+import type { TopicPartition } from '../../../src/base/topic-partition.ts';
 import type {
   PartitionAppendResult,
   PartitionListener,
   PartitionOffsets,
   PartitionWriter,
-  TopicPartition,
   TransactionGuard,
 } from '../../../src/coordinator/partition-writer.ts';
 import type { ErrorName } from '../../../src/wire/errors.ts';

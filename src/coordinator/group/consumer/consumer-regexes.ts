@@ -5,6 +5,8 @@
  * Resolved again: when a member brings a new expression, when topics were created, and after
  * `group.consumer.regex.refresh.interval.ms`; not more often than every ten seconds, since all topics are gone through.
  */
+
+import { errorMessage } from '../../../base/error-text.ts';
 import { PackageLoadError } from '../../../base/packages.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { Turn } from '../commands.ts';
@@ -121,7 +123,7 @@ export class ConsumerRegexes {
       this.#config.compileRegex(expression);
     } catch (error) {
       if (error instanceof PackageLoadError) throw error;
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       throw new KafkaError(
         'INVALID_REGULAR_EXPRESSION',
         `SubscribedTopicRegex \`${expression}\` is not a valid regular expression: ${reason}.`,

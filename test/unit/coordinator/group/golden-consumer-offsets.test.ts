@@ -1,10 +1,11 @@
 // `__consumer_offsets` as an official 4.3.1 broker left it, with groups of every kind and transactional commits.
 import { expect, test } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
+import type { TopicPartition } from '../../../../src/base/topic-partition.ts';
 import { GroupCoordinatorService } from '../../../../src/coordinator/group/group-coordinator-service.ts';
 import { groupRecordCodec } from '../../../../src/coordinator/group/group-records.ts';
 import { partitionForKey } from '../../../../src/coordinator/partition-for-key.ts';
-import type { PartitionWriter, TopicPartition } from '../../../../src/coordinator/partition-writer.ts';
+import type { PartitionWriter } from '../../../../src/coordinator/partition-writer.ts';
 import { attributes, isControl, lastOffset } from '../../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../../src/wire/records/records.ts';
 import { readExpectedDirectory, unpackDataDirectory } from '../../../support/data-directory.ts';
