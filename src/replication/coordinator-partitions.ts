@@ -4,10 +4,11 @@
  */
 import type { Clock } from '../base/clock.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
+import type { TopicPartition } from '../base/topic-partition.ts';
 import { type ErrorName, KafkaError } from '../wire/errors.ts';
 import type { Partition, PartitionListener } from './partition.ts';
 import type { PartitionLookup } from './partition-lookup.ts';
-import type { TopicPartition, TransactionGuard, TransactionOptions } from './replica-log.ts';
+import type { TransactionGuard, TransactionOptions } from './replica-log.ts';
 import { NEVER_VERIFIED } from './transactions.ts';
 
 export type CoordinatorAppendResult =
