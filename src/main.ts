@@ -1,6 +1,5 @@
 // The command line: reads the configuration, starts a node, stops it on a signal.
 import { isatty } from 'node:tty';
-import { WantedTopicError } from './apis/admin/topic-service.ts';
 import { errorMessage, errorStack } from './base/error-text.ts';
 import type { Logger } from './base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from './base/system.ts';
@@ -23,8 +22,8 @@ import { NodeFileSystem } from './io/node-file-system.ts';
 import { ClusterError } from './local/cluster-layout.ts';
 import { addressOf } from './net/host-lookup.ts';
 import { waitUntilServing } from './net/wait-until-serving.ts';
-import { StartError } from './node/node-options.ts';
 import { systemPlatform } from './node/platform.ts';
+import { StartError, WantedTopicError } from './node/public-errors.ts';
 import { Node } from './node.ts';
 import { FormatError } from './quorum/format.ts';
 

@@ -11,7 +11,6 @@
  */
 
 import { resolve } from 'node:path';
-import { createWantedTopics } from './apis/admin/topic-service.ts';
 import type { ClientQuotas } from './apis/pipeline/client-quotas.ts';
 import { RequestMonitor } from './apis/pipeline/request-monitor.ts';
 import { EventLog } from './base/event-log.ts';
@@ -27,6 +26,7 @@ import { formatListener, type Listener } from './config/listeners.ts';
 import type { NodeConfig } from './config/node-config.ts';
 import { presenceClientId } from './controller/broker-connections.ts';
 import { ControllerDuties } from './controller/periodic-tasks.ts';
+import type { RegistrationTime } from './controller/registration-error.ts';
 import type { FileSystem } from './io/file-system.ts';
 import { MemoryFileSystem } from './io/memory-file-system.ts';
 import { InlineCompaction } from './log/cleaner/inline-compaction.ts';
@@ -54,6 +54,7 @@ import { dutySettings, metadataLogSettings, quorumSettings } from './node/settin
 import { newClientQuotas } from './node/settings/quota-settings.ts';
 import { updateStoredSettings } from './node/settings/stored-settings.ts';
 import { type StartedPart, StartedParts } from './node/started-parts.ts';
+import { createWantedTopics } from './node/wanted-topics.ts';
 import { BrokerLifecycle } from './peers/broker-lifecycle.ts';
 import { BrokerPresence } from './peers/broker-presence.ts';
 import { BrokerWatch } from './peers/broker-watch.ts';
@@ -62,7 +63,7 @@ import { DirectoryReports } from './peers/directory-reports.ts';
 import { CLUSTER_FILE } from './quorum/directory-contents.ts';
 import { FirstStart } from './quorum/first-start.ts';
 import type { FormatOptions } from './quorum/format.ts';
-import { MetadataQuorum, type RegistrationTime } from './quorum/metadata-quorum.ts';
+import { MetadataQuorum } from './quorum/metadata-quorum.ts';
 import { identifyDirectories } from './quorum/node-directories.ts';
 import type { NodeClients } from './wire/node-client.ts';
 import { CompactionThread } from './workers/compaction-thread.ts';

@@ -1,11 +1,11 @@
 /** Creates the topics that are wanted at the start of a cluster, as any client would. */
 
-import { createWantedTopics } from '../apis/admin/topic-service.ts';
 import { silentLogger } from '../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
 import { openNodeSocket } from '../net/node-socket.ts';
 import { nodeClients } from '../node/node-clients.ts';
+import { createWantedTopics } from '../node/wanted-topics.ts';
 import type { NodeAddress } from '../peers/controller-channel.ts';
 import { KafkaError } from '../wire/errors.ts';
 import { createTopicsRequest, createTopicsResponse } from '../wire/schema/create-topics.ts';

@@ -14,7 +14,7 @@ import { sleep } from '../base/sleep.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { BrokerRegistration } from '../controller/broker-control.ts';
 import type { BrokerHeartbeatReply } from '../controller/commands.ts';
-import { notRegisteredError, RegistrationError, type RegistrationTime } from '../quorum/metadata-quorum.ts';
+import { notRegisteredError, RegistrationError, type RegistrationTime } from '../controller/registration-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { ControllerChannel } from './controller-channel.ts';
 

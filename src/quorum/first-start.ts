@@ -5,10 +5,10 @@
  * An entry is removed only if it is new and is one that a broker writes. Nothing at all is removed if a directory was
  * formatted before, if another process holds one, or if any partition has a record.
  */
-import { rmdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type FileLock, type FileSystem, isRefusal } from '../io/file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
+import { removeEmptyDirectory } from '../io/remove-empty-directory.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
 import { CLUSTER_METADATA_TOPIC, isSegmentFile, LOCK_FILE, LOG_SUFFIX, parseDirectoryName } from '../log/log-files.ts';
 import { CLUSTER_FILE, isBrokerEntry } from './directory-contents.ts';
@@ -69,13 +69,7 @@ export class FirstStart {
 
   /** All there is to undo for a start that never held the directories: their content may be another broker's. */
   removeEmptyDirectories(): void {
-    for (const path of [...this.#missing].sort((a, b) => b.length - a.length)) {
-      try {
-        rmdirSync(path);
-      } catch {
-        // It is not empty, or it was never created.
-      }
-    }
+    for (const path of [...this.#missing].sort((a, b) => b.length - a.length)) removeEmptyDirectory(path);
   }
 
   /** The brokers of a cluster serve one by one, so some may have acknowledged records before another one failed. */

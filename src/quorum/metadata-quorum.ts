@@ -22,6 +22,7 @@ import type { ControlFailure } from '../controller/control-record.ts';
 import { Controller } from '../controller/controller.ts';
 import type { KraftVersion } from '../controller/metadata-log.ts';
 import type { Policies } from '../controller/policies.ts';
+import { notRegisteredError, RegistrationError, type RegistrationTime } from '../controller/registration-error.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { isShortage } from '../log/storage-error.ts';
@@ -93,23 +94,6 @@ export interface MetadataQuorumOptions {
   readonly logger: Logger;
   /** The node must stop: the quorum's disk failed, or its log contradicts the rules. */
   readonly onFatal: (error: Error) => void;
-}
-
-/** The controller refused what this broker asked for. */
-export class RegistrationError extends Error {
-  override name = 'RegistrationError';
-}
-
-/** How long a starting broker may take to find the cluster and to be registered. */
-export interface RegistrationTime {
-  /** `initial.broker.registration.timeout.ms` */
-  readonly timeoutMs: number;
-  /** When that is over, on the monotonic clock. */
-  readonly untilMs: number;
-}
-
-export function notRegisteredError({ timeoutMs }: RegistrationTime, reason: string): RegistrationError {
-  return new RegistrationError(`The broker could not be registered within ${timeoutMs} ms: ${reason}`);
 }
 
 /** Who leads the quorum, and where its controller listens. */

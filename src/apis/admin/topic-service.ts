@@ -1,16 +1,10 @@
-/**
- * The topic APIs' way to the controller, and the topics that nobody created by hand: those that a client merely names, and
- * those that are wanted at start.
- */
+/** Connects the topic APIs to the controller, and creates topics automatically when a client names them. */
 
-import type { Clock, Timer } from '../../base/clock.ts';
+import type { Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { sleep } from '../../base/sleep.ts';
-import type { TopicSpec } from '../../config/topic-spec.ts';
 import { DIFFERS_IN_CASE } from '../../controller/case-collisions.ts';
 import type { Controller } from '../../controller/controller.ts';
-import { WantedTopicError } from '../../node/public-errors.ts';
-import { errorName, errors, KafkaError } from '../../wire/errors.ts';
+import { type ErrorName, errorName, errors, KafkaError } from '../../wire/errors.ts';
 import type { RequestContext } from '../handler.ts';
 import type { AutoTopicCreation } from '../metadata.ts';
 import type { ClientQuotas } from '../pipeline/client-quotas.ts';
@@ -80,12 +74,12 @@ export class AutoTopics implements AutoTopicCreation {
     } catch (error) {
       // The answer shows what is there; the client asks again.
       // A rejection has been reported as an event, with the setting involved.
-      const level = error instanceof WantedTopicError && !isTransient(error) ? 'debug' : 'warn';
+      const level = error instanceof TopicCreationError && !isRetriable(error) ? 'debug' : 'warn';
       logger[level]('topics could not be created automatically', {
         topics: topics.slice(0, LOGGED_TOPICS_MAX),
         error: String(error),
       });
-      if (error instanceof WantedTopicError && error.message.includes(DIFFERS_IN_CASE)) return new Set([error.topic]);
+      if (error instanceof TopicCreationError && error.message.includes(DIFFERS_IN_CASE)) return new Set([error.topic]);
     }
     return new Set();
   }
@@ -97,47 +91,33 @@ export class AutoTopics implements AutoTopicCreation {
     for (const topic of internal) await createInternal(topic, context);
     if (plain.length === 0) return;
     const mutationQuota = quotas.mutations(context, true);
-    await createTopics(changes, plain, { mutationQuota, client: context, timeoutMs: CREATION_TIMEOUT_MS });
+    await createMissingTopics(changes, plain, { mutationQuota, client: context, timeoutMs: CREATION_TIMEOUT_MS });
   }
 }
 
-export { WantedTopicError };
+/** The controller rejected the creation of a topic. */
+export class TopicCreationError extends Error {
+  override name = 'TopicCreationError';
+  readonly topic: string;
+  readonly error: ErrorName;
+  readonly reason: string;
 
-/** How long whoever starts is willing to wait for an active controller: brokers that start together may keep each other waiting. */
-const PATIENCE_MS = 30_000;
-const RETRY_MS = 200;
-
-/** Creates what is wanted at start unless it exists. Rejects with WantedTopicError. */
-export async function createWantedTopics(
-  changes: Pick<ClusterChanges, 'createTopics'>,
-  wanted: readonly TopicSpec[],
-  { clock, timer }: { readonly clock: Clock; readonly timer: Timer },
-): Promise<void> {
-  if (wanted.length === 0) return;
-  const topics = wanted.map(({ name, partitions, replicationFactor, configs }) => ({
-    ...newTopic(name),
-    numPartitions: partitions,
-    replicationFactor,
-    configs: [...configs].map(([key, value]) => ({ name: key, value })),
-  }));
-  const deadlineMs = clock.monotonicMs() + PATIENCE_MS;
-  for (;;) {
-    try {
-      return await createTopics(changes, topics);
-    } catch (error) {
-      if (!isTransient(error) || clock.monotonicMs() >= deadlineMs) throw error;
-      await sleep(timer, RETRY_MS);
-    }
+  constructor(topic: string, error: ErrorName, reason: string) {
+    super(`topic ${topic} cannot be created: ${reason}`);
+    this.topic = topic;
+    this.error = error;
+    this.reason = reason;
   }
 }
 
-/** Such as that the active controller is another one by now. */
-function isTransient(error: unknown): boolean {
-  const known = error instanceof WantedTopicError || error instanceof KafkaError;
+/** Whether a retry may succeed, for example after the active controller has changed. */
+export function isRetriable(error: unknown): boolean {
+  const known = error instanceof TopicCreationError || error instanceof KafkaError;
   return known && 'retriable' in errors[error.error];
 }
 
-async function createTopics(
+/** Creates the topics unless they exist. Rejects with TopicCreationError if the controller rejects one. */
+export async function createMissingTopics(
   changes: Pick<ClusterChanges, 'createTopics'>,
   topics: readonly CreatableTopic[],
   options: Omit<Parameters<ClusterChanges['createTopics']>[0], 'topics' | 'validateOnly'> = {},
@@ -147,7 +127,7 @@ async function createTopics(
     const error = errorName(errorCode);
     // Two clients may name the same new topic at the same time.
     if (error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS') {
-      throw new WantedTopicError(name, error, errorMessage ?? error);
+      throw new TopicCreationError(name, error, errorMessage ?? error);
     }
   }
 }

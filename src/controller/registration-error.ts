@@ -1,0 +1,18 @@
+/** The deadline for a starting node to register with the active controller, and the error if it cannot. */
+
+/** The controller rejected this node's registration, or no controller responded in time. */
+export class RegistrationError extends Error {
+  override name = 'RegistrationError';
+}
+
+/** How long a starting broker may take to find the cluster and register. */
+export interface RegistrationTime {
+  /** `initial.broker.registration.timeout.ms` */
+  readonly timeoutMs: number;
+  /** The deadline, on the monotonic clock. */
+  readonly untilMs: number;
+}
+
+export function notRegisteredError({ timeoutMs }: RegistrationTime, reason: string): RegistrationError {
+  return new RegistrationError(`The broker could not be registered within ${timeoutMs} ms: ${reason}`);
+}

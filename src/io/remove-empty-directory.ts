@@ -1,0 +1,10 @@
+import { rmdirSync } from 'node:fs';
+
+/** Removes a directory from the real disk if it is empty. It never throws. */
+export function removeEmptyDirectory(path: string): void {
+  try {
+    rmdirSync(path);
+  } catch {
+    // It is not empty, or it does not exist.
+  }
+}
