@@ -7,6 +7,7 @@
  * INVALID_TOPIC_EXCEPTION, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG,
  * POLICY_VIOLATION, THROTTLING_QUOTA_EXCEEDED (v6+; older clients only wait).
  */
+import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -15,7 +16,6 @@ import type { InputOf } from '../wire/schema.ts';
 import type { CreatableTopicResult, ShownTopics, TopicController } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
-import { CLUSTER_METADATA_TOPIC } from './shared/topic-names.ts';
 
 const firstVersionWithStrictQuota = 6;
 

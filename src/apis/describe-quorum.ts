@@ -4,8 +4,8 @@
  * v1 timestamps of the last fetch (KIP-836); v2 directory ids, endpoints, error messages (KIP-853).
  * Errors: INVALID_REQUEST, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION.
  */
+import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { ReplicaView } from '../raft/quorum-view.ts';
-import { QUORUM_TOPIC } from '../raft/raft-wire.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import {
   type DescribeQuorumRequest,
@@ -27,7 +27,7 @@ export function describeQuorumHandler(
       const [topic] = request.topics;
       const isQuorum =
         request.topics.length === 1 &&
-        topic?.topicName === QUORUM_TOPIC &&
+        topic?.topicName === CLUSTER_METADATA_TOPIC &&
         topic.partitions.length === 1 &&
         topic.partitions[0]?.partitionIndex === 0;
       if (!isQuorum) {
@@ -50,7 +50,7 @@ export function describeQuorumHandler(
         errorMessage: '',
         topics: [
           {
-            topicName: QUORUM_TOPIC,
+            topicName: CLUSTER_METADATA_TOPIC,
             partitions: [
               {
                 partitionIndex: 0,

@@ -5,11 +5,13 @@
  * the request within came to that: the broker then asks the next controller), INVALID_REQUEST (the request within cannot be read,
  * or is none that is sent on), UNSUPPORTED_VERSION, PRINCIPAL_DESERIALIZATION_FAILURE.
  */
+
 import { decode } from '../wire/codec.ts';
+import type { ConnectionContext } from '../wire/connection-context.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { defaultPrincipalData } from '../wire/schema/default-principal-data.ts';
 import { envelopeRequest, envelopeResponse } from '../wire/schema/envelope.ts';
-import type { ConnectionContext, Handler } from './handler.ts';
+import type { Handler } from './handler.ts';
 
 export interface EnvelopeServices {
   readonly isActiveController: () => boolean;

@@ -5,34 +5,13 @@
  * Invariants: the part of `handle` before its first `await` runs in the order in which the requests of a connection
  * arrived; a handler touches no socket and no file; a `KafkaError` it throws fails the request as a whole.
  */
+
 import type { RequestTimes } from '../metrics/request-metrics.ts';
+import type { ConnectionContext } from '../wire/connection-context.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../wire/schema.ts';
 import type { VersionRange } from '../wire/versions.ts';
 import type { RequestUsage } from './pipeline/request-usage.ts';
-
-export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
-
-/** What is known of the peer; one object per connection, made by `net`. */
-export interface ConnectionContext {
-  /** Kafka's form `local:port-remote:port-index`, for logs. */
-  readonly connectionId: string;
-  readonly listenerName: string;
-  readonly securityProtocol: SecurityProtocol;
-  /** `User:ANONYMOUS` until the client authenticates. */
-  readonly principal: string;
-  /** The peer's IP address without a slash; `clientHost` of group members is `/` + this. */
-  readonly clientAddress: string;
-  readonly clientPort: number;
-  /** The address and port of ours that the client dialled. */
-  readonly localHost: string;
-  readonly localPort: number;
-  /** Set by ApiVersions v3+ (KIP-511). */
-  clientSoftwareName: string;
-  clientSoftwareVersion: string;
-  /** Of the request that was dispatched last; null or absent unless somebody measures. Set by dispatch, read by `net`. */
-  requestTimes?: RequestTimes | null;
-}
 
 export interface RequestContext {
   readonly apiVersion: number;

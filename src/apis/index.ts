@@ -69,7 +69,7 @@ import { writeTxnMarkersHandler } from './write-txn-markers.ts';
 
 export { type ControllerApiServices, createControllerApiTable, createForwardedApiTable } from './controller-table.ts';
 export { configsView } from './describe-configs.ts';
-export { type Api, type ApiTable, createDispatch, type DispatchOptions, type Reply } from './pipeline/dispatch.ts';
+export { type Api, type ApiTable, createDispatch, type DispatchOptions } from './pipeline/dispatch.ts';
 
 /** What a factory in the list below asks for; `apis` of ApiVersions is the table itself. */
 type ServicesOf<Factory extends (services: never) => unknown> = Parameters<Factory>[0];

@@ -9,13 +9,14 @@
  */
 
 import { CHEAP_ITEMS_PER_STEP, distinctInSteps, inTurns, type Steps, type Turns } from '../base/steps.ts';
-import { isInternalTopic, topicNameProblem } from '../base/topic-name.ts';
+import { CLUSTER_METADATA_TOPIC, isInternalTopic, topicNameProblem } from '../base/topic-name.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import type { MetadataImage, TopicImage } from '../metadata/metadata-image.ts';
+import type { ConnectionContext } from '../wire/connection-context.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type MetadataRequest, metadataRequest, metadataResponse } from '../wire/schema/metadata.ts';
 import type { InputOf } from '../wire/schema.ts';
-import type { ConnectionContext, Handler, RequestContext } from './handler.ts';
+import type { Handler, RequestContext } from './handler.ts';
 import { ALL_CLUSTER_OPERATIONS, ALL_TOPIC_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
 import {
   aliveBrokers,
@@ -24,7 +25,7 @@ import {
   type MetadataView,
   viewPartition,
 } from './shared/metadata-view.ts';
-import { CLUSTER_METADATA_TOPIC, missingTopicError } from './shared/topic-names.ts';
+import { missingTopicError } from './shared/topic-names.ts';
 
 /** Creates topics that clients name without having created them (auto.create.topics.enable). */
 export interface AutoTopicCreation {

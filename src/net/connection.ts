@@ -20,43 +20,17 @@ import { type BufferPool, POOLED_SIZE_MIN } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
-import type { RequestTimes } from '../metrics/request-metrics.ts';
+import type { ConnectionContext, Reply, SocketTimes } from '../wire/connection-context.ts';
 import { produceRequest } from '../wire/schema/produce.ts';
 import { FrameDecoder, FrameError, LENGTH_BYTES } from './frame-decoder.ts';
 import type { ClientSocket } from './listening-socket.ts';
 import type { ServerMemory, SlowReader } from './server-memory.ts';
 
-/**
- * Chunks of one whole response frame; null: no response is due; `close`: why the connection must end; `throttled`: a
- * response, or none, after which the connection is not served for a while.
- */
-export type Reply =
-  | readonly Buffer[]
-  | null
-  | { readonly close: string }
-  | { readonly throttled: readonly Buffer[] | null; readonly throttleTimeMs: number };
-
 /** Must not throw. The part before its first wait is the part that happens in arrival order. */
-export type Dispatch = (frame: Buffer, peer: Peer) => Reply | Promise<Reply>;
+export type Dispatch = (frame: Buffer, peer: ConnectionContext) => Reply | Promise<Reply>;
 
 /** So many bytes of Produce have come. Calls `serve` now, or a moment later together with those of other connections. */
 export type Gather = (bytes: number, serve: () => void) => void;
-
-/** What handlers know of a connection (`ConnectionContext` of apis/handler.ts, which this folder may not import). */
-export interface Peer {
-  readonly connectionId: string;
-  readonly listenerName: string;
-  readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
-  readonly principal: string;
-  readonly clientAddress: string;
-  readonly clientPort: number;
-  readonly localHost: string;
-  readonly localPort: number;
-  clientSoftwareName: string;
-  clientSoftwareVersion: string;
-  /** Of the request that was dispatched last; null or absent unless somebody measures. */
-  requestTimes?: RequestTimes | null;
-}
 
 /** Read ahead of the request in hand, at most about this much and one chunk. */
 const READ_AHEAD_BYTES = 64 * 1024;
@@ -71,14 +45,14 @@ interface Pending {
   /** Of the memory for requests, until the handler has answered. */
   readonly reservedBytes: number;
   readonly isProduce: boolean;
-  readonly times: RequestTimes | null;
+  readonly times: SocketTimes | null;
   /** undefined until the handler has answered. */
   reply: Reply | undefined;
 }
 
 export interface ConnectionOptions {
   readonly socket: ClientSocket;
-  readonly peer: Peer;
+  readonly peer: ConnectionContext;
   readonly frameSizeMax: number;
   readonly dispatch: Dispatch;
   readonly gather?: Gather | undefined;
@@ -96,7 +70,7 @@ export interface ConnectionOptions {
 }
 
 export class Connection implements SlowReader {
-  readonly peer: Peer;
+  readonly peer: ConnectionContext;
   readonly #socket: ClientSocket;
   readonly #decoder: FrameDecoder;
   readonly #dispatch: Dispatch;
@@ -377,7 +351,7 @@ export class Connection implements SlowReader {
     this.#pump();
   }
 
-  #send(reply: Reply, times: RequestTimes | null): void {
+  #send(reply: Reply, times: SocketTimes | null): void {
     if (reply !== null && 'throttled' in reply) {
       this.#send(reply.throttled, times);
       this.#throttleFor(reply.throttleTimeMs);
@@ -403,13 +377,13 @@ export class Connection implements SlowReader {
   }
 
   /** An answer of one chunk, which is never lent memory: its length stands in front. */
-  #writeOnly(chunk: Buffer, times: RequestTimes | null): void {
+  #writeOnly(chunk: Buffer, times: SocketTimes | null): void {
     const taken = this.#socket.writeAtOnce?.(chunk) ?? 0;
     if (taken === chunk.length) times?.finished();
     else this.#write(taken === 0 ? chunk : chunk.subarray(taken), times);
   }
 
-  #write(chunk: Buffer, times: RequestTimes | null): void {
+  #write(chunk: Buffer, times: SocketTimes | null): void {
     const buffers = chunk.buffer.byteLength < POOLED_SIZE_MIN ? undefined : this.#buffers;
     if (times === null && buffers === undefined) {
       this.#socket.write(chunk);

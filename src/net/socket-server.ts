@@ -7,13 +7,15 @@
  * those try another broker while this one starts. Between `bind` and `open` connections are accepted but not read. One timer serves
  * all connections, and none exists while there is no connection.
  */
+
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { TurnBudget } from '../base/turn-budget.ts';
+import type { ConnectionContext } from '../wire/connection-context.ts';
 import { AcceptQueue, discard } from './accept-queue.ts';
-import { Connection, type Dispatch, type Gather, type Peer } from './connection.ts';
+import { Connection, type Dispatch, type Gather } from './connection.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from './listening-socket.ts';
 import type { ServerMemory } from './server-memory.ts';
@@ -21,7 +23,7 @@ import type { ServerMemory } from './server-memory.ts';
 export interface ListenerOptions {
   /** Kafka's listener name, upper case. */
   readonly name: string;
-  readonly securityProtocol: Peer['securityProtocol'];
+  readonly securityProtocol: ConnectionContext['securityProtocol'];
   /** Addresses to bind; `''` is every address (Kafka's empty host). The first one must be bindable. */
   readonly addresses: readonly string[];
   /** Bound instead if the first address is unknown or is not one of this machine. */
@@ -32,7 +34,7 @@ export interface ListenerOptions {
 
 export interface BoundListener {
   readonly name: string;
-  readonly securityProtocol: Peer['securityProtocol'];
+  readonly securityProtocol: ConnectionContext['securityProtocol'];
   /** The addresses that were bound, as configured. */
   readonly addresses: readonly string[];
   readonly port: number;
@@ -55,7 +57,7 @@ export interface SocketServerOptions {
   /** Where memory of answers goes that the system has taken from a socket. */
   readonly buffers?: BufferPool | undefined;
   /** A connection has ended. */
-  readonly onDisconnected?: (peer: Peer) => void;
+  readonly onDisconnected?: (peer: ConnectionContext) => void;
   readonly clock: Clock;
   readonly timer: Timer;
   readonly logger: Logger;
@@ -293,7 +295,7 @@ export class SocketServer {
     const localHost = plainAddress(socket.localAddress);
     const localPort = socket.localPort ?? 0;
     const clientPort = socket.remotePort ?? 0;
-    const peer: Peer = {
+    const peer: ConnectionContext = {
       connectionId: `${localHost}:${localPort}-${clientAddress}:${clientPort}-0-${this.#nextIndex++}`,
       listenerName: listener.name,
       securityProtocol: listener.securityProtocol,

@@ -1,4 +1,5 @@
-import type { Dispatch, Peer, Reply } from '../net/connection.ts';
+import type { Dispatch } from '../net/connection.ts';
+import type { ConnectionContext, Reply } from '../wire/connection-context.ts';
 
 /**
  * Stands in for the broker's dispatch while sockets are bound, because ports are known before the parts that answer exist.
@@ -6,16 +7,16 @@ import type { Dispatch, Peer, Reply } from '../net/connection.ts';
  */
 export class DispatchGate {
   #dispatch: Dispatch | null = null;
-  #onClosed: ((peer: Peer) => void) | undefined;
+  #onClosed: ((peer: ConnectionContext) => void) | undefined;
 
   /** `onClosed` is called for each connection that closes from now on. */
-  open(dispatch: Dispatch, onClosed?: (peer: Peer) => void): void {
+  open(dispatch: Dispatch, onClosed?: (peer: ConnectionContext) => void): void {
     this.#dispatch = dispatch;
     this.#onClosed = onClosed;
   }
 
-  readonly closed = (peer: Peer): void => this.#onClosed?.(peer);
+  readonly closed = (peer: ConnectionContext): void => this.#onClosed?.(peer);
 
-  readonly dispatch = (frame: Buffer, peer: Peer): Reply | Promise<Reply> =>
+  readonly dispatch = (frame: Buffer, peer: ConnectionContext): Reply | Promise<Reply> =>
     this.#dispatch === null ? { close: 'the broker is starting' } : this.#dispatch(frame, peer);
 }

@@ -5,6 +5,7 @@
  * Versions below the newest lack directory ids and endpoints, never what the rules need of a cluster without them; Vote before
  * version 2 cannot ask for a pre-vote, and encoding it fails.
  */
+import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { errorCode, errorName } from '../wire/errors.ts';
 import type { Answer, NodeClient, SendOptions } from '../wire/node-client.ts';
@@ -43,7 +44,6 @@ import type {
 import { type Address, QuorumRefusal, type RaftAnswer } from './raft-transport.ts';
 import type { VoterEndpoint } from './voter-set.ts';
 
-export const QUORUM_TOPIC = '__cluster_metadata';
 export const QUORUM_TOPIC_ID: Uuid = ONE_UUID;
 const QUORUM_PARTITION = 0;
 
@@ -100,7 +100,7 @@ function fetchOptions(request: FetchRequest, sender: RaftSender): SendOptions<ty
       maxBytes: sender.fetchMaxBytes,
       topics: [
         {
-          topic: QUORUM_TOPIC,
+          topic: CLUSTER_METADATA_TOPIC,
           topicId: QUORUM_TOPIC_ID,
           partitions: [
             {
@@ -125,7 +125,7 @@ function voteBody(request: VoteRequest, { clusterId }: RaftSender): InputOf<type
     voterId: request.voter?.replicaId ?? -1,
     topics: [
       {
-        topicName: QUORUM_TOPIC,
+        topicName: CLUSTER_METADATA_TOPIC,
         partitions: [
           {
             partitionIndex: QUORUM_PARTITION,
@@ -152,7 +152,7 @@ function beginQuorumEpochBody(
     voterId: request.voter?.replicaId ?? -1,
     topics: [
       {
-        topicName: QUORUM_TOPIC,
+        topicName: CLUSTER_METADATA_TOPIC,
         partitions: [
           {
             partitionIndex: QUORUM_PARTITION,
@@ -175,7 +175,7 @@ function endQuorumEpochBody(
     clusterId,
     topics: [
       {
-        topicName: QUORUM_TOPIC,
+        topicName: CLUSTER_METADATA_TOPIC,
         partitions: [
           {
             partitionIndex: QUORUM_PARTITION,
@@ -204,7 +204,7 @@ function fetchSnapshotBody(
     maxBytes: fetchSnapshotMaxBytes,
     topics: [
       {
-        name: QUORUM_TOPIC,
+        name: CLUSTER_METADATA_TOPIC,
         partitions: [
           {
             partition: QUORUM_PARTITION,
@@ -354,7 +354,7 @@ export function fetchFrom(body: FetchBody, apiVersion: number): FetchRequest | n
 export function fetchSnapshotFrom(body: FetchSnapshotBody): FetchSnapshotRequest | null {
   const [topic] = body.topics;
   const [partition] = topic?.partitions ?? [];
-  if (topic?.name !== QUORUM_TOPIC || partition?.partition !== QUORUM_PARTITION || body.topics.length !== 1)
+  if (topic?.name !== CLUSTER_METADATA_TOPIC || partition?.partition !== QUORUM_PARTITION || body.topics.length !== 1)
     return null;
   return {
     kind: 'fetchSnapshot',
@@ -367,7 +367,10 @@ export function fetchSnapshotFrom(body: FetchSnapshotBody): FetchSnapshotRequest
 
 export function voteBodyOf(response: VoteResponse, address: Address | null): InputOf<typeof voteResponse> {
   const partition = { ...partitionOf(response), voteGranted: response.granted };
-  return { topics: [{ topicName: QUORUM_TOPIC, partitions: [partition] }], ...endpointsOf(response, address) };
+  return {
+    topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }],
+    ...endpointsOf(response, address),
+  };
 }
 
 /** Of BeginQuorumEpoch and EndQuorumEpoch. */
@@ -376,7 +379,7 @@ export function epochBodyOf(
   address: Address | null,
 ): InputOf<typeof beginQuorumEpochResponse> {
   return {
-    topics: [{ topicName: QUORUM_TOPIC, partitions: [partitionOf(response)] }],
+    topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partitionOf(response)] }],
     ...endpointsOf(response, address),
   };
 }
@@ -386,7 +389,7 @@ export function fetchBodyOf(response: FetchResponse, address: Address | null): I
   return {
     responses: [
       {
-        topic: QUORUM_TOPIC,
+        topic: CLUSTER_METADATA_TOPIC,
         topicId: QUORUM_TOPIC_ID,
         partitions: [
           {
@@ -417,7 +420,7 @@ export function fetchSnapshotBodyOf(
   return {
     topics: [
       {
-        name: QUORUM_TOPIC,
+        name: CLUSTER_METADATA_TOPIC,
         partitions: [
           {
             index: QUORUM_PARTITION,
@@ -440,7 +443,7 @@ function onlyOf<P extends { readonly partitionIndex: number }>(
 ): P | null {
   const [topic] = topics;
   const [partition] = topic?.partitions ?? [];
-  if (topics.length !== 1 || topic?.topicName !== QUORUM_TOPIC || topic.partitions.length !== 1) return null;
+  if (topics.length !== 1 || topic?.topicName !== CLUSTER_METADATA_TOPIC || topic.partitions.length !== 1) return null;
   return partition?.partitionIndex === QUORUM_PARTITION ? partition : null;
 }
 

@@ -17,6 +17,7 @@ import { errorMessage, errorStack } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { inTurns, type Steps, type Turns } from '../../base/steps.ts';
 import { decodeFrom, decodeInSteps, encodeInSteps, encodeInto } from '../../wire/codec.ts';
+import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
 import { type ErrorName, KafkaError } from '../../wire/errors.ts';
 import { Reader } from '../../wire/reader.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
@@ -26,7 +27,7 @@ import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import { parseVersions, type VersionRange } from '../../wire/versions.ts';
 import { Writer } from '../../wire/writer.ts';
 import { unsupportedApiVersionsResponse } from '../api-versions.ts';
-import type { ConnectionContext, Handler, RequestContext } from '../handler.ts';
+import type { Handler, RequestContext } from '../handler.ts';
 import type { TimeQuota } from './client-quotas.ts';
 import { isLargeRequest, isLargeResponse, mayBeTimeSliced } from './large-messages.ts';
 import { loggableMessage } from './loggable-message.ts';
@@ -34,16 +35,6 @@ import type { RequestMonitor } from './request-monitor.ts';
 import { RequestUsage } from './request-usage.ts';
 import { errorCodesOf } from './response-errors.ts';
 import type { ResponseObserver } from './response-observer.ts';
-
-/**
- * Chunks of one whole response frame; null: no response is due; `close`: why the connection must end, `error` where a handler
- * failed with one; `throttled`: a response, or none, after which the connection is not served for a while.
- */
-export type Reply =
-  | readonly Buffer[]
-  | null
-  | { readonly close: string; readonly error?: ErrorName }
-  | { readonly throttled: readonly Buffer[] | null; readonly throttleTimeMs: number };
 
 /** A handler whose message types only `serve` knows, so that handlers of all APIs fit one table. */
 export interface Api {

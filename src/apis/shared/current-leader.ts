@@ -3,8 +3,8 @@
  * the client needs no Metadata request.
  */
 import type { InputOf } from '../../wire/codec.ts';
+import type { ConnectionContext } from '../../wire/connection-context.ts';
 import type { produceResponse } from '../../wire/schema/produce.ts';
-import type { ConnectionContext } from '../handler.ts';
 import { endpointFor, type MetadataView } from './metadata-view.ts';
 
 export type NodeEndpoint = NonNullable<InputOf<typeof produceResponse>['nodeEndpoints']>[number];

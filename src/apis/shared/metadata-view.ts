@@ -3,7 +3,7 @@
  */
 import { isOnlineDirectory, UNASSIGNED_DIRECTORY } from '../../metadata/directory-id.ts';
 import type { BrokerImage, MetadataImage, PartitionImage } from '../../metadata/metadata-image.ts';
-import type { ConnectionContext } from '../handler.ts';
+import type { ConnectionContext } from '../../wire/connection-context.ts';
 
 export interface MetadataView {
   /** Immutable; take it once per request. */

@@ -9,9 +9,9 @@
  * Nothing else may be rejected: see `rewindsWholeRequest`.
  */
 import type { AppendEntry } from '../../replication/append-records.ts';
+import type { ConnectionContext } from '../../wire/connection-context.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import * as batch from '../../wire/records/record-batch.ts';
-import type { ConnectionContext } from '../handler.ts';
 import { isIdempotentBatch } from './whole-request-rewind.ts';
 
 /** The errors after which a producer retries a batch that was not appended. */

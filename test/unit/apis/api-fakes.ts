@@ -1,10 +1,11 @@
-import type { ConnectionContext, Handler, RequestContext } from '../../../src/apis/handler.ts';
+import type { Handler, RequestContext } from '../../../src/apis/handler.ts';
 import { ClientQuotas } from '../../../src/apis/pipeline/client-quotas.ts';
 import { type Api, apiOf } from '../../../src/apis/pipeline/dispatch.ts';
 import { RequestUsage } from '../../../src/apis/pipeline/request-usage.ts';
 import type { MetadataView } from '../../../src/apis/shared/metadata-view.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import type { BrokerImage, MetadataImage, PartitionImage, TopicImage } from '../../../src/metadata/metadata-image.ts';
+import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 import type { MessageSchema } from '../../../src/wire/schema.ts';
 import { parseVersions } from '../../../src/wire/versions.ts';
 import { allSchemas } from '../../support/schemas.ts';

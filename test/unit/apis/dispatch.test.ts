@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Handler } from '../../../src/apis/handler.ts';
-import { type Api, apiOf, createDispatch, type Reply } from '../../../src/apis/pipeline/dispatch.ts';
+import { type Api, apiOf, createDispatch } from '../../../src/apis/pipeline/dispatch.ts';
 import { AssertionError } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import type { Logger } from '../../../src/base/logger.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
+import type { Reply } from '../../../src/wire/connection-context.ts';
 import { errorCode, KafkaError } from '../../../src/wire/errors.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../../src/wire/schema/api-versions.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../../src/wire/schema/heartbeat.ts';

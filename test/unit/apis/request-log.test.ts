@@ -1,7 +1,6 @@
 // The request log, through dispatch: one line for each request that is done, only while it is wanted.
 import { describe, expect, test } from 'vitest';
 import { apiVersionsHandler } from '../../../src/apis/api-versions.ts';
-import type { ConnectionContext } from '../../../src/apis/handler.ts';
 import { noTimeQuota } from '../../../src/apis/pipeline/client-quotas.ts';
 import { apiOf, createDispatch } from '../../../src/apis/pipeline/dispatch.ts';
 import { loggableMessage } from '../../../src/apis/pipeline/loggable-message.ts';
@@ -9,6 +8,7 @@ import { RequestMonitor } from '../../../src/apis/pipeline/request-monitor.ts';
 import { type Logger, silentLogger } from '../../../src/base/logger.ts';
 import { RequestMetricsTable } from '../../../src/metrics/request-metrics.ts';
 import { encodeInto } from '../../../src/wire/codec.ts';
+import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 import { apiVersionsRequest } from '../../../src/wire/schema/api-versions.ts';
 import { requestHeader } from '../../../src/wire/schema/request-header.ts';
 import { Writer } from '../../../src/wire/writer.ts';

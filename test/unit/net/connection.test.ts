@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { BufferPool } from '../../../src/base/buffer-pool.ts';
-import type { Dispatch, Reply } from '../../../src/net/connection.ts';
+import type { Dispatch } from '../../../src/net/connection.ts';
+import type { Reply } from '../../../src/wire/connection-context.ts';
 import { CollectingLogger, framed, ManualTime, RawClient, request, startServer, stopServers, textOf } from './fakes.ts';
 
 const PRODUCE = 0;

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import type { Peer } from '../../../src/net/connection.ts';
 import { RequestGathering } from '../../../src/net/request-gathering.ts';
+import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 
 const TURNS = 6000;
 
@@ -26,7 +26,7 @@ function runUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = () => tr
     nextTurn: (action) => atEnd.push(action),
   });
   const dispatch = gathering.before(() => null);
-  const peers = Array.from({ length: 200 }, (_, i) => ({ connectionId: String(i) }) as Peer);
+  const peers = Array.from({ length: 200 }, (_, i) => ({ connectionId: String(i) }) as ConnectionContext);
   const request = Buffer.alloc(requestBytes);
   const served: { came: number; turn: number }[] = [];
   for (; turn < TURNS || atEnd.length > 0; turn++) {

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Dispatch, Reply } from '../../../src/net/connection.ts';
+import type { Dispatch } from '../../../src/net/connection.ts';
 import { ServerMemory, SLOW_READER_MS, type SlowReader } from '../../../src/net/server-memory.ts';
+import type { Reply } from '../../../src/wire/connection-context.ts';
 import { SteppedTurns, turnsOf } from '../../support/turns.ts';
 import { framed, ManualTime, memoryOf, RawClient, request, startServer, stopServers, textOf } from './fakes.ts';
 

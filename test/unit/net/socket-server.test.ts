@@ -1,10 +1,11 @@
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemRandom, systemTimer } from '../../../src/base/system.ts';
-import type { Dispatch, Peer } from '../../../src/net/connection.ts';
+import type { Dispatch } from '../../../src/net/connection.ts';
 import { unlimitedConnections } from '../../../src/net/connection-limits.ts';
 import { FreePorts } from '../../../src/net/free-ports.ts';
 import { SocketServer, type SocketServerOptions } from '../../../src/net/socket-server.ts';
+import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 import { turnsOf } from '../../support/turns.ts';
 import {
   CollectingLogger,
@@ -53,7 +54,7 @@ async function ipv6Works(): Promise<boolean> {
 
 describe('listeners', () => {
   it('take both loopback addresses on one free port', async () => {
-    const peers: Peer[] = [];
+    const peers: ConnectionContext[] = [];
     const { port } = await startServer(
       (frame, peer) => {
         peers.push(peer);
