@@ -122,6 +122,18 @@ function target(from: SourceFile, specifier: string): string | null {
   return specifier.startsWith('.') ? relative(source, resolve(source, dirname(from.path), specifier)) : null;
 }
 
+function handlerNames(text: string): string[] {
+  return [...text.matchAll(/^export (?:function|const) (\w+Handler)\b/gm)].map(([, name]) => name!);
+}
+
+const apiTables = sources.filter(({ path }) => path === 'apis/index.ts' || path === 'apis/controller-table.ts');
+
+/** Every file directly in apis/ except the interface and the tables, and any file below it that exports a handler. */
+const handlerFiles = sources.filter((file) => {
+  if (folderOf(file.path) !== 'apis' || file.path === 'apis/handler.ts' || apiTables.includes(file)) return false;
+  return dirname(file.path) === 'apis' || handlerNames(file.text).length > 0;
+});
+
 describe('tidy:', () => {
   it('each folder imports only what stands in its row of the table', () => {
     const wrong: string[] = [];
@@ -209,24 +221,23 @@ describe('tidy:', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('each API handler begins with its card: name, key, versions, errors', () => {
+  it("each API handler's header comment gives its key, versions and errors", () => {
     const wrong: string[] = [];
-    for (const { path, text } of sources) {
-      if (!path.startsWith('apis/') || !/export function \w+Handler\(/.test(text)) continue;
-      const card = /^\/\*\*([\s\S]*?)\*\//.exec(text)?.[1] ?? '';
-      if (!/\bkey \d+/.test(card) || !/\bversions? \d+/.test(card) || !/\berrors?\b/i.test(card)) wrong.push(path);
+    for (const { path, text } of handlerFiles) {
+      const header = /^\/\*\*([\s\S]*?)\*\//.exec(text)?.[1] ?? '';
+      if (![/\bkey \d+/, /\bversions? \d+/, /\berrors?\b/i].every((part) => part.test(header))) wrong.push(path);
     }
     expect(wrong).toEqual([]);
   });
 
-  it('each API handler is in a table', () => {
-    const tables = sources.filter(({ path }) => path === 'apis/index.ts' || path === 'apis/controller-table.ts');
-    const table = tables.map(({ text }) => text).join('\n');
+  it('each file directly in apis/ exports a handler, and each handler is in a table', () => {
+    const table = apiTables.map(({ text }) => text).join('\n');
     const missing: string[] = [];
-    for (const { path, text } of sources) {
-      if (!path.startsWith('apis/')) continue;
-      for (const [, name] of text.matchAll(/export function (\w+Handler)\(/g)) {
-        if (!new RegExp(`\\b(apiOf|newApi)\\(${name}\\(`).test(table)) missing.push(`${path}: ${name}`);
+    for (const { path, text } of handlerFiles) {
+      const names = handlerNames(text);
+      if (names.length === 0) missing.push(`${path}: no handler is exported`);
+      for (const name of names) {
+        if (!new RegExp(`\\b(apiOf|newApi)\\(${name}\\b`).test(table)) missing.push(`${path}: ${name}`);
       }
     }
     expect(missing).toEqual([]);
