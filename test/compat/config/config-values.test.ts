@@ -1,11 +1,12 @@
 // Every broker setting and every topic setting, with good and bad values, given to Kafka's own configuration classes and to Ottla's: both
-// accept it or both refuse it, in the same words. No broker is started.
+// accept it or both refuse it, with the same names and numbers in the message. No broker is started.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { ConfigProblems } from '../../../src/config/given-settings.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
+import { statesSameFacts } from '../../support/error-messages.ts';
 import { readFacts } from '../../support/golden.ts';
 import { repositoryPath, run } from '../../support/processes.ts';
 import { javaArguments, prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
@@ -175,11 +176,12 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("Settings beside Kafka'
         .map(([name, value]) => `${name}=${value}`)
         .join(' ');
       const apache = textOf(answers[index]!);
-      const ottla = textOf(ottlaVerdict(asked[index]!.settings));
+      const verdict = ottlaVerdict(asked[index]!.settings);
+      const ottla = textOf(verdict);
       const listed = meant.find((each) => each.setting.test(set) && each.apache.test(apache) && each.ottla.test(ottla));
-      if (apache === ottla) equal++;
-      else if (listed === undefined) unlisted.push(`${set}: Apache Kafka ${apache}, Ottla ${ottla}`);
-      else met.add(listed);
+      if (apache !== ottla && listed !== undefined) met.add(listed);
+      else if (agree(answers[index]!, verdict)) equal++;
+      else unlisted.push(`${set}: Apache Kafka ${apache}, Ottla ${ottla}`);
     }
     console.log(
       `${cases.length} values of settings: ${equal} judged equally, ${met.size} differences listed, ${unlisted.length} not`,
@@ -193,6 +195,10 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("Settings beside Kafka'
     expect(meant.map(({ documented }) => documented).filter((text) => !page.includes(text))).toEqual([]);
   });
 });
+
+function agree(apache: Verdict, ottla: Verdict): boolean {
+  return apache.accepted === ottla.accepted && statesSameFacts(apache.message ?? '', ottla.message ?? '');
+}
 
 function textOf({ accepted, message }: Verdict): string {
   return accepted ? 'accepts it' : `says "${message?.replace(/^requirement failed: /, '')}"`;

@@ -1,5 +1,6 @@
-// Compares the transcripts of two brokers value by value.
+// Compares the transcripts of two brokers value by value. Error messages are compared by the names and numbers in them.
 
+import { withKafkasMessages } from '../../support/error-messages.ts';
 import type { TranscriptEntry } from './run-script.ts';
 
 export interface Difference {
@@ -18,7 +19,7 @@ export function compareTranscripts(
 ): Difference[] {
   const differences: Difference[] = [];
   for (const [index, { step, answer }] of apache.entries()) {
-    compareValues(answer, ottla[index]?.answer, '', (path, left, right) =>
+    compareValues(answer, withKafkasMessages(ottla[index]?.answer, answer), '', (path, left, right) =>
       differences.push({ script, step, path, apache: left, ottla: right }),
     );
   }

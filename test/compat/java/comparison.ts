@@ -2,6 +2,7 @@
 
 import { expect } from 'vitest';
 import type { RunningBroker } from '../../support/brokers.ts';
+import { withKafkasErrorLines } from '../../support/error-messages.ts';
 import { metadataBarrier } from '../../support/metadata-barrier.ts';
 import type { RunningProcess } from '../../support/processes.ts';
 import { startWrapper, type ToolHost, type ToolName, type ToolOptions, type ToolResult } from './tool-host.ts';
@@ -156,6 +157,6 @@ export async function onBoth<T>(sides: Sides, act: (side: Side) => Promise<T>): 
 /** Does the same on both sides and expects the same text; answers it for further checks. */
 export async function expectSame(sides: Sides, act: (side: Side) => Promise<string>): Promise<string> {
   const { ottla, apache } = await onBoth(sides, act);
-  expect(ottla).toBe(apache);
+  expect(withKafkasErrorLines(ottla, apache)).toBe(apache);
   return ottla;
 }

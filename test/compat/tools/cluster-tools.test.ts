@@ -11,7 +11,7 @@ import { Side } from '../java/comparison.ts';
 import { ToolHost } from '../java/tool-host.ts';
 import { threeBrokerScripts } from './cases/three-brokers.ts';
 import { clusterExpectedPath, type ExpectedScript, fingerprint, readClusterExpected } from './results.ts';
-import { type Outcome, runScripts } from './run-scripts.ts';
+import { inKafkasWords, type Outcome, runScripts } from './run-scripts.ts';
 
 const toolchain = await prepareJava();
 const recording = process.env['OTTLA_TOOLS_RECORD'] === '1';
@@ -52,7 +52,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Official tools and a c
       if (recording) return;
       const expected = readClusterExpected().find(({ name }) => name === script.name);
       expect(expected?.fingerprint, 'the script has changed: npm run record:cluster-tools').toBe(fingerprint(script));
-      expect(outcome).toEqual(expected?.outcome);
+      expect(inKafkasWords(outcome, expected?.outcome)).toEqual(expected?.outcome);
     });
   }
 

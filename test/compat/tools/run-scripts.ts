@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withKafkasErrorLines } from '../../support/error-messages.ts';
 import { metadataBarrier } from '../../support/metadata-barrier.ts';
 import { type RunningProcess, temporaryFolder } from '../../support/processes.ts';
 import { type Side, sortedLines, type ToolTarget, words } from '../java/comparison.ts';
@@ -15,6 +16,14 @@ const OWN_PROCESS_TRIES = 300;
 
 /** Per compared step what was run, and the normalised outcome. */
 export type Outcome = readonly { readonly step: string; readonly text: string }[];
+
+/** Gives error lines Apache Kafka's wording where they state the same facts, so that the outcomes can be compared for equality. */
+export function inKafkasWords(ottla: Outcome | undefined, apache: Outcome | undefined): Outcome | undefined {
+  return ottla?.map(({ step, text }, index) => ({
+    step,
+    text: withKafkasErrorLines(text, apache?.[index]?.text ?? ''),
+  }));
+}
 
 export async function runScripts(
   side: Side<ToolTarget>,

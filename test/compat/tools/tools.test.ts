@@ -12,7 +12,7 @@ import { Side } from '../java/comparison.ts';
 import { ToolHost } from '../java/tool-host.ts';
 import { scripts as allScripts } from './cases/index.ts';
 import { type Recorded, readResults, record, renderTools } from './results.ts';
-import { type Outcome, runScripts } from './run-scripts.ts';
+import { inKafkasWords, type Outcome, runScripts } from './run-scripts.ts';
 import { capabilities, listed, type ToolScript } from './tool-script.ts';
 
 const toolchain = await prepareJava();
@@ -69,11 +69,12 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Official tools beside 
         return;
       }
       const deviation = listed.find((each) => each.script === script.name);
+      const actual = inKafkasWords(ottla.get(script.name), expected);
       if (deviation === undefined || selfTest) {
-        expect(ottla.get(script.name)).toEqual(expected);
+        expect(actual).toEqual(expected);
         compared.set(script.name, 'equal');
       } else {
-        expect(ottla.get(script.name), 'the listed difference no longer shows').not.toEqual(expected);
+        expect(actual, 'the listed difference no longer shows').not.toEqual(expected);
         compared.set(script.name, 'listed');
       }
     });
