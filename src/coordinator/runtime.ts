@@ -210,7 +210,7 @@ export class CoordinatorRuntime<
     const startedMs = clock.monotonicMs();
 
     const offsets = writer.offsets(topicPartition);
-    if (offsets === null) throw new Error(`${topic}-${partition} is not led by this broker`);
+    if (offsets === null) throw new Error(`this broker does not lead ${topic}-${partition}`);
     let nextOffset = offsets.logStartOffset;
     // Reads see committed state alone, so what lies above the high watermark is replayed between snapshots.
     const writtenEnds: Offset[] = [];
@@ -222,7 +222,7 @@ export class CoordinatorRuntime<
     passed(nextOffset, offsets.highWatermark);
     for (;;) {
       const now = writer.offsets(topicPartition);
-      if (now === null) throw new Error(`${topic}-${partition} is not led by this broker any more`);
+      if (now === null) throw new Error(`this broker lost leadership of ${topic}-${partition} while loading it`);
       if (nextOffset >= now.logEndOffset) break;
       const { records } = await writer.read(topicPartition, nextOffset, this.#options.loadBufferSize);
       if (isClosed(slot)) return;
@@ -260,7 +260,10 @@ export class CoordinatorRuntime<
       defer: this.#options.defer ?? microtask,
       reply: this.#options.reply,
       outOfSync: () => {
-        logger.warn('coordinator partition was written by somebody else and is loaded again', { topic, partition });
+        logger.warn('reloading coordinator partition: it has records that the coordinator did not write', {
+          topic,
+          partition,
+        });
         this.unload(partition, slot.leaderEpoch);
         void this.load(partition, slot.leaderEpoch);
       },

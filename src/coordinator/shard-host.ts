@@ -472,7 +472,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     this.#batchWaiting = [];
     assert(
       result.lastOffset === this.#lastWritten + records.length - 1,
-      'the log counted other records than were written',
+      'the log assigns one offset to each appended record',
     );
     this.#written(result.lastOffset + 1, waiting);
     return null;

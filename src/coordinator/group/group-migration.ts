@@ -43,21 +43,25 @@ export class GroupMigration implements Migration {
     const group = this.#classic.get(groupId);
     if (group === undefined || group.members.size === 0) return [];
     const refuse = (why: string) =>
-      new KafkaError('GROUP_ID_NOT_FOUND', `Cannot upgrade classic group ${groupId} to consumer group because ${why}.`);
+      new KafkaError(
+        'GROUP_ID_NOT_FOUND',
+        `Group ${groupId} uses the classic protocol and cannot be migrated while it has members: ${why}.`,
+      );
     const { migrationPolicy, groupSizeMax } = this.#config.consumer;
     if (migrationPolicy !== 'upgrade' && migrationPolicy !== 'bidirectional') {
-      throw refuse('online upgrade is disabled');
+      throw refuse('group.consumer.migration.policy forbids it. Change the policy, or stop the members first');
     }
-    if (!group.usesConsumerProtocol) throw refuse('the group does not use the consumer embedded protocol');
-    if (group.members.size > groupSizeMax) throw refuse('the group size exceeds the consumer group maximum size');
+    if (!group.usesConsumerProtocol) throw refuse('its members are not consumers. Use another group id');
+    if (group.members.size > groupSizeMax) throw refuse('it is larger than group.consumer.max.size. Raise that limit');
     try {
       // What it tells its members would be lost, and they could not go on.
       if ([...group.members.values()].some(({ assignment }) => hasUserData(assignment))) {
-        throw refuse('an unsupported custom assignor is in use');
+        throw refuse('its assignor sends user data, which would be lost. Switch to a built-in assignor first');
       }
       return this.#upgradeRecords(group);
     } catch (error) {
-      if (error instanceof WireError) throw refuse('the embedded consumer protocol is malformed');
+      if (error instanceof WireError)
+        throw refuse("a member's subscription or assignment cannot be decoded. Stop the members first");
       throw error;
     }
   }

@@ -32,6 +32,7 @@ import type {
   OffsetFetchInput,
   OffsetFetchResult,
 } from './group-coordinator.ts';
+import { unknownGroupMessage, wrongGroupTypeMessage } from './group-errors.ts';
 import { GroupMigration } from './group-migration.ts';
 import { type GroupRecord, newGroupMetadataTombstone, type OtherGroupRecord } from './group-records.ts';
 import { GroupStore } from './group-store.ts';
@@ -275,7 +276,8 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     if (persisted?.kind !== 'classic') {
       return {
         error: 'GROUP_ID_NOT_FOUND',
-        errorMessage: `Group ${groupId} ${persisted === undefined ? 'not found.' : 'is not a classic group.'}`,
+        errorMessage:
+          persisted === undefined ? unknownGroupMessage(groupId) : wrongGroupTypeMessage(groupId, 'classic'),
         groupId,
         groupState: 'Dead',
         protocolType: '',
@@ -309,7 +311,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       ? describeConsumerGroup(group, committedOffset, this.#config.consumer)
       : noConsumerGroup(
           groupId,
-          group === undefined ? `Group ${groupId} not found.` : `Group ${groupId} is not a consumer group.`,
+          group === undefined ? unknownGroupMessage(groupId) : wrongGroupTypeMessage(groupId, 'consumer'),
         );
   }
 

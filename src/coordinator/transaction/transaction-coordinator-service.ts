@@ -283,7 +283,11 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
         const result = await this.#options.markers.write(partition, end);
         // A newer epoch has written there since, which only another coordinator can have allowed; nothing is left to end.
         if (result === 'fenced') {
-          this.#options.logger.warn('a transaction marker was refused', { transactionalId, ...partition, ...end });
+          this.#options.logger.warn('transaction marker rejected: fenced by a newer epoch', {
+            transactionalId,
+            ...partition,
+            ...end,
+          });
         }
         if (result !== 'retry') return;
         await this.#pause();

@@ -285,7 +285,7 @@ describe('describing, listing and deleting', () => {
     expect(response.groups).toMatchObject([
       {
         errorCode: errorCode('GROUP_ID_NOT_FOUND'),
-        errorMessage: 'Group x not found.',
+        errorMessage: 'No group with the id x exists.',
         groupState: 'Dead',
         authorizedOperations: -2147483648,
       },

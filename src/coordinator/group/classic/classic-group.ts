@@ -233,12 +233,12 @@ export class ClassicGroup {
     const votes = new Map<string, number>();
     for (const member of this.members.values()) {
       const vote = member.protocols.find((protocol) => candidates.has(protocol.name));
-      assert(vote !== undefined, 'members share a protocol');
+      assert(vote !== undefined, 'all members support a common protocol');
       votes.set(vote.name, (votes.get(vote.name) ?? 0) + 1);
     }
     let selected: string | null = null;
     for (const [name, count] of votes) if (selected === null || count > votes.get(selected)!) selected = name;
-    assert(selected !== null, 'an empty group has no protocol');
+    assert(selected !== null, 'a protocol is selected only for a group with members');
     return selected;
   }
 

@@ -183,7 +183,7 @@ export class Rebalance {
 
   /** Forgets what was assigned in this generation and fails everyone who waits for it. */
   failSyncs(group: ClassicGroup, error: ErrorName, turn: Turn): void {
-    assert(group.state === 'CompletingRebalance', 'assignments are awaited in CompletingRebalance');
+    assert(group.state === 'CompletingRebalance', 'members wait for assignments only in CompletingRebalance');
     for (const member of group.members.values()) {
       member.assignment = NO_BYTES;
       if (group.completeSync(member, syncGroupFailure(error), turn)) this.scheduleSession(group, member, turn);
@@ -191,7 +191,7 @@ export class Rebalance {
   }
 
   propagateAssignments(group: ClassicGroup, assignments: ReadonlyMap<string, Buffer>, turn: Turn): void {
-    assert(group.state === 'CompletingRebalance', 'assignments are given out in CompletingRebalance');
+    assert(group.state === 'CompletingRebalance', 'assignments are sent only in CompletingRebalance');
     for (const member of group.members.values()) {
       member.assignment = assignments.get(member.memberId) ?? NO_BYTES;
       const result = {

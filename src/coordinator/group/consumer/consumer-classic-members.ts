@@ -48,14 +48,17 @@ export class ConsumerClassicMembers {
     if (this.#config.migrationPolicy === 'disabled') {
       throw new KafkaError(
         'INCONSISTENT_GROUP_PROTOCOL',
-        `Consumer group ${groupId} takes no members of the classic protocol.`,
+        `Consumer group ${groupId} rejects classic members while group.consumer.migration.policy is disabled.`,
       );
     }
     const isUnknown = input.memberId === '';
     const memberId = isUnknown ? command.newMemberId : input.memberId;
     this.#groups.checkRoom(group, memberId, groupInstanceId);
     if (!supportsProtocols(group, input)) {
-      throw new KafkaError('INCONSISTENT_GROUP_PROTOCOL', `Member ${memberId}'s protocols are not supported.`);
+      throw new KafkaError(
+        'INCONSISTENT_GROUP_PROTOCOL',
+        `Member ${memberId} has no protocol in common with the group.`,
+      );
     }
     if (isUnknown && groupInstanceId === null && input.requiresKnownMemberId) {
       turn.replyToJoin(requestId, joinGroupFailure(memberId, 'MEMBER_ID_REQUIRED'));
@@ -250,7 +253,7 @@ function subscriptionOf(input: JoinGroupInput) {
     return readSubscription(input.protocols[0]!.metadata);
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
-    throw new KafkaError('INCONSISTENT_GROUP_PROTOCOL', 'Malformed embedded consumer protocol.');
+    throw new KafkaError('INCONSISTENT_GROUP_PROTOCOL', 'The subscription in the JoinGroup request cannot be decoded.');
   }
 }
 

@@ -15,7 +15,7 @@ import { ownsSubsetOf } from './reconciliation.ts';
 export function knownMember(group: ConsumerGroup, memberId: string): ConsumerMember {
   const member = group.member(memberId);
   if (member !== undefined) return member;
-  throw new KafkaError('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of group ${group.groupId}.`);
+  throw new KafkaError('UNKNOWN_MEMBER_ID', `Group ${group.groupId} has no member ${memberId}. Rejoin the group.`);
 }
 
 export function dynamicMember(
@@ -39,11 +39,13 @@ export function checkStaticMember(
   memberId: string,
   instanceId: string,
 ): ConsumerMember {
-  if (existing === undefined) throw new KafkaError('UNKNOWN_MEMBER_ID', `Instance id ${instanceId} is unknown.`);
+  if (existing === undefined) {
+    throw new KafkaError('UNKNOWN_MEMBER_ID', `No member has the instance id ${instanceId}. Rejoin the group.`);
+  }
   if (existing.memberId !== memberId) {
     throw new KafkaError(
       'FENCED_INSTANCE_ID',
-      `Static member ${memberId} with instance id ${instanceId} was fenced by member ${existing.memberId}.`,
+      `Member ${memberId} is fenced: instance id ${instanceId} belongs to member ${existing.memberId}. Give each consumer its own group.instance.id.`,
     );
   }
   return existing;
@@ -62,6 +64,6 @@ export function checkEpoch(member: ConsumerMember, input: ConsumerGroupHeartbeat
   }
   throw new KafkaError(
     'FENCED_MEMBER_EPOCH',
-    `The consumer group member has a ${greater ? 'greater' : 'smaller'} member epoch (${received}) than the one known by the group coordinator (${member.memberEpoch}). The member must abandon all its partitions and rejoin.`,
+    `Member epoch ${received} is ${greater ? 'ahead of' : 'behind'} the coordinator's epoch ${member.memberEpoch} for this member. Release every partition and join the group again.`,
   );
 }

@@ -14,6 +14,7 @@ import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import type { ConsumerHeartbeatCommand, Turn } from '../commands.ts';
 import type { ConsumerGroupHeartbeatInput, ConsumerGroupHeartbeatResult, GroupClient } from '../group-coordinator.ts';
+import { unknownGroupMessage, wrongGroupTypeMessage } from '../group-errors.ts';
 import {
   type Departure,
   type LeaveCause,
@@ -281,12 +282,12 @@ export class ConsumerGroups {
     const persisted = this.#store.get(groupId);
     if (persisted?.kind === 'consumer') return persisted;
     if (persisted === undefined && !joins) {
-      throw new KafkaError('GROUP_ID_NOT_FOUND', `Consumer group ${groupId} not found.`);
+      throw new KafkaError('GROUP_ID_NOT_FOUND', `${unknownGroupMessage(groupId)} Join the group first.`);
     }
     const created = new ConsumerGroup(groupId, new SnapshotRegistry());
     if (persisted === undefined) return created;
     if (!joins || persisted.kind !== 'classic') {
-      throw new KafkaError('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`);
+      throw new KafkaError('GROUP_ID_NOT_FOUND', wrongGroupTypeMessage(groupId, 'consumer'));
     }
     const records = this.#migration.upgrade(groupId);
     turn.records.push(newGroupMetadataTombstone(groupId), ...records);
@@ -302,7 +303,7 @@ export class ConsumerGroups {
     if (group.memberCount >= groupSizeMax && !hasPlace) {
       throw new KafkaError(
         'GROUP_MAX_SIZE_REACHED',
-        `The consumer group has reached its maximum capacity of ${groupSizeMax} members.`,
+        `The group is full: it may have at most ${groupSizeMax} members. Remove a member or raise group.consumer.max.size.`,
       );
     }
   }
@@ -322,7 +323,10 @@ export class ConsumerGroups {
     }
     const known = group.member(memberId);
     if (known !== undefined && known.instanceId !== instanceId) {
-      throw new KafkaError('INVALID_REQUEST', `Member ${memberId} cannot change its instance id to ${instanceId}.`);
+      throw new KafkaError(
+        'INVALID_REQUEST',
+        `Member ${memberId} did not join with instance id ${instanceId}. Leave the group before changing the instance id.`,
+      );
     }
     if (existing === undefined) return { before: newConsumerMember(memberId), replacedId: null };
     const isAway = existing.memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
@@ -332,7 +336,7 @@ export class ConsumerGroups {
     if (existing.classic === null && !isAway) {
       throw new KafkaError(
         'UNRELEASED_INSTANCE_ID',
-        `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${existing.memberId} member.`,
+        `Member ${memberId} cannot use instance id ${instanceId} while member ${existing.memberId} holds it. Stop that consumer, or give each consumer its own group.instance.id.`,
       );
     }
     return { before: this.replaceStatic(group, existing, memberId, turn), replacedId: existing.memberId };
@@ -358,7 +362,7 @@ export class ConsumerGroups {
       const exists = this.#store.get(groupId) !== undefined;
       throw new KafkaError(
         'GROUP_ID_NOT_FOUND',
-        exists ? `Group ${groupId} is not a consumer group.` : `Group ${groupId} not found.`,
+        exists ? wrongGroupTypeMessage(groupId, 'consumer') : unknownGroupMessage(groupId),
       );
     }
     const member =

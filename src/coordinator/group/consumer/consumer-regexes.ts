@@ -126,7 +126,7 @@ export class ConsumerRegexes {
       const reason = errorMessage(error);
       throw new KafkaError(
         'INVALID_REGULAR_EXPRESSION',
-        `SubscribedTopicRegex \`${expression}\` is not a valid regular expression: ${reason}.`,
+        `Cannot compile SubscribedTopicRegex \`${expression}\`: ${reason}. Use RE2 syntax.`,
       );
     }
   }

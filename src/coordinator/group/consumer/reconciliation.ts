@@ -45,7 +45,7 @@ export function reconcile(member: ConsumerMember, input: ReconciliationInput): C
       if (input.owned === null || input.owned.length > 0) {
         throw new KafkaError(
           'FENCED_MEMBER_EPOCH',
-          'The consumer group member is in a unknown state. The member must abandon all its partitions and rejoin.',
+          'The stored state of this member is not one that this release supports. Release every partition and join the group again.',
         );
       }
       return nextAssignment(member, input.targetEpoch, input);

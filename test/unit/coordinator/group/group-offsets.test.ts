@@ -264,7 +264,7 @@ describe('deleting', () => {
     expect(f.describe()).toMatchObject({
       error: 'GROUP_ID_NOT_FOUND',
       groupState: 'Dead',
-      errorMessage: 'Group g not found.',
+      errorMessage: 'No group with the id g exists.',
     });
     expect(fetch(f, { topics: null }).topics).toEqual([]);
   });
@@ -377,7 +377,8 @@ describe('groups of other kinds', () => {
     expect(commit(f).response).toMatchObject({ error: 'UNKNOWN_MEMBER_ID' });
     expect(f.shard.describe('g', 100)).toMatchObject({
       error: 'GROUP_ID_NOT_FOUND',
-      errorMessage: 'Group g is not a classic group.',
+      errorMessage:
+        'This request needs a classic group, but group g has another type. List the groups to see its type.',
     });
     expect(f.shard.otherRecords().length).toBe(2);
   });
