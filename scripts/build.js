@@ -83,7 +83,7 @@ function warmCodeCache(bundles) {
   try {
     const script = join(root, 'scripts', 'warm-code-cache.cjs');
     const { status } = spawnSync(process.execPath, [script, bundles, directory], { stdio: 'ignore' });
-    if (status !== 0) throw new Error(`what was built does not start: exit code ${status}`);
+    if (status !== 0) throw new Error(`the built bundle failed to start: exit code ${status}`);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

@@ -33,7 +33,7 @@ export class SnapshotRegistry {
   take(epoch: number): void {
     const newest = this.#snapshots.at(-1);
     if (newest !== undefined) {
-      assert(newest.epoch <= epoch, `snapshot ${epoch} behind ${newest.epoch}`);
+      assert(newest.epoch <= epoch, `snapshot epoch ${epoch} is below the newest epoch ${newest.epoch}`);
       if (newest.epoch === epoch) return;
     }
     this.#snapshots.push({ epoch, undo: new Map() });

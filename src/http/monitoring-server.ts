@@ -82,7 +82,7 @@ export class MonitoringServer {
         resolve();
       });
     });
-    server.on('error', (error) => logger.error('the monitoring port failed', { error: errorStack(error) }));
+    server.on('error', (error) => logger.error('the monitoring HTTP server failed', { error: errorStack(error) }));
     const address = server.address();
     return new MonitoringServer(server, address !== null && typeof address === 'object' ? address.port : port);
   }
@@ -143,11 +143,11 @@ async function respond(answers: Answers, request: IncomingMessage, response: Ser
     response.setHeader('Connection', 'close');
   }
   let answer: Answer;
-  if (!isPath(path)) answer = text(404, `there is ${PATHS.join(', ')}`);
+  if (!isPath(path)) answer = text(404, `not found; the paths are ${PATHS.join(', ')}`);
   else if (isRead) answer = await answers.to(path);
   else {
     response.setHeader('Allow', 'GET, HEAD');
-    answer = text(405, 'only GET and HEAD');
+    answer = text(405, 'method not allowed; use GET or HEAD');
   }
   const body = Buffer.from(answer.body);
   response.writeHead(answer.status, { 'Content-Type': answer.contentType, 'Content-Length': body.length });

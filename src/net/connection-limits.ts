@@ -96,11 +96,10 @@ export class ConnectionLimits {
   admit(listener: string, address: string): Refusal {
     const { countPerAddressMax, countByAddressMax } = this.#settings;
     const delayMs = this.#delayOfAddress(listener, address);
-    if (delayMs > 0)
-      return { reason: 'this address opens more than its quota, connection_creation_rate, allows', delayMs };
+    if (delayMs > 0) return { reason: 'this address exceeded its connection_creation_rate quota', delayMs };
     const fromAddress = this.#countByAddress.get(address) ?? 0;
     const perAddress = countByAddressMax.get(address) ?? countPerAddressMax;
-    if (fromAddress >= perAddress) return refused(`this address has max.connections.per.ip (${perAddress}) open`);
+    if (fromAddress >= perAddress) return refused(`this address reached max.connections.per.ip (${perAddress})`);
     this.#count++;
     this.#countByListener.set(listener, (this.#countByListener.get(listener) ?? 0) + 1);
     this.#countByAddress.set(address, fromAddress + 1);

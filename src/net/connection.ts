@@ -132,7 +132,7 @@ export class Connection implements SlowReader {
     });
     socket.on('end', () => this.#onEnd());
     // Clients come and go; how a socket broke interests nobody but one who searches for it.
-    socket.on('error', (error) => this.#logger.debug('connection broke', { ...this.#facts(), cause: error.message }));
+    socket.on('error', (error) => this.#logger.debug('connection error', { ...this.#facts(), cause: error.message }));
     socket.on('close', () => this.#onSocketClosed());
     if (!this.#open) socket.pause();
   }
@@ -171,7 +171,10 @@ export class Connection implements SlowReader {
 
   /** The client takes nothing, and room is short. */
   giveUp(): void {
-    this.#logger.warn('closing a connection: its client does not read, and too much waits to be read', this.#facts());
+    this.#logger.warn(
+      'closing a connection: the client is not reading its responses and response memory is full',
+      this.#facts(),
+    );
     this.destroy();
   }
 

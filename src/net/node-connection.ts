@@ -106,7 +106,7 @@ export class NodeConnection implements NodeClient {
     const { requestsWaitingMax, requestTimeoutMs, timer } = this.#options;
     if (this.#closed) return Promise.reject(this.#unavailable('this client is closed'));
     if (this.#waiting.length >= requestsWaitingMax) {
-      return Promise.reject(this.#unavailable(`${requestsWaitingMax} requests wait for it already`));
+      return Promise.reject(this.#unavailable(`${requestsWaitingMax} requests are already queued`));
     }
     return new Promise((resolve, reject) => {
       const request: Request = {
@@ -246,7 +246,7 @@ export class NodeConnection implements NodeClient {
     const theirs = versions.apis.get(schema.apiKey ?? -1);
     const apiVersion = theirs === undefined ? -1 : Math.min(own.max, theirs.max);
     if (theirs !== undefined && apiVersion >= Math.max(own.min, theirs.min)) return apiVersion;
-    const offer = theirs === undefined ? 'does not offer it' : `offers versions ${theirs.min} to ${theirs.max}`;
+    const offer = theirs === undefined ? 'does not support it' : `supports versions ${theirs.min} to ${theirs.max}`;
     throw new NodeVersionError(
       `${schema.name} is needed in a version from ${own.min} to ${own.max}, but ${this.#address} ${offer}`,
     );
@@ -279,7 +279,7 @@ export class NodeConnection implements NodeClient {
         const reader = new Reader(frame);
         const found: ValueOf<typeof responseHeader> = decodeFrom(responseHeader, headerVersion, reader);
         if (found.correlationId !== correlationId) {
-          throw new Error(`answer ${found.correlationId} instead of ${correlationId}`);
+          throw new Error(`correlation id ${found.correlationId}, expected ${correlationId}`);
         }
         answered(reader);
       },
@@ -293,7 +293,7 @@ export class NodeConnection implements NodeClient {
       this.#decoder.push(chunk);
       for (let frame = this.#decoder.next(); frame !== null; frame = this.#decoder.next()) {
         const flight = this.#flights.shift();
-        if (flight === undefined) throw new Error('an answer to nothing that was asked');
+        if (flight === undefined) throw new Error('no request is in flight');
         try {
           flight.answered(frame);
         } catch (error) {
@@ -305,7 +305,7 @@ export class NodeConnection implements NodeClient {
         if (this.#socket !== socket) return;
       }
     } catch (error) {
-      this.#failed(`its answer cannot be read: ${errorMessage(error)}`);
+      this.#failed(`invalid response: ${errorMessage(error)}`);
       return;
     }
     this.#pump();
@@ -316,11 +316,11 @@ export class NodeConnection implements NodeClient {
     const waiting = this.#waiting.indexOf(request);
     if (waiting !== -1) {
       this.#waiting.splice(waiting, 1);
-      request.reject(this.#unavailable('no answer in time'));
+      request.reject(this.#unavailable('the request timed out'));
       return;
     }
-    request.reject(this.#unavailable('no answer in time'));
-    this.#failed('a request was not answered in time');
+    request.reject(this.#unavailable('the request timed out'));
+    this.#failed('a request on this connection timed out');
   }
 
   /** The connection is of no use any more. */
@@ -331,7 +331,7 @@ export class NodeConnection implements NodeClient {
     // Within a fifth of it, so that many do not come back at once.
     const spread = 0.8 + (0.4 * random.nextInt(1000)) / 1000;
     this.#notBeforeMs = clock.monotonicMs() + backoffMs * spread;
-    this.#options.logger.debug('no connection to another node', { node: this.#address, reason });
+    this.#options.logger.debug('the connection to another node failed', { node: this.#address, reason });
     this.#disconnect(reason, isRefused);
   }
 
@@ -353,7 +353,7 @@ export class NodeConnection implements NodeClient {
   }
 
   #unavailable(reason: string, isRefused = false): NodeUnavailableError {
-    return new NodeUnavailableError(`no answer from ${this.#address}: ${reason}`, { isRefused });
+    return new NodeUnavailableError(`no response from ${this.#address}: ${reason}`, { isRefused });
   }
 }
 

@@ -4,7 +4,7 @@ import { microtask } from '../base/microtask.ts';
 import type { ClientSocket, Listen } from './listening-socket.ts';
 import type { NodeSocket, NodeSocketFactory, SocketEvents } from './node-socket.ts';
 
-const REASON = 'the network is cut';
+const REASON = 'the network is disconnected';
 
 export class SeverableNetwork {
   readonly #listen: Listen;

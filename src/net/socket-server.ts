@@ -199,7 +199,9 @@ export class SocketServer {
             server = await this.#listen(listener, { host: address, port }, connected);
           } catch (error) {
             if (servers.length > 0 && isAddressMissing(error)) {
-              this.#options.logger.debug(`listener ${listener.name}: this machine has no address ${address}, left out`);
+              this.#options.logger.debug(
+                `listener ${listener.name}: skipping ${address}, which is not an address of this machine`,
+              );
               continue;
             }
             throw error;
@@ -256,9 +258,12 @@ export class SocketServer {
       },
       accept: (socket) => this.#accept(listener, socket),
       overflowed: () =>
-        logger.warn('refusing a connection: too many wait for max.connections or max.connection.creation.rate', {
-          listener: listener.name,
-        }),
+        logger.warn(
+          'refusing a connection: too many connections are queued because of max.connections or max.connection.creation.rate',
+          {
+            listener: listener.name,
+          },
+        ),
     });
     this.#queues.push(queue);
     return queue;
@@ -408,7 +413,7 @@ function isForeignHost(error: unknown): boolean {
 
 const USE_OWN_ADDRESS =
   'If it belongs to a container or another machine, put an address of this one in listeners, or run a single node with --host 127.0.0.1.';
-const RESERVED = 'Windows keeps it for something else, see `netsh int ipv4 show excludedportrange tcp`.';
+const RESERVED = 'Windows has reserved the port; see `netsh int ipv4 show excludedportrange tcp`.';
 
 function bindError(listener: ListenerOptions, port: number, error: unknown): BindError {
   const where = `port ${port} for listener ${listener.name} (${listener.addresses.join(', ') || 'all addresses'})`;

@@ -51,7 +51,7 @@ function askApiVersions({ host, port, timer }: WaitOptions): Promise<void> {
       if (error === null) resolve();
       else reject(error);
     };
-    const timeout = timer.schedule(ATTEMPT_MS, () => finish(new Error(`no answer from ${host}:${port}`)));
+    const timeout = timer.schedule(ATTEMPT_MS, () => finish(new Error(`no response from ${host}:${port}`)));
     socket.on('error', finish);
     socket.on('close', () => finish(new Error(`${host}:${port} closed the connection`)));
     socket.on('connect', () => socket.write(apiVersionsFrame()));

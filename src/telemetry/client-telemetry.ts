@@ -126,7 +126,7 @@ export class ClientTelemetry {
     instance.terminating = push.terminating;
     instance.lastError = refusal;
     if (refusal !== 'NONE') {
-      this.#options.logger.debug('a push of client metrics is refused', { clientInstanceId, error: refusal });
+      this.#options.logger.debug('rejected a client metrics push', { clientInstanceId, error: refusal });
       return refusal;
     }
     return push.metrics.length === 0 ? 'NONE' : this.#take(push, instance, client);
@@ -191,7 +191,7 @@ export class ClientTelemetry {
       this.#failed++;
       instance.lastError = 'INVALID_RECORD';
       const reason = errorMessage(error);
-      this.#options.logger.error('client metrics that cannot be read', { clientInstanceId, reason });
+      this.#options.logger.error('failed to decode pushed client metrics', { clientInstanceId, reason });
       return 'INVALID_RECORD';
     }
   }

@@ -87,13 +87,13 @@ const runtime = {
     throw new WireError(text);
   },
   endTag(reader: Reader, end: number, name: string): void {
-    if (reader.position !== end) throw new WireError(`tagged field ${name} is not as long as it says`);
+    if (reader.position !== end) throw new WireError(`tagged field ${name} does not match its declared size`);
   },
   /** Bytes of tagged fields, known ones (already written) and unknown ones, in ascending order of tags. */
   writeTagged(writer: Writer, known: [number, Writer][], unknown: readonly UnknownTaggedField[] | undefined): void {
     const all: [number, Writer | Buffer][] = known;
     if (unknown !== undefined) for (const { tag, data } of unknown) all.push([tag, data]);
-    if (all.length > MAX_TAGGED_FIELDS) throw new WireError(`${all.length} tagged fields`);
+    if (all.length > MAX_TAGGED_FIELDS) throw new WireError(`too many tagged fields: ${all.length}`);
     all.sort((a, b) => a[0] - b[0]);
     writer.uvarint(all.length);
     for (const [tag, data] of all) {
@@ -183,7 +183,7 @@ let unknown;
 for (let n = r.taggedFieldCount(); n > 0; n--) {
   const tag = r.uvarint();
   const size = r.uvarint();
-  if (size > r.remaining) runtime.fail('tagged field ' + tag + ' of ${name} is longer than what is left');
+  if (size > r.remaining) runtime.fail('tagged field ' + tag + ' of ${name} extends past the end of the message');
   const end = r.position + size;
   switch (tag) {
     ${tagged.join('\n    ')}
@@ -223,7 +223,7 @@ function arrayDecoder(file: SourceFile, shape: FieldShape, local: string, versio
       ? file.call(structDecoder(file, element.name, element.fields, version, flexible), 'r')
       : `r.${methodOf(element.kind as PrimitiveName, false, flexible)}()`; // no array of arrays exists
   const count = flexible ? 'r.compactArrayCount()' : 'r.arrayCount()';
-  const whenNull = nullable ? `${local} = null;` : `runtime.fail('null array ${name} where none may be');`;
+  const whenNull = nullable ? `${local} = null;` : `runtime.fail('non-nullable array ${name} is null');`;
   return [
     `let ${local};`,
     `{ const n = ${count};`,
@@ -259,7 +259,7 @@ function structEncoder(file: SourceFile, name: string, fields: Fields, version: 
       const { field } = shape;
       if (!shape.present) {
         if (field.options.ignorable) continue;
-        const text = `${name}.${shape.name} cannot be said in version ${version}`;
+        const text = `${name}.${shape.name} cannot be encoded in version ${version}`;
         lines.push(
           `if (o.${shape.name} !== undefined && !runtime.isDefault(${file.constant(field)}, o.${shape.name})) runtime.fail(${JSON.stringify(text)});`,
         );

@@ -74,7 +74,7 @@ export function decodeInSteps<S extends MessageSchema>(schema: S, version: numbe
 export function decode<S extends MessageSchema>(schema: S, version: number, buffer: Buffer, position = 0): ValueOf<S> {
   const reader = new Reader(buffer, position);
   const value = decodeFrom(schema, version, reader);
-  if (reader.remaining !== 0) throw new WireError(`${reader.remaining} bytes too many behind ${schema.name}`);
+  if (reader.remaining !== 0) throw new WireError(`${reader.remaining} trailing bytes after ${schema.name}`);
   return value;
 }
 

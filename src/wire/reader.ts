@@ -32,7 +32,7 @@ export class Reader {
   /** Moves on by `size` bytes and gives the position before. */
   #take(size: number): number {
     const position = this.position;
-    if (position + size > this.end) throw new WireError(`${size} bytes wanted, ${this.end - position} left`);
+    if (position + size > this.end) throw new WireError(`truncated: need ${size} bytes, ${this.end - position} left`);
     this.position = position + size;
     return position;
   }
@@ -96,7 +96,7 @@ export class Reader {
       value |= (byte & 0x7f) << shift;
       if (byte < 0x80) return value >>> 0;
     }
-    throw new WireError('varint of more than 5 bytes');
+    throw new WireError('varint is longer than 5 bytes');
   }
 
   #text(length: number): string {
@@ -106,7 +106,7 @@ export class Reader {
 
   string(): string {
     const length = this.int16();
-    if (length < 0) throw new WireError('null string where none may be');
+    if (length < 0) throw new WireError('non-nullable string is null');
     return this.#text(length);
   }
 
@@ -117,15 +117,15 @@ export class Reader {
 
   compactString(): string {
     const lengthPlusOne = this.uvarint();
-    if (lengthPlusOne === 0) throw new WireError('null string where none may be');
-    if (lengthPlusOne > 0x8000) throw new WireError(`string of ${lengthPlusOne - 1} bytes`);
+    if (lengthPlusOne === 0) throw new WireError('non-nullable string is null');
+    if (lengthPlusOne > 0x8000) throw new WireError(`string of ${lengthPlusOne - 1} bytes is too long`);
     return this.#text(lengthPlusOne - 1);
   }
 
   compactNullableString(): string | null {
     const lengthPlusOne = this.uvarint();
     if (lengthPlusOne === 0) return null;
-    if (lengthPlusOne > 0x8000) throw new WireError(`string of ${lengthPlusOne - 1} bytes`);
+    if (lengthPlusOne > 0x8000) throw new WireError(`string of ${lengthPlusOne - 1} bytes is too long`);
     return this.#text(lengthPlusOne - 1);
   }
 
@@ -137,7 +137,7 @@ export class Reader {
 
   bytes(): Buffer {
     const length = this.int32();
-    if (length < 0) throw new WireError('null bytes where none may be');
+    if (length < 0) throw new WireError('non-nullable bytes field is null');
     return this.view(length);
   }
 
@@ -148,7 +148,7 @@ export class Reader {
 
   compactBytes(): Buffer {
     const lengthPlusOne = this.uvarint();
-    if (lengthPlusOne === 0) throw new WireError('null bytes where none may be');
+    if (lengthPlusOne === 0) throw new WireError('non-nullable bytes field is null');
     return this.view(lengthPlusOne - 1);
   }
 
@@ -169,14 +169,15 @@ export class Reader {
   }
 
   #checkCount(count: number): number {
-    if (count > this.end - this.position) throw new WireError(`${count} elements in ${this.remaining} bytes`);
-    if (count > MAX_COLLECTION_ELEMENTS) throw new WireError(`${count} elements are more than a message may have`);
+    if (count > this.end - this.position)
+      throw new WireError(`${count} elements cannot fit in ${this.remaining} bytes`);
+    if (count > MAX_COLLECTION_ELEMENTS) throw new WireError(`${count} elements exceed the limit for an array`);
     return count;
   }
 
   taggedFieldCount(): number {
     const count = this.uvarint();
-    if (count > MAX_TAGGED_FIELDS) throw new WireError(`${count} tagged fields are more than a struct may have`);
+    if (count > MAX_TAGGED_FIELDS) throw new WireError(`${count} tagged fields exceed the limit for a struct`);
     return count;
   }
 }

@@ -41,7 +41,7 @@ const metadataSchemaByKey = new Map<number, MessageSchema>(
 
 export function encodeMetadataRecord<S extends MessageSchema>(schema: S, version: number, value: InputOf<S>): Buffer {
   if (schema.kind !== 'metadata' || schema.apiKey === undefined)
-    throw new WireError(`${schema.name} is no metadata record`);
+    throw new WireError(`${schema.name} is not a metadata record`);
   const writer = new Writer(128);
   writer.uvarint(FRAME_VERSION);
   writer.uvarint(schema.apiKey);
@@ -54,7 +54,7 @@ export function encodeMetadataRecord<S extends MessageSchema>(schema: S, version
 export function decodeMetadataRecord(bytes: Buffer): MetadataRecord {
   const reader = new Reader(bytes);
   const frameVersion = reader.uvarint();
-  if (frameVersion !== FRAME_VERSION) throw new WireError(`metadata record frame version ${frameVersion}`);
+  if (frameVersion !== FRAME_VERSION) throw new WireError(`unsupported metadata record frame version ${frameVersion}`);
   const apiKey = reader.uvarint();
   const version = reader.uvarint();
   const schema = metadataSchemaByKey.get(apiKey);
@@ -69,7 +69,7 @@ export function decodeMetadataRecord(bytes: Buffer): MetadataRecord {
 
 export function encodeCoordinatorKey<S extends MessageSchema>(schema: S, value: InputOf<S>): Buffer {
   if (schema.kind !== 'coordinator-key' || schema.apiKey === undefined) {
-    throw new WireError(`${schema.name} is no coordinator key`);
+    throw new WireError(`${schema.name} is not a coordinator key`);
   }
   const writer = new Writer(128);
   writer.int16(schema.apiKey);
@@ -91,7 +91,7 @@ export function readCoordinatorKeyType(key: Buffer): number {
 
 export function decodeCoordinatorKey<S extends MessageSchema>(schema: S, key: Buffer): ValueOf<S> {
   const type = readCoordinatorKeyType(key);
-  if (type !== schema.apiKey) throw new WireError(`coordinator key of type ${type}, ${schema.name} wanted`);
+  if (type !== schema.apiKey) throw new WireError(`coordinator key has type ${type}, expected ${schema.name}`);
   return decode(schema, 0, key, 2);
 }
 

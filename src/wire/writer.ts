@@ -202,7 +202,8 @@ export class Writer {
 
 function checkedByteLength(value: string): number {
   const length = Buffer.byteLength(value, 'utf8');
-  if (length > MAX_STRING_BYTES) throw new WireError(`string of ${length} bytes; ${MAX_STRING_BYTES} is the most`);
+  if (length > MAX_STRING_BYTES)
+    throw new WireError(`string of ${length} bytes exceeds the limit of ${MAX_STRING_BYTES}`);
   return length;
 }
 

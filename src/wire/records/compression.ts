@@ -60,8 +60,8 @@ function decompressGzip(bytes: Buffer, maxSize: number): Buffer {
     return zlib().gunzipSync(bytes, { maxOutputLength: maxSize });
   } catch (error) {
     if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') {
-      throw new RecordError('too-large', `The records take more than ${maxSize} bytes uncompressed`);
+      throw new RecordError('too-large', `The decompressed records exceed ${maxSize} bytes`);
     }
-    throw new RecordError('broken-compression', `Broken gzip data: ${errorMessage(error)}`);
+    throw new RecordError('broken-compression', `Corrupt gzip data: ${errorMessage(error)}`);
   }
 }

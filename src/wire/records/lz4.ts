@@ -25,8 +25,8 @@ const DEFAULT_LEVEL = 9;
 const SEARCH_DEPTH_MAX = 256;
 
 export function decompressLz4(source: Buffer, maxSize: number): Buffer {
-  if (source.length < HEADER_SIZE) throw broken('the frame header is cut');
-  if (source.readUInt32LE(0) !== MAGIC) throw broken('no LZ4 frame');
+  if (source.length < HEADER_SIZE) throw broken('the frame header is truncated');
+  if (source.readUInt32LE(0) !== MAGIC) throw broken('not an LZ4 frame');
   const flags = source[4]!;
   const descriptor = source[5]!;
   // Linked blocks, a dictionary, reserved bits and other versions: the official reader refuses each.
@@ -37,14 +37,14 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
   const blockSizeMax = 1 << (2 * blockSizeId + 8);
   const blockChecksum = (flags & 0x10) !== 0;
   const headerEnd = 6 + ((flags & 0x08) !== 0 ? 8 : 0);
-  if (source.length <= headerEnd) throw broken('the frame header is cut');
+  if (source.length <= headerEnd) throw broken('the frame header is truncated');
   if (source[headerEnd] !== ((xxHash32(source, 4, headerEnd) >>> 8) & 0xff)) throw broken('wrong header checksum');
 
   let position = headerEnd + 1;
   let target = Buffer.allocUnsafe(Math.min(maxSize, Math.max(256, source.length * 4)));
   let written = 0;
   for (;;) {
-    if (position + 4 > source.length) throw broken('the stream is cut');
+    if (position + 4 > source.length) throw broken('the stream is truncated');
     const word = source.readUInt32LE(position);
     position += 4;
     if (word === 0) break;
@@ -52,7 +52,7 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
     const size = stored ? word - INCOMPRESSIBLE : word;
     if (size > blockSizeMax) throw broken(`block of ${size} bytes, the frame allows ${blockSizeMax}`);
     const end = position + size;
-    if (end + (blockChecksum ? 4 : 0) > source.length) throw broken('the stream is cut');
+    if (end + (blockChecksum ? 4 : 0) > source.length) throw broken('the stream is truncated');
     // A block of n bytes holds at most 255 n.
     const needed = stored ? size : Math.min(blockSizeMax, size * 255);
     if (written + needed > target.length) {
@@ -67,7 +67,7 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
     } else {
       const limit = Math.min(target.length, written + blockSizeMax);
       const after = decompressBlock(source, position, end, target, written, limit);
-      if (after === -1) throw broken('a block is damaged');
+      if (after === -1) throw broken('a block cannot be decoded');
       if (after === -2) throw limit === maxSize ? tooLarge(maxSize) : broken('a block is too long');
       written = after;
     }
@@ -176,9 +176,9 @@ export function compressLz4(source: Buffer, level: number | null = null): Buffer
 }
 
 function broken(reason: string): RecordError {
-  return new RecordError('broken-compression', `Broken lz4 data: ${reason}`);
+  return new RecordError('broken-compression', `Corrupt lz4 data: ${reason}`);
 }
 
 function tooLarge(maxSize: number): RecordError {
-  return new RecordError('too-large', `The records take more than ${maxSize} bytes uncompressed`);
+  return new RecordError('too-large', `The decompressed records exceed ${maxSize} bytes`);
 }

@@ -52,7 +52,7 @@ export class RecordCursor {
     const size = this.#varint(this.#limit);
     const end = this.#at + size;
     // One byte for each of: attributes, timestamp, offset, key length, value length, header count.
-    if (size < 6 || end > this.#limit) throw invalid(`record size ${size}, bytes left: ${this.#limit - this.#at}`);
+    if (size < 6 || end > this.#limit) throw invalid(`its size is ${size}, with ${this.#limit - this.#at} bytes left`);
     this.end = end;
     this.#at++;
     const first = buffer[this.#at]!;
@@ -74,17 +74,18 @@ export class RecordCursor {
 
     const headerCount = this.#varint(end);
     // A header takes two bytes at least.
-    if (headerCount < 0 || headerCount > end - this.#at) throw invalid(`${headerCount} headers`);
+    if (headerCount < 0 || headerCount > end - this.#at)
+      throw invalid(`the header count ${headerCount} is out of range`);
     this.headerCount = headerCount;
     this.headersPosition = this.#at;
     for (let i = 0; i < headerCount; i++) {
       const keySize = this.#varint(end);
-      if (keySize < 0) throw invalid('a header without a key');
+      if (keySize < 0) throw invalid('a header has a null key');
       this.#skip(keySize, end);
       const valueSize = this.#varint(end);
       if (valueSize > 0) this.#skip(valueSize, end);
     }
-    if (this.#at !== end) throw invalid(`${end - this.#at} bytes after the headers of a record`);
+    if (this.#at !== end) throw invalid(`${end - this.#at} trailing bytes after the headers`);
   }
 
   get key(): Buffer | null {
@@ -119,7 +120,7 @@ export class RecordCursor {
   #varint(end: number): number {
     const buffer = this.#buffer;
     let at = this.#at;
-    if (at >= end) throw invalid('a record is cut');
+    if (at >= end) throw invalid('the record is truncated');
     let byte = buffer[at++]!;
     if (byte < 0x80) {
       this.#at = at;
@@ -127,7 +128,7 @@ export class RecordCursor {
     }
     let value = byte & 0x7f;
     for (let shift = 7; shift < 35; shift += 7) {
-      if (at >= end) throw invalid('a record is cut');
+      if (at >= end) throw invalid('the record is truncated');
       byte = buffer[at++]!;
       value |= (byte & 0x7f) << shift;
       if (byte < 0x80) {
@@ -135,7 +136,7 @@ export class RecordCursor {
         return (value >>> 1) ^ -(value & 1);
       }
     }
-    throw invalid('a varint of more than 5 bytes');
+    throw invalid('a varint is longer than 5 bytes');
   }
 
   #varlong(end: number): Long {
@@ -144,7 +145,7 @@ export class RecordCursor {
     let value = 0;
     let scale = 1;
     for (let count = 1; count <= 7; count++) {
-      if (at >= end) throw invalid('a record is cut');
+      if (at >= end) throw invalid('the record is truncated');
       const byte = buffer[at++]!;
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) {
@@ -160,7 +161,7 @@ export class RecordCursor {
   #longVarlong(end: number): Long {
     let value = 0n;
     for (let count = 0n; count < 10n; count++) {
-      if (this.#at >= end) throw invalid('a record is cut');
+      if (this.#at >= end) throw invalid('the record is truncated');
       const byte = this.#buffer[this.#at++]!;
       value |= BigInt(byte & 0x7f) << (7n * count);
       if (byte < 0x80) {
@@ -168,7 +169,7 @@ export class RecordCursor {
         return toLong(bits & 1n ? -(bits >> 1n) - 1n : bits >> 1n);
       }
     }
-    throw invalid('a varlong of more than 10 bytes');
+    throw invalid('a varlong is longer than 10 bytes');
   }
 }
 

@@ -45,17 +45,17 @@ export function batchSizeAt(buffer: Buffer, position: number): number {
   if (length < RECORD_OVERHEAD_MAGIC_0) {
     throw new RecordError(
       'corrupt-batch',
-      `Record size ${length} is less than the minimum record overhead (${RECORD_OVERHEAD_MAGIC_0})`,
+      `The batch declares a length of ${length} bytes, but a batch needs at least ${RECORD_OVERHEAD_MAGIC_0}`,
     );
   }
   if (remaining < HEADER_SIZE_UP_TO_MAGIC) return 0;
   const magic = header.magic(buffer, position);
   if (magic < 0 || magic > header.CURRENT_MAGIC) {
-    throw new RecordError('corrupt-batch', `Invalid magic found in record: ${magic}`);
+    throw new RecordError('corrupt-batch', `The batch has the unknown magic byte ${magic}`);
   }
   // The official reader's sum overflows and it fails; no buffer has this size.
   if (length > 0x7fff_ffff - header.LOG_OVERHEAD)
-    throw new RecordError('corrupt-batch', `Record size ${length} is impossible`);
+    throw new RecordError('corrupt-batch', `The batch length ${length} is out of range`);
   const size = header.LOG_OVERHEAD + length;
   return size > remaining ? 0 : size;
 }
@@ -75,19 +75,22 @@ export function ensureValidBatch(buffer: Buffer, position: number): void {
   const stored = header.crc(buffer, position);
   const computed = header.computeCrc(buffer, position);
   if (stored !== computed) {
-    throw new RecordError('corrupt-batch', `Record is corrupt (stored crc = ${stored}, computed crc = ${computed})`);
+    throw new RecordError(
+      'corrupt-batch',
+      `CRC mismatch: the batch header has ${stored}, but its data gives ${computed}`,
+    );
   }
 }
 
 function ensureMagic(buffer: Buffer, position: number): void {
   const size = batchSizeAt(buffer, position);
-  if (size === 0) throw new RecordError('corrupt-batch', 'Record batch is cut');
+  if (size === 0) throw new RecordError('corrupt-batch', 'The batch is truncated');
   const magic = header.magic(buffer, position);
-  if (magic !== header.CURRENT_MAGIC) throw new RecordError('corrupt-batch', `Record batch of magic ${magic}`);
+  if (magic !== header.CURRENT_MAGIC) throw new RecordError('corrupt-batch', `Unsupported batch magic ${magic}`);
   if (size < header.RECORD_BATCH_OVERHEAD) {
     throw new RecordError(
       'corrupt-batch',
-      `Record batch is corrupt (the size ${size} is smaller than the minimum allowed overhead ${header.RECORD_BATCH_OVERHEAD})`,
+      `The batch has ${size} bytes, but its header alone needs ${header.RECORD_BATCH_OVERHEAD}`,
     );
   }
 }
@@ -99,7 +102,7 @@ export function recordBytes(buffer: Buffer, position: number, maxSize: number = 
   if (type === null) {
     throw new RecordError(
       'unknown-compression',
-      `Unknown compression type id: ${attributes & header.COMPRESSION_MASK}`,
+      `The batch uses compression id ${attributes & header.COMPRESSION_MASK}, which is not a known codec`,
     );
   }
   const end = position + header.sizeInBytes(buffer, position);
@@ -115,14 +118,14 @@ export function openRecords(buffer: Buffer, position: number, maxSize?: number):
 /** Throws RecordError where a count of records cannot be. */
 export function checkedRecordCount(buffer: Buffer, position: number): number {
   const count = header.recordCount(buffer, position);
-  if (count < 0) throw new RecordError('invalid-record', `Found invalid record count ${count} in magic v2 batch`);
+  if (count < 0) throw new RecordError('invalid-record', `The v2 batch declares a negative record count, ${count}`);
   return count;
 }
 
 /** After the last record: throws RecordError where bytes are left. */
 export function ensureNoneRemaining(cursor: RecordCursor): void {
   if (cursor.hasRemaining) {
-    throw new RecordError('invalid-record', 'Incorrect declared batch size, records still remaining in file');
+    throw new RecordError('invalid-record', 'The batch has trailing bytes after its last declared record');
   }
 }
 

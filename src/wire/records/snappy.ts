@@ -71,7 +71,7 @@ function decompressStream(source: Buffer, maxSize: number): Buffer {
     }
     const size = source.readInt32BE(position);
     position += 4;
-    if (size < 0 || size > source.length - position) throw broken('a chunk is cut');
+    if (size < 0 || size > source.length - position) throw broken('a chunk is truncated');
     const block = decompressBlock(source.subarray(position, position + size), maxSize - written);
     written += block.length;
     blocks.push(block);
@@ -83,8 +83,8 @@ function decompressStream(source: Buffer, maxSize: number): Buffer {
 function decompressBlock(block: Buffer, maxSize: number): Buffer {
   // The library allocates what the block announces: a lie must not get that far.
   const size = announcedSize(block);
-  if (size < 0 || size > block.length * EXPANSION_MAX) throw broken('impossible size');
-  if (size > maxSize) throw new RecordError('too-large', `The records take more than ${maxSize} bytes uncompressed`);
+  if (size < 0 || size > block.length * EXPANSION_MAX) throw broken('invalid uncompressed size');
+  if (size > maxSize) throw new RecordError('too-large', `The decompressed records exceed ${maxSize} bytes`);
   const { uncompressSync } = snappy();
   try {
     return uncompressSync(block, { copyOutputData: true, asBuffer: true });
@@ -104,5 +104,5 @@ function announcedSize(block: Buffer): number {
 }
 
 function broken(reason: string): RecordError {
-  return new RecordError('broken-compression', `Broken snappy data: ${reason}`);
+  return new RecordError('broken-compression', `Corrupt snappy data: ${reason}`);
 }

@@ -28,7 +28,8 @@ test('every API and version has an answer for a request that failed as a whole',
         unexpected: (error) => {
           const text = String(error);
           // What these services hand out is no data; only an answer that cannot be written is of interest.
-          if (/cannot be said|not a safe|WireError/.test(text)) wrong.push(`${api.name} v${version} ${fill}: ${text}`);
+          if (/cannot be encoded|not a safe|WireError/.test(text))
+            wrong.push(`${api.name} v${version} ${fill}: ${text}`);
         },
       });
       if (Array.isArray(reply)) answered++;

@@ -224,7 +224,7 @@ describe('on a scripted socket', () => {
   test('no more requests than allowed are on their way, and no more wait than allowed', async () => {
     const { sockets, client } = scripted();
     const sent = Array.from({ length: 101 }, () => outcome(client.send(heartbeats, heartbeat(1))));
-    expect(await sent[100]).toContain('100 requests wait');
+    expect(await sent[100]).toContain('100 requests are already queued');
     const [socket] = sockets;
     socket!.events.connected();
     socket!.events.data(answer(socket!.written[0]!, 0, offers(4)));
@@ -245,7 +245,7 @@ describe('on a scripted socket', () => {
       const frame = answer(socket!.written[1]!, 1, encode(heartbeatResponse, 4, {}));
       spoil(frame);
       socket!.events.data(frame);
-      expect(await sent).toContain('cannot be read');
+      expect(await sent).toContain('invalid response');
       expect(socket!.destroyed).toBe(true);
     }
   });

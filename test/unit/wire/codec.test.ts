@@ -84,7 +84,7 @@ describe('decoding what nobody should send', () => {
     writer.int16(-1);
     writer.int32(1000);
     writer.int32(0x7fffffff);
-    expect(() => decode(produceRequest, 3, writer.toBuffer())).toThrow(/2147483647 elements in 0 bytes/);
+    expect(() => decode(produceRequest, 3, writer.toBuffer())).toThrow(/2147483647 elements cannot fit in 0 bytes/);
   });
 
   test('a length beyond the bytes left is an error', () => {
@@ -99,7 +99,7 @@ describe('decoding what nobody should send', () => {
 
   test('bytes behind the message are an error', () => {
     const bytes = Buffer.concat([encode(fetchResponse, 12, {}), Buffer.from([0])]);
-    expect(() => decode(fetchResponse, 12, bytes)).toThrow(/1 bytes too many/);
+    expect(() => decode(fetchResponse, 12, bytes)).toThrow(/1 trailing bytes/);
   });
 
   test('a mutated message either decodes or throws WireError, whatever the mutation', async () => {
