@@ -101,30 +101,6 @@ const entry = {
   },
 };
 
-/** What pino loads for transports, for writing later and for closing, none of which Ottla does, and what stands in its place. */
-const UNUSED_BY_LOGGER = new Map([
-  ['./transport', "module.exports = () => { throw new Error('pino is bundled without transports'); };"],
-  ['worker_threads', 'exports.isMainThread = true;'],
-  ['assert', "module.exports = (...args) => require('node:assert')(...args);"],
-]);
-const STAND_IN = '\0stand-in:';
-const leanLogger = {
-  name: 'lean-logger',
-  resolveId(path, importer) {
-    const id = path.replace('./lib/', './');
-    return UNUSED_BY_LOGGER.has(id) && /node_modules.(pino|sonic-boom)\b/.test(importer ?? '') ? STAND_IN + id : null;
-  },
-  load: (id) => (id.startsWith(STAND_IN) ? UNUSED_BY_LOGGER.get(id.slice(STAND_IN.length)) : null),
-};
-
-/** The codecs that a start needs are written out at build time. */
-function writtenCodecs() {
-  const script = join(root, 'scripts', 'written-codecs.js');
-  const { status, stdout } = spawnSync(process.execPath, [script, join(root, 'dist/src')], { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`what was compiled does not start: exit code ${status}`);
-  return { name: 'written-codecs', load: (id) => (/\bwire.written-codecs\.js$/.test(id) ? stdout : null) };
-}
-
 async function build() {
   const startMs = Date.now();
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
@@ -147,7 +123,7 @@ async function build() {
   // Library and command, in the form that the code cache takes: one script, with the dependencies that every start needs inside.
   const bundle = await rolldown({
     input: { ottla: ENTRY },
-    plugins: [entry, leanLogger, writtenCodecs()],
+    plugins: [entry],
     platform: 'node',
     // What a bundled dependency needs comes with it.
     external: (id, importer) =>

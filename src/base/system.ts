@@ -1,4 +1,5 @@
 // The real clock, timer and random. Only node.ts and main.ts import this file (test/unit/tidy.test.ts).
+import { randomBytes, randomInt } from 'node:crypto';
 import type { Clock, Timer } from './clock.ts';
 import type { Random } from './random.ts';
 import { realImmediate, realMonotonicClock, realTimeout, realWallClock } from './real-timers.ts';
@@ -28,9 +29,7 @@ export function nextTurn(action: () => void): void {
   startImmediate(action);
 }
 
-const crypto = () => process.getBuiltinModule('node:crypto');
-
 export const systemRandom: Random = {
-  nextInt: (bound) => crypto().randomInt(bound),
-  bytes: (count) => crypto().randomBytes(count),
+  nextInt: (bound) => randomInt(bound),
+  bytes: (count) => randomBytes(count),
 };

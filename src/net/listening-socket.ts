@@ -1,5 +1,5 @@
 /** A port that is listened on, behind functions, so that a simulation can put its own network there. */
-import { connect, createServer, isIPv6, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ShortCuts, withShortCuts } from './socket-fast-path.ts';
 
@@ -29,9 +29,6 @@ export type Listen = (
 /** Both directions of a socket; above it a reply waits for the client to read. */
 const SOCKET_HIGH_WATER_MARK = 64 * 1024;
 
-/** A regular expression that meets a text of this length is compiled at once; otherwise V8 interprets it at first. */
-const COMPILING_LENGTH = 1000;
-
 /**
  * Whether somebody accepts connections there. Who listens on all addresses has this one, too: Linux says so when it is to be bound, others
  * let both listen, and the newcomer gets the other's clients.
@@ -57,8 +54,6 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
     { allowHalfOpen: true, noDelay: true, keepAlive: true, highWaterMark: SOCKET_HIGH_WATER_MARK },
     (socket) => events.connected(withShortCuts(socket)),
   );
-  // listen() asks whether the host is an IPv6 address, by an expression that takes 5 ms to prepare for the interpreter, 1 ms to compile.
-  if (host.includes(':')) isIPv6(' '.repeat(COMPILING_LENGTH));
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     server.listen({ ...(host === '' ? {} : { host }), port, backlog }, () => {

@@ -13,7 +13,6 @@ import type { Field, Fields, MessageSchema, PrimitiveName, Type, UnknownTaggedFi
 import { includesVersion } from './versions.ts';
 import { WireError } from './wire-error.ts';
 import { Writer } from './writer.ts';
-import { writtenCodecs } from './written-codecs.ts';
 
 type StructType = Type & { kind: 'struct' };
 
@@ -64,18 +63,13 @@ class SourceFile {
 
 function compile<F>(direction: 'decode' | 'encode', schema: MessageSchema, version: number, inSteps = false): F {
   const label = `${direction}${inSteps ? '-in-steps' : ''}/${schema.name}-v${version}`;
-  const written = writtenCodecs[label];
-  // Constants are found by writing the text; who takes none needs neither that nor the schema's fields.
-  if (written?.length === 1) return written(runtime) as F;
   const file = new SourceFile(inSteps);
   const write = direction === 'decode' ? structDecoder : structEncoder;
   const main = write(file, schema.name, schema.fields, version, includesVersion(schema.flexibleVersions, version));
-  const factory =
-    written ??
-    new Function(
-      file.constants.length === 0 ? 'runtime' : 'runtime, c',
-      `'use strict';\n${file.functions.join('\n')}\nreturn ${main};\n//# sourceURL=ottla-codec/${label}.js`,
-    );
+  const factory = new Function(
+    'runtime, c',
+    `'use strict';\n${file.functions.join('\n')}\nreturn ${main};\n//# sourceURL=ottla-codec/${label}.js`,
+  );
   return factory(runtime, file.constants) as F; // the text above returns just that function
 }
 

@@ -93,8 +93,7 @@ test('the cache that the build warms fits a process without its flags', { timeou
   expect(readFileSync(cache).equals(warmed)).toBe(true);
 });
 
-// On Windows a start needs node:crypto for its random bytes.
-test.runIf(process.platform !== 'win32')("a start loads none of Node's large modules that it does not use", () => {
+test("a start loads none of Node's large modules that it does not use", () => {
   // Not by --eval, which loads some of them itself.
   const program = join(directory, 'program.cjs');
   writeFileSync(
@@ -106,5 +105,5 @@ test.runIf(process.platform !== 'win32')("a start loads none of Node's large mod
   );
   const loaded = execFileSync(process.execPath, [program], { encoding: 'utf8' }).trim().split(',');
   const isLoaded = (name: string) => loaded.includes(`NativeModule ${name}`);
-  expect(['net', 'assert', 'crypto', 'http', 'worker_threads', 'zlib'].filter(isLoaded)).toEqual(['net']);
+  expect(['net', 'http', 'zlib'].filter(isLoaded)).toEqual(['net']);
 });
