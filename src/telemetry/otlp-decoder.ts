@@ -1,15 +1,23 @@
 /**
- * Reads OpenTelemetry's `MetricsData` message (opentelemetry-proto, metrics/v1), the little of it that clients send: gauges,
- * sums and histograms with their attributes. Everything else is passed over, as protobuf wants it.
+ * Decodes the part of OpenTelemetry's `MetricsData` message (opentelemetry-proto, metrics/v1) that clients send: gauges,
+ * sums and histograms with their attributes. Other fields are skipped, as protobuf requires.
  *
- * What is read comes from strangers: no length is trusted beyond the bytes that are there, and the number of points is limited.
+ * The input is untrusted. The library's reader checks every length against the enclosing message, and this file limits
+ * the number of points, attributes and buckets. The nesting depth is fixed, because no function here is recursive.
  */
+import type { BinaryReader } from '@bufbuild/protobuf/wire';
+import { asError } from '../base/error-text.ts';
+import { loadPackage } from '../base/packages.ts';
+import { requireFrom } from '../base/require.ts';
+
+type Protobuf = typeof import('@bufbuild/protobuf/wire');
+
 export interface OtlpPoint {
   readonly name: string;
   readonly description: string;
-  /** Attributes of where it comes from, one object for all its points. */
+  /** The attributes of the resource that reported the point. All points of a resource share this map. */
   readonly resource: ReadonlyMap<string, string>;
-  /** The point's own. */
+  /** The attributes of the point itself. */
   readonly attributes: ReadonlyMap<string, string>;
   readonly value: OtlpValue;
 }
@@ -22,7 +30,7 @@ export type OtlpValue =
       readonly delta: boolean;
       readonly count: number;
       readonly sum: number;
-      /** One more than `bounds`. */
+      /** Has one more element than `bounds`. */
       readonly bucketCounts: readonly number[];
       readonly bounds: readonly number[];
     };
@@ -38,21 +46,39 @@ const DELTA = 1;
 const VARINT = 0;
 const FIXED64 = 1;
 const BYTES = 2;
-const FIXED32 = 5;
-const NO_BYTES = Buffer.alloc(0);
+/** OTLP does not use protobuf's deprecated groups, so a group is rejected instead of being skipped. */
+const GROUP_DEPTH_MAX = 0;
 
-/** Throws OtlpError. */
-export function decodeOtlpMetrics(data: Buffer): OtlpPoint[] {
+let loaded: Protobuf | undefined;
+
+/** Loads the library on first use, because most brokers never receive client metrics. */
+function protobuf(): Protobuf {
+  loaded ??= loadPackage(
+    { name: '@bufbuild/protobuf', consequence: 'the metrics that clients push are rejected' },
+    () => requireFrom(import.meta.url)('@bufbuild/protobuf/wire') as Protobuf,
+  );
+  return loaded;
+}
+
+/** Throws OtlpError or PackageLoadError. */
+export function decodeOtlpMetrics(data: Uint8Array): OtlpPoint[] {
   const points: OtlpPoint[] = [];
-  eachField(data, (field) => {
-    if (field.number === 1) decodeResourceMetrics(field.bytes(), points);
-  });
+  try {
+    eachField(data, (field) => {
+      if (field.number === 1) decodeResourceMetrics(field.bytes(), points);
+    });
+  } catch (error) {
+    // The library reports malformed input with these two classes.
+    const { name, message } = asError(error);
+    const isMalformed = name === 'Error' || name === 'RangeError';
+    throw isMalformed ? new OtlpError(`malformed protobuf: ${message}`, { cause: error }) : error;
+  }
   return points;
 }
 
-function decodeResourceMetrics(data: Buffer, points: OtlpPoint[]): void {
+function decodeResourceMetrics(data: Uint8Array, points: OtlpPoint[]): void {
   const resource = new Map<string, string>();
-  const scopes: Buffer[] = [];
+  const scopes: Uint8Array[] = [];
   eachField(data, (field) => {
     if (field.number === 1) eachField(field.bytes(), (inner) => addAttribute(inner, 1, resource));
     else if (field.number === 2) scopes.push(field.bytes());
@@ -64,10 +90,10 @@ function decodeResourceMetrics(data: Buffer, points: OtlpPoint[]): void {
   }
 }
 
-function decodeMetric(data: Buffer, resource: ReadonlyMap<string, string>, points: OtlpPoint[]): void {
+function decodeMetric(data: Uint8Array, resource: ReadonlyMap<string, string>, points: OtlpPoint[]): void {
   let name = '';
   let description = '';
-  const parts: { readonly kind: 'gauge' | 'sum' | 'histogram'; readonly body: Buffer }[] = [];
+  const parts: { readonly kind: 'gauge' | 'sum' | 'histogram'; readonly body: Uint8Array }[] = [];
   eachField(data, (field) => {
     if (field.number === 1) name = field.text();
     else if (field.number === 2) description = field.text();
@@ -75,11 +101,11 @@ function decodeMetric(data: Buffer, resource: ReadonlyMap<string, string>, point
     else if (field.number === 7) parts.push({ kind: 'sum', body: field.bytes() });
     else if (field.number === 9) parts.push({ kind: 'histogram', body: field.bytes() });
   });
-  if (name === '') throw new OtlpError('a metric without a name');
+  if (name === '') throw new OtlpError('a metric has no name');
   for (const { kind, body } of parts) {
     let delta = false;
     let monotonic = false;
-    const bodies: Buffer[] = [];
+    const bodies: Uint8Array[] = [];
     eachField(body, (field) => {
       if (field.number === 1) bodies.push(field.bytes());
       else if (field.number === 2) delta = field.integer() === DELTA;
@@ -98,7 +124,7 @@ function decodeMetric(data: Buffer, resource: ReadonlyMap<string, string>, point
 }
 
 function decodeNumberPoint(
-  data: Buffer,
+  data: Uint8Array,
   kind: 'gauge' | 'sum',
   { delta, monotonic }: { readonly delta: boolean; readonly monotonic: boolean },
   attributes: Map<string, string>,
@@ -112,7 +138,7 @@ function decodeNumberPoint(
   return kind === 'gauge' ? { kind, number } : { kind, number, delta, monotonic };
 }
 
-function decodeHistogramPoint(data: Buffer, delta: boolean, attributes: Map<string, string>): OtlpValue {
+function decodeHistogramPoint(data: Uint8Array, delta: boolean, attributes: Map<string, string>): OtlpValue {
   let count = 0;
   let sum = 0;
   const bucketCounts: number[] = [];
@@ -120,8 +146,8 @@ function decodeHistogramPoint(data: Buffer, delta: boolean, attributes: Map<stri
   eachField(data, (field) => {
     if (field.number === 4) count = field.signed64();
     else if (field.number === 5) sum = field.double();
-    else if (field.number === 6) field.repeated64((bytes, at) => bucketCounts.push(Number(bytes.readBigUInt64LE(at))));
-    else if (field.number === 7) field.repeated64((bytes, at) => bounds.push(bytes.readDoubleLE(at)));
+    else if (field.number === 6) field.repeated64((reader) => bucketCounts.push(Number(reader.fixed64())));
+    else if (field.number === 7) field.repeated64((reader) => bounds.push(reader.double()));
     else addAttribute(field, 9, attributes);
   });
   if (bucketCounts.length > BUCKETS_MAX) throw new OtlpError(`more than ${BUCKETS_MAX} buckets`);
@@ -131,7 +157,7 @@ function decodeHistogramPoint(data: Buffer, delta: boolean, attributes: Map<stri
   return { kind: 'histogram', delta, count, sum, bucketCounts, bounds };
 }
 
-/** A `KeyValue` in the field `number`; values that are no text or number are passed over. */
+/** Adds the `KeyValue` in `field` if the field has this `number`. Only strings, booleans and numbers are kept. */
 function addAttribute(field: Field, number: number, attributes: Map<string, string>): void {
   if (field.number !== number) return;
   let key = '';
@@ -154,89 +180,69 @@ function addAttribute(field: Field, number: number, attributes: Map<string, stri
   attributes.set(key, value);
 }
 
-/** One field of a message; asking for another type than the one that was written is an error. */
+/** A field whose value has not been read yet. Each method checks the wire type, which the library does not do. */
 class Field {
-  number = 0;
-  wireType = 0;
-  data: Buffer = NO_BYTES;
-  varint = 0;
+  readonly number: number;
+  readonly #wireType: number;
+  readonly #reader: BinaryReader;
 
-  bytes(): Buffer {
-    this.#expect(BYTES);
-    return this.data;
+  constructor(reader: BinaryReader) {
+    [this.number, this.#wireType] = reader.tag();
+    this.#reader = reader;
+  }
+
+  bytes(): Uint8Array {
+    return this.#expect(BYTES).bytes();
   }
 
   text(): string {
-    return this.bytes().toString('utf8');
+    return this.#expect(BYTES).string();
   }
 
   integer(): number {
-    this.#expect(VARINT);
-    return this.varint;
+    return Number(this.#expect(VARINT).int64());
   }
 
   double(): number {
-    this.#expect(FIXED64);
-    return this.data.readDoubleLE(0);
+    return this.#expect(FIXED64).double();
   }
 
-  /** As a number: beyond 2^53 it is not exact. */
+  /** The result is rounded beyond 2^53. */
   signed64(): number {
-    this.#expect(FIXED64);
-    return Number(this.data.readBigInt64LE(0));
+    return Number(this.#expect(FIXED64).sfixed64());
   }
 
-  /** Repeated fixed64 or double, packed or not. */
-  repeated64(add: (bytes: Buffer, at: number) => void): void {
-    if (this.wireType !== BYTES) this.#expect(FIXED64);
-    if (this.data.length % 8 !== 0) throw new OtlpError('a packed field that does not come out even');
-    for (let at = 0; at < this.data.length; at += 8) add(this.data, at);
+  /** Calls `readOne` for each element of a repeated fixed64 or double field, which may or may not be packed. */
+  repeated64(readOne: (reader: BinaryReader) => void): void {
+    if (this.#wireType !== BYTES) {
+      readOne(this.#expect(FIXED64));
+      return;
+    }
+    const packed = readerOf(this.bytes());
+    while (packed.pos < packed.len) readOne(packed);
   }
 
-  #expect(wireType: number): void {
-    if (this.wireType !== wireType) throw new OtlpError(`field ${this.number} has wire type ${this.wireType}`);
+  skip(): void {
+    this.#reader.skip(this.#wireType, this.number, GROUP_DEPTH_MAX);
+  }
+
+  #expect(wireType: number): BinaryReader {
+    if (this.#wireType !== wireType) throw new OtlpError(`field ${this.number} has wire type ${this.#wireType}`);
+    return this.#reader;
   }
 }
 
-function eachField(message: Buffer, visit: (field: Field) => void): void {
-  let position = 0;
-  const varint = (): number => {
-    let value = 0n;
-    for (let shift = 0n; shift < 70n; shift += 7n) {
-      if (position >= message.length) throw new OtlpError('the message ends within a number');
-      const byte = message[position++]!;
-      value |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return Number(BigInt.asIntN(64, value));
-    }
-    throw new OtlpError('a number of more than ten bytes');
-  };
-  const take = (length: number): Buffer => {
-    if (length < 0 || length > message.length - position) throw new OtlpError('a field is longer than its message');
-    position += length;
-    return message.subarray(position - length, position);
-  };
-  const field = new Field();
-  while (position < message.length) {
-    const tag = varint();
-    field.number = Math.floor(tag / 8);
-    field.wireType = tag % 8;
-    if (field.number <= 0) throw new OtlpError(`field number ${field.number}`);
-    switch (field.wireType) {
-      case VARINT:
-        field.varint = varint();
-        break;
-      case FIXED64:
-        field.data = take(8);
-        break;
-      case BYTES:
-        field.data = take(varint());
-        break;
-      case FIXED32:
-        field.data = take(4);
-        break;
-      default:
-        throw new OtlpError(`wire type ${field.wireType}`);
-    }
+function readerOf(bytes: Uint8Array): BinaryReader {
+  return new (protobuf().BinaryReader)(bytes);
+}
+
+/** Calls `visit` for each field. It may read the value once; a value that it does not read is skipped. */
+function eachField(message: Uint8Array, visit: (field: Field) => void): void {
+  const reader = readerOf(message);
+  while (reader.pos < reader.len) {
+    const field = new Field(reader);
+    const valuePosition = reader.pos;
     visit(field);
+    if (reader.pos === valuePosition) field.skip();
   }
 }

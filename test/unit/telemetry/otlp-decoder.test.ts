@@ -53,6 +53,9 @@ describe('OpenTelemetry metrics', () => {
       Buffer.from([0x0a, 0x7f]),
       Buffer.from([0x0a, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01]),
       Buffer.from([0x0b]),
+      // An unknown field that is an empty group, and one that is a truncated varint.
+      Buffer.from([0x13, 0x14]),
+      Buffer.from([0x10, 0x80]),
       Buffer.from([0x00]),
       Buffer.from(Array(12).fill(0xff)),
       encodeMetrics([{ name: '', data: { gauge: 1 } }]),
