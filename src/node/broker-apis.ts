@@ -1,4 +1,4 @@
-/** What the requests of a broker's clients come to: the table of its APIs, over its parts and the controller. */
+/** Builds the API table and request dispatch for a broker's listeners from the broker's components. */
 
 import type { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { LocalClusterController } from '../apis/admin/cluster-service.ts';
@@ -45,32 +45,32 @@ export interface BrokerApisOptions {
   readonly config: NodeConfig;
   readonly brokerConfig: DynamicBrokerConfig;
   readonly clusterId: string;
-  /** Nobody configured what to advertise: clients are told the address that they dialled. */
+  /** If true, no advertised listeners are configured, and each client is given the address that it connected to. */
   readonly advertisesDialledAddress: boolean;
-  /** How large an answer may become, between two bounds: less, the more other clients have not read yet. */
+  /** Returns a size limit for a response, within the bounds. It shrinks as unsent responses accumulate. */
   readonly roomForResponse: (bytesMin: number, bytesMax: number) => number;
   readonly logDirectories: LogDirectories;
   readonly controller: Controller;
-  /** Of this node; a leader answers for the quorum. */
+  /** This node's replica of the metadata quorum. Only the leader can describe the whole quorum. */
   readonly quorum: QuorumReplica;
   readonly clock: Clock;
   readonly timer: Timer;
-  /** Of requests: what they do in a turn of the event loop. */
+  /** The time budget for request handling in each event-loop iteration. */
   readonly requestTurns: Turns;
   readonly logger: Logger;
   readonly events: EventLog;
   readonly loggerLevels: LoggerLevels;
   readonly requestMonitor: RequestMonitor;
-  /** Of this node, as broker and as controller. */
+  /** The client quotas, which the node's broker and controller share. */
   readonly quotas: ClientQuotas;
-  /** Null: clients are not asked to push metrics. */
+  /** If null, clients are not asked to push metrics. */
   readonly telemetry: ClientTelemetry | null;
   readonly onBrokenInvariant: (error: AssertionError) => void;
 }
 
 export interface ServingParts {
   readonly image: () => MetadataImage;
-  /** What the broker itself wants of the controller. */
+  /** Sends the broker's own topic and config changes to the controller. */
   readonly changes: ClusterChanges;
   readonly forwarding: ForwardedRequests;
   readonly peers: BrokerPeers;
@@ -81,11 +81,11 @@ export interface ServingParts {
 }
 
 /**
- * What one response carries at most, beside a single larger batch. Responses are in memory until the client has read them,
- * and clients that ask for 50 MB and then read slowly must not add up to gigabytes.
+ * The size limit of a Fetch response, unless a single batch is larger. A response stays in memory until the client has
+ * read it, so slow clients that each request 50 MB could otherwise use gigabytes.
  */
 const FETCH_RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
-/** And what it may carry when much waits to be read. */
+/** The size limit of a Fetch response when many responses are still unsent. */
 const FETCH_RESPONSE_BYTES_MIN = 64 * 1024;
 
 export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingParts): Dispatch {
@@ -198,7 +198,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
   });
 }
 
-/** Kafka ships one selector, and the settings take no other. */
+/** The config accepts only RackAwareReplicaSelector, the one selector that Kafka ships. */
 function replicaSelector(config: NodeConfig, image: () => MetadataImage): ReplicaSelector | null {
   if (config.textOrNull('replica.selector.class') === null) return null;
   return (partition, { rack, fetchOffset, listenerName }) => {

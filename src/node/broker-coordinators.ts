@@ -1,6 +1,6 @@
 /**
- * The coordinators of a broker, of groups and of transactions: each serves the partitions of its internal topic that this broker leads. And
- * the internal topics, which are made when they are first wanted.
+ * Builds a broker's group and transaction coordinators, each of which serves the partitions of its internal topic that
+ * this broker leads. It also defines those internal topics, which are created on first use.
  */
 
 import type { ClusterChanges } from '../apis/admin/cluster-changes.ts';
@@ -36,12 +36,12 @@ import { consumerGroupConfig } from './settings/consumer-group-settings.ts';
 export interface BrokerCoordinatorsOptions {
   readonly config: NodeConfig;
   readonly brokerConfig: DynamicBrokerConfig;
-  /** The way to the active controller, wherever it is. */
+  /** The channel to the active controller. */
   readonly channel: Pick<ControllerChannel, 'allocateProducerIds'>;
   readonly brokerEpoch: () => number;
   readonly clock: Clock;
   readonly timer: Timer;
-  /** For long work. */
+  /** The time budget for long-running background work. */
   readonly turns: TurnBudget;
   readonly random: Random;
   readonly events: EventLog;
@@ -49,9 +49,9 @@ export interface BrokerCoordinatorsOptions {
 
 const COORDINATOR_QUEUE_COUNT_MAX = 10_000;
 const MS_PER_MINUTE = 60_000;
-/** A constant of Kafka's own. */
+/** Apache Kafka hard-codes the same value. */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
-/** By the number of `offsets.topic.compression.codec`. */
+/** Indexed by the value of `offsets.topic.compression.codec`. */
 const COMPRESSION_TYPES = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
 export class BrokerCoordinators {
@@ -100,7 +100,7 @@ export class BrokerCoordinators {
     else coordinator.resigned(partition, this.#image().topicsByName.has(topic) ? leaderEpoch : null);
   }
 
-  /** What groups have to hear of a published image. */
+  /** Notifies the group coordinator of created, expanded and deleted topics. */
   topicsChanged({ createdTopics, deletedTopics, changedPartitions }: MetadataChanges, image: MetadataImage): void {
     const changedTopics = new Set([
       ...createdTopics.map(({ name }) => name),
@@ -113,7 +113,7 @@ export class BrokerCoordinators {
     );
   }
 
-  /** Answers everything that waits. */
+  /** Completes all pending requests. */
   close(): void {
     this.transactions.close();
     this.groups.close();

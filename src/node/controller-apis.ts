@@ -1,4 +1,4 @@
-/** What a controller answers on its own listener, and what brokers send on to it. */
+/** Builds the request dispatch for a controller's listeners, including the requests that brokers forward to it. */
 
 import { LocalClusterController } from '../apis/admin/cluster-service.ts';
 import type { LoggerLevels } from '../apis/admin/logger-levels.ts';
@@ -30,9 +30,9 @@ export interface ControllerDispatchOptions extends Omit<DispatchOptions, 'table'
   readonly loggerLevels: LoggerLevels;
   readonly timer: Timer;
   readonly events: EventSink;
-  /** Of requests. */
+  /** The time budget for request handling in each event-loop iteration. */
   readonly turns: Turns;
-  /** Of this node: what its own broker hears and what others send on counts together. */
+  /** The node's client quotas. Requests to its own broker and forwarded requests count against the same quota. */
   readonly clientQuotas: ClientQuotas;
 }
 
@@ -104,7 +104,7 @@ export function newControllerDispatch(options: ControllerDispatchOptions): Dispa
 
 const FRAME_SIZE_BYTES = 4;
 
-/** What clients may still change, where brokers send on what they ask (KIP-599). */
+/** The controller mutation quotas (KIP-599) for forwarded requests, kept up to date with the metadata image. */
 function mutationQuotas({ quorum, clientQuotas: quotas }: ControllerDispatchOptions): Pick<ClientQuotas, 'mutations'> {
   let known: object | null = null;
   return {
@@ -117,7 +117,7 @@ function mutationQuotas({ quorum, clientQuotas: quotas }: ControllerDispatchOpti
   };
 }
 
-/** This node's replica as the APIs see it. */
+/** Adapts this node's Raft replica to the interface that the API handlers use. */
 export function quorumReplica({ raft, clusterId }: MetadataQuorum): QuorumReplica {
   return {
     clusterId,

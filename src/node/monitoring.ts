@@ -1,6 +1,6 @@
 /**
- * The monitoring port of a node: who is asked on a scrape, and what state the node is in. The port is open from the start on,
- * so that whoever looks sees a long recovery; a part of the broker joins when it exists.
+ * A node's monitoring port, with its metric sources and readiness checks. The port opens first during startup, so that
+ * a long recovery can be observed. Each component is added once it exists.
  */
 
 import type { Clock, Timer } from '../base/clock.ts';
@@ -19,7 +19,7 @@ import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerParts } from './broker.ts';
 
-/** Kafka's numbers of a broker's states. */
+/** The values of Kafka's BrokerState metric. */
 export const nodeState = { STARTING: 1, RECOVERY: 2, RUNNING: 3, CONTROLLED_SHUTDOWN: 6, SHUTTING_DOWN: 7 } as const;
 export type NodeState = keyof typeof nodeState;
 
@@ -31,13 +31,13 @@ const REASONS: Readonly<Record<NodeState, string | null>> = {
   SHUTTING_DOWN: 'the broker is stopping',
 };
 
-/** The port cannot be had; the message is a sentence for the user. */
+/** The monitoring port could not be bound. The message is written for the user. */
 export class MonitoringPortError extends Error {
   override name = 'MonitoringPortError';
 }
 
 export interface MonitoringOptions {
-  /** Null: nothing is served. */
+  /** If null, monitoring is disabled. */
   readonly endpoint: Endpoint | null;
   readonly nodeId: number;
   readonly clusterId: () => string;
@@ -60,7 +60,7 @@ export interface WatchedBroker extends Omit<WatchedNode, 'servers'> {
 }
 
 export class Monitoring {
-  /** Null while metrics are off: then requests are not measured. */
+  /** It is null if metrics are disabled, in which case requests are not measured. */
   readonly requests: RequestMetricsTable | null;
   state: NodeState = 'STARTING';
   readonly #options: MonitoringOptions;
@@ -76,12 +76,12 @@ export class Monitoring {
     if (this.requests !== null) this.#sources.push(this.requests.collect);
   }
 
-  /** Null while nothing is served. */
+  /** It is null while the monitoring port is not open. */
   get port(): number | null {
     return this.#server?.port ?? null;
   }
 
-  /** Receives what clients push; null while nothing is served. */
+  /** Receives the metrics that clients push (KIP-714). It is null if monitoring is disabled or not started. */
   get telemetry(): ClientTelemetry | null {
     return this.#telemetry;
   }
@@ -94,12 +94,12 @@ export class Monitoring {
     this.#sources.push(...sources);
   }
 
-  /** `reason` says why the broker does not serve, or null. */
+  /** Adds a readiness check. `reason` returns why the broker is not ready, or null if it is. */
   addReadiness(reason: () => string | null): void {
     this.#unready.push(reason);
   }
 
-  /** Opens the port, where one is set. What it needs is loaded only then: most brokers start without. */
+  /** Opens the port if one is configured. Its modules are loaded lazily, because most brokers run without it. */
   async start(): Promise<void> {
     const { endpoint, logger, nodeId, clusterId, clock, timer, random, telemetryMaxBytes } = this.#options;
     if (endpoint === null) return;
@@ -110,7 +110,7 @@ export class Monitoring {
         import('../http/process-metrics.ts'),
         import('./process-view.ts'),
       ]);
-    // First, because it throws if its package is missing, and nothing has to be closed yet.
+    // This goes first because it throws if its package is missing, and at this point nothing needs closing.
     const exposition = loadExposition(this.#sources, timer);
     const telemetry = new ClientTelemetry({ clock, timer, random, logger, maxBytes: telemetryMaxBytes });
     this.#telemetry = telemetry;

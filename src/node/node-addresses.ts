@@ -1,4 +1,4 @@
-/** Where a node listens, and what it tells others to dial. */
+/** The addresses that a node listens on and advertises. */
 import { formatEndpoint, isEveryAddress, type Listener } from '../config/listeners.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { ListenerImage } from '../metadata/metadata-image.ts';
@@ -6,12 +6,12 @@ import type { BoundListener } from '../net/socket-server.ts';
 
 const LONE_CONTROLLER_PORT = 9093;
 
-/** Kafka's numbers of security protocols. */
+/** The ids of the security protocols in Kafka's wire protocol. */
 const securityProtocolIds = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const;
 
 export class NodeAddresses {
   readonly #config: NodeConfig;
-  /** Of this machine. */
+  /** Returns this machine's host name. */
   readonly #hostname: () => string;
   #bound: readonly BoundListener[] = [];
 
@@ -20,12 +20,12 @@ export class NodeAddresses {
     this.#hostname = hostname;
   }
 
-  /** From now on ports that the operating system chose are known. */
+  /** Records bound listeners, including any ports that the operating system chose. */
   bound(listeners: readonly BoundListener[]): void {
     this.#bound = [...this.#bound, ...listeners];
   }
 
-  /** `host:port` of the client listener, as a client on this machine dials it; of a controller alone its controller listener. */
+  /** The `host:port` for a client on this machine. A controller-only node returns its controller listener. */
   get bootstrapServers(): string {
     const { brokerListeners, controllerListeners, clientListenerName } = this.#config;
     const listener =
@@ -36,7 +36,7 @@ export class NodeAddresses {
     });
   }
 
-  /** Each address that is listened on, as `host:port`. */
+  /** Every bound address, as `host:port`. */
   get listening(): readonly string[] {
     return this.#bound.flatMap(({ addresses, port }) =>
       addresses.map((host) => formatEndpoint({ host: host === '' ? '*' : host, port })),
@@ -47,12 +47,12 @@ export class NodeAddresses {
     return this.#config.profile === 'developer' && !this.#config.advertisedListenersConfigured;
   }
 
-  /** What clients are told where they are not told the address that they dialled. */
+  /** The advertised broker listeners. Clients get these unless `advertisesDialledAddress` is true. */
   get advertised(): Listener[] {
     return this.#config.advertisedBrokerListeners.map((listener) => this.#reachable(listener));
   }
 
-  /** A lone node opens no controller port, but its voter record must name one. */
+  /** A single-node cluster opens no controller port, but its voter record must name one. */
   get controllerListeners(): Listener[] {
     const listeners = this.#config.advertisedControllerListeners.map((listener) => this.#reachable(listener));
     if (listeners.length > 0) return listeners;
@@ -60,7 +60,7 @@ export class NodeAddresses {
     return [{ name, host: 'localhost', port: LONE_CONTROLLER_PORT, securityProtocol: 'PLAINTEXT' }];
   }
 
-  /** With this machine's name in place of every address, and the port that the operating system chose. */
+  /** Replaces a wildcard address with this machine's host name, and port 0 with the bound port. */
   #reachable(listener: Listener): Listener {
     return {
       ...listener,

@@ -1,4 +1,4 @@
-/** Clients for other nodes, with what all of one kind have in common. */
+/** Creates factories for connections to other nodes. All connections from one factory share their settings. */
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -7,7 +7,7 @@ import { NodeConnection } from '../net/node-connection.ts';
 import type { NodeSocketFactory } from '../net/node-socket.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 
-/** What is outside of this process; a simulation has its own. */
+/** The injected dependencies of a connection, which a simulation replaces. */
 export interface NodeClientEnvironment {
   readonly openSocket: NodeSocketFactory;
   readonly clock: Clock;
@@ -17,12 +17,12 @@ export interface NodeClientEnvironment {
 }
 
 export interface NodeClientSettings {
-  /** Names this node and its purpose in the other's log. */
+  /** Identifies this node and the connection's purpose in the remote node's log. */
   readonly clientId: string;
   readonly requestTimeoutMs: number;
   readonly reconnectBackoffMs: number;
   readonly reconnectBackoffMaxMs: number;
-  /** Kafka answers the requests of one connection one after the other: one that waits holds up those behind it. */
+  /** Kafka processes a connection's requests in order, so a request that waits blocks those pipelined after it. */
   readonly requestsInFlightMax: number;
 }
 

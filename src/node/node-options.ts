@@ -1,4 +1,4 @@
-/** What a node is started with, and how a start fails that its user can do something about. */
+/** The options for starting a node, and the mapping of startup failures to StartError. */
 
 import type { Logger } from '../base/logger.ts';
 import type { OttlaErrorCode } from '../base/ottla-error.ts';
@@ -27,34 +27,34 @@ export interface NodeObserver {
 
 export interface NodeOptions {
   readonly config: NodeConfig;
-  /** Everything in memory, nothing left behind. */
+  /** If true, all data is kept in memory and nothing is written to disk. */
   readonly ephemeral: boolean;
-  /** False: an unformatted directory is refused, as Kafka does. */
+  /** If false, an unformatted directory is an error, as in Kafka. */
   readonly format: boolean;
-  /** For a directory that is formatted now; a new one when absent. */
+  /** The cluster id for formatting a new directory. Defaults to a random id. */
   readonly clusterId?: string | undefined;
-  /** How a directory is formatted now that is not yet; by the settings when absent. */
+  /** The initial quorum for formatting a new directory. By default it is derived from the config. */
   readonly quorum?: FormatOptions['quorum'];
-  /** Created at start unless they exist. */
+  /** Topics to create at startup unless they exist. */
   readonly topics: readonly TopicSpec[];
-  /** Of an embedded broker. */
+  /** The policy callbacks of an embedded broker. */
   readonly policies?: Policies;
   readonly logger: Logger;
-  /** Disks that fail where a test wants it; the machine's own, or memory, when absent. */
+  /** Lets a test inject disk faults. Defaults to the platform's file system, or to memory for an ephemeral node. */
   readonly fileSystem?: FileSystem;
-  /** The machine's own when absent. */
+  /** Defaults to the real clock, network and disk. */
   readonly platform?: Platform;
-  /** Shown the parts as soon as they are made, before the start is over, to whoever watches them. */
+  /** Receives the node's components as soon as they are created, before startup has finished. */
   readonly observer?: NodeObserver;
-  /** Nodes that are started with this one cannot: where it waits for a quorum, it need not wait any longer. */
+  /** Aborts when nodes that were started together with this one have failed, so that it stops waiting for a quorum. */
   readonly othersFailed?: AbortSignal;
-  /** The node can no longer do its work and is stopping. */
+  /** Called after a fatal error has stopped the node. */
   readonly onFatal?: (error: Error) => void;
 }
 
 export { StartError };
 
-/** Failures that a user can act on become StartError; anything else stays what it is. */
+/** Wraps a failure that the user can fix in a StartError, and returns any other error unchanged. */
 export function startError(error: unknown): unknown {
   if (isShortage(error) && error instanceof Error) {
     return new StartError(`The disk is full, or there are no more file handles: ${error.message}`, { cause: error });

@@ -1,4 +1,4 @@
-/** The servers of a node's listeners, and what all their connections share: memory, the limits of the settings, the turns of the event loop. */
+/** Creates a node's socket servers, which share a memory limit, connection limits and an event-loop time budget. */
 import type { Logger } from '../base/logger.ts';
 import { TurnBudget } from '../base/turn-budget.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
@@ -19,9 +19,9 @@ export interface NodeSocketsOptions {
   readonly logger: Logger;
 }
 
-/** What all clients together may leave unread; beyond it those who read nothing are closed. */
+/** The limit on unsent response bytes across all connections. Above it, clients that are not reading are closed. */
 const UNSENT_RESPONSE_BYTES_MAX = 256 * 1024 * 1024;
-/** What requests do at most in a turn of the event loop. */
+/** The time budget for request handling in each event-loop iteration. */
 const REQUESTS_TURN_MS = 4;
 
 export class NodeSockets {
@@ -29,7 +29,7 @@ export class NodeSockets {
   readonly #settings: ConnectionSettings;
   readonly #memory: ServerMemory;
   readonly #gathering: RequestGathering | null;
-  /** Of the requests of all connections. */
+  /** The request-handling time budget that all connections share. */
   readonly turns: TurnBudget;
 
   constructor(options: NodeSocketsOptions) {
@@ -50,7 +50,7 @@ export class NodeSockets {
     this.#gathering = machine === undefined ? null : new RequestGathering({ machine, clock, nextTurn });
   }
 
-  /** For `SocketServer.bind`. */
+  /** Creates a server for the listeners. The caller binds it. */
   server(listeners: NodeConfig['listeners'], { dispatch, closed }: DispatchGate): SocketServer {
     const { config, platform, onDisconnected, logger } = this.#options;
     const limits = this.#settings.newLimits(
@@ -86,7 +86,7 @@ export class NodeSockets {
     return server;
   }
 
-  /** Takes over the limits that have changed. */
+  /** Applies the current connection limits and quotas. */
   update(image: MetadataImage): void {
     this.#settings.update(image);
   }

@@ -1,4 +1,4 @@
-/** All that a node touches outside of itself, in one object: the machine's own, or a simulated world (test/chaos/sim). */
+/** A node's dependencies on the outside world. They are either the real ones or a simulation (test/chaos/sim). */
 import { hostname } from 'node:os';
 import { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer } from '../base/clock.ts';
@@ -11,31 +11,31 @@ import { type Listen, listenTcp } from '../net/listening-socket.ts';
 import { type NodeSocketFactory, openNodeSocket } from '../net/node-socket.ts';
 import type { Machine } from '../net/request-gathering.ts';
 
-/** A few answers of a megabyte that are under way at the same time. */
+/** Enough for a few 1 MiB responses in flight at once. */
 const READ_BUFFERS_BYTES_MAX = 8 * 1_048_576;
 
 export interface Platform {
   readonly clock: Clock;
   readonly timer: Timer;
   readonly random: Random;
-  /** Runs something when whatever else has come in meanwhile has had its turn. */
+  /** Runs the action in the next event-loop iteration, after pending I/O has been handled. */
   readonly nextTurn: (action: () => void) => void;
   readonly fileSystem: FileSystem;
-  /** Whether a write to `fileSystem` may have to wait for others just now. Absent where nobody knows. */
+  /** Whether a write to `fileSystem` may block on earlier writes right now. Omitted if that cannot be measured. */
   readonly hasDiskBacklog?: () => boolean;
   readonly listen: Listen;
   readonly openSocket: NodeSocketFactory;
-  /** For what is read only to be sent. Absent where a socket keeps, after it has taken them, the bytes it was given. */
+  /** Reusable buffers for records that are read only to be sent. Omit it if sockets retain the buffers they send. */
   readonly readBuffers?: BufferPool;
   readonly hostname: () => string;
-  /** Absent where this thread also does somebody else's work. */
+  /** Omitted if the broker shares its thread with other work, as when it is embedded. */
   readonly machine?: Machine;
 }
 
-/** Threads run compiled code only; from the sources (tests) there are none. */
+/** Worker threads need compiled code, so they are not used when tests run the TypeScript sources. */
 const isCompiled = !import.meta.filename.endsWith('.ts');
 
-/** Whether work on this disk may go to other threads, which have the machine's own. */
+/** Whether work on this file system can run in worker threads, which can reach only the real disk. */
 export function hasThreads(fileSystem: FileSystem): boolean {
   return isCompiled && fileSystem instanceof NodeFileSystem;
 }

@@ -1,16 +1,16 @@
-// The process behind `http/process-metrics.ts`.
+/** Reads the process statistics that `process-metrics.ts` exports. */
 import type { ProcessView } from '../http/process-metrics.ts';
 
 const RESOLUTION_MS = 10;
 
-/** Measures the event loop until `close`. */
+/** Measures event-loop delay until `close` is called. */
 export function openProcessView(): ProcessView & { close(): void } {
-  // Loaded with the metrics, not with the bundle that holds this file.
-  // The global `performance` may be a test's fake.
+  // The module is loaded here so that only brokers with metrics pay for it. The global `performance` is avoided
+  // because a test may have faked it.
   const { monitorEventLoopDelay, performance } = process.getBuiltinModule('node:perf_hooks');
   const delays = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   delays.enable();
-  // Node measures from one tick of its timer to the next, so the timer's own interval is in there.
+  // Node measures the time between two ticks of its timer, so the timer's interval has to be subtracted.
   const delayMs = (nanoseconds: number): number =>
     Number.isFinite(nanoseconds) ? Math.max(0, nanoseconds / 1e6 - RESOLUTION_MS) : 0;
   return {

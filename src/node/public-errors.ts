@@ -1,4 +1,5 @@
-// The error classes that the library exports, apart from ConfigError. This file's types are published, so it imports little.
+// The error classes that the library exports, apart from ConfigError. This file's types are published, so it has few
+// imports.
 
 import { OttlaError, type OttlaErrorCode } from '../base/ottla-error.ts';
 import type { ErrorName } from '../wire/errors.ts';

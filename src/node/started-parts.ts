@@ -1,4 +1,4 @@
-/** What has been started, in order; stopped from the back. */
+/** Tracks the components that a node has started, and stops them in reverse order. */
 
 import { errorStack } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
@@ -6,7 +6,7 @@ import type { Logger } from '../base/logger.ts';
 export interface StartedPart {
   readonly name: string;
   readonly stop: () => Promise<void> | void;
-  /** As `stop`, but as it would be when the process is killed; the same where that makes no difference. */
+  /** Stops the component as if the process had been killed. Defaults to `stop`. */
   readonly kill?: () => Promise<void> | void;
 }
 
@@ -19,7 +19,7 @@ export class StartedParts {
     this.#logger = logger;
   }
 
-  /** Throws where the others have been ended meanwhile: the start goes no further, and `end` is to be called again for this part. */
+  /** Throws if `end` has already been called, which aborts startup. Call `end` again to stop the part just added. */
   push(part: StartedPart): void {
     this.#parts.push(part);
     if (this.#hasEnded) throw new Error('the node was stopped while it started');

@@ -1,10 +1,10 @@
 /**
- * A broker's life at the controller (KIP-631), by heartbeats:
+ * Registers a broker with the controller and drives its state through heartbeats (KIP-631):
  *
  *     register --(epoch)--> fenced --ready()--> serving --shutDown()--> in controlled shutdown --> fenced, may stop
  *
- * Heartbeats go out every `broker.heartbeat.interval.ms`, to whichever controller is active; one that is silent for
- * `broker.session.timeout.ms` is fenced by the controller until its next heartbeat. What cannot be answered now is asked again.
+ * A heartbeat goes to the active controller every `broker.heartbeat.interval.ms`. The controller fences a broker that
+ * sends none for `broker.session.timeout.ms`, until its next heartbeat. Requests that get no response are retried.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
@@ -21,9 +21,9 @@ import type { ControllerChannel } from './controller-channel.ts';
 export interface BrokerLifecycleOptions {
   readonly channel: Pick<ControllerChannel, 'registerBroker' | 'brokerHeartbeat'>;
   readonly registration: BrokerRegistration;
-  /** Of this broker's image, inclusive. */
+  /** The offset of the last record in this broker's metadata image. */
   readonly metadataOffset: () => Offset;
-  /** In this broker's image no other one could take its partitions over. */
+  /** Whether, according to this broker's image, no other broker could take over its partitions. */
   readonly isLast: () => boolean;
   /** `broker.heartbeat.interval.ms` */
   readonly heartbeatIntervalMs: number;
@@ -34,20 +34,20 @@ export interface BrokerLifecycleOptions {
 }
 
 const RETRY_MS = 100;
-/** How soon a heartbeat follows one that did not yet bring what is waited for. */
+/** The heartbeat interval while the broker waits to be unfenced or for approval to shut down. */
 const EAGER_INTERVAL_MS = 10;
 const SHUTDOWN_TIMEOUT_MS = 5_000;
-/** The same for the last one: of a cluster that stops as a whole, its controllers may be gone. */
+/** The shutdown timeout of the last broker. When a whole cluster stops, its controllers may already be gone. */
 const LAST_SHUTDOWN_TIMEOUT_MS = 500;
 
-/** Waiting does not help. */
+/** Registration errors that a retry cannot fix. */
 const finalRefusals: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'INCONSISTENT_CLUSTER_ID',
   'INVALID_REGISTRATION',
   'UNSUPPORTED_VERSION',
 ]);
 
-/** The answer of another node has the name alone. */
+/** A response from a remote controller has only an error code, so the explanations are added here. */
 const explanations: ReadonlyMap<ErrorName, string> = new Map<ErrorName, string>([
   [
     'DUPLICATE_BROKER_REGISTRATION',
@@ -75,7 +75,7 @@ export class BrokerLifecycle {
     this.#options = options;
   }
 
-  /** -1 before it is registered. */
+  /** It is -1 until the broker is registered. */
   get brokerEpoch(): BrokerEpoch {
     return this.#brokerEpoch;
   }
@@ -84,13 +84,13 @@ export class BrokerLifecycle {
     return this.#wantShutDown;
   }
 
-  /** Rejects with RegistrationError when the controller refuses, or none has answered in time. */
+  /** Rejects with RegistrationError if the controller rejects the registration or no controller responds in time. */
   async register(): Promise<void> {
     const { channel, registration, registrationTime, clock, logger } = this.#options;
     let reason = 'no controller is active';
     while (clock.monotonicMs() < registrationTime.untilMs && !this.#stopped) {
       try {
-        // In this process there was no run of the broker before: its directories are locked.
+        // This broker holds the directory locks, so a local controller can be sure that no earlier incarnation is running.
         const registered = await channel.registerBroker(registration, { replaces: true });
         if (!('error' in registered)) {
           this.#brokerEpoch = registered.brokerEpoch;
@@ -110,7 +110,10 @@ export class BrokerLifecycle {
     throw notRegisteredError(registrationTime, reason);
   }
 
-  /** The controllers can keep more of a broker than when this one was registered. Its epoch and its state stay what they are. */
+  /**
+   * Registers again after a metadata.version upgrade that lets the controller store more about a broker. The broker's
+   * epoch and state do not change.
+   */
   async registerAgain(): Promise<void> {
     if (this.#isRegisteringAgain) return;
     this.#isRegisteringAgain = true;
@@ -128,7 +131,7 @@ export class BrokerLifecycle {
     this.#isRegisteringAgain = false;
   }
 
-  /** The broker can lead. Resolves when it may, with the controller's word for it. */
+  /** Reports that the broker is ready to lead partitions. Resolves when the controller has unfenced it. */
   async ready(cordonedLogDirs: readonly Uuid[]): Promise<void> {
     this.#wantFence = false;
     this.#cordonedLogDirs = cordonedLogDirs;
@@ -138,12 +141,12 @@ export class BrokerLifecycle {
       if (reply !== null && !reply.isFenced) break;
       await this.#wait(reply === null ? RETRY_MS : EAGER_INTERVAL_MS);
     }
-    // Later changes of cordoned directories are told by `DirectoryReports`.
+    // `DirectoryReports` reports later changes to the cordoned directories.
     this.#cordonedLogDirs = null;
     this.#beatLater();
   }
 
-  /** Resolves when the broker's partitions are with others, or there are no others to be found in time. Harmless when called again. */
+  /** Runs a controlled shutdown. Resolves when other brokers lead the partitions, or on timeout. It is idempotent. */
   shutDown(): Promise<void> {
     this.#shuttingDown ??= this.#shutDown();
     return this.#shuttingDown;
@@ -167,7 +170,7 @@ export class BrokerLifecycle {
     return true;
   }
 
-  /** A heartbeat may have no answer for long: the controller that has it waits for others to commit what it changes. */
+  /** The timeout runs separately because a heartbeat can block for long while the controller waits for a commit. */
   async #untilAbandoned(): Promise<false> {
     const { clock, isLast } = this.#options;
     const untilMs = clock.monotonicMs() + SHUTDOWN_TIMEOUT_MS;
@@ -193,7 +196,7 @@ export class BrokerLifecycle {
     });
   }
 
-  /** Null: there was no answer, or none that counts. */
+  /** Returns null if there was no response, or an error response. */
   async #heartbeat(): Promise<BrokerHeartbeatReply | null> {
     const { channel, registration, metadataOffset, logger } = this.#options;
     try {

@@ -1,6 +1,7 @@
 /**
- * Connections to other brokers, by id and purpose: made when first needed, anew when a broker has moved. A broker answers one request of a
- * connection after the other, and markers wait for its replicas: producers that have their transactions verified must not wait behind them.
+ * Connections to other brokers, one per broker and purpose. Each is opened on first use and reopened if the broker's
+ * address changes. A broker processes a connection's requests in order and marker writes wait for replication, so
+ * transaction verification has its own connection to keep producers from waiting behind markers.
  */
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeClient, NodeClients } from '../wire/node-client.ts';
@@ -9,7 +10,7 @@ import type { NodeAddress } from './controller-channel.ts';
 export type PeerPurpose = 'verification' | 'markers';
 
 export interface BrokerPeersOptions {
-  /** Of the listener by which brokers reach each other. */
+  /** The name of the inter-broker listener. */
   readonly listenerName: string;
   readonly image: () => MetadataImage;
   readonly clients: NodeClients;
@@ -30,14 +31,14 @@ export class BrokerPeers {
     this.#options = options;
   }
 
-  /** Null where the broker has no such listener, or is not registered. */
+  /** Returns null if the broker is not registered or has no inter-broker listener. */
   addressOf(brokerId: number): NodeAddress | null {
     const { image, listenerName } = this.#options;
     const { listeners = [] } = image().brokers.get(brokerId) ?? {};
     return listeners.find(({ name }) => name === listenerName) ?? null;
   }
 
-  /** Null where it is not known how to reach the broker. */
+  /** Returns null if the broker's address is unknown. */
   clientOf(brokerId: number, purpose: PeerPurpose): NodeClient | null {
     const address = this.addressOf(brokerId);
     if (address === null || this.#closed) return null;
@@ -53,8 +54,8 @@ export class BrokerPeers {
   }
 
   /**
-   * Who waits for a broker that has been fenced, or is gone, is told that there is no answer, and asks whoever has taken its place. A machine that
-   * vanished, or a process that was stopped, would keep them until the request times out.
+   * Closes the connections to fenced and unregistered brokers, so that pending requests fail and can be retried on the
+   * new leader. If a machine vanished or a process was paused, they would otherwise wait for the request timeout.
    */
   brokersChanged(): void {
     const { brokers } = this.#options.image();

@@ -1,7 +1,8 @@
 /**
- * Keeps an idle connection from this broker to every other voter of the quorum. Heartbeats reach only the active controller, so a newly
- * elected one would otherwise be unable to tell a killed broker from a live one whose advertised port is down (broker-watch.ts).
- * A connection carries one ApiVersions request, whose client id names this incarnation. Apache Kafka's controllers ignore it.
+ * Keeps an idle connection from this broker to every other voter of the quorum. Heartbeats reach only the active
+ * controller, so a newly elected one would otherwise be unable to tell a killed broker from a live one whose advertised
+ * port is down (broker-watch.ts). A connection carries one ApiVersions request, whose client id names this incarnation.
+ * Apache Kafka's controllers ignore it.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Voter } from '../raft/voter-set.ts';
@@ -12,7 +13,7 @@ export interface BrokerPresenceOptions {
   readonly voters: () => readonly Voter[];
   /** The first of `controller.listener.names`. */
   readonly listenerName: string;
-  /** Their client id is `presenceClientId`. */
+  /** These clients must use `presenceClientId` as their client id. */
   readonly clients: NodeClients;
   readonly timer: Timer;
 }
@@ -29,7 +30,7 @@ interface VoterConnection {
 
 export class BrokerPresence {
   readonly #options: BrokerPresenceOptions;
-  /** By `host:port`. */
+  /** Keyed by `host:port`. */
   #connections = new Map<string, VoterConnection>();
   #timer: TimerHandle | null = null;
 

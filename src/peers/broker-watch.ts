@@ -1,14 +1,15 @@
 /**
- * Detects the end of a broker's process without waiting for its session to expire. Each controller keeps an idle connection to every
- * broker's advertised port. When a process ends, the kernel closes all its sockets and refuses new connections, so a broker counts as
- * down only when both of these hold:
+ * Detects the end of a broker's process without waiting for its session to expire. Each controller keeps an idle
+ * connection to every broker's advertised port. When a process ends, the kernel closes all its sockets and refuses new
+ * connections, so a broker counts as down only when both of these hold:
  *
  * 1. Its port, which accepted a connection before, refuses one.
- * 2. The connections that this incarnation opened to this controller have all closed (broker-connections.ts). If it has opened
- *    none yet and its node is a voter, that node's controller port must refuse connections too.
+ * 2. The connections that this incarnation opened to this controller have all closed (broker-connections.ts). If it has
+ *    opened none yet and its node is a voter, that node's controller port must refuse connections too.
  *
- * Either sign alone has harmless causes: a proxy in front of the port restarts, or a connection is reset. A broker that is slow, paused
- * or cut off, or whose machine lost power, shows neither sign, and is fenced only when its session expires.
+ * Either sign alone has harmless causes: a proxy in front of the port restarts, or a connection is reset. A broker that
+ * is slow, paused or partitioned, or whose machine lost power, shows neither sign, and is fenced only when its session
+ * expires.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerConnection, BrokerConnections } from '../controller/broker-connections.ts';
@@ -19,13 +20,13 @@ import { PRESENCE_CHECK_MS } from './broker-presence.ts';
 import type { NodeAddress } from './controller-channel.ts';
 
 export interface BrokerWatchOptions {
-  /** Of this node, which has no need to watch itself. */
+  /** The id of this node, which does not watch itself. */
   readonly nodeId: number;
-  /** Of the listener by which brokers reach each other. */
+  /** The name of the inter-broker listener. */
   readonly listenerName: string;
   readonly openSocket: NodeSocketFactory;
   readonly connections: Pick<BrokerConnections, 'isConnected' | 'onClosed'>;
-  /** The controller listener of that node; null unless it is a voter. */
+  /** Returns the address of a node's controller listener, or null if the node is not a voter. */
   readonly voterAddress: (nodeId: number) => NodeAddress | null;
   readonly isDown: (broker: BrokerOfEpoch) => void;
   readonly clock: Clock;
@@ -113,8 +114,9 @@ class WatchedBroker {
   }
 
   /**
-   * If the port was already refusing, the two signs have separate causes, and the broker gets time to reconnect. A broker without a
-   * presence connection reconnects only for its next heartbeat, at an interval unknown here, so it keeps its whole session.
+   * If the port was already refusing connections, the two signs have separate causes, and the broker gets time to
+   * reconnect. A broker without a presence connection reconnects only for its next heartbeat, at an interval unknown
+   * here, so it is left to the session timeout.
    */
   connectionClosed(kind: BrokerConnection['kind']): void {
     if (kind === 'presence') this.#lostPresence = true;
@@ -175,7 +177,7 @@ class WatchedBroker {
       },
       data: () => undefined,
       closed: (_reason, isRefused) => {
-        // Who lets nobody stay is not asked all the time.
+        // Back off exponentially if connections to this port fail or are closed quickly.
         this.#retryMs =
           clock.monotonicMs() - upMs >= RETRY_MAX_MS ? RETRY_MS : Math.min(RETRY_MAX_MS, 2 * this.#retryMs);
         this.#retry = timer.schedule(this.#retryMs, () => this.#connect());

@@ -1,15 +1,15 @@
 import { microtask } from '../base/microtask.ts';
 
 /**
- * Requests to other brokers that may carry many questions at once. Their answers wait for replicas, and a broker answers the requests of a connection one
- * after the other: so each broker is asked one request at a time, and what comes up meanwhile goes together in the next one. Where one gets
- * no answer, whatever waits behind it has waited long enough, too.
+ * Coalesces items into batched requests to other brokers. The responses wait for replication, and a broker processes a
+ * connection's requests in order. So each broker has one request in flight, and items that arrive meanwhile go into the
+ * next one. If a request gets no response, the items queued behind it fail too, because they have waited as long.
  */
 export interface GatheredRequestsOptions<Question, Answer> {
-  /** What answers name. Two questions about one subject go together only if they belong together, `unitOf` being the same object. */
+  /** The key of an item in the response. Items with the same key share a request only if `unitOf` is the same too. */
   readonly subjectOf: (question: Question) => string | number;
   readonly unitOf: (question: Question) => object;
-  /** Rejects where the broker does not answer. */
+  /** Sends one request and returns a lookup of each item's result. Rejects if the broker does not respond. */
   readonly ask: (brokerId: number, questions: readonly Question[]) => Promise<(question: Question) => Answer>;
   readonly unanswered: (question: Question) => Answer;
 }
@@ -21,7 +21,7 @@ interface Waiting<Question, Answer> {
 
 export class GatheredRequests<Question, Answer> {
   readonly #options: GatheredRequestsOptions<Question, Answer>;
-  /** For the next request to each broker; there is a list as long as one is under way or about to be. */
+  /** The items for each broker's next request. An entry exists while a request is in flight or about to be sent. */
   readonly #waiting = new Map<number, Waiting<Question, Answer>[]>();
 
   constructor(options: GatheredRequestsOptions<Question, Answer>) {
@@ -37,7 +37,7 @@ export class GatheredRequests<Question, Answer> {
         return;
       }
       this.#waiting.set(brokerId, [{ question, resolve }]);
-      // What else this turn of the event loop brings goes with it.
+      // Defer the request so that other items from this event-loop iteration can join it.
       microtask(() => void this.#askAll(brokerId));
     });
   }

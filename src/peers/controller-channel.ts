@@ -1,9 +1,9 @@
 /**
- * A broker's way to the active controller: this very process where it is active here, else a connection to where it is.
- * Everything is asked with the same words, and answered as the controller itself answers.
+ * A broker's channel to the active controller. It calls the controller directly if that is in this process, and uses a
+ * connection otherwise. Arguments and results are the same in both cases.
  *
- * Rejects with NOT_CONTROLLER where no controller is known, or it has just ceased to be; with NodeUnavailableError where it
- * cannot be reached. Callers ask again.
+ * Methods reject with NOT_CONTROLLER if no controller is known or it has just resigned, and with NodeUnavailableError
+ * if it is unreachable. Callers retry.
  */
 import type { BrokerRegistration } from '../controller/broker-control.ts';
 import type { CommandTable } from '../controller/commands.ts';
@@ -24,9 +24,9 @@ export interface NodeAddress {
 }
 
 export interface ControllerChannelOptions {
-  /** Of this process; standby where another is active, or where this node is a broker alone. */
+  /** The controller in this process. It is a standby if another one is active or this node is broker-only. */
   readonly controller: Controller;
-  /** Null while none is known. */
+  /** Returns null while no active controller is known. */
   readonly activeController: () => { readonly nodeId: number; readonly address: NodeAddress } | null;
   readonly clients: NodeClients;
 }
@@ -46,7 +46,7 @@ export class ControllerChannel {
     this.#options = options;
   }
 
-  /** The controller of this process while it is the active one. */
+  /** The controller in this process if it is the active one, otherwise null. */
   get local(): Controller | null {
     const { controller } = this.#options;
     return controller.active ? controller : null;
@@ -133,7 +133,7 @@ export class ControllerChannel {
     return failureOf(body) ?? body.directories;
   }
 
-  /** To the active controller, which is not of this process. */
+  /** Sends a request to the active controller over the network. */
   send<Req extends MessageSchema, Res extends MessageSchema>(
     exchange: Exchange<Req, Res>,
     options: SendOptions<Req>,
@@ -146,8 +146,8 @@ export class ControllerChannel {
   }
 
   /**
-   * Somebody else may be the active controller now. Who waits for an answer of the former is told that there is none: one that
-   * is stopped, or cut off, would keep a broker's heartbeats until its session is over.
+   * Closes the connection if the active controller has changed, which fails the pending requests. A paused or
+   * partitioned former controller would otherwise block the broker's heartbeats until its session expires.
    */
   controllerChanged(): void {
     const known = this.#connection;
@@ -179,7 +179,7 @@ export class ControllerChannel {
   }
 }
 
-/** Null: there is none. Whoever is no longer the controller has not decided anything. */
+/** Returns null on success. NOT_CONTROLLER is thrown, because a former controller has not decided the request. */
 function failureOf({ errorCode }: { readonly errorCode: number }): ControlFailure | null {
   const error: ErrorName = errorName(errorCode);
   if (error === 'NOT_CONTROLLER') throw new KafkaError(error);

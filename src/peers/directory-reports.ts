@@ -1,7 +1,7 @@
 /**
- * What a broker tells the controller of its log directories (KIP-858, KIP-1066): where it has put replicas, which directories
- * failed, and which are cordoned. Reports are kept until the controller has taken them, and sent one request at a time, the
- * newest word on each replica; failures go first, for a partition may get another leader by them.
+ * Reports a broker's log directories to the controller (KIP-858, KIP-1066): replica assignments, failed directories and
+ * cordoned directories. Reports are kept until the controller accepts them. One request is in flight at a time, with
+ * the latest assignment of each replica. Failures are sent first, because they can trigger leader elections.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
@@ -14,7 +14,7 @@ import { allows } from '../metadata/features.ts';
 import type { BrokerImage } from '../metadata/metadata-image.ts';
 import { errorName } from '../wire/errors.ts';
 
-/** One replica of this broker, and the directory it lies in, or is to lie in. */
+/** One replica of this broker, and the directory that it is in or is moving to. */
 export interface DirectoryAssignment {
   readonly topicId: Uuid;
   readonly partition: number;
@@ -24,17 +24,17 @@ export interface DirectoryAssignment {
 export interface DirectoryReportsOptions {
   readonly controller: Pick<Controller, 'assignReplicasToDirs' | 'brokerHeartbeat'>;
   readonly self: () => BrokerOfEpoch;
-  /** The broker wants to stop, or has been let go: a heartbeat that does not say so would have it serve again. */
+  /** Whether a controlled shutdown has begun. A heartbeat that did not say so would unfence the broker again. */
   readonly isStopping: () => boolean;
-  /** Of the broker's image, inclusive. */
+  /** The offset of the last record in the broker's metadata image. */
   readonly metadataOffset: () => Offset;
-  /** The controllers know which directories this broker has. */
+  /** Whether the broker's registration in the metadata lists its directories. */
   readonly isSupported: () => boolean;
-  /** Makes them known. */
+  /** Registers the broker again, so that the registration lists its directories. */
   readonly registerAgain: () => void;
   /** Ids of the directories that are cordoned now. */
   readonly cordonedIds: () => readonly Uuid[];
-  /** `log.dir.failure.timeout.ms`: a broker that cannot say that a directory failed would be asked for what it does not have. */
+  /** `log.dir.failure.timeout.ms`. Until a failure is reported, clients are sent to replicas that are offline. */
   readonly failureTimeoutMs: number;
   readonly onFailureUnreported: (directoryId: Uuid) => void;
   readonly timer: Timer;
@@ -46,15 +46,15 @@ interface PendingAssignment extends DirectoryAssignment {
 }
 
 const RETRY_MS = 1000;
-/** Kafka's own limit. */
+/** Apache Kafka uses the same limit. */
 const ASSIGNMENTS_PER_REQUEST_MAX = 2250;
 
 export class DirectoryReports {
   readonly #options: DirectoryReportsOptions;
   readonly #assignments = new Map<string, PendingAssignment>();
-  /** With what waits for the report to be taken. */
+  /** Failed directories that are not reported yet, each with its timeout. */
   readonly #offline = new Map<Uuid, TimerHandle>();
-  /** Null: the controller knows. */
+  /** The cordoned directories to report, or null if the controller is up to date. */
   #cordoned: readonly Uuid[] | null = null;
   #isOpen = false;
   #isSending = false;
@@ -64,7 +64,7 @@ export class DirectoryReports {
     this.#options = options;
   }
 
-  /** The broker is registered and unfenced: reports go out from now on. */
+  /** Starts sending reports. Call this once the broker is registered and unfenced. */
   open(): void {
     this.#isOpen = true;
     this.#send();
@@ -79,8 +79,8 @@ export class DirectoryReports {
   }
 
   /**
-   * The controllers know something else of this broker, or there is another metadata.version, which may keep more: one from before
-   * 3.7-IV2 drops a broker's directories, one from before 4.3-IV0 those that are cordoned.
+   * Call this when the broker's registration or metadata.version changes. It resends what an older version could not
+   * store: the broker's directories before 3.7-IV2, and the cordoned directories before 4.3-IV0.
    */
   update({ logDirs, cordonedLogDirs }: BrokerImage, metadataVersion: number): void {
     if (allows.directoryAssignment(metadataVersion) && logDirs.length === 0) this.#options.registerAgain();
@@ -90,7 +90,7 @@ export class DirectoryReports {
     this.#send();
   }
 
-  /** Resolves with whether the controller took it; false also when a newer word on the replica took its place. */
+  /** Resolves with whether the controller accepted the assignment, or false if a newer one superseded it. */
   assign(assignment: DirectoryAssignment): Promise<boolean> {
     const key = `${assignment.topicId}:${assignment.partition}`;
     return new Promise((resolve) => {
@@ -184,13 +184,13 @@ export class DirectoryReports {
     }
     for (const [key, assignment] of sent) {
       if (this.#assignments.get(key) === assignment) this.#assignments.delete(key);
-      // A replica that is no more needs no directory.
+      // A rejected assignment is not retried, because the replica no longer exists.
       assignment.settle(accepted.has(key));
     }
   }
 }
 
-/** By directory and topic, as the request wants them. */
+/** Groups assignments by directory and topic for the AssignReplicasToDirs request. */
 function requested(assignments: readonly DirectoryAssignment[]) {
   const directories = new Map<Uuid, Map<Uuid, { partitionIndex: number }[]>>();
   for (const { directoryId, topicId, partition } of assignments) {

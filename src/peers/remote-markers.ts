@@ -1,4 +1,4 @@
-/** Carries the markers of transactions to the brokers that lead their partitions. */
+/** Sends transaction markers to the brokers that lead their partitions. */
 import type { TransactionEnd } from '../coordinator/shard.ts';
 import { type ErrorName, errorName } from '../wire/errors.ts';
 import {
@@ -18,7 +18,7 @@ interface Marker {
 export class RemoteMarkers {
   readonly #peers: Pick<BrokerPeers, 'clientOf'>;
   readonly #requests = new GatheredRequests<Marker, ErrorName>({
-    // A producer has two ends when this broker was elected again while a marker of its earlier term was on the way.
+    // A producer can have two markers if this coordinator was re-elected while one from its earlier epoch was pending.
     subjectOf: ({ end }) => end.producerId,
     unitOf: ({ end }) => end,
     ask: (leaderId, markers) => this.#ask(leaderId, markers),
@@ -29,7 +29,7 @@ export class RemoteMarkers {
     this.#peers = peers;
   }
 
-  /** NONE when the marker is committed there. `end` is one object for all partitions of the transaction. */
+  /** Resolves with NONE once the marker is committed. Pass the same `end` object for all partitions of a transaction. */
   endTransaction(
     leaderId: number,
     { topic, partition }: { readonly topic: string; readonly partition: number },

@@ -1,6 +1,6 @@
 /**
- * The transaction coordinator of a transactional id, wherever it is: in this process, or on the broker that leads its
- * partition of `__transaction_state` (KIP-890). For brokers that verify what producers send them.
+ * Routes a broker's transaction verification (KIP-890) to the coordinator of the transactional id. That is either in
+ * this process or on the broker that leads the id's partition of `__transaction_state`.
  */
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { type ErrorName, errorName } from '../wire/errors.ts';
@@ -14,7 +14,7 @@ export type TransactionVerifier = Pick<TransactionCoordinator, 'addPartitions' |
 export interface RemoteTransactionsOptions {
   readonly brokerId: number;
   readonly local: TransactionVerifier;
-  /** Who leads the id's partition; -1 where nobody does. */
+  /** Returns the leader of the id's partition, or -1 if it has none. */
   readonly coordinatorOf: (transactionalId: string) => number;
   readonly peers: Pick<BrokerPeers, 'clientOf'>;
 }
@@ -27,7 +27,7 @@ interface Question {
   readonly verifyOnly: boolean;
 }
 
-/** The versions in which brokers ask. */
+/** The AddPartitionsToTxn versions that are for requests between brokers. */
 const VERSIONS = { min: 4, max: 5 };
 
 export class RemoteTransactions implements TransactionVerifier {
@@ -47,7 +47,8 @@ export class RemoteTransactions implements TransactionVerifier {
     const coordinator = this.#coordinatorElsewhere(request);
     if (coordinator === null) return this.#options.local.addPartitions(request);
     const results = await this.#resultsOf(coordinator, { producer: request, verifyOnly: false });
-    // Where one partition is refused, the others are not attempted, which is no reason and which no producer would get over.
+    // If one partition is rejected, the others get OPERATION_NOT_ATTEMPTED. That is not the cause, and producers
+    // cannot recover from it.
     return results.find(({ error }) => error !== 'NONE' && error !== 'OPERATION_NOT_ATTEMPTED')?.error ?? 'NONE';
   }
 
@@ -57,7 +58,7 @@ export class RemoteTransactions implements TransactionVerifier {
     return this.#resultsOf(coordinator, { producer, verifyOnly: true });
   }
 
-  /** Null where it is this broker. That one also tells of a coordinator that is nowhere, in the right words. */
+  /** Returns null if the coordinator is local, or if there is none: the local one then returns the right error. */
   #coordinatorElsewhere({ transactionalId }: Producer): number | null {
     const { coordinatorOf, brokerId } = this.#options;
     const coordinator = coordinatorOf(transactionalId);
@@ -65,7 +66,8 @@ export class RemoteTransactions implements TransactionVerifier {
   }
 
   #resultsOf(coordinator: number, question: Question): Promise<Verified> {
-    // Bytes that are no text become three each. No message has room for such an id, so nobody could initialise it, and others are asked about with it.
+    // Each invalid UTF-8 byte re-encodes as three bytes, so an id can outgrow a protocol string. Such an id cannot have
+    // been initialized, and sending it would fail the other transactions in the same request.
     const isSendable = Buffer.byteLength(question.producer.transactionalId) <= MAX_STRING_BYTES;
     return isSendable
       ? this.#requests.ask(coordinator, question)

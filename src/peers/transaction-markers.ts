@@ -1,6 +1,7 @@
 /**
- * Where the markers of transactions go: into the logs that this broker leads, and, where a partition belongs to the group
- * coordinator, through that, which counts or drops the offsets of the transaction; for what other brokers lead, to them.
+ * Routes transaction markers. A marker for a partition that this broker leads is appended locally, and the others are
+ * sent to their leaders. Markers for `__consumer_offsets` go through the group coordinator, which commits or discards
+ * the transaction's offsets.
  */
 
 import type { TopicPartition } from '../base/topic-partition.ts';
@@ -17,7 +18,7 @@ export interface TransactionMarkersOptions {
   readonly groups: Pick<GroupCoordinatorEvents, 'endTransaction'>;
   readonly partitions: Pick<HostedPartitions, 'endTransaction'>;
   readonly brokerId: number;
-  /** Asks another broker for the marker. */
+  /** Sends a marker to another broker. */
   readonly remote: Pick<RemoteMarkers, 'endTransaction'>;
   readonly image: () => MetadataImage;
 }
@@ -29,7 +30,7 @@ export class TransactionMarkers implements MarkerWriter {
     this.#options = options;
   }
 
-  /** Of one partition that this broker leads; NONE when the marker is committed. */
+  /** Writes the marker to a partition that this broker leads. Resolves with NONE once it is committed. */
   async endTransaction(partition: TopicPartition, end: TransactionEnd): Promise<ErrorName> {
     const { groupTopic, groups, partitions } = this.#options;
     if (!this.#exists(partition)) return 'UNKNOWN_TOPIC_OR_PARTITION';

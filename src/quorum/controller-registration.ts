@@ -1,6 +1,6 @@
 /**
- * Keeps this run of a controller registered with the active one (KIP-919): whoever leads, the image must show this
- * incarnation. Asked again after a pause until it does; not when another run took its place, which has the same id.
+ * Keeps this controller registered with the active controller (KIP-919). It retries until the metadata image shows this
+ * incarnation, and gives up if another incarnation with the same node id replaces it.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -12,7 +12,7 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 export interface ControllerRegistrationOptions {
   readonly registration: ControllerRegistration;
   readonly image: () => MetadataImage;
-  /** Rejects where no controller is active, or it cannot be reached. */
+  /** Rejects if no controller is active or it is unreachable. */
   readonly send: (registration: ControllerRegistration) => Promise<ControlFailure>;
   readonly timer: Timer;
   readonly logger: Logger;
@@ -41,13 +41,13 @@ export class ControllerRegistrations {
     this.check();
   }
 
-  /** The image, or who leads, has changed. */
+  /** Call this when the metadata image or the quorum leader has changed. */
   check(): void {
     if (!this.#started || this.#stopped || this.#sending || this.#retry !== null || this.#isRegistered()) return;
     const { send, registration, image, logger } = this.#options;
     if (!allows.controllerRegistration(image().features.get(METADATA_VERSION) ?? 0)) return;
     if (this.#wasRegistered) {
-      // Answering it would go back and forth for ever.
+      // If this one registered again, the two controllers would replace each other forever.
       this.#stopped = true;
       logger.error(
         `another controller has registered with node.id ${registration.controllerId}: each node needs an id ` +

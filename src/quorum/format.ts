@@ -1,9 +1,10 @@
 /**
  * Formats storage directories as `kafka-storage.sh format` does, and checks directories that were formatted before.
  *
- *     meta.properties           who this directory belongs to; written last: without it the directory is not formatted
- *     bootstrap.checkpoint      what the first controller writes into the empty metadata log
- *     __cluster_metadata-0/00000000000000000000-0000000000.checkpoint     the first voters of a dynamic quorum (KIP-853)
+ *     meta.properties           the node and cluster ids; written last, because it marks the directory as formatted
+ *     bootstrap.checkpoint      the records that the first controller writes into the empty metadata log
+ *     __cluster_metadata-0/00000000000000000000-0000000000.checkpoint
+ *                               the initial voters of a dynamic quorum (KIP-853)
  */
 import type { Random } from '../base/random.ts';
 import { randomUuid, type Uuid } from '../base/uuid.ts';
@@ -36,7 +37,7 @@ import { METADATA_DIRECTORY, snapshotFileName } from './quorum-storage.ts';
 
 export const BOOTSTRAP_CHECKPOINT = 'bootstrap.checkpoint';
 
-/** The user can act on it; the message is a sentence. */
+/** A formatting problem that the user can fix. The message is a complete sentence. */
 export class FormatError extends Error {
   override name = 'FormatError';
 }
@@ -46,28 +47,29 @@ export interface FormatOptions {
   readonly nodeId: number;
   /** `log.dirs`, in order. */
   readonly directories: readonly string[];
-  /** Where the metadata log is; one of `directories`. The first when absent. */
+  /** The one of `directories` that holds the metadata log. Defaults to the first. */
   readonly metadataDirectory?: string;
-  /** A new one when absent. */
+  /** Defaults to a new random id. */
   readonly clusterId?: string;
   /**
-   * `standalone`: this node is the first and only voter of a dynamic quorum. `initialControllers`: these are, with the
-   * directories that they are formatted with. `joining`: this node is no voter yet, or a broker. `static`: the
-   * voters are in `controller.quorum.voters`.
+   * - `standalone`: this node is the only initial voter of a dynamic quorum.
+   * - `initialControllers`: the given voters, with their directory ids, form the initial quorum.
+   * - `joining`: this node is a broker, or a controller that is not a voter yet.
+   * - `static`: the voters are listed in `controller.quorum.voters`.
    */
   readonly quorum:
     | { readonly kind: 'standalone'; readonly endpoints: readonly VoterEndpoint[] }
     | { readonly kind: 'initialControllers'; readonly voters: readonly Voter[] }
     | { readonly kind: 'joining' }
     | { readonly kind: 'static' };
-  /** '4.3-IV0', '4.3'; the newest when absent. */
+  /** For example '4.3-IV0' or '4.3'. Defaults to the latest. */
   readonly releaseVersion?: string;
-  /** Levels that differ from those of the release. */
+  /** Feature levels that override the defaults of the release. */
   readonly features?: ReadonlyMap<string, number>;
   readonly scramCredentials?: readonly UserScramCredentialRecord[];
-  /** Formatted directories are left alone; otherwise they are an error. */
+  /** If true, directories that are already formatted are skipped. Otherwise they are an error. */
   readonly ignoreFormatted?: boolean;
-  /** Told of each directory that is formatted, in Kafka's words. */
+  /** Called with a progress line for each directory, in the format that `kafka-storage.sh` prints. */
   readonly onFormatting?: (line: string) => void;
   readonly random: Random;
   readonly nowMs: number;
@@ -75,7 +77,7 @@ export interface FormatOptions {
 
 export interface Formatted {
   readonly clusterId: string;
-  /** By directory; those that were formatted already included. */
+  /** Keyed by path. It includes the directories that were already formatted. */
   readonly directoryIds: ReadonlyMap<string, Uuid>;
 }
 
@@ -105,7 +107,7 @@ export function formatStorage(options: FormatOptions): Formatted {
   return { clusterId, directoryIds };
 }
 
-/** Where the list of controllers names the directory of this one. */
+/** Returns the directory id that `--initial-controllers` gives this node's metadata directory, if any. */
 function ownDirectoryId({ quorum, nodeId, ...options }: FormatOptions, directory: string): Uuid | null {
   if (quorum.kind !== 'initialControllers' || !isMetadataDirectory(options, directory)) return null;
   return quorum.voters.find(({ voterId }) => voterId === nodeId)?.directoryId ?? null;
@@ -118,7 +120,7 @@ function isMetadataDirectory(
   return directory === metadataDirectory;
 }
 
-/** The directory holds the first voters. */
+/** Whether formatting writes the initial voters into the metadata directory. */
 function hasVoters(
   quorum: FormatOptions['quorum'],
 ): quorum is Exclude<FormatOptions['quorum'], { kind: 'joining' | 'static' }> {
@@ -133,7 +135,7 @@ function directoryDescription(options: FormatOptions, directory: string): string
   return isVoter ? 'dynamic metadata voter directory' : 'dynamic metadata directory';
 }
 
-/** Everything but `meta.properties` may be left half done by a crash: the next attempt writes it anew. */
+/** A crash may leave any file but `meta.properties` incomplete. The next attempt overwrites them. */
 function formatDirectory(
   options: FormatOptions,
   target: {
@@ -172,7 +174,7 @@ function formatDirectory(
   writeMetaProperties(fileSystem, directory, { version: 1, clusterId, nodeId, directoryId });
 }
 
-/** Levels above 0, metadata.version first, as Kafka writes them. */
+/** Returns the feature levels above 0, with metadata.version first, as Kafka writes them. */
 function featureLevels(options: FormatOptions): ReadonlyMap<string, number> {
   const { features = new Map<string, number>(), quorum, scramCredentials = [] } = options;
   const metadataVersion = metadataVersionOf(options);
@@ -225,7 +227,7 @@ function metadataVersionOf({ releaseVersion, features }: FormatOptions): number 
   throw new FormatError(`No MetadataVersion with feature level ${level}. ${valid}`);
 }
 
-/** It follows from the kind of quorum; whoever names it must name what follows. */
+/** The kind of quorum determines kraft.version, so an explicit level must agree with it. */
 function checkKraftVersion(level: number | undefined, isDynamic: boolean): void {
   if (level === undefined || level > 0 === isDynamic) return;
   const flags = '--standalone, --initial-controllers, or --no-initial-controllers';
@@ -252,7 +254,7 @@ function featureLevelRecords(levels: ReadonlyMap<string, number>): Buffer[] {
   return [...levels].map(([name, featureLevel]) => encodeMetadataRecord(featureLevelRecord, 0, { name, featureLevel }));
 }
 
-/** What the first controller writes; the newest levels where a directory has no such file. */
+/** Returns the records that the first controller writes. Without a bootstrap file, they set the latest levels. */
 export function readBootstrapRecords(fileSystem: FileSystem, directory: string): readonly Buffer[] {
   const path = `${directory}/${BOOTSTRAP_CHECKPOINT}`;
   if (fileSystem.exists(path)) return readSnapshotFile(fileSystem.readFile(path)).records;
@@ -271,13 +273,13 @@ export interface FormattedDirectory {
 
 export interface ExpectedNode {
   readonly nodeId: number;
-  /** Null: any, as long as all directories agree. */
+  /** If null, any cluster id is accepted as long as all directories agree. */
   readonly clusterId?: string | null;
 }
 
 /**
- * Reads `meta.properties` of each directory. Null for those that are not formatted; throws FormatError where a directory belongs to
- * another node or cluster, or two have the same id.
+ * Reads `meta.properties` of each directory, and returns null for an unformatted one. Throws FormatError if a directory
+ * belongs to another node or cluster, or if two have the same directory id.
  */
 export function readFormattedDirectories(
   fileSystem: FileSystem,
@@ -294,7 +296,7 @@ export function readFormattedDirectories(
     clusterId = properties.clusterId;
     let { directoryId } = properties;
     if (directoryId === null) {
-      // A folder from before KIP-858 gets its id now, and keeps it.
+      // A directory that was formatted before KIP-858 is given a permanent id here.
       directoryId = randomUuid(random);
       writeMetaProperties(fileSystem, directory, { ...properties, directoryId });
     }

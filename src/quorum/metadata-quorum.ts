@@ -1,11 +1,11 @@
 /**
- * This node's part in the metadata quorum, and its controller: joins `raft`, `metadata` and `controller`.
+ * This node's replica of the metadata quorum, and its controller. It connects `raft`, `metadata` and `controller`.
  *
- *     open: metadata log opened → a lone voter: elected at once, controller active, bootstrap records in the log
- *                               → others: follows whoever leads, or takes part in elections
+ * On open, a sole voter is elected at once, activates its controller and writes the bootstrap records. Any other node
+ * follows the leader or takes part in elections.
  *
- * A committed batch goes to the controller (standby), to the image, to the image's listeners, and then releases the commands
- * that waited for it.
+ * A committed batch is applied to the standby controller, then to the metadata image and its listeners. After that, the
+ * commands that waited for the batch complete.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { asError } from '../base/error-text.ts';
@@ -53,18 +53,18 @@ import { NodeRaftTransport } from './raft-transport.ts';
 export interface MetadataQuorumOptions {
   readonly nodeId: number;
   readonly clusterId: string;
-  /** Of the directory with the metadata log. */
+  /** The id of the metadata directory. */
   readonly directoryId: Uuid;
   readonly fileSystem: FileSystem;
-  /** The formatted directory: `bootstrap.checkpoint` is in it. */
+  /** The formatted directory, which contains `bootstrap.checkpoint`. */
   readonly directory: string;
-  /** `LogDirectory.openMetadataLog`, with `metadataLogConfig`. */
+  /** The result of `LogDirectory.openMetadataLog` with `metadataLogConfig`. */
   readonly metadataLog: PartitionLog;
   /** `controller.quorum.voters`; null for a dynamic quorum. */
   readonly staticVoters: readonly (VoterEndpoint & { readonly voterId: number })[] | null;
-  /** `process.roles` has `controller`: this node may vote, and its controller may become the active one. */
+  /** Whether `process.roles` includes `controller`, so that this node may vote and become the active controller. */
   readonly isController: boolean;
-  /** Where controllers reach this one; empty where it is none. */
+  /** The advertised controller listeners. It is empty on a broker-only node. */
   readonly controllerListeners: readonly ListenerImage[];
   /** The first of `controller.listener.names`. */
   readonly controllerListenerName: string;
@@ -88,25 +88,25 @@ export interface MetadataQuorumOptions {
   readonly settings: () => ControllerSettings;
   readonly clock: Clock;
   readonly timer: Timer;
-  /** For thousands of records. */
+  /** Time-slices work on large numbers of records. */
   readonly turns: Turns;
   readonly random: Random;
   readonly logger: Logger;
-  /** The node must stop: the quorum's disk failed, or its log contradicts the rules. */
+  /** Called when the node must stop, because the metadata disk failed or the log violates an invariant. */
   readonly onFatal: (error: Error) => void;
 }
 
-/** Who leads the quorum, and where its controller listens. */
+/** The quorum leader and the address of its controller listener. */
 export interface ActiveController {
   readonly nodeId: number;
   readonly leaderEpoch: number;
   readonly address: Address;
 }
 
-/** In the place of a record that is not to count, since offsets go by places. */
+/** Replaces an ignored record. It cannot be dropped, because offsets are derived from positions in the batch. */
 const nothing = decodeMetadataRecord(encodeMetadataRecord(noOpRecord, 0, {}));
 
-/** How long Kafka's leader may keep a fetch that has nothing to get. */
+/** The longest time that the leader may hold a fetch when it has no new records, as in Kafka. */
 const FETCH_MAX_WAIT_MS = 500;
 const CATCH_UP_CHECK_MS = 10;
 const NO_LEADER_HEARD =
@@ -150,7 +150,7 @@ export class MetadataQuorum {
     });
   }
 
-  /** Resolves when a lone voter's controller is active and the log has its bootstrap records; for others at once. */
+  /** On a sole voter, resolves once its controller is active and bootstrapped. Other nodes do not wait for a leader. */
   static async open(options: MetadataQuorumOptions): Promise<MetadataQuorum> {
     const quorum = new MetadataQuorum(options);
     await quorum.#open();
@@ -161,7 +161,7 @@ export class MetadataQuorum {
     return this.#controller;
   }
 
-  /** The newest image: immutable. */
+  /** The latest metadata image, which is immutable. */
   get image(): MetadataImage {
     return this.#loader.image;
   }
@@ -178,13 +178,13 @@ export class MetadataQuorum {
     return this.#options.controllerListenerName;
   }
 
-  /** This node is all of the quorum: its controller is always the active one. */
+  /** Whether this node is the only voter, so that its controller is always the active one. */
   get isLone(): boolean {
     const { nodeId, directoryId } = this.#options;
     return this.#driver.voters.voters.length === 1 && this.#driver.voters.has(nodeId, directoryId);
   }
 
-  /** Null while none is known, or it is not known where it listens. */
+  /** It is null while the leader or its address is unknown. */
   get activeController(): ActiveController | null {
     const { leaderId, leaderAddress, leaderEpoch } = this.#driver;
     return leaderId === null || leaderAddress === null
@@ -192,19 +192,19 @@ export class MetadataQuorum {
       : { nodeId: leaderId, leaderEpoch, address: { host: leaderAddress.host, port: leaderAddress.port } };
   }
 
-  /** Called whenever another controller becomes the active one, or none is. */
+  /** The listener is called whenever the active controller changes, with null if there is none. */
   onLeaderChange(listener: (active: ActiveController | null) => void): void {
     this.#leaderListeners.push(listener);
   }
 
-  /** Called whenever the controller of this node has become the active one. */
+  /** The listener is called whenever this node's controller becomes the active one. */
   onActivation(listener: () => void): void {
     this.#activationListeners.push(listener);
   }
 
   /**
-   * Resolves when the image has all that the leader says is committed; waits for a leader. Rejects with RegistrationError when that
-   * takes longer: a broker that does not find its cluster says so and ends, as Kafka's. `isVain`: there will be no leader.
+   * Waits for a leader, and resolves when the image has reached the leader's high watermark. Rejects with
+   * RegistrationError at the deadline or when `signal` aborts. As in Kafka, a broker that cannot find its cluster exits.
    */
   async caughtUp(time: RegistrationTime, isVain?: AbortSignal): Promise<void> {
     const { clock } = this.#options;
@@ -216,9 +216,9 @@ export class MetadataQuorum {
     }
   }
 
-  /** Resolves when the image has the registration that got this epoch, and with it what became of the last run's partitions. */
+  /** Resolves when the image has this epoch's registration, and so the partition changes that came with it. */
   async knowsRegistration(brokerEpoch: BrokerEpoch): Promise<void> {
-    // The epoch is where the batch of the registration begins.
+    // The broker epoch is the base offset of the batch that contains the registration.
     while (!this.#stopped && this.image.highestOffset < brokerEpoch) await this.#moment();
   }
 
@@ -231,7 +231,7 @@ export class MetadataQuorum {
     return leaderHighWatermark !== null && this.image.highestOffset + 1 >= leaderHighWatermark;
   }
 
-  /** Called with each later image; commands wait until it has run. The image of now is `image`. */
+  /** The listener is called with each later image, and commands wait for it. Read `image` for the current one. */
   onImage(listener: MetadataListener): void {
     this.#loader.addListener(listener);
   }
@@ -321,12 +321,12 @@ export class MetadataQuorum {
     };
   }
 
-  /** Registers this run of the controller, and sees to it that it stays so; where another is active, in the background. */
+  /** Registers this controller and keeps it registered. Unless it is the sole voter, this runs in the background. */
   async registerController(): Promise<void> {
     if (!this.#options.isController) return;
     if (this.isLone) {
       const result = await this.#controller.registerController(this.#registrations.registration);
-      // An old metadata.version knows no controller registrations, and needs none.
+      // An old metadata.version does not support controller registration and does not need it.
       if (result.error !== 'UNSUPPORTED_VERSION') refuseFailure(result);
     }
     this.#registrations.start();
@@ -344,7 +344,7 @@ export class MetadataQuorum {
     return registerControllerAt(this.#registrationClient.client, registration);
   }
 
-  /** Ends at once and tells nobody, as when the process is killed. */
+  /** Stops immediately without notifying other nodes, as if the process were killed. */
   abandon(): void {
     this.#stopped = true;
     this.#registrations.stop();
@@ -384,7 +384,7 @@ export class MetadataQuorum {
 
   async #handleCommit(batches: readonly RaftBatch[]): Promise<void> {
     const lastOffset: Offset = batches.at(-1)?.lastOffset ?? -1;
-    // The active controller knows its own batches already; that it may cease to be active between two turns changes nothing in that.
+    // The active controller has already applied its own batches, even if it resigns while this method yields.
     const isKnown = this.#controller.active;
     if (isKnown) this.#controller.committed(lastOffset);
     const committed: CommittedBatch[] = [];
@@ -410,7 +410,7 @@ export class MetadataQuorum {
     return decoded;
   }
 
-  /** With a setting that this release has no longer, no other of its topic could be changed: it counts as absent (KAFKA-19851). */
+  /** Ignores configs that this release does not know. They would block all config changes on a topic (KAFKA-19851). */
   #decodeRecord(bytes: Buffer): MetadataRecord {
     const record = decodeMetadataRecord(bytes);
     if (record.type !== 'ConfigRecord') return record;
@@ -429,8 +429,8 @@ export class MetadataQuorum {
   }
 
   /**
-   * Of the image of now; within a transaction it is that of before. It takes turns of the event loop: what changes meanwhile is for
-   * the next one, and nothing else waits for it.
+   * Writes a snapshot of the current image, which excludes any open metadata transaction. The work is time-sliced and
+   * blocks nothing else. Changes that arrive meanwhile go into the next snapshot.
    */
   async #writeSnapshot(): Promise<void> {
     if (this.#writingSnapshot) return;
@@ -450,7 +450,7 @@ export class MetadataQuorum {
       this.#driver.clean(snapshots.retention);
     } catch (error) {
       const cause = asError(error);
-      // The log has all of it until the next one.
+      // Nothing is lost, because the log keeps the records until the next snapshot.
       if (isShortage(cause)) logger.child('raft').warn('no snapshot of the metadata now', { reason: cause.message });
       else this.#fatal(cause);
     } finally {
@@ -459,7 +459,7 @@ export class MetadataQuorum {
     if (!this.#stopped) this.#scheduleSnapshot();
   }
 
-  /** Not awaited by the quorum: what activation appends is committed through it. */
+  /** The Raft driver must not await activation, because it has to commit the records that activation appends. */
   #handleLeadership(leaderEpoch: number): void {
     const activation = this.#activation;
     this.#activation = null;
@@ -471,7 +471,7 @@ export class MetadataQuorum {
       (error: unknown) => {
         const cause = asError(error);
         if (activation !== null) activation.reject(cause);
-        // Another leads by now: nothing was lost but this activation.
+        // NOT_CONTROLLER is harmless. It means that another node became the leader during activation.
         else if (!(error instanceof KafkaError) || error.error !== 'NOT_CONTROLLER') this.#fatal(cause);
       },
     );
@@ -513,7 +513,7 @@ function staticVoterSet(voters: readonly (VoterEndpoint & { readonly voterId: nu
   return new VoterSet(
     voters.map(({ voterId, name, host, port }) => ({
       voterId,
-      // With kraft.version 0 directories are not known.
+      // With kraft.version 0, voters have no directory ids.
       directoryId: ZERO_UUID,
       endpoints: [{ name, host, port }],
       kraftVersions: { min: 0, max: 0 },

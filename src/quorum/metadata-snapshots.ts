@@ -1,12 +1,12 @@
 /**
- * When a snapshot of the metadata is made: after so many bytes of records, and some time after the last one if anything changed
- * since (`metadata.log.max.record.bytes.between.snapshots`, `metadata.log.max.snapshot.interval.ms`).
+ * Decides when to write a metadata snapshot: after `metadata.log.max.record.bytes.between.snapshots` bytes of records,
+ * or once a change that is in no snapshot is older than `metadata.log.max.snapshot.interval.ms`.
  */
 import type { Clock } from '../base/clock.ts';
 
 export interface SnapshotSettings {
   readonly maxBytesBetween: number;
-  /** 0: never by time. */
+  /** A value of 0 disables time-based snapshots. */
   readonly maxIntervalMs: number;
   /** `metadata.max.retention.bytes`, `metadata.max.retention.ms` */
   readonly retention: { readonly maxBytes: number; readonly maxMs: number };
@@ -24,7 +24,7 @@ export class SnapshotSchedule {
     this.#clock = clock;
   }
 
-  /** Committed records; true: it is time for a snapshot. */
+  /** Counts the bytes of newly committed records, and returns whether a snapshot is due. */
   changed(bytes: number): boolean {
     if (bytes === 0) return false;
     const nowMs = this.#clock.monotonicMs();
@@ -40,7 +40,7 @@ export class SnapshotSchedule {
     return this.#clock.monotonicMs() - this.#oldestChangeMs >= maxIntervalMs;
   }
 
-  /** Until `isDue` may be true; null where nothing is to come. */
+  /** The time until `isDue` becomes true, or null if no time-based snapshot is pending. */
   get waitMs(): number | null {
     const { maxIntervalMs } = this.#settings;
     if (maxIntervalMs <= 0 || this.#oldestChangeMs === null) return null;

@@ -1,10 +1,10 @@
 /**
- * The directories of one node: `log.dirs` and the one among them, or beside them, with the metadata log. Locked, formatted where
- * they are not yet, and checked as Kafka checks them.
+ * Checks a node's locked directories as Kafka does, and formats them if needed. They are `log.dirs` and the metadata
+ * directory, which may be one of those.
  *
- * - The directory of the metadata log must be there and formatted; of the others, those whose disk fails are offline.
- * - All belong to one node of one cluster, and each has an id of its own. One that is empty (a new disk) gets its
- *   `meta.properties` now; only when the metadata directory is empty, too, is this a new node.
+ * - The metadata directory must be usable. Any other directory whose disk fails goes offline.
+ * - All must belong to the same node and cluster, and each has a unique id. An empty one (a new disk) is given its
+ *   `meta.properties`. The node counts as new only if none of them is formatted.
  */
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -18,17 +18,17 @@ import { FormatError, type FormatOptions, formatStorage, readFormattedDirectorie
 import { METADATA_DIRECTORY } from './quorum-storage.ts';
 
 export interface NodeDirectoriesOptions {
-  /** All that work. */
+  /** The directories that are online. */
   readonly live: readonly LogDirectory[];
-  /** Of `metadata.log.dir`. */
+  /** The path of `metadata.log.dir`. */
   readonly metadataPath: string;
   readonly fileSystem: FileSystem;
   readonly nodeId: number;
-  /** False: an unformatted node is refused, as Kafka does. */
+  /** If false, an unformatted directory is an error, as in Kafka. */
   readonly format: boolean;
-  /** For a node that is formatted now; a new one when absent. */
+  /** The cluster id for formatting. Defaults to a new random id. */
   readonly clusterId: string | undefined;
-  /** False: one of several nodes, which must agree on the cluster's id. */
+  /** False if the cluster has other nodes, which must all use the same cluster id. */
   readonly isWholeCluster: boolean;
   readonly quorum: FormatOptions['quorum'];
   readonly random: Random;
@@ -38,10 +38,10 @@ export interface NodeDirectoriesOptions {
 
 export interface IdentifiedDirectories {
   readonly clusterId: string;
-  /** Of the directory with the metadata log. */
+  /** The id of the metadata directory. */
   readonly directoryId: Uuid;
   readonly metadata: LogDirectory;
-  /** Nothing was formatted before. */
+  /** True if this call formatted the node for the first time. */
   readonly isNew: boolean;
 }
 
@@ -111,7 +111,7 @@ function formatAll(options: NodeDirectoriesOptions) {
     ...(clusterId === undefined ? {} : { clusterId }),
     fileSystem,
     nodeId,
-    // The one of the metadata log first: without it, the others look as if it had been lost.
+    // The metadata directory goes first. Otherwise a crash midway would look like a lost metadata log.
     directories: [...new Set([metadataPath, ...paths])],
     metadataDirectory: metadataPath,
     quorum,
@@ -134,7 +134,7 @@ function addDirectory(options: NodeDirectoriesOptions, path: string, clusterId: 
   );
   const directoryId = randomUuid(random);
   writeMetaProperties(fileSystem, path, { version: 1, clusterId, nodeId, directoryId });
-  // Of a topic without other replicas, what lay here is gone.
+  // Any partition whose only replica was in this directory has lost its data.
   logger.warn('an empty log directory is taken into use; if its disk is only not mounted, stop the broker first', {
     ...{ path, directoryId },
   });

@@ -1,9 +1,10 @@
 /**
  * The quorum's log, snapshots and state in the directory `__cluster_metadata-0`, as Kafka keeps them:
  *
- *     00000000000000000000.log …                    a partition log, synced with every append
- *     <endOffset, 20 digits>-<epoch, 10 digits>.checkpoint      snapshots (KIP-630); `.checkpoint.part` while they are written
- *     quorum-state                                  JSON, `data_version` 0 with kraft.version 0, else 1
+ *     00000000000000000000.log …      a partition log, synced with every append
+ *     <endOffset, 20 digits>-<epoch, 10 digits>.checkpoint
+ *                                     snapshots (KIP-630), named `.checkpoint.part` while they are written
+ *     quorum-state                    JSON, `data_version` 0 with kraft.version 0, else 1
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
@@ -30,7 +31,7 @@ function parseSnapshotFileName(name: string): SnapshotId | null {
   return match === null ? null : { endOffset: Number(match[1]), epoch: Number(match[2]) };
 }
 
-/** The quorum's log is synced with each append and never deleted by retention: snapshots decide what may go. */
+/** The metadata log is synced on each append. Retention is off, because only snapshots allow segments to be deleted. */
 export function metadataLogConfig(
   options: Pick<LogConfig, 'segmentBytes' | 'segmentMs' | 'fileDeleteDelayMs'>,
 ): LogConfig {
@@ -72,7 +73,7 @@ export class PartitionQuorumLog implements QuorumLog {
     this.#snapshotIds = snapshotIds;
   }
 
-  /** `directory` is that of the metadata log. */
+  /** `directory` is the metadata log's partition directory. */
   static async open(log: PartitionLog, fileSystem: FileSystem, directory: string): Promise<PartitionQuorumLog> {
     const snapshotIds: SnapshotId[] = [];
     for (const name of fileSystem.list(directory)) {
@@ -82,8 +83,8 @@ export class PartitionQuorumLog implements QuorumLog {
     }
     snapshotIds.sort(newestFirst);
     const newest = snapshotIds[0];
-    // A snapshot that came from the leader replaced the log, and a crash kept the log from knowing. What a former leader wrote
-    // alone may reach further.
+    // A crash may have come between saving a snapshot from the leader and resetting the log. The epochs are compared
+    // too, because uncommitted records of a former leader may extend past the snapshot's end offset.
     const isOlder = newest !== undefined && newest.epoch > Math.max(0, log.latestEpoch);
     if (newest !== undefined && (isOlder || newest.endOffset > log.logEndOffset)) {
       await log.truncateFullyAndStartAt(newest.endOffset);
@@ -100,7 +101,7 @@ export class PartitionQuorumLog implements QuorumLog {
   }
 
   get syncedEndOffset(): Offset {
-    // Each append is synced; a log that was cut may have been synced beyond its end.
+    // After a truncation, the flushed offset may be beyond the log end offset.
     return Math.min(this.#log.flushedEndOffset, this.endOffset);
   }
 
@@ -119,7 +120,7 @@ export class PartitionQuorumLog implements QuorumLog {
   endOffsetForEpoch(leaderEpoch: LeaderEpoch): EpochEnd | null {
     const end = this.#log.endOffsetForEpoch(leaderEpoch);
     if (end !== null) return end;
-    // The log has been cut behind a snapshot: its epoch is the oldest that is known here.
+    // The log starts at the end of a snapshot, so that snapshot's epoch is the oldest one known.
     const covering = this.#snapshotIds.find(
       ({ endOffset, epoch }) => endOffset === this.startOffset && epoch <= leaderEpoch,
     );
@@ -158,7 +159,7 @@ export class PartitionQuorumLog implements QuorumLog {
     try {
       writeSynced(this.#fileSystem, part, data);
     } catch (error) {
-      // On a full disk it would keep the room that there is.
+      // On a full disk, the partial file would use up the remaining space.
       this.#fileSystem.remove(part);
       throw error;
     }
@@ -171,7 +172,7 @@ export class PartitionQuorumLog implements QuorumLog {
   async startAnewAtSnapshot(): Promise<void> {
     const newest = this.#snapshotIds[0]!;
     await this.#log.truncateFullyAndStartAt(newest.endOffset);
-    // Older ones say nothing of a log that begins here.
+    // Older snapshots are useless, because the records that follow them are gone.
     for (const id of this.#snapshotIds.slice(1)) this.#fileSystem.remove(`${this.#directory}/${snapshotFileName(id)}`);
     this.#snapshotIds = [newest];
   }
@@ -184,7 +185,7 @@ export class PartitionQuorumLog implements QuorumLog {
   deleteOldestSnapshot(highWatermark: Offset): void {
     const oldest = this.#snapshotIds.at(-1)!;
     const next = this.#snapshotIds.at(-2)!;
-    // The log first: a snapshot that is gone must not be the one that it begins behind.
+    // Advance the log start offset first, so that the log never starts at a snapshot that has been deleted.
     this.#log.advanceLogStartOffset(next.endOffset);
     this.#log.deleteOldSegments(highWatermark);
     this.#snapshotIds = this.#snapshotIds.slice(0, -1);
@@ -196,7 +197,7 @@ export class QuorumStateFile implements QuorumStateStore {
   readonly #fileSystem: FileSystem;
   readonly #path: string;
 
-  /** `directory` is that of the metadata log. */
+  /** `directory` is the metadata log's partition directory. */
   constructor(fileSystem: FileSystem, directory: string) {
     this.#fileSystem = fileSystem;
     this.#path = `${directory}/${QUORUM_STATE}`;

@@ -1,4 +1,4 @@
-/** The quorum's network over connections to other nodes: two for each, so that a fetch that waits holds up no vote. */
+/** The Raft transport. It keeps two connections to each node, so that a long-polling fetch never blocks a vote. */
 import { KRAFT_VERSION } from '../metadata/features.ts';
 import type { RaftRequest, ReplicaKey } from '../raft/raft-message.ts';
 import {
@@ -21,7 +21,7 @@ export class NodeRaftTransport implements RaftTransport {
   readonly #clients: NodeClients;
   readonly #sender: RaftSender;
   readonly #timeoutMs: number;
-  /** By purpose and address. */
+  /** Keyed by purpose and address. */
   readonly #open = new Map<string, NodeClient>();
 
   constructor(options: {
@@ -66,7 +66,7 @@ export class NodeRaftTransport implements RaftTransport {
         voterId: voter.voterId,
         voterDirectoryId: voter.directoryId,
         listeners: voter.endpoints,
-        // Its own vote is needed to commit it, and it learns of the change by the log.
+        // The commit may need this node's own acknowledgement, so it does not wait. It learns the result from the log.
         ...(apiVersion >= 1 ? { ackWhenCommitted: false } : {}),
       }),
     });

@@ -1,4 +1,7 @@
-/** Creates topics that no client asked for by CreateTopics, and changes configs, at the active controller wherever it is. */
+/**
+ * Sends the broker's own topic creations (automatic, internal and startup topics) and config changes to the active
+ * controller, whether that is local or remote.
+ */
 
 import type { Timer } from '../../base/clock.ts';
 import type { EventSink } from '../../base/event-log.ts';
@@ -36,9 +39,9 @@ export interface ClusterChangesOptions {
 
 type CreateTopics = TopicController['createTopics'];
 interface CreateTopicsCommand extends Omit<Parameters<CreateTopics>[0], 'timeoutMs'> {
-  /** Without it a controller is looked for as long as for any request. */
+  /** If omitted, the search for an active controller takes as long as for any forwarded request. */
   readonly timeoutMs?: number;
-  /** Whose `mutationQuota` it is: a controller elsewhere has its own count of what the client has used. */
+  /** The client that `mutationQuota` belongs to. A remote controller tracks that client's quota usage itself. */
   readonly client?: AskingClient;
 }
 
@@ -49,7 +52,7 @@ export class ClusterChanges implements ShownTopics {
     this.#options = options;
   }
 
-  /** Resolves when this broker's image has the topics, as far as they could be created. */
+  /** Resolves when this broker's metadata image contains those of the topics that could be created. */
   async createTopics({ client, ...command }: CreateTopicsCommand): ReturnType<CreateTopics> {
     const { forwarding, events, image } = this.#options;
     const here = (controller: Controller) => controller.createTopics(command);

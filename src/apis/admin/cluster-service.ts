@@ -1,4 +1,4 @@
-/** The way of the cluster's administration to the controller of this very process. */
+/** Connects the cluster administration APIs to the controller in this process. */
 
 import type { Timer } from '../../base/clock.ts';
 import type { Controller } from '../../controller/controller.ts';
@@ -29,7 +29,7 @@ export class LocalClusterController implements ClusterController {
   listPartitionReassignments(
     command: Parameters<ClusterController['listPartitionReassignments']>[0],
   ): ReturnType<ClusterController['listPartitionReassignments']> {
-    // Reading has no deadline in Kafka.
+    // Kafka applies no timeout to this read-only request.
     return this.#controller.listPartitionReassignments(command);
   }
 

@@ -14,7 +14,7 @@ import { withinTimeout } from './within-timeout.ts';
 
 const BROKER_DEFAULT = -1;
 
-/** The controller of this very process. Its commands resolve when this broker's image and partitions show their effect. */
+/** The controller in this process. A command resolves once this broker's image and partitions reflect it. */
 export class LocalTopicController implements TopicController {
   readonly #controller: Controller;
   readonly #timer: Timer;
@@ -51,7 +51,7 @@ export interface AutoTopicsOptions {
   readonly logger: Logger;
 }
 
-/** The client waits for the other topics that it named, too, and for no longer than its own `request.timeout.ms`. */
+/** This is short because the client also waits for the other topics in its request, up to its `request.timeout.ms`. */
 const CREATION_TIMEOUT_MS = 2000;
 const LOGGED_TOPICS_MAX = 10;
 
@@ -72,8 +72,8 @@ export class AutoTopics implements AutoTopicCreation {
     try {
       await withinTimeout(timer, CREATION_TIMEOUT_MS, () => this.#create(topics, context));
     } catch (error) {
-      // The answer shows what is there; the client asks again.
-      // A rejection has been reported as an event, with the setting involved.
+      // The response lists the topics that exist, and the client retries for the others.
+      // A rejection has already been reported as an event that names the setting involved.
       const level = error instanceof TopicCreationError && !isRetriable(error) ? 'debug' : 'warn';
       logger[level]('topics could not be created automatically', {
         topics: topics.slice(0, LOGGED_TOPICS_MAX),

@@ -1,4 +1,4 @@
-/** What compaction obeys, of the broker's settings as they are now. */
+/** Maps the broker's current settings to the log cleaner's options. */
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import type { CleanerSettings } from '../../log/cleaner/log-cleaner.ts';
 

@@ -1,6 +1,6 @@
 /**
- * The limits of connections, from the settings and the client quotas as they are now. Names of hosts are looked up when they are
- * first met; until the answer is there, they have no limit of their own. One that nobody knows is tried again with each change of settings or quotas.
+ * Maps the current settings and client quotas to connection limits. A host name is resolved when it is first seen, and
+ * its override does not apply until then. A failed lookup is retried whenever settings or quotas change.
  */
 
 import type { Clock } from '../../base/clock.ts';
@@ -13,7 +13,7 @@ import { addressOf, literalAddress } from '../../net/host-lookup.ts';
 import type { SocketServer } from '../../net/socket-server.ts';
 
 const MS_PER_SECOND = 1000;
-/** The key of a client quota, and what it is called where it is for every address. */
+/** The client quota key for the connection rate, and the entity name of the default quota for all addresses. */
 const CONNECTION_RATE = 'connection_creation_rate';
 const EVERY_ADDRESS = '';
 
@@ -37,7 +37,7 @@ export class ConnectionSettings {
     this.#logger = logger;
   }
 
-  /** The limits of a server that has these listeners; `serves` says which. */
+  /** Creates the limits for a server with these listeners. Call `attachServer` once the server exists. */
   newLimits(listeners: readonly string[], clock: Clock): ConnectionLimits {
     const { current, node } = this.#config;
     const limits = new ConnectionLimits({
@@ -58,7 +58,7 @@ export class ConnectionSettings {
     for (const limited of this.#limited) if (limited.limits === limits) limited.server = server;
   }
 
-  /** Takes over what has changed. */
+  /** Applies the current settings and the image's client quotas. */
   update({ clientQuotas }: MetadataImage): void {
     this.#quotas = clientQuotas;
     this.#apply();
@@ -116,7 +116,7 @@ export class ConnectionSettings {
   }
 }
 
-/** `listener.name.<name>.` before a setting says it for that listener. */
+/** Returns a listener's limits. A setting with the prefix `listener.name.<name>.` overrides the broker-wide one. */
 function ofListener(settings: BrokerSettings, listener: string): CountAndRate {
   const numberOf = (name: 'max.connections' | 'max.connection.creation.rate'): number => {
     const own = settings.settings.get(`listener.name.${listener.toLowerCase()}.${name}`);
@@ -125,7 +125,7 @@ function ofListener(settings: BrokerSettings, listener: string): CountAndRate {
   return { countMax: numberOf('max.connections'), ratePerSecondMax: numberOf('max.connection.creation.rate') };
 }
 
-/** `max.connections.per.ip.overrides`: host:count, and commas. It was checked when it was set. */
+/** Parses `max.connections.per.ip.overrides`, a comma-separated list of host:count that is already validated. */
 function overrides(settings: BrokerSettings): Map<string, number> {
   const entries = settings.text('max.connections.per.ip.overrides').split(',');
   return new Map(

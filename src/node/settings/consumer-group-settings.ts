@@ -1,4 +1,4 @@
-/** What settings and metadata say to KIP-848 groups. */
+/** Maps the settings and the metadata image to the config of consumer groups (KIP-848). */
 import { compileExpression } from '../../base/re2.ts';
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
@@ -23,14 +23,14 @@ export function consumerGroupConfig(
       config.list('group.coordinator.rebalance.protocols').includes('consumer') &&
       (image().features.get('group.version') ?? 0) >= 1,
     assignors: config.list('group.consumer.assignors').map(assignorName),
-    // The setting's check accepts the four names, in any case.
+    // Config validation accepts only the four policy names, case-insensitively.
     migrationPolicy: String(config.parsed('group.consumer.migration.policy').value).toLowerCase() as MigrationPolicy,
     groupSizeMax: config.number('group.consumer.max.size'),
     regexRefreshIntervalMs: config.number('group.consumer.regex.refresh.interval.ms'),
     timesOf: (groupId) => {
       const overrides = image().configs.group(groupId);
       if (overrides.size > 0) return timesOf(brokerConfig.current, overrides);
-      // Asked for with each heartbeat; hardly a group has settings of its own.
+      // The defaults are cached because every heartbeat reads them and few groups have overrides.
       if (defaults?.settings !== brokerConfig.current) {
         defaults = { settings: brokerConfig.current, times: timesOf(brokerConfig.current, overrides) };
       }
@@ -51,7 +51,7 @@ function timesOf(settings: BrokerSettings, overrides: ReadonlyMap<string, string
   };
 }
 
-/** By the short name or the name of the class that Kafka ships. */
+/** Accepts an assignor's short name or its Java class name in Kafka. */
 function assignorName(text: string): AssignorName {
   const name = /^(?:org\.apache\.kafka\.coordinator\.group\.assignor\.)?(\w+?)(?:Assignor)?$/
     .exec(text)?.[1]

@@ -1,4 +1,4 @@
-/** What the settings say of the metadata quorum, and of the controller that writes its log. */
+/** Maps the settings to the options of the metadata quorum and the controller. */
 import { topicEntries } from '../../config/config-entries.ts';
 import { ConfigValidator } from '../../config/config-validator.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';

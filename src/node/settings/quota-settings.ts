@@ -4,7 +4,7 @@ import type { BrokerSettings } from '../../config/broker-settings.ts';
 
 const MS_PER_SECOND = 1000;
 
-/** Client quotas with the windows that the settings give them. */
+/** Creates the client quotas with the configured sampling windows. */
 export function newClientQuotas(settings: BrokerSettings, clock: Clock): ClientQuotas {
   return new ClientQuotas({
     clock,

@@ -1,4 +1,4 @@
-/** The throttles of a broker's copies (KIP-73) and moves (KIP-113), as settings and topics have them. */
+/** Builds the throttles for replication (KIP-73) and for moves between log directories (KIP-113) from the configs. */
 import type { Clock } from '../../base/clock.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
@@ -22,7 +22,7 @@ export class ReplicationThrottles {
     this.#image = image;
   }
 
-  /** Between brokers, as the one that sends or the one that takes. */
+  /** The throttle for replication between brokers, on the leader's or the follower's side. */
   ofCopies(role: 'leader' | 'follower'): ReplicationThrottle {
     return this.#newThrottle({
       rate: `${role}.replication.throttled.rate`,
@@ -31,7 +31,7 @@ export class ReplicationThrottles {
     });
   }
 
-  /** Between directories. */
+  /** The throttle for moves between log directories. */
   ofMoves(): ReplicationThrottle {
     return this.#newThrottle({
       rate: 'replica.alter.log.dirs.io.max.bytes.per.second',
@@ -49,7 +49,7 @@ export class ReplicationThrottles {
     return new ReplicationThrottle({
       brokerId: config.nodeId,
       bytesPerSecond: () => {
-        // Set dynamically only; without it nothing is limited.
+        // The rate is a dynamic-only config, and is unlimited by default.
         const text = brokerConfig.current.settings.get(limited.rate);
         return text === undefined ? Number.POSITIVE_INFINITY : Number(text);
       },

@@ -1,9 +1,9 @@
-/** The settings of a node that the metadata holds. */
+/** A node's dynamic broker configs, which are stored in the cluster metadata. */
 import type { Logger } from '../../base/logger.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 
-/** Takes them over as they are now; what cannot take effect is named in the log. */
+/** Applies the dynamic configs in the image, and logs a warning for each one that cannot take effect. */
 export function updateStoredSettings(
   brokerConfig: DynamicBrokerConfig,
   { configs }: MetadataImage,

@@ -1,4 +1,4 @@
-/** The storage settings of each topic, resolved from its own configs and the broker's; kept until one of the two changes. */
+/** Resolves each topic's log config from its overrides and the broker's defaults, cached until either changes. */
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { resolveTopicConfig, type TopicConfig } from '../../config/topic-config.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
@@ -7,7 +7,7 @@ export class TopicSettings {
   readonly #brokerConfig: DynamicBrokerConfig;
   readonly #image: () => MetadataImage;
   readonly #resolved = new Map<string, TopicConfig>();
-  /** What a topic without configs of its own has; most topics are such. */
+  /** The config shared by all topics without overrides, which is most of them. */
   #plain: TopicConfig | null = null;
 
   constructor(brokerConfig: DynamicBrokerConfig, image: () => MetadataImage) {
@@ -29,12 +29,12 @@ export class TopicSettings {
     return config;
   }
 
-  /** The topic's configs changed, or the topic is gone. */
+  /** Call this when the topic's configs change or the topic is deleted. */
   forget(topic: string): void {
     this.#resolved.delete(topic);
   }
 
-  /** The broker's settings changed. */
+  /** Call this when the broker's settings change. */
   forgetAll(): void {
     this.#resolved.clear();
     this.#plain = null;
