@@ -50,7 +50,7 @@ import { type NodeClientSettings, nodeClients } from './node/node-clients.ts';
 import { type NodeOptions, StartError, startError } from './node/node-options.ts';
 import { NodeSockets } from './node/node-sockets.ts';
 import { hasThreads, type Platform, systemPlatform } from './node/platform.ts';
-import { dutySettings, metadataLogSettings, quorumSettings } from './node/settings/quorum-settings.ts';
+import { metadataLogSettings, periodicTaskSettings, quorumSettings } from './node/settings/quorum-settings.ts';
 import { newClientQuotas } from './node/settings/quota-settings.ts';
 import { updateStoredSettings } from './node/settings/stored-settings.ts';
 import { type StartedPart, StartedParts } from './node/started-parts.ts';
@@ -682,7 +682,7 @@ export class Node {
 
   #startDuties(quorum: MetadataQuorum): void {
     const duties = new ControllerDuties({
-      ...dutySettings(this.#config),
+      ...periodicTaskSettings(this.#config),
       controller: quorum.controller,
       clock: this.#platform.clock,
       timer: this.#platform.timer,

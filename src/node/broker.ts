@@ -239,7 +239,7 @@ export class BrokerParts {
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       // Another server's rules let it in: its regular expressions can more.
-      logger.child('config').warn('a client metrics subscription was left out', { name, reason: error.message });
+      logger.child('config').warn('ignored an invalid client metrics subscription', { name, reason: error.message });
       telemetry.updateSubscription(name, null);
     }
   }
@@ -279,7 +279,7 @@ export class BrokerParts {
       },
       isrShouldChange: (partition, isr) => this.#isrChanges.ask(partition, isr),
       followers: this.#fetchers,
-      throttle: this.#throttles.ofCopies('leader'),
+      throttle: this.#throttles.forReplication('leader'),
       readBuffers: this.#options.readBuffers,
       onLeadershipChange: (partition, leads) => this.#coordinators.leadershipChanged(partition, leads),
       onMisplaced: (replica) => {
@@ -328,7 +328,7 @@ export class BrokerParts {
         partitionBytesMax: config.number('replica.fetch.max.bytes'),
         backoffMs: config.number('replica.fetch.backoff.ms'),
       }),
-      throttle: this.#throttles.ofCopies('follower'),
+      throttle: this.#throttles.forReplication('follower'),
       clock,
       timer,
       turns: requestTurns,
@@ -344,7 +344,7 @@ export class BrokerParts {
       partitions: this.#partitions,
       timer,
       logger: logger.child('replication'),
-      throttle: this.#throttles.ofMoves(),
+      throttle: this.#throttles.forMoves(),
       assign: (replica) => directoryReports.assign(replica),
     });
   }

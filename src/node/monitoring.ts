@@ -65,7 +65,7 @@ export class Monitoring {
   state: NodeState = 'STARTING';
   readonly #options: MonitoringOptions;
   readonly #sources: MetricSource[] = [];
-  readonly #unready: (() => string | null)[] = [];
+  readonly #readinessChecks: (() => string | null)[] = [];
   #server: { readonly port: number; stop(): Promise<void> } | null = null;
   #closeProcessView: (() => void) | null = null;
   #telemetry: ClientTelemetry | null = null;
@@ -96,7 +96,7 @@ export class Monitoring {
 
   /** Adds a readiness check. `reason` returns why the broker is not ready, or null if it is. */
   addReadiness(reason: () => string | null): void {
-    this.#unready.push(reason);
+    this.#readinessChecks.push(reason);
   }
 
   /** Opens the port if one is configured. Its modules are loaded lazily, because most brokers run without it. */
@@ -184,8 +184,8 @@ export class Monitoring {
   #notReadyBecause(): string | null {
     const byState = REASONS[this.state];
     if (byState !== null) return byState;
-    for (const unready of this.#unready) {
-      const reason = unready();
+    for (const check of this.#readinessChecks) {
+      const reason = check();
       if (reason !== null) return reason;
     }
     return null;

@@ -57,7 +57,9 @@ export { StartError };
 /** Wraps a failure that the user can fix in a StartError, and returns any other error unchanged. */
 export function startError(error: unknown): unknown {
   if (isShortage(error) && error instanceof Error) {
-    return new StartError(`The disk is full, or there are no more file handles: ${error.message}`, { cause: error });
+    return new StartError(`The disk is full, or the process has run out of file descriptors: ${error.message}`, {
+      cause: error,
+    });
   }
   if (!(error instanceof Error)) return error;
   const isForUser =

@@ -82,7 +82,7 @@ export class NodeSockets {
       timer: platform.timer,
       logger,
     });
-    this.#settings.serves(limits, server);
+    this.#settings.attachServer(limits, server);
     return server;
   }
 

@@ -22,7 +22,7 @@ export class StartedParts {
   /** Throws if `end` has already been called, which aborts startup. Call `end` again to stop the part just added. */
   push(part: StartedPart): void {
     this.#parts.push(part);
-    if (this.#hasEnded) throw new Error('the node was stopped while it started');
+    if (this.#hasEnded) throw new Error('the node was stopped during startup');
   }
 
   async end(how: 'stop' | 'kill'): Promise<void> {
@@ -33,7 +33,7 @@ export class StartedParts {
         await (how === 'kill' ? (kill ?? stop) : stop)();
       } catch (error) {
         // The rest must still be stopped: the next start recovers what could not be closed.
-        this.#logger.error(`stopping the ${name} failed`, { error: errorStack(error) });
+        this.#logger.error(`failed to stop the ${name}`, { error: errorStack(error) });
       }
     }
   }

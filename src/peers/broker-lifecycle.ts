@@ -41,7 +41,7 @@ const SHUTDOWN_TIMEOUT_MS = 5_000;
 const LAST_SHUTDOWN_TIMEOUT_MS = 500;
 
 /** Registration errors that a retry cannot fix. */
-const finalRefusals: ReadonlySet<ErrorName> = new Set<ErrorName>([
+const fatalErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'INCONSISTENT_CLUSTER_ID',
   'INVALID_REGISTRATION',
   'UNSUPPORTED_VERSION',
@@ -51,12 +51,12 @@ const finalRefusals: ReadonlySet<ErrorName> = new Set<ErrorName>([
 const explanations: ReadonlyMap<ErrorName, string> = new Map<ErrorName, string>([
   [
     'DUPLICATE_BROKER_REGISTRATION',
-    'another broker is registered with this node.id. If that is the previous run of this one, it ends by itself when its session ' +
-      'does; otherwise give each broker a node.id of its own',
+    'another broker is registered with this node.id. If this broker has just restarted, its old registration expires after ' +
+      'broker.session.timeout.ms; otherwise give each broker a unique node.id',
   ],
   [
     'INCONSISTENT_CLUSTER_ID',
-    'the controllers belong to another cluster than the one that this broker was formatted for',
+    'the controllers belong to another cluster. Check the controller addresses and the cluster.id in meta.properties',
   ],
 ]);
 
@@ -98,7 +98,7 @@ export class BrokerLifecycle {
         }
         const explanation = explanations.get(registered.error) ?? registered.message;
         const text = explanation === null ? registered.error : `${registered.error}: ${explanation}`;
-        if (finalRefusals.has(registered.error)) throw new RegistrationError(text);
+        if (fatalErrors.has(registered.error)) throw new RegistrationError(text);
         if (reason !== text) logger.info('the broker is not registered yet', { reason: text });
         reason = text;
       } catch (error) {
@@ -121,10 +121,11 @@ export class BrokerLifecycle {
     while (!this.#stopped) {
       try {
         const registered = await channel.registerBroker(registration, { replaces: true });
-        if ('error' in registered) logger.warn('the broker could not be registered again', registered);
+        if ('error' in registered)
+          logger.warn('the controller rejected the re-registration of this broker', registered);
         break;
       } catch (error) {
-        logger.debug('a registration was not answered', { error: String(error) });
+        logger.debug('broker registration request failed; retrying', { error: String(error) });
       }
       await this.#wait(RETRY_MS);
     }
@@ -143,7 +144,7 @@ export class BrokerLifecycle {
     }
     // `DirectoryReports` reports later changes to the cordoned directories.
     this.#cordonedLogDirs = null;
-    this.#beatLater();
+    this.#scheduleHeartbeat();
   }
 
   /** Runs a controlled shutdown. Resolves when other brokers lead the partitions, or on timeout. It is idempotent. */
@@ -154,14 +155,14 @@ export class BrokerLifecycle {
 
   async #shutDown(): Promise<void> {
     this.#wantShutDown = true;
-    const isLetGo = await Promise.race([this.#untilLetGo(), this.#untilAbandoned()]);
-    if (!isLetGo && !this.#stopped) {
+    const isApproved = await Promise.race([this.#waitForShutdownApproval(), this.#waitForShutdownTimeout()]);
+    if (!isApproved && !this.#stopped) {
       this.#options.logger.warn('controlled shutdown timed out; stopping anyway');
     }
     this.close();
   }
 
-  async #untilLetGo(): Promise<true> {
+  async #waitForShutdownApproval(): Promise<true> {
     while (!this.#stopped) {
       const reply = await this.#heartbeat();
       if (reply?.shouldShutDown === true) break;
@@ -171,7 +172,7 @@ export class BrokerLifecycle {
   }
 
   /** The timeout runs separately because a heartbeat can block for long while the controller waits for a commit. */
-  async #untilAbandoned(): Promise<false> {
+  async #waitForShutdownTimeout(): Promise<false> {
     const { clock, isLast } = this.#options;
     const untilMs = clock.monotonicMs() + SHUTDOWN_TIMEOUT_MS;
     let lastUntilMs = Number.POSITIVE_INFINITY;
@@ -188,11 +189,11 @@ export class BrokerLifecycle {
     this.#timer?.cancel();
   }
 
-  #beatLater(): void {
+  #scheduleHeartbeat(): void {
     if (this.#stopped) return;
     this.#timer = this.#options.timer.schedule(this.#options.heartbeatIntervalMs, () => {
       if (this.#wantShutDown) return;
-      void this.#heartbeat().finally(() => this.#beatLater());
+      void this.#heartbeat().finally(() => this.#scheduleHeartbeat());
     });
   }
 
@@ -210,9 +211,9 @@ export class BrokerLifecycle {
         cordonedLogDirs: this.#cordonedLogDirs,
       });
       if (!('error' in reply)) return reply;
-      logger.warn('the controller refused a heartbeat', { error: reply.error, message: reply.message });
+      logger.warn('the controller rejected a broker heartbeat', { error: reply.error, message: reply.message });
     } catch (error) {
-      logger.debug('a heartbeat was not answered', { error: String(error) });
+      logger.debug('broker heartbeat request failed', { error: String(error) });
     }
     return null;
   }

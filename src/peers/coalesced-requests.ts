@@ -5,75 +5,75 @@ import { microtask } from '../base/microtask.ts';
  * connection's requests in order. So each broker has one request in flight, and items that arrive meanwhile go into the
  * next one. If a request gets no response, the items queued behind it fail too, because they have waited as long.
  */
-export interface GatheredRequestsOptions<Question, Answer> {
+export interface CoalescedRequestsOptions<Item, Result> {
   /** The key of an item in the response. Items with the same key share a request only if `unitOf` is the same too. */
-  readonly subjectOf: (question: Question) => string | number;
-  readonly unitOf: (question: Question) => object;
+  readonly keyOf: (item: Item) => string | number;
+  readonly unitOf: (item: Item) => object;
   /** Sends one request and returns a lookup of each item's result. Rejects if the broker does not respond. */
-  readonly ask: (brokerId: number, questions: readonly Question[]) => Promise<(question: Question) => Answer>;
-  readonly unanswered: (question: Question) => Answer;
+  readonly send: (brokerId: number, items: readonly Item[]) => Promise<(item: Item) => Result>;
+  readonly noResponse: (item: Item) => Result;
 }
 
-interface Waiting<Question, Answer> {
-  readonly question: Question;
-  readonly resolve: (answer: Answer) => void;
+interface Waiting<Item, Result> {
+  readonly item: Item;
+  readonly resolve: (result: Result) => void;
 }
 
-export class GatheredRequests<Question, Answer> {
-  readonly #options: GatheredRequestsOptions<Question, Answer>;
+export class CoalescedRequests<Item, Result> {
+  readonly #options: CoalescedRequestsOptions<Item, Result>;
   /** The items for each broker's next request. An entry exists while a request is in flight or about to be sent. */
-  readonly #waiting = new Map<number, Waiting<Question, Answer>[]>();
+  readonly #waiting = new Map<number, Waiting<Item, Result>[]>();
 
-  constructor(options: GatheredRequestsOptions<Question, Answer>) {
+  constructor(options: CoalescedRequestsOptions<Item, Result>) {
     this.#options = options;
   }
 
   /** Never rejects. */
-  ask(brokerId: number, question: Question): Promise<Answer> {
+  send(brokerId: number, item: Item): Promise<Result> {
     return new Promise((resolve) => {
       const waiting = this.#waiting.get(brokerId);
       if (waiting !== undefined) {
-        waiting.push({ question, resolve });
+        waiting.push({ item, resolve });
         return;
       }
-      this.#waiting.set(brokerId, [{ question, resolve }]);
+      this.#waiting.set(brokerId, [{ item, resolve }]);
       // Defer the request so that other items from this event-loop iteration can join it.
-      microtask(() => void this.#askAll(brokerId));
+      microtask(() => void this.#sendAll(brokerId));
     });
   }
 
-  async #askAll(brokerId: number): Promise<void> {
-    const { ask, unanswered } = this.#options;
+  async #sendAll(brokerId: number): Promise<void> {
+    const { send, noResponse } = this.#options;
     for (;;) {
       const { now, later } = this.#nextOf(brokerId);
       if (now.length === 0) break;
       this.#waiting.set(brokerId, later);
       try {
-        const questions = now.map(({ question }) => question);
-        const answerTo = await ask(brokerId, questions);
-        for (const { question, resolve } of now) resolve(answerTo(question));
+        const items = now.map(({ item }) => item);
+        const resultOf = await send(brokerId, items);
+        for (const { item, resolve } of now) resolve(resultOf(item));
       } catch {
-        const behind = this.#waiting.get(brokerId) ?? [];
+        const queued = this.#waiting.get(brokerId) ?? [];
         this.#waiting.set(brokerId, []);
-        for (const { question, resolve } of [...now, ...behind]) resolve(unanswered(question));
+        for (const { item, resolve } of [...now, ...queued]) resolve(noResponse(item));
       }
     }
     this.#waiting.delete(brokerId);
   }
 
   #nextOf(brokerId: number): {
-    readonly now: Waiting<Question, Answer>[];
-    readonly later: Waiting<Question, Answer>[];
+    readonly now: Waiting<Item, Result>[];
+    readonly later: Waiting<Item, Result>[];
   } {
-    const { subjectOf, unitOf } = this.#options;
-    const unitBySubject = new Map<string | number, object>();
-    const now: Waiting<Question, Answer>[] = [];
-    const later: Waiting<Question, Answer>[] = [];
+    const { keyOf, unitOf } = this.#options;
+    const unitByKey = new Map<string | number, object>();
+    const now: Waiting<Item, Result>[] = [];
+    const later: Waiting<Item, Result>[] = [];
     for (const waiting of this.#waiting.get(brokerId) ?? []) {
-      const subject = subjectOf(waiting.question);
-      const unit = unitOf(waiting.question);
-      const known = unitBySubject.get(subject) ?? unit;
-      unitBySubject.set(subject, known);
+      const key = keyOf(waiting.item);
+      const unit = unitOf(waiting.item);
+      const known = unitByKey.get(key) ?? unit;
+      unitByKey.set(key, known);
       (known === unit ? now : later).push(waiting);
     }
     return { now, later };

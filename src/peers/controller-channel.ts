@@ -140,7 +140,9 @@ export class ControllerChannel {
   ): Promise<Answer<Res>> {
     const active = this.#options.activeController();
     if (active === null || this.#closed) {
-      return Promise.reject(new KafkaError('NOT_CONTROLLER', 'No controller appears to be active.'));
+      return Promise.reject(
+        new KafkaError('NOT_CONTROLLER', 'The active controller is not known. Retry once one is elected.'),
+      );
     }
     return this.#clientFor(active.address).send(exchange, options);
   }

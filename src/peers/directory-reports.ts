@@ -131,7 +131,7 @@ export class DirectoryReports {
       },
       (error: unknown) => {
         this.#isSending = false;
-        this.#options.logger.warn('the controller did not take what it was told of log directories; it is told again', {
+        this.#options.logger.warn('failed to report log directory changes to the controller; retrying', {
           reason: errorMessage(error),
         });
         this.#sendLater();
@@ -169,13 +169,13 @@ export class DirectoryReports {
     }
     const sent = [...this.#assignments].slice(0, ASSIGNMENTS_PER_REQUEST_MAX);
     if (sent.length === 0) return;
-    const answer = await controller.assignReplicasToDirs({
+    const response = await controller.assignReplicasToDirs({
       ...self(),
-      directories: requested(sent.map(([, one]) => one)),
+      directories: groupByDirectory(sent.map(([, one]) => one)),
     });
-    if ('error' in answer) throw new Error(`${answer.error}: ${answer.message}`);
+    if ('error' in response) throw new Error(`${response.error}: ${response.message}`);
     const accepted = new Set<string>();
-    for (const { topics } of answer) {
+    for (const { topics } of response) {
       for (const { topicId, partitions } of topics ?? []) {
         for (const { partitionIndex, errorCode } of partitions ?? []) {
           if (errorName(errorCode ?? 0) === 'NONE') accepted.add(`${topicId}:${partitionIndex}`);
@@ -191,7 +191,7 @@ export class DirectoryReports {
 }
 
 /** Groups assignments by directory and topic for the AssignReplicasToDirs request. */
-function requested(assignments: readonly DirectoryAssignment[]) {
+function groupByDirectory(assignments: readonly DirectoryAssignment[]) {
   const directories = new Map<Uuid, Map<Uuid, { partitionIndex: number }[]>>();
   for (const { directoryId, topicId, partition } of assignments) {
     const topics = directories.get(directoryId) ?? new Map<Uuid, { partitionIndex: number }[]>();

@@ -7,7 +7,7 @@ import {
   writeTxnMarkersResponse,
 } from '../wire/schema/write-txn-markers.ts';
 import type { BrokerPeers } from './broker-peers.ts';
-import { GatheredRequests } from './coalesced-requests.ts';
+import { CoalescedRequests } from './coalesced-requests.ts';
 
 interface Marker {
   readonly topic: string;
@@ -17,12 +17,12 @@ interface Marker {
 
 export class RemoteMarkers {
   readonly #peers: Pick<BrokerPeers, 'clientOf'>;
-  readonly #requests = new GatheredRequests<Marker, ErrorName>({
+  readonly #requests = new CoalescedRequests<Marker, ErrorName>({
     // A producer can have two markers if this coordinator was re-elected while one from its earlier epoch was pending.
-    subjectOf: ({ end }) => end.producerId,
+    keyOf: ({ end }) => end.producerId,
     unitOf: ({ end }) => end,
-    ask: (leaderId, markers) => this.#ask(leaderId, markers),
-    unanswered: () => 'NETWORK_EXCEPTION',
+    send: (leaderId, markers) => this.#send(leaderId, markers),
+    noResponse: () => 'NETWORK_EXCEPTION',
   });
 
   constructor(peers: Pick<BrokerPeers, 'clientOf'>) {
@@ -35,10 +35,10 @@ export class RemoteMarkers {
     { topic, partition }: { readonly topic: string; readonly partition: number },
     end: TransactionEnd,
   ): Promise<ErrorName> {
-    return this.#requests.ask(leaderId, { topic, partition, end });
+    return this.#requests.send(leaderId, { topic, partition, end });
   }
 
-  async #ask(leaderId: number, markers: readonly Marker[]): Promise<(marker: Marker) => ErrorName> {
+  async #send(leaderId: number, markers: readonly Marker[]): Promise<(marker: Marker) => ErrorName> {
     const client = this.#peers.clientOf(leaderId, 'markers');
     if (client === null) return () => 'NOT_LEADER_OR_FOLLOWER';
     const exchange = { request: writeTxnMarkersRequest, response: writeTxnMarkersResponse };

@@ -7,7 +7,7 @@ import { type ErrorName, errorName } from '../wire/errors.ts';
 import { addPartitionsToTxnRequest, addPartitionsToTxnResponse } from '../wire/schema/add-partitions-to-txn.ts';
 import { MAX_STRING_BYTES } from '../wire/writer.ts';
 import type { BrokerPeers } from './broker-peers.ts';
-import { GatheredRequests } from './coalesced-requests.ts';
+import { CoalescedRequests } from './coalesced-requests.ts';
 
 export type TransactionVerifier = Pick<TransactionCoordinator, 'addPartitions' | 'verifyPartitions'>;
 
@@ -22,7 +22,7 @@ export interface RemoteTransactionsOptions {
 type Producer = Parameters<TransactionVerifier['verifyPartitions']>[0];
 type Verified = Awaited<ReturnType<TransactionVerifier['verifyPartitions']>>;
 
-interface Question {
+interface Verification {
   readonly producer: Producer;
   readonly verifyOnly: boolean;
 }
@@ -32,11 +32,11 @@ const VERSIONS = { min: 4, max: 5 };
 
 export class RemoteTransactions implements TransactionVerifier {
   readonly #options: RemoteTransactionsOptions;
-  readonly #requests = new GatheredRequests<Question, Verified>({
-    subjectOf: ({ producer }) => producer.transactionalId,
-    unitOf: (question) => question,
-    ask: (brokerId, questions) => this.#ask(brokerId, questions),
-    unanswered: allWith('NETWORK_EXCEPTION'),
+  readonly #requests = new CoalescedRequests<Verification, Verified>({
+    keyOf: ({ producer }) => producer.transactionalId,
+    unitOf: (verification) => verification,
+    send: (brokerId, verifications) => this.#send(brokerId, verifications),
+    noResponse: allWith('NETWORK_EXCEPTION'),
   });
 
   constructor(options: RemoteTransactionsOptions) {
@@ -44,7 +44,7 @@ export class RemoteTransactions implements TransactionVerifier {
   }
 
   async addPartitions(request: Parameters<TransactionVerifier['addPartitions']>[0]): Promise<ErrorName> {
-    const coordinator = this.#coordinatorElsewhere(request);
+    const coordinator = this.#remoteCoordinator(request);
     if (coordinator === null) return this.#options.local.addPartitions(request);
     const results = await this.#resultsOf(coordinator, { producer: request, verifyOnly: false });
     // If one partition is rejected, the others get OPERATION_NOT_ATTEMPTED. That is not the cause, and producers
@@ -53,51 +53,54 @@ export class RemoteTransactions implements TransactionVerifier {
   }
 
   async verifyPartitions(producer: Producer): ReturnType<TransactionVerifier['verifyPartitions']> {
-    const coordinator = this.#coordinatorElsewhere(producer);
+    const coordinator = this.#remoteCoordinator(producer);
     if (coordinator === null) return this.#options.local.verifyPartitions(producer);
     return this.#resultsOf(coordinator, { producer, verifyOnly: true });
   }
 
   /** Returns null if the coordinator is local, or if there is none: the local one then returns the right error. */
-  #coordinatorElsewhere({ transactionalId }: Producer): number | null {
+  #remoteCoordinator({ transactionalId }: Producer): number | null {
     const { coordinatorOf, brokerId } = this.#options;
     const coordinator = coordinatorOf(transactionalId);
     return coordinator === brokerId || coordinator === -1 ? null : coordinator;
   }
 
-  #resultsOf(coordinator: number, question: Question): Promise<Verified> {
+  #resultsOf(coordinator: number, verification: Verification): Promise<Verified> {
     // Each invalid UTF-8 byte re-encodes as three bytes, so an id can outgrow a protocol string. Such an id cannot have
     // been initialized, and sending it would fail the other transactions in the same request.
-    const isSendable = Buffer.byteLength(question.producer.transactionalId) <= MAX_STRING_BYTES;
+    const isSendable = Buffer.byteLength(verification.producer.transactionalId) <= MAX_STRING_BYTES;
     return isSendable
-      ? this.#requests.ask(coordinator, question)
-      : Promise.resolve(allWith('INVALID_PRODUCER_ID_MAPPING')(question));
+      ? this.#requests.send(coordinator, verification)
+      : Promise.resolve(allWith('INVALID_PRODUCER_ID_MAPPING')(verification));
   }
 
-  async #ask(brokerId: number, questions: readonly Question[]): Promise<(question: Question) => Verified> {
+  async #send(
+    brokerId: number,
+    verifications: readonly Verification[],
+  ): Promise<(verification: Verification) => Verified> {
     const client = this.#options.peers.clientOf(brokerId, 'verification');
     if (client === null) return allWith('COORDINATOR_NOT_AVAILABLE');
     const exchange = { request: addPartitionsToTxnRequest, response: addPartitionsToTxnResponse };
-    const transactions = questions.map(({ producer, verifyOnly }) => {
+    const transactions = verifications.map(({ producer, verifyOnly }) => {
       const { transactionalId, producerId, producerEpoch, partitions } = producer;
       const topics = partitions.map(({ topic, partitions: indexes }) => ({ name: topic, partitions: indexes }));
       return { transactionalId, producerId, producerEpoch, verifyOnly, topics };
     });
     const { body } = await client.send(exchange, { versions: VERSIONS, body: { transactions } });
     if (body.errorCode !== 0) return allWith(errorName(body.errorCode));
-    const answers = new Map(body.resultsByTransaction.map((each) => [each.transactionalId, each.topicResults]));
-    return (question) =>
-      answers.get(question.producer.transactionalId)?.flatMap(({ name, resultsByPartition }) =>
+    const results = new Map(body.resultsByTransaction.map((each) => [each.transactionalId, each.topicResults]));
+    return (verification) =>
+      results.get(verification.producer.transactionalId)?.flatMap(({ name, resultsByPartition }) =>
         resultsByPartition.map(({ partitionIndex, partitionErrorCode }) => ({
           topic: name,
           partition: partitionIndex,
           error: errorName(partitionErrorCode),
         })),
-      ) ?? allWith('UNKNOWN_SERVER_ERROR')(question);
+      ) ?? allWith('UNKNOWN_SERVER_ERROR')(verification);
   }
 }
 
-function allWith(error: ErrorName): (question: Question) => Verified {
+function allWith(error: ErrorName): (verification: Verification) => Verified {
   return ({ producer }) =>
     producer.partitions.flatMap(({ topic, partitions }) =>
       partitions.map((partition) => ({ topic, partition, error })),

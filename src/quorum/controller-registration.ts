@@ -50,8 +50,8 @@ export class ControllerRegistrations {
       // If this one registered again, the two controllers would replace each other forever.
       this.#stopped = true;
       logger.error(
-        `another controller has registered with node.id ${registration.controllerId}: each node needs an id ` +
-          'of its own; stop one of the two',
+        `another controller has registered with node.id ${registration.controllerId}: ` +
+          'each node needs a unique node.id, so stop one of the two',
       );
       return;
     }
@@ -59,9 +59,9 @@ export class ControllerRegistrations {
     send(registration)
       .then(
         ({ error, message }) => {
-          if (error !== 'NONE') logger.debug('the controller is not registered', { error, message });
+          if (error !== 'NONE') logger.debug('controller registration was rejected', { error, message });
         },
-        (error: unknown) => logger.debug('the controller is not registered yet', { error: String(error) }),
+        (error: unknown) => logger.debug('controller registration request failed; retrying', { error: String(error) }),
       )
       .finally(() => {
         this.#sending = false;

@@ -89,9 +89,8 @@ export function formatStorage(options: FormatOptions): Formatted {
     const properties = fileSystem.exists(directory) ? readMetaProperties(fileSystem, directory) : null;
     if (properties === null) continue;
     if (options.ignoreFormatted !== true) {
-      throw new FormatError(
-        `Log directory ${directory} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
-      );
+      // Container launch scripts look for the words "already formatted".
+      throw new FormatError(`${directory} is already formatted. Pass --ignore-formatted to skip it.`);
     }
     checkMetaProperties(properties, { directory, nodeId, clusterId: options.clusterId ?? null });
     present.set(directory, properties);
@@ -180,7 +179,7 @@ function featureLevels(options: FormatOptions): ReadonlyMap<string, number> {
   const metadataVersion = metadataVersionOf(options);
   if (scramCredentials.length > 0 && metadataVersion < SCRAM_METADATA_VERSION) {
     const least = metadataVersionName(SCRAM_METADATA_VERSION);
-    throw new FormatError(`SCRAM is only supported in metadata.version ${least} or later.`);
+    throw new FormatError(`--add-scram needs a --release-version of ${least} or later.`);
   }
   const levels = new Map<string, number>([[METADATA_VERSION, metadataVersion]]);
   for (const [name, level] of bootstrapFeatureLevels(metadataVersion))
@@ -190,11 +189,13 @@ function featureLevels(options: FormatOptions): ReadonlyMap<string, number> {
     const range = supportedFeatures[name];
     if (range === undefined) {
       const known = Object.keys(supportedFeatures).filter((feature) => feature !== METADATA_VERSION);
-      throw new FormatError(`Unsupported feature: ${name}. Supported features are: ${known.sort().join(', ')}`);
+      throw new FormatError(`--feature ${name} is unknown. Choose from: ${known.sort().join(', ')}`);
     }
     if (name === METADATA_VERSION) continue;
     if (level < range.min || level > range.max) {
-      throw new FormatError(`No feature:${name} with feature level ${level}`);
+      throw new FormatError(
+        `--feature ${name}=${level} is out of range. Use a level from ${range.min} to ${range.max}.`,
+      );
     }
     if (name === KRAFT_VERSION) continue;
     if (level === 0) levels.delete(name);
@@ -203,7 +204,7 @@ function featureLevels(options: FormatOptions): ReadonlyMap<string, number> {
   for (const { name, level, needs } of featureDependencies) {
     if ((levels.get(name) ?? 0) < level || (levels.get(needs.name) ?? 0) >= needs.level) continue;
     throw new FormatError(
-      `${name} could not be set to ${level} because it depends on ${needs.name} level ${needs.level}`,
+      `${name}=${level} requires ${needs.name} level ${needs.level} or higher. Raise that level, or lower this one.`,
     );
   }
   return levels;
@@ -216,27 +217,26 @@ function metadataVersionOf({ releaseVersion, features }: FormatOptions): number 
     const known = metadataVersionLevel(releaseVersion);
     if (known !== null) return known;
     throw new FormatError(
-      `Unknown metadata.version '${releaseVersion}'. Supported metadata.version are: ${metadataVersionNames.join(', ')}`,
+      `--release-version '${releaseVersion}' is unknown. Choose from: ${metadataVersionNames.join(', ')}`,
     );
   }
   if (releaseVersion !== undefined) {
-    throw new FormatError('Use --release-version instead of --feature metadata.version=X to avoid ambiguity.');
+    throw new FormatError('Both --release-version and --feature set metadata.version. Pass only one of them.');
   }
   if (level >= METADATA_VERSION_MIN && level <= LATEST_METADATA_VERSION) return level;
-  const valid = `Valid feature levels are from ${METADATA_VERSION_MIN} to ${LATEST_METADATA_VERSION}.`;
-  throw new FormatError(`No MetadataVersion with feature level ${level}. ${valid}`);
+  const valid = `Use a level from ${METADATA_VERSION_MIN} to ${LATEST_METADATA_VERSION}.`;
+  throw new FormatError(`--feature metadata.version=${level} is out of range. ${valid}`);
 }
 
 /** The kind of quorum determines kraft.version, so an explicit level must agree with it. */
 function checkKraftVersion(level: number | undefined, isDynamic: boolean): void {
   if (level === undefined || level > 0 === isDynamic) return;
-  const flags = '--standalone, --initial-controllers, or --no-initial-controllers';
   throw new FormatError(
-    `Cannot set kraft.version to ${level} ${isDynamic ? 'if' : 'unless'} controller.quorum.voters is empty and one of the flags ` +
-      `${flags} is used. For dynamic controllers support, try ` +
-      (isDynamic
-        ? 'removing the --feature flag for kraft.version.'
-        : `using one of ${flags} and removing controller.quorum.voters.`),
+    isDynamic
+      ? `kraft.version=${level} means a static quorum, but this node is being formatted for a dynamic one. ` +
+          'Leave out --feature kraft.version.'
+      : `kraft.version=${level} needs a dynamic quorum. Remove controller.quorum.voters from the config, and pass ` +
+          '--standalone, --initial-controllers or --no-initial-controllers.',
   );
 }
 

@@ -104,14 +104,14 @@ export interface ActiveController {
 }
 
 /** Replaces an ignored record. It cannot be dropped, because offsets are derived from positions in the batch. */
-const nothing = decodeMetadataRecord(encodeMetadataRecord(noOpRecord, 0, {}));
+const ignoredRecord = decodeMetadataRecord(encodeMetadataRecord(noOpRecord, 0, {}));
 
 /** The longest time that the leader may hold a fetch when it has no new records, as in Kafka. */
 const FETCH_MAX_WAIT_MS = 500;
 const CATCH_UP_CHECK_MS = 10;
-const NO_LEADER_HEARD =
-  'no controller is active, or none can be reached. Most controllers must run, where controller.quorum.bootstrap.servers ' +
-  '(controller.quorum.voters) says';
+const NO_LEADER_REASON =
+  'no controller is active, or none can be reached. A majority of the controllers must be running at the ' +
+  'addresses in controller.quorum.bootstrap.servers or controller.quorum.voters';
 
 export class MetadataQuorum {
   /** The connections that brokers have open to this node's controller listener. */
@@ -206,23 +206,23 @@ export class MetadataQuorum {
    * Waits for a leader, and resolves when the image has reached the leader's high watermark. Rejects with
    * RegistrationError at the deadline or when `signal` aborts. As in Kafka, a broker that cannot find its cluster exits.
    */
-  async caughtUp(time: RegistrationTime, isVain?: AbortSignal): Promise<void> {
+  async caughtUp(time: RegistrationTime, signal?: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     while (!this.#stopped && !this.#isCaughtUp()) {
-      if (clock.monotonicMs() >= time.untilMs || isVain?.aborted === true) {
-        throw notRegisteredError(time, this.#driver.problem ?? NO_LEADER_HEARD);
+      if (clock.monotonicMs() >= time.untilMs || signal?.aborted === true) {
+        throw notRegisteredError(time, this.#driver.problem ?? NO_LEADER_REASON);
       }
-      await this.#moment();
+      await this.#pause();
     }
   }
 
   /** Resolves when the image has this epoch's registration, and so the partition changes that came with it. */
   async knowsRegistration(brokerEpoch: BrokerEpoch): Promise<void> {
     // The broker epoch is the base offset of the batch that contains the registration.
-    while (!this.#stopped && this.image.highestOffset < brokerEpoch) await this.#moment();
+    while (!this.#stopped && this.image.highestOffset < brokerEpoch) await this.#pause();
   }
 
-  #moment(): Promise<void> {
+  #pause(): Promise<void> {
     return sleep(this.#options.timer, CATCH_UP_CHECK_MS);
   }
 
@@ -327,7 +327,7 @@ export class MetadataQuorum {
     if (this.isLone) {
       const result = await this.#controller.registerController(this.#registrations.registration);
       // An old metadata.version does not support controller registration and does not need it.
-      if (result.error !== 'UNSUPPORTED_VERSION') refuseFailure(result);
+      if (result.error !== 'UNSUPPORTED_VERSION') throwIfFailed(result);
     }
     this.#registrations.start();
   }
@@ -415,7 +415,7 @@ export class MetadataQuorum {
     const record = decodeMetadataRecord(bytes);
     if (record.type !== 'ConfigRecord') return record;
     const { resourceType, name } = record.value;
-    return this.#options.rules.isKnown(resourceType, name) ? record : nothing;
+    return this.#options.rules.isKnown(resourceType, name) ? record : ignoredRecord;
   }
 
   #scheduleSnapshot(): void {
@@ -446,13 +446,16 @@ export class MetadataQuorum {
       const state = { id, lastContainedLogTimestampMs: highestTimestampMs, records: imageRecords(image) };
       const written = await inTurns(this.#driver.writeSnapshot(state), turns, () => !this.#stopped);
       if (written === null) return;
-      if (written) logger.child('raft').debug('a snapshot of the metadata was written', id);
+      if (written) logger.child('raft').debug('wrote a metadata snapshot', id);
       this.#driver.clean(snapshots.retention);
     } catch (error) {
       const cause = asError(error);
       // Nothing is lost, because the log keeps the records until the next snapshot.
-      if (isShortage(cause)) logger.child('raft').warn('no snapshot of the metadata now', { reason: cause.message });
-      else this.#fatal(cause);
+      if (isShortage(cause)) {
+        logger
+          .child('raft')
+          .warn('skipped a metadata snapshot: no disk space or file descriptors left', { reason: cause.message });
+      } else this.#fatal(cause);
     } finally {
       this.#writingSnapshot = false;
     }
@@ -478,7 +481,7 @@ export class MetadataQuorum {
   }
 
   #fatal(error: Error): void {
-    this.#options.logger.error('the metadata quorum cannot go on', { error: error.message });
+    this.#options.logger.error('fatal error in the metadata quorum', { error: error.message });
     if (this.#activation === null) this.#options.onFatal(error);
     else this.#activation.reject(error);
     this.#activation = null;
@@ -505,8 +508,9 @@ async function registerControllerAt(
   return { error: errorName(body.errorCode), message: body.errorMessage };
 }
 
-function refuseFailure({ error, message }: ControlFailure): void {
-  if (error !== 'NONE') throw new RegistrationError(`${error}: ${message ?? 'the controller refused'}`);
+function throwIfFailed({ error, message }: ControlFailure): void {
+  if (error !== 'NONE')
+    throw new RegistrationError(`${error}: ${message ?? 'the controller rejected the registration'}`);
 }
 
 function staticVoterSet(voters: readonly (VoterEndpoint & { readonly voterId: number })[]): VoterSet {

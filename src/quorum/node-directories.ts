@@ -51,15 +51,17 @@ export function identifyDirectories(options: NodeDirectoriesOptions): Identified
   const live = options.live.filter((directory) => canBeRead(fileSystem, directory));
   const metadata = live.find(({ path }) => path === metadataPath);
   if (metadata === undefined) {
-    throw new FormatError(`The directory of the metadata log, ${metadataPath}, cannot be used.`);
+    throw new FormatError(
+      `The directory of the metadata log, ${metadataPath}, cannot be used. Check its disk and permissions.`,
+    );
   }
   const stray = live.find(
     (directory) => directory !== metadata && fileSystem.exists(`${directory.path}/${METADATA_DIRECTORY}`),
   );
   if (stray !== undefined) {
     throw new FormatError(
-      `Found unexpected metadata location in data directory ${stray.path}/${METADATA_DIRECTORY} (the configured ` +
-        `metadata directory is ${metadataPath}).`,
+      `The data directory ${stray.path} contains a metadata log (${METADATA_DIRECTORY}), but the metadata directory is ` +
+        `${metadataPath}. Set metadata.log.dir to the directory with the current metadata log, and move any other copy away.`,
     );
   }
   const paths = live.map(({ path }) => path);
@@ -96,7 +98,8 @@ function formatAll(options: NodeDirectoriesOptions) {
   const { live, metadataPath, fileSystem, nodeId, clusterId, quorum, random, nowMs } = options;
   if (!options.format) {
     throw new FormatError(
-      `No readable ${META_PROPERTIES} files found: ${metadataPath} is not formatted, and --no-format is set.`,
+      `${metadataPath} is not formatted (it has no ${META_PROPERTIES}), and --no-format is set. ` +
+        'Run `ottla format` first, or check that its disk is mounted.',
     );
   }
   if (!options.isWholeCluster && clusterId === undefined) {
@@ -135,8 +138,9 @@ function addDirectory(options: NodeDirectoriesOptions, path: string, clusterId: 
   const directoryId = randomUuid(random);
   writeMetaProperties(fileSystem, path, { version: 1, clusterId, nodeId, directoryId });
   // Any partition whose only replica was in this directory has lost its data.
-  logger.warn('an empty log directory is taken into use; if its disk is only not mounted, stop the broker first', {
-    ...{ path, directoryId },
+  logger.warn('formatted an empty log directory; if its disk is not mounted, stop the broker and mount it', {
+    path,
+    directoryId,
   });
   return directoryId;
 }

@@ -217,7 +217,9 @@ export class QuorumStateFile implements QuorumStateStore {
       !isInteger(votedId) ||
       typeof votedDirectoryId !== 'string'
     ) {
-      throw new QuorumStorageError(`${this.#path} holds no quorum state: ${JSON.stringify(text.slice(0, 200))}`);
+      throw new QuorumStorageError(
+        `${this.#path} is not a valid quorum state file: ${JSON.stringify(text.slice(0, 200))}`,
+      );
     }
     return { leaderEpoch, leaderId, votedId, votedDirectoryId };
   }

@@ -36,12 +36,12 @@ export class NodeRaftTransport implements RaftTransport {
 
   ask(address: Address, request: RaftRequest): Promise<RaftAnswer> {
     const isFetch = request.kind === 'fetch' || request.kind === 'fetchSnapshot';
-    return askOver(this.#client(isFetch ? 'fetch' : 'ask', address), request, this.#sender);
+    return askOver(this.#client(isFetch ? 'fetch' : 'control', address), request, this.#sender);
   }
 
   async updateVoter(address: Address, voter: OwnVoter, leaderEpoch: number): Promise<void> {
     const exchange = { request: updateRaftVoterRequest, response: updateRaftVoterResponse };
-    const { body } = await this.#client('ask', address).send(exchange, {
+    const { body } = await this.#client('control', address).send(exchange, {
       body: {
         clusterId: this.#sender.clusterId,
         currentLeaderEpoch: leaderEpoch,
@@ -59,7 +59,7 @@ export class NodeRaftTransport implements RaftTransport {
 
   async addVoter(address: Address, voter: OwnVoter): Promise<void> {
     const exchange = { request: addRaftVoterRequest, response: addRaftVoterResponse };
-    const { body } = await this.#client('ask', address).send(exchange, {
+    const { body } = await this.#client('control', address).send(exchange, {
       body: (apiVersion) => ({
         clusterId: this.#sender.clusterId,
         timeoutMs: this.#timeoutMs,
@@ -75,7 +75,7 @@ export class NodeRaftTransport implements RaftTransport {
 
   async removeVoter(address: Address, { replicaId, directoryId }: ReplicaKey): Promise<void> {
     const exchange = { request: removeRaftVoterRequest, response: removeRaftVoterResponse };
-    const { body } = await this.#client('ask', address).send(exchange, {
+    const { body } = await this.#client('control', address).send(exchange, {
       body: { clusterId: this.#sender.clusterId, voterId: replicaId, voterDirectoryId: directoryId },
     });
     const { errorCode, errorMessage } = body;
@@ -83,7 +83,7 @@ export class NodeRaftTransport implements RaftTransport {
   }
 
   async kraftVersions(address: Address): Promise<{ readonly min: number; readonly max: number }> {
-    const { supportedFeatures } = await this.#client('ask', address).versions();
+    const { supportedFeatures } = await this.#client('control', address).versions();
     return supportedFeatures.get(KRAFT_VERSION) ?? NO_VERSIONS;
   }
 
@@ -92,7 +92,7 @@ export class NodeRaftTransport implements RaftTransport {
     this.#open.clear();
   }
 
-  #client(purpose: 'fetch' | 'ask', { host, port }: Address): NodeClient {
+  #client(purpose: 'fetch' | 'control', { host, port }: Address): NodeClient {
     const key = `${purpose} ${host}:${port}`;
     let client = this.#open.get(key);
     if (client === undefined) {

@@ -50,11 +50,11 @@ export class ConnectionSettings {
       clock,
     });
     this.#limited.push({ limits, listeners, server: null });
-    void this.#lookUp();
+    void this.#resolveHosts();
     return limits;
   }
 
-  serves(limits: ConnectionLimits, server: SocketServer): void {
+  attachServer(limits: ConnectionLimits, server: SocketServer): void {
     for (const limited of this.#limited) if (limited.limits === limits) limited.server = server;
   }
 
@@ -62,7 +62,7 @@ export class ConnectionSettings {
   update({ clientQuotas }: MetadataImage): void {
     this.#quotas = clientQuotas;
     this.#apply();
-    void this.#lookUp();
+    void this.#resolveHosts();
   }
 
   #apply(): void {
@@ -73,16 +73,17 @@ export class ConnectionSettings {
   }
 
   /** Never rejects. */
-  async #lookUp(): Promise<void> {
+  async #resolveHosts(): Promise<void> {
     const hosts = [...overrides(this.#config.current).keys(), ...[...this.#quotas.values()].flatMap(hostOf)];
     const unknown = hosts.filter((host) => this.#addressOf(host) === undefined && host !== EVERY_ADDRESS);
     if (unknown.length === 0) return;
-    const look = async (host: string): Promise<void> => {
+    const resolveHost = async (host: string): Promise<void> => {
       const address = await addressOf(host);
       if (address !== null) this.#addresses.set(host, address);
-      else this.#logger.warn('a host has no limit of its own for connections: its address is not known', { host });
+      else
+        this.#logger.warn('could not resolve a host name, so its per-host connection limit is not applied', { host });
     };
-    await Promise.all(unknown.map(look));
+    await Promise.all(unknown.map(resolveHost));
     this.#apply();
   }
 
@@ -108,7 +109,7 @@ export class ConnectionSettings {
     return {
       countMax: current.number('max.connections'),
       ratePerSecondMax: current.number('max.connection.creation.rate'),
-      listeners: new Map(listeners.map((name) => [name, ofListener(current, name)])),
+      listeners: new Map(listeners.map((name) => [name, listenerLimits(current, name)])),
       countPerAddressMax: current.number('max.connections.per.ip'),
       countByAddressMax,
       rateByAddressMax,
@@ -117,7 +118,7 @@ export class ConnectionSettings {
 }
 
 /** Returns a listener's limits. A setting with the prefix `listener.name.<name>.` overrides the broker-wide one. */
-function ofListener(settings: BrokerSettings, listener: string): CountAndRate {
+function listenerLimits(settings: BrokerSettings, listener: string): CountAndRate {
   const numberOf = (name: 'max.connections' | 'max.connection.creation.rate'): number => {
     const own = settings.settings.get(`listener.name.${listener.toLowerCase()}.${name}`);
     return own === undefined ? settings.number(name) : Number(own);

@@ -57,5 +57,5 @@ function assignorName(text: string): AssignorName {
     .exec(text)?.[1]
     ?.toLowerCase();
   if (name === 'uniform' || name === 'range') return name;
-  throw new Error(`group.consumer.assignors: ${text} is none of Kafka's assignors`);
+  throw new Error(`group.consumer.assignors: ${text} is not a supported assignor; use uniform or range`);
 }

@@ -25,7 +25,7 @@ export type QuorumSettings = Pick<
   | 'settings'
 >;
 
-export type DutySettings = Pick<
+export type PeriodicTaskSettings = Pick<
   ControllerDutiesOptions,
   'sessionTimeoutMs' | 'balanceIntervalMs' | 'uncleanIntervalMs' | 'noOpIntervalMs'
 >;
@@ -86,7 +86,7 @@ export function quorumSettings(
   };
 }
 
-export function dutySettings(config: NodeConfig): DutySettings {
+export function periodicTaskSettings(config: NodeConfig): PeriodicTaskSettings {
   return {
     sessionTimeoutMs: config.number('broker.session.timeout.ms'),
     balanceIntervalMs: config.boolean('auto.leader.rebalance.enable')

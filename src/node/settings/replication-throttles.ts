@@ -23,7 +23,7 @@ export class ReplicationThrottles {
   }
 
   /** The throttle for replication between brokers, on the leader's or the follower's side. */
-  ofCopies(role: 'leader' | 'follower'): ReplicationThrottle {
+  forReplication(role: 'leader' | 'follower'): ReplicationThrottle {
     return this.#newThrottle({
       rate: `${role}.replication.throttled.rate`,
       window: 'replication.quota.window',
@@ -32,7 +32,7 @@ export class ReplicationThrottles {
   }
 
   /** The throttle for moves between log directories. */
-  ofMoves(): ReplicationThrottle {
+  forMoves(): ReplicationThrottle {
     return this.#newThrottle({
       rate: 'replica.alter.log.dirs.io.max.bytes.per.second',
       window: 'alter.log.dirs.replication.quota.window',

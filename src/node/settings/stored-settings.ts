@@ -14,6 +14,6 @@ export function updateStoredSettings(
     clusterDefault: configs.clusterDefault,
   });
   for (const { name, reason } of ignored) {
-    logger.child('config').warn('a dynamic setting was left out', { name, reason });
+    logger.child('config').warn('ignored a dynamic broker config that cannot be applied', { name, reason });
   }
 }

@@ -86,7 +86,7 @@ test('standalone advertises the controller listener', () => {
 test('what is there already is left alone when asked to', () => {
   const { fileSystem } = format({ standalone: true });
   expect(() => format({ standalone: true }, fileSystem)).toThrow(
-    'Log directory /a is already formatted. Use --ignore-formatted to ignore this directory and format the others.',
+    '/a is already formatted. Pass --ignore-formatted to skip it.',
   );
   const { lines } = format({ standalone: true, ignoreFormatted: true }, fileSystem);
   expect(lines).toEqual(['All of the log directories are already formatted.']);
@@ -105,22 +105,22 @@ test('a directory of another node or cluster is refused', () => {
 
 test.each([
   [{}, 'you must specify one of the following: --standalone, --initial-controllers, or --no-initial-controllers.'],
-  [{ noInitialControllers: true, features: ['kraft.version=0'] }, 'if controller.quorum.voters is empty and one of'],
-  [{ standalone: true, features: ['kraft.version=0'] }, 'Cannot set kraft.version to 0 if controller.quorum.voters is'],
-  [{ standalone: true, features: ['no.such=1'] }, 'Unsupported feature: no.such. Supported features are: '],
-  [{ standalone: true, features: ['group.version=9'] }, 'No feature:group.version with feature level 9'],
+  [{ noInitialControllers: true, features: ['kraft.version=0'] }, 'is being formatted for a dynamic one'],
+  [{ standalone: true, features: ['kraft.version=0'] }, 'kraft.version=0 means a static quorum, but this node is'],
+  [{ standalone: true, features: ['no.such=1'] }, '--feature no.such is unknown. Choose from: '],
+  [{ standalone: true, features: ['group.version=9'] }, '--feature group.version=9 is out of range.'],
   [{ standalone: true, features: ['group.version'] }, 'string group.version: equals sign not found.'],
   [{ standalone: true, features: ['group.version=x'] }, 'string group.version=x: unable to parse x as a short.'],
   [
     { standalone: true, releaseVersion: '3.9', features: ['eligible.leader.replicas.version=1'] },
-    'eligible.leader.replicas.version could not be set to 1 because it depends on metadata.version level 23',
+    'eligible.leader.replicas.version=1 requires metadata.version level 23',
   ],
-  [{ standalone: true, features: ['metadata.version=5'] }, 'No MetadataVersion with feature level 5.'],
-  [{ standalone: true, features: ['metadata.version=29'], releaseVersion: '4.2' }, 'Use --release-version instead of'],
+  [{ standalone: true, features: ['metadata.version=5'] }, '--feature metadata.version=5 is out of range.'],
   [
-    { standalone: true, releaseVersion: '9.9' },
-    "Unknown metadata.version '9.9'. Supported metadata.version are: 3.3-IV3,",
+    { standalone: true, features: ['metadata.version=29'], releaseVersion: '4.2' },
+    'Both --release-version and --feature',
   ],
+  [{ standalone: true, releaseVersion: '9.9' }, "--release-version '9.9' is unknown. Choose from: 3.3-IV3,"],
   [{ standalone: true, releaseVersion: '3.4', scram: ['SCRAM-SHA-256=[name=a,password=b]'] }, '3.5-IV2 or later.'],
 ] as const)('%o is refused', (change, message) => {
   expect(() => format(change)).toThrow(message);
@@ -135,10 +135,7 @@ test.each([
     { initialControllers: `2@h2:9093:${first}` },
     'You cannot specify controller.quorum.voters and format the node with',
   ],
-  [
-    { features: ['kraft.version=1'] },
-    'Cannot set kraft.version to 1 unless controller.quorum.voters is empty and one of',
-  ],
+  [{ features: ['kraft.version=1'] }, 'kraft.version=1 needs a dynamic quorum. Remove controller.quorum.voters'],
 ] as const)('%o is refused where the configuration names the voters', (change, message) => {
   expect(() => format(change, new MemoryFileSystem(), configuredFile)).toThrow(message);
 });

@@ -119,7 +119,9 @@ describe('two directories', () => {
     const disk = newDisk();
     await (await startNode(disk)).node.stop();
     disk.fault = ({ kind, path }) => (kind === 'write' && path.startsWith('/a/') ? 'ENOSPC' : null);
-    await expect(startNode(disk)).rejects.toThrow(/^The disk is full, or there are no more file handles: /);
+    await expect(startNode(disk)).rejects.toThrow(
+      /^The disk is full, or the process has run out of file descriptors: /,
+    );
   });
 
   test('a topic that is created on a full disk is served when there is room', async () => {

@@ -138,7 +138,7 @@ test('a broker that finds no active controller in its time gives up, and says wh
     logger: silentLogger,
   });
   await expect(start).rejects.toThrow(
-    'The broker could not be registered within 200 ms: no controller is active, or none can be reached. Most controllers must run',
+    'The broker could not be registered within 200 ms: no controller is active, or none can be reached. A majority of the controllers must be running',
   );
 });
 

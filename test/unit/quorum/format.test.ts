@@ -124,9 +124,9 @@ describe('levels', () => {
   });
 
   test.each([
-    [{ releaseVersion: '9.9' }, "Unknown metadata.version '9.9'. Supported metadata.version are: "],
-    [{ features: new Map([['x', 1]]) }, 'Unsupported feature: x. Supported features are: '],
-    [{ features: new Map([['group.version', 2]]) }, 'No feature:group.version with feature level 2'],
+    [{ releaseVersion: '9.9' }, "--release-version '9.9' is unknown. Choose from: "],
+    [{ features: new Map([['x', 1]]) }, '--feature x is unknown. Choose from: '],
+    [{ features: new Map([['group.version', 2]]) }, '--feature group.version=2 is out of range.'],
   ])('that do not exist are refused: %o', (options, message) => {
     expect(() => format(new SimulatedDisk(), options)).toThrow(message);
   });
@@ -136,7 +136,7 @@ describe('a directory that is formatted already', () => {
   test('is not formatted again', () => {
     const fileSystem = new SimulatedDisk();
     format(fileSystem);
-    expect(() => format(fileSystem)).toThrow('Log directory /data is already formatted.');
+    expect(() => format(fileSystem)).toThrow('/data is already formatted.');
   });
 
   test('is left alone when asked for, and its cluster id goes to the new ones beside it', () => {
