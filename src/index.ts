@@ -1,17 +1,30 @@
 /**
- * Ottla as a library: a broker inside this process, for tests and tools.
+ * Runs a Kafka broker, or a cluster of brokers, inside the current process. It is meant for tests and tools, and works
+ * with any Kafka client.
  *
- * @example
+ * @example Start one broker in memory, on a free port.
+ * ```ts
  * const broker = await Broker.start({ port: 0, ephemeral: true });
  * try {
- *   // any Kafka client, at broker.bootstrapServers
+ *   const kafka = new Kafka({ brokers: [broker.bootstrapServers] });
+ *   // Produce and consume as usual.
  * } finally {
  *   await broker.stop();
  * }
+ * ```
  *
- * @example
- * const cluster = await Broker.start({ brokers: 3, port: 0, ephemeral: true });
+ * @example Start three brokers and kill a partition's leader.
+ * ```ts
+ * await using cluster = await Broker.start({
+ *   brokers: 3,
+ *   port: 0,
+ *   ephemeral: true,
+ *   topics: [{ name: 'orders', replicas: 3 }],
+ * });
  * await cluster.kill(cluster.leaderOf('orders') ?? 1);
+ * ```
+ *
+ * @module
  */
 /// <reference lib="esnext.disposable" preserve="true" />
 import { inspect } from 'node:util';
@@ -33,46 +46,76 @@ export { ConfigError } from './config/config-key.ts';
 export type { ChangedConfigs, NewTopic, Policies } from './controller/policies.ts';
 export { ClusterError, StartError, WantedTopicError } from './node/public-errors.ts';
 
-/** By Kafka's names; what is undefined is not set. */
+/**
+ * Kafka settings by name, such as `{ 'num.partitions': 3 }`. Numbers and booleans are converted to strings, and entries
+ * whose value is `undefined` are ignored.
+ */
 export type Settings = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** A topic to create at start unless it exists. */
+/** A topic to create during startup. If the topic already exists, it is left unchanged. */
 export interface BrokerTopic {
   readonly name: string;
-  /** `num.partitions` when left out. */
+  /** The number of partitions. Defaults to the broker's `num.partitions`. */
   readonly partitions?: number;
-  /** `default.replication.factor` when left out. */
+  /** The replication factor. Defaults to the broker's `default.replication.factor`. */
   readonly replicas?: number;
-  /** Topic settings, such as `{ 'cleanup.policy': 'compact' }`. */
+  /** Topic-level settings, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly configs?: Settings;
 }
 
+/** The options of {@link Broker.start} for a single broker. Unknown options are rejected. */
 export interface BrokerOptions {
-  /** Port to listen on; 0 takes a free one, which `bootstrapServers` then tells. 9092 when left out. */
+  /** The port to listen on. Pass 0 to pick a free port, and read it from `bootstrapServers`. Defaults to 9092. */
   readonly port?: number;
-  /** Address to listen on. 127.0.0.1 when left out. */
+  /** The address to listen on. Defaults to `127.0.0.1`. */
   readonly host?: string;
-  /** Keeps everything in memory: no file is written, nothing is left behind. */
+  /**
+   * Keeps all data in memory. No files are written, and the data is discarded by `stop()`. Cannot be combined with
+   * `dataDir`. Defaults to `false`.
+   */
   readonly ephemeral?: boolean;
-  /** Where the data is; formatted when empty. `./data` when left out. Not together with `ephemeral`. */
+  /**
+   * The directory that holds the data. It is created and formatted on first use, and its data survives restarts.
+   * Cannot be combined with `ephemeral`. Defaults to `./data`.
+   */
   readonly dataDir?: string;
-  /** Any of Kafka's broker settings: `{ 'num.partitions': 3 }`. */
+  /**
+   * Broker settings under their Kafka names, such as `{ 'num.partitions': 3 }`. An unknown name or an invalid value
+   * makes `Broker.start` reject with a `ConfigError`.
+   */
   readonly config?: Settings;
+  /** Topics to create before `Broker.start` resolves. */
   readonly topics?: readonly BrokerTopic[];
   /**
-   * Say no to new topics and changed configs by throwing: the client gets POLICY_VIOLATION and the message. They take the place
-   * of Kafka's `create.topic.policy.class.name` and `alter.config.policy.class.name`.
+   * Functions that validate topic creation and config changes. To reject a request, throw an error: the client receives
+   * `POLICY_VIOLATION` with the error's message. They replace Kafka's `create.topic.policy.class.name` and
+   * `alter.config.policy.class.name`.
    */
   readonly policies?: Policies;
-  /** Port of `/metrics`, `/healthz` and `/readyz` on 127.0.0.1; 0 takes a free one, which `metricsPort` tells. Off when left out. */
+  /**
+   * Serves `/metrics`, `/healthz` and `/readyz` over HTTP on this port of `127.0.0.1`. Pass 0 to pick a free port, and
+   * read it from {@link Broker.metricsPort}. By default, no HTTP server is started.
+   */
   readonly metricsPort?: number;
-  /** Where log lines go: `console`, say. When left out, errors of a single broker are warnings of the process, and the rest is dropped. */
+  /**
+   * Receives the log messages; `console` works. By default, a single broker reports errors with `process.emitWarning`
+   * and discards all other messages, and a cluster logs nothing.
+   */
   readonly logger?: LogSink;
 }
 
-/** As for one broker, but `port` is that of the first; the others count up from it. */
+/**
+ * The options of {@link Broker.start} for a cluster. They have the same meaning as for a single broker, except that:
+ *
+ * - `port` is the first broker's port, and the others use the ports after it. With 0, each broker picks a free port.
+ * - `dataDir` has one subdirectory per broker.
+ * - `config` applies to every broker, so it cannot contain per-broker settings such as `node.id` or `listeners`.
+ */
 export interface ClusterOptions extends Omit<BrokerOptions, 'metricsPort'> {
-  /** How many. Their ids are 1, 2, …; the first three are controllers, too (of one or two brokers only the first). */
+  /**
+   * The number of brokers, from 1 to 1000. Node IDs start at 1. Brokers 1 to 3 are also the KRaft controllers; in a
+   * cluster of one or two brokers, only broker 1 is.
+   */
   readonly brokers: number;
 }
 
@@ -96,16 +139,21 @@ const TOPIC_OPTION_TYPES = {
   configs: 'object',
 } satisfies Record<keyof BrokerTopic, OptionType>;
 
-/** Where nobody reads the log. With several brokers there are errors on purpose, when one is killed. */
+/**
+ * The default logger of a single broker. A cluster does not use it, because killing a broker causes expected errors.
+ */
 const ERRORS_AS_WARNINGS: LogSink = {
   error: (message, fields) =>
     process.emitWarning(message, { type: 'OttlaWarning', detail: fields === undefined ? '' : inspect(fields) }),
 };
 
-/** Set by `Cluster`, whose constructor is its own. */
+/** Assigned in a static block of `Cluster`, because that class's constructor is private. */
 let startCluster: (options: ClusterOptions) => Promise<Cluster>;
 
-/** A running broker. Each is its own: many can run in one process. */
+/**
+ * A running Kafka broker in this process. Create one with {@link Broker.start}. Brokers are independent of each other,
+ * so a process can run many of them.
+ */
 export class Broker implements AsyncDisposable {
   readonly #node: Node;
 
@@ -114,14 +162,24 @@ export class Broker implements AsyncDisposable {
   }
 
   /**
-   * Starts a broker; resolves when it serves.
+   * Starts a cluster of `options.brokers` brokers in this process. Resolves once every broker accepts requests and
+   * `options.topics` exist.
    *
-   * Rejects with an `OttlaError`, whose `code` says what is wrong: the port is in use, another broker has locked the directory,
-   * a setting is invalid.
-   *
-   * With `brokers`, starts that many, joined to a cluster, and gives what a test can do to them.
+   * @throws {OttlaError} The promise rejects if the cluster cannot start. The error's `code` identifies the cause, such
+   * as `OTTLA_PORT_IN_USE`, `OTTLA_DIRECTORY_LOCKED` or `OTTLA_INVALID_CONFIG`.
    */
   static start(options: ClusterOptions): Promise<Cluster>;
+  /**
+   * Starts a single broker in this process. Resolves once the broker accepts requests and `options.topics` exist.
+   *
+   * @throws {OttlaError} The promise rejects if the broker cannot start. The error's `code` identifies the cause, such
+   * as `OTTLA_PORT_IN_USE`, `OTTLA_DIRECTORY_LOCKED` or `OTTLA_INVALID_CONFIG`.
+   *
+   * @example
+   * ```ts
+   * await using broker = await Broker.start({ port: 0, ephemeral: true, topics: [{ name: 'orders' }] });
+   * ```
+   */
   static start(options?: BrokerOptions): Promise<Broker>;
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
     checkOptions('Broker.start', options, OPTION_TYPES);
@@ -158,40 +216,54 @@ export class Broker implements AsyncDisposable {
     return new Broker(node);
   }
 
-  /** What a client's `bootstrap.servers` (or `brokers`) takes: `host:port`. */
+  /**
+   * The broker's address as `host:port`. Pass it to a client as `bootstrap.servers`, or in the kafkajs `brokers` array.
+   */
   get bootstrapServers(): string {
     return this.#node.bootstrapServers;
   }
 
+  /** The broker's `node.id`, which is 1 unless `config` sets it. */
   get nodeId(): number {
     return this.#node.nodeId;
   }
 
-  /** Where metrics and health are served; null: nowhere. */
+  /** The port that serves `/metrics`, `/healthz` and `/readyz`, or `null` if the HTTP server is disabled. */
   get metricsPort(): number | null {
     return this.#node.metricsPort;
   }
 
-  /** 22 characters, as Kafka writes it. */
+  /** The Kafka cluster ID, a base64url string of 22 characters. */
   get clusterId(): string {
     return this.#node.clusterId;
   }
 
-  /** Stops cleanly: requests in hand are finished, everything is written. Harmless when called again. */
+  /**
+   * Shuts the broker down cleanly: it completes in-flight requests, flushes its logs, and releases its ports and data
+   * directory. It is safe to call more than once.
+   */
   stop(): Promise<void> {
     return this.#node.stop();
   }
 
+  /** Calls {@link Broker.stop}, so that `await using` stops the broker at the end of the scope. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
 }
 
-/** Several running brokers in this process, joined to one cluster by real sockets. */
+/**
+ * A running cluster of brokers in this process, which talk to each other over TCP. Create one with
+ * `Broker.start({ brokers })`, and use its methods to test how an application handles broker failures.
+ *
+ * `kill`, `restart`, `isolate` and `heal` reject with a {@link ClusterError} if the node ID is unknown
+ * (`OTTLA_NO_SUCH_BROKER`) or the cluster has been stopped (`OTTLA_NOT_RUNNING`). Calls for the same broker run one at
+ * a time, in the order in which they were made.
+ */
 export class Cluster implements AsyncDisposable {
   readonly #cluster: LocalCluster;
 
-  /** By `Broker.start({ brokers })`. */
+  /** Use `Broker.start({ brokers })` to create a cluster. */
   private constructor(cluster: LocalCluster) {
     this.#cluster = cluster;
   }
@@ -213,58 +285,80 @@ export class Cluster implements AsyncDisposable {
     };
   }
 
-  /** Of all brokers, those that are down included: what a client's `bootstrap.servers` takes; split at the comma for `brokers`. */
+  /**
+   * The addresses of all brokers, including any that are down, as a comma-separated list of `host:port`. Pass it to a
+   * client as `bootstrap.servers`. For the kafkajs `brokers` array, use `bootstrapServers.split(',')`.
+   */
   get bootstrapServers(): string {
     return this.#cluster.bootstrapServers;
   }
 
-  /** 1, 2, … */
+  /** The node IDs of all brokers in ascending order, such as `[1, 2, 3]`. */
   get nodeIds(): readonly number[] {
     return this.#cluster.nodeIds;
   }
 
-  /** 22 characters, as Kafka writes it. */
+  /** The Kafka cluster ID, a base64url string of 22 characters. */
   get clusterId(): string {
     return this.#cluster.clusterId;
   }
 
-  /** The broker whose controller is the active one; null while none is, or only one that is isolated. */
+  /**
+   * The node ID of the active controller, or `null` if there is none, as during an election. Isolated brokers are
+   * ignored.
+   */
   get controllerId(): number | null {
     return this.#cluster.controllerId;
   }
 
-  /** Null where the partition has no leader, or does not exist. Brokers that are isolated are not asked. */
+  /**
+   * Returns the node ID of a partition's leader, or `null` if the partition has no leader or does not exist. The result
+   * comes from the metadata of a running broker that is not isolated, preferably the active controller.
+   */
   leaderOf(topic: string, partition = 0): number | null {
     return this.#cluster.leaderOf(topic, partition);
   }
 
   /**
-   * Ends a broker as `kill -9` would: nobody is told, nothing is closed. The others notice when its session is over
-   * (`broker.session.timeout.ms`, 3 s here). Harmless where it is down.
+   * Simulates a crash, like `kill -9`: the broker stops without a controlled shutdown and without flushing its logs.
+   * Its connections close, so the other brokers notice at once and elect new leaders. Resolves when the broker is down,
+   * which may be before the new leaders are elected. Does nothing if the broker is already down.
    */
   kill(nodeId: number): Promise<void> {
     return this.#cluster.kill(nodeId).catch(rejectClusterChange);
   }
 
-  /** Starts a broker that is down, with the data that it had; one that runs is stopped cleanly before. Resolves when it serves. */
+  /**
+   * Restarts a broker on the same port and with its existing data, even in an ephemeral cluster. A running broker is
+   * first shut down cleanly; an isolated one is killed and reconnected. Resolves once the broker accepts requests, and
+   * can fail for the same reasons as {@link Broker.start}.
+   */
   restart(nodeId: number): Promise<void> {
     return this.#cluster.restart(nodeId).catch(rejectClusterChange);
   }
 
-  /** Cuts a broker off: it reaches no other and nobody reaches it, clients included, until `heal`. It runs on meanwhile. */
+  /**
+   * Simulates a network partition. The broker keeps running, but cannot communicate with clients or other brokers until
+   * {@link Cluster.heal} is called. The controller fences it when its session expires (`broker.session.timeout.ms`,
+   * 3 seconds by default). Rejects with `OTTLA_NOT_RUNNING` if the broker is down.
+   */
   isolate(nodeId: number): Promise<void> {
     return this.#cluster.isolate(nodeId).catch(rejectClusterChange);
   }
 
+  /** Reconnects a broker after {@link Cluster.isolate}. Does not wait for the broker to catch up and rejoin the ISR. */
   heal(nodeId: number): Promise<void> {
     return this.#cluster.heal(nodeId).catch(rejectClusterChange);
   }
 
-  /** Stops all cleanly. Harmless when called again. */
+  /**
+   * Shuts all brokers down cleanly, and releases their ports and the data directory. It is safe to call more than once.
+   */
   stop(): Promise<void> {
     return this.#cluster.stop().catch(rejectClusterChange);
   }
 
+  /** Calls {@link Cluster.stop}, so that `await using` stops the cluster at the end of the scope. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
@@ -280,7 +374,7 @@ function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
   });
 }
 
-/** A command only warns of what it does not know, as Kafka does, but here nobody may be reading the log. */
+/** Rejects unknown settings. The CLI only logs a warning, as Kafka does, but an embedded broker often has no log. */
 function settingsOf({ config }: Pick<BrokerOptions, 'config'>): Map<string, string> {
   const settings = textOf(config);
   const [unknown] = unknownNames(settings.keys());
