@@ -9,7 +9,7 @@ import type { Offset } from '../../base/flavor.ts';
 import type { SnapshotRegistry } from '../../base/timeline-map.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { CoordinatorShard, RecordOrigin } from '../shard.ts';
-import { metadataOf } from './classic/classic-group.ts';
+import { noClassicGroup } from './classic/classic-group-operations.ts';
 import { ClassicGroups } from './classic/classic-groups.ts';
 import {
   type DeletedGroup,
@@ -21,8 +21,7 @@ import {
   Turn,
 } from './commands.ts';
 import { ConsumerClassicMembers } from './consumer/consumer-classic-members.ts';
-import { groupTombstones } from './consumer/consumer-group.ts';
-import { describeConsumerGroup, noConsumerGroup } from './consumer/consumer-group-description.ts';
+import { noConsumerGroup } from './consumer/consumer-group-description.ts';
 import { ConsumerGroups } from './consumer/consumer-groups.ts';
 import type { GroupConfig } from './group-config.ts';
 import type {
@@ -32,16 +31,16 @@ import type {
   OffsetFetchInput,
   OffsetFetchResult,
 } from './group-coordinator.ts';
-import { unknownGroupMessage, wrongGroupTypeMessage } from './group-errors.ts';
+import { groupNotFoundMessage } from './group-errors.ts';
+import { GroupLookup } from './group-lookup.ts';
 import { GroupMigration } from './group-migration.ts';
-import { type GroupRecord, newGroupMetadataTombstone, type OtherGroupRecord } from './group-records.ts';
+import type { GroupRecord, OtherGroupRecord } from './group-records.ts';
 import { GroupStore } from './group-store.ts';
 import { GroupOffsets } from './offsets/group-offsets.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
 
 const EXPIRY_KEY = 'expire offsets';
-const NO_BYTES = Buffer.alloc(0);
 
 export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse, GroupRecord, GroupReply> {
   readonly #config: GroupConfig;
@@ -50,6 +49,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   readonly #classic: ClassicGroups;
   readonly #consumer: ConsumerGroups;
   readonly #classicMembers: ConsumerClassicMembers;
+  readonly #lookup: GroupLookup;
   readonly #groupOffsets: GroupOffsets;
   readonly #expiry: OffsetExpiry;
 
@@ -60,8 +60,9 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     this.#classic = new ClassicGroups(config, this.#groups);
     this.#consumer = new ConsumerGroups(config.consumer, this.#groups, new GroupMigration(config, this.#classic));
     this.#classicMembers = new ConsumerClassicMembers(config.consumer, this.#consumer);
-    this.#groupOffsets = new GroupOffsets(config, this.#groups, this.#classic, this.#offsets);
-    this.#expiry = new OffsetExpiry(config, this.#groups, this.#classic, this.#offsets);
+    this.#lookup = new GroupLookup(config, this.#groups, this.#classic);
+    this.#groupOffsets = new GroupOffsets(config, this.#lookup, this.#offsets);
+    this.#expiry = new OffsetExpiry(config, this.#lookup, this.#offsets);
   }
 
   handle(command: GroupCommand, nowMs: number): GroupDecision {
@@ -187,36 +188,20 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   }
 
   #expireOffsets(turn: Turn): GroupDecision {
-    const isOver = this.#expiry.piece(turn, (groupId) => turn.records.push(...this.#tombstonesOf(groupId)));
+    const isOver = this.#expiry.piece(turn);
     this.#scheduleExpiry(turn, isOver ? this.#config.offsetsRetentionCheckIntervalMs : 0);
     return turn.decision(null, true);
   }
 
-  #tombstonesOf(groupId: string): readonly GroupRecord[] {
-    const group = this.#groups.get(groupId);
-    return group?.kind === 'consumer' ? groupTombstones(group) : [newGroupMetadataTombstone(groupId)];
-  }
-
   #deleteGroup(groupId: string, turn: Turn): DeletedGroup {
-    const persisted = this.#groups.get(groupId);
-    if (persisted === undefined) return { groupId, error: 'GROUP_ID_NOT_FOUND' };
-    if (persisted.kind === 'classic') {
-      if (this.#classic.get(groupId)?.state !== 'Empty') return { groupId, error: 'NON_EMPTY_GROUP' };
+    const group = this.#lookup.forWrite(groupId);
+    if (group === undefined) return { groupId, error: 'GROUP_ID_NOT_FOUND' };
+    const error = group.checkDelete();
+    if (error === 'NONE') {
       this.#groupOffsets.deleteAll(groupId, turn);
-      turn.records.push(newGroupMetadataTombstone(groupId));
-      return { groupId, error: 'NONE' };
+      turn.records.push(...group.tombstones());
     }
-    if (persisted.memberCount > 0) return { groupId, error: 'NON_EMPTY_GROUP' };
-    if (persisted.kind === 'consumer') {
-      this.#groupOffsets.deleteAll(groupId, turn);
-      turn.records.push(...groupTombstones(persisted));
-      return { groupId, error: 'NONE' };
-    }
-    // What a share group has read lies in a topic of its own, which nothing here can clean yet.
-    if (persisted.kind === 'share') return { groupId, error: 'INVALID_REQUEST' };
-    this.#groupOffsets.deleteAll(groupId, turn);
-    turn.records.push(...this.#groups.newOtherGroupTombstones(groupId, persisted.kind));
-    return { groupId, error: 'NONE' };
+    return { groupId, error };
   }
 
   replay(record: GroupRecord, origin: RecordOrigin): void {
@@ -272,47 +257,19 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   }
 
   describe(groupId: string, committedOffset: Offset): DescribedGroup {
-    const persisted = this.#groups.get(groupId, committedOffset);
-    if (persisted?.kind !== 'classic') {
-      return {
-        error: 'GROUP_ID_NOT_FOUND',
-        errorMessage:
-          persisted === undefined ? unknownGroupMessage(groupId) : wrongGroupTypeMessage(groupId, 'classic'),
-        groupId,
-        groupState: 'Dead',
-        protocolType: '',
-        protocolData: '',
-        members: [],
-      };
-    }
-    const group = this.#classic.peek(groupId, persisted);
-    const stable = group.state === 'Stable';
-    return {
-      error: 'NONE',
-      errorMessage: null,
-      groupId,
-      groupState: group.state,
-      protocolType: group.protocolType ?? '',
-      protocolData: stable ? (group.protocolName ?? '') : '',
-      members: [...group.members.values()].map((member) => ({
-        memberId: member.memberId,
-        groupInstanceId: member.groupInstanceId,
-        clientId: member.clientId,
-        clientHost: member.clientHost,
-        memberMetadata: stable ? metadataOf(member, group.protocolName) : NO_BYTES,
-        memberAssignment: member.assignment,
-      })),
-    };
+    const group = this.#lookup.forRead(groupId, committedOffset);
+    return (
+      group?.describeClassic?.(committedOffset) ??
+      noClassicGroup(groupId, groupNotFoundMessage(groupId, 'classic', group !== undefined))
+    );
   }
 
   describeConsumer(groupId: string, committedOffset: Offset): DescribedConsumerGroup {
-    const group = this.#groups.get(groupId, committedOffset);
-    return group?.kind === 'consumer'
-      ? describeConsumerGroup(group, committedOffset, this.#config.consumer)
-      : noConsumerGroup(
-          groupId,
-          group === undefined ? unknownGroupMessage(groupId) : wrongGroupTypeMessage(groupId, 'consumer'),
-        );
+    const group = this.#lookup.forRead(groupId, committedOffset);
+    return (
+      group?.describeConsumer?.(committedOffset) ??
+      noConsumerGroup(groupId, groupNotFoundMessage(groupId, 'consumer', group !== undefined))
+    );
   }
 
   groupIds(committedOffset: Offset): string[] {
@@ -330,28 +287,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
 
   /** Those of `groupIds` that exist. */
   list(committedOffset: Offset, groupIds: readonly string[] = this.groupIds(committedOffset)): readonly ListedGroup[] {
-    return groupIds.flatMap((groupId) => {
-      const persisted = this.#groups.get(groupId, committedOffset);
-      if (persisted === undefined) return [];
-      if (persisted.kind === 'consumer') {
-        return {
-          groupId,
-          protocolType: 'consumer',
-          groupState: persisted.state(committedOffset),
-          groupType: 'consumer',
-        };
-      }
-      if (persisted.kind !== 'classic') {
-        return {
-          groupId,
-          protocolType: persisted.kind,
-          groupState: persisted.memberCount === 0 ? 'Empty' : 'Stable',
-          groupType: persisted.kind,
-        };
-      }
-      const group = this.#classic.peek(groupId, persisted);
-      return { groupId, protocolType: group.protocolType ?? '', groupState: group.state, groupType: 'classic' };
-    });
+    return groupIds.flatMap((groupId) => this.#lookup.forRead(groupId, committedOffset)?.list(committedOffset) ?? []);
   }
 
   /** Records of kinds that are not understood, as they came (share and streams groups). */

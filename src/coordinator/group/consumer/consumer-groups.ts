@@ -14,7 +14,7 @@ import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import type { ConsumerHeartbeatCommand, Turn } from '../commands.ts';
 import type { ConsumerGroupHeartbeatInput, ConsumerGroupHeartbeatResult, GroupClient } from '../group-coordinator.ts';
-import { unknownGroupMessage, wrongGroupTypeMessage } from '../group-errors.ts';
+import { groupNotFoundMessage } from '../group-errors.ts';
 import {
   type Departure,
   type LeaveCause,
@@ -282,12 +282,15 @@ export class ConsumerGroups {
     const persisted = this.#store.get(groupId);
     if (persisted?.kind === 'consumer') return persisted;
     if (persisted === undefined && !joins) {
-      throw new KafkaError('GROUP_ID_NOT_FOUND', `${unknownGroupMessage(groupId)} Join the group first.`);
+      throw new KafkaError(
+        'GROUP_ID_NOT_FOUND',
+        `${groupNotFoundMessage(groupId, 'consumer', false)} Join the group first.`,
+      );
     }
     const created = new ConsumerGroup(groupId, new SnapshotRegistry());
     if (persisted === undefined) return created;
     if (!joins || persisted.kind !== 'classic') {
-      throw new KafkaError('GROUP_ID_NOT_FOUND', wrongGroupTypeMessage(groupId, 'consumer'));
+      throw new KafkaError('GROUP_ID_NOT_FOUND', groupNotFoundMessage(groupId, 'consumer', true));
     }
     const records = this.#migration.upgrade(groupId);
     turn.records.push(newGroupMetadataTombstone(groupId), ...records);
@@ -360,10 +363,7 @@ export class ConsumerGroups {
     const group = this.get(groupId);
     if (group === undefined) {
       const exists = this.#store.get(groupId) !== undefined;
-      throw new KafkaError(
-        'GROUP_ID_NOT_FOUND',
-        exists ? wrongGroupTypeMessage(groupId, 'consumer') : unknownGroupMessage(groupId),
-      );
+      throw new KafkaError('GROUP_ID_NOT_FOUND', groupNotFoundMessage(groupId, 'consumer', exists));
     }
     const member =
       instanceId === null

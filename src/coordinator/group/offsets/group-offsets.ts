@@ -4,10 +4,7 @@
 import type { Offset } from '../../../base/flavor.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
-import type { ClassicGroup } from '../classic/classic-group.ts';
-import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { Turn } from '../commands.ts';
-import { checkConsumerCommit, checkConsumerFetch } from '../consumer/consumer-offset-checks.ts';
 import type { GroupConfig } from '../group-config.ts';
 import type {
   FetchedOffset,
@@ -19,40 +16,29 @@ import type {
   OffsetToCommit,
   TransactionalOffsetCommitInput,
 } from '../group-coordinator.ts';
+import type { GroupLookup } from '../group-lookup.ts';
 import { type GroupRecord, newOffsetCommitRecord, newOffsetCommitTombstone } from '../group-records.ts';
-import type { GroupStore, PersistedGroup } from '../group-store.ts';
 import { type CommittedOffset, isOfOtherTopic, type OffsetStore } from './offset-store.ts';
 
 const NOTHING_COMMITTED = -1;
 
 export class GroupOffsets {
   readonly #config: GroupConfig;
-  readonly #groups: GroupStore;
-  readonly #classic: ClassicGroups;
+  readonly #groups: GroupLookup;
   readonly #offsets: OffsetStore;
 
-  constructor(config: GroupConfig, groups: GroupStore, classic: ClassicGroups, offsets: OffsetStore) {
+  constructor(config: GroupConfig, groups: GroupLookup, offsets: OffsetStore) {
     this.#config = config;
     this.#groups = groups;
-    this.#classic = classic;
     this.#offsets = offsets;
   }
 
   commit(input: OffsetCommitInput, turn: Turn): OffsetCommitResult {
     const { groupId } = input;
-    const error = this.#checkCommit(input);
+    const group = this.#groups.forWrite(groupId);
+    const error = group?.checkOffsetCommit(input) ?? checkCommitToUnknownGroup(input);
     if (error !== 'NONE') return { error, topics: [] };
-
-    // A committing member is alive (before KIP-62 clients had no other sign of life while they processed).
-    const group = this.#classic.get(groupId);
-    const member = group?.members.get(input.memberId);
-    if (
-      group !== undefined &&
-      member !== undefined &&
-      (group.state === 'Stable' || group.state === 'PreparingRebalance')
-    ) {
-      this.#classic.rebalance.scheduleSession(group, member, turn);
-    }
+    group?.offsetCommitAccepted?.(input.memberId, turn);
 
     // Clients that mean "for ever" send the largest number there is.
     const expireTimestamp =
@@ -62,7 +48,8 @@ export class GroupOffsets {
 
   /** The offsets are pending until the transaction's marker comes; the turn's records must be its producer's. */
   commitTransactional(input: TransactionalOffsetCommitInput, turn: Turn): OffsetCommitResult {
-    const error = this.#checkTransactionalCommit(input);
+    const group = this.#groups.forWrite(input.groupId);
+    const error = group?.checkTransactionalOffsetCommit(input) ?? checkTransactionalCommitToUnknownGroup(input);
     if (error !== 'NONE') return { error, topics: [] };
     // Kafka's records of offsets in transactions name no topic id.
     const topics = input.topics.map((topic) => ({ ...topic, topicId: ZERO_UUID }));
@@ -104,61 +91,15 @@ export class GroupOffsets {
     return 'NONE';
   }
 
-  #checkCommit(input: OffsetCommitInput): ErrorName {
-    const persisted = this.#groups.get(input.groupId);
-    if (persisted === undefined) {
-      // Whoever is not in a group may commit to one that does not exist: its offsets make it ("simple" group).
-      if (input.generationIdOrMemberEpoch < 0) return 'NONE';
-      return input.apiVersion >= 9 ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION';
-    }
-    if (persisted.kind === 'consumer') return checkConsumerCommit(persisted, input, false);
-    if (persisted.kind !== 'classic') return checkCommitToOther(persisted, input);
-    const group = this.#classic.get(input.groupId)!;
-    if (input.generationIdOrMemberEpoch < 0 && group.state === 'Empty') return 'NONE';
-    if (input.generationIdOrMemberEpoch >= 0 || input.memberId !== '' || input.groupInstanceId !== null) {
-      const error = group.checkMember(input.memberId, input.groupInstanceId);
-      if (error !== 'NONE') return error;
-      if (input.generationIdOrMemberEpoch !== group.generationId) return 'ILLEGAL_GENERATION';
-    } else if (group.state !== 'Empty') {
-      return 'UNKNOWN_MEMBER_ID';
-    }
-    return group.state === 'CompletingRebalance' ? 'REBALANCE_IN_PROGRESS' : 'NONE';
-  }
-
-  /** Unlike an ordinary commit, one in a transaction may come while the group rebalances, or from nobody's member. */
-  #checkTransactionalCommit(input: TransactionalOffsetCommitInput): ErrorName {
-    const { generationId, memberId, groupInstanceId } = input;
-    const persisted = this.#groups.get(input.groupId);
-    if (persisted === undefined) return generationId < 0 ? 'NONE' : 'ILLEGAL_GENERATION';
-    if (persisted.kind === 'consumer') {
-      return checkConsumerCommit(persisted, { ...input, generationIdOrMemberEpoch: generationId }, true);
-    }
-    if (persisted.kind !== 'classic') {
-      return checkCommitToOther(persisted, { generationIdOrMemberEpoch: generationId });
-    }
-    if (generationId < 0 && memberId === '' && groupInstanceId === null) return 'NONE';
-    const group = this.#classic.get(input.groupId)!;
-    if (generationId < 0 && group.state === 'Empty') return 'NONE';
-    const error = group.checkMember(memberId, groupInstanceId);
-    if (error !== 'NONE') return error;
-    return generationId === group.generationId ? 'NONE' : 'ILLEGAL_GENERATION';
-  }
-
   /** `atOffset` left out: everything written counts, and open transactions make an offset unstable. */
   fetch(input: OffsetFetchInput, atOffset?: Offset): OffsetFetchResult {
     const { groupId } = input;
-    const persisted = this.#groups.get(groupId, atOffset);
-    if (persisted?.kind === 'consumer') {
-      const error = checkConsumerFetch(persisted, input, atOffset);
-      if (error !== 'NONE') return { error, topics: [] };
-    }
-    if (persisted?.kind === 'streams') {
-      // Membership of these groups is not known here: only requests from outside the group are answered.
-      if (input.memberId !== null || input.memberEpoch >= 0) return { error: 'UNKNOWN_MEMBER_ID', topics: [] };
-    }
-    const known = persisted !== undefined && persisted.kind !== 'share';
+    const group = this.#groups.forRead(groupId, atOffset);
+    const error = group?.checkOffsetFetch(input, atOffset) ?? 'NONE';
+    if (error !== 'NONE') return { error, topics: [] };
+    const hasOffsets = group?.hasOffsets ?? false;
     if (input.topics === null) {
-      if (!known) return { error: 'NONE', topics: [] };
+      if (!hasOffsets) return { error: 'NONE', topics: [] };
       return {
         error: 'NONE',
         topics: [...this.#offsets.topicsOf(groupId, atOffset)].map(([name, partitions]) => {
@@ -177,7 +118,7 @@ export class GroupOffsets {
         name: topic.name,
         topicId: topic.topicId,
         partitions: topic.partitions.map((partition) => {
-          const committed = known ? this.#offsets.get(groupId, topic.name, partition, atOffset) : undefined;
+          const committed = hasOffsets ? this.#offsets.get(groupId, topic.name, partition, atOffset) : undefined;
           const mine = committed !== undefined && !isOfOtherTopic(committed, topic.topicId) ? committed : undefined;
           return this.#fetched({ groupId, topic: topic.name, partition }, mine, input.requireStable);
         }),
@@ -215,16 +156,14 @@ export class GroupOffsets {
     topics: readonly { readonly name: string; readonly partitions: readonly number[] }[],
     turn: Turn,
   ): OffsetDeleteResult {
-    const persisted = this.#groups.get(groupId);
-    if (persisted === undefined || persisted.kind === 'share') return { error: 'GROUP_ID_NOT_FOUND', topics: [] };
-    const group = this.#classic.get(groupId);
-    if (group !== undefined && group.state !== 'Empty' && !group.usesConsumerProtocol) {
-      return { error: 'NON_EMPTY_GROUP', topics: [] };
-    }
+    const group = this.#groups.forWrite(groupId);
+    if (group === undefined) return { error: 'GROUP_ID_NOT_FOUND', topics: [] };
+    const error = group.checkOffsetDelete();
+    if (error !== 'NONE') return { error, topics: [] };
     return {
       error: 'NONE',
       topics: topics.map(({ name, partitions }) => {
-        const subscribed = isSubscribed(persisted, group, name);
+        const subscribed = group.isSubscribedTo(name);
         return {
           name,
           partitions: partitions.map((partition) => {
@@ -273,18 +212,12 @@ export class GroupOffsets {
   }
 }
 
-function checkCommitToOther(
-  persisted: Exclude<PersistedGroup, { kind: 'classic' | 'consumer' }>,
-  input: Pick<OffsetCommitInput, 'generationIdOrMemberEpoch'>,
-): ErrorName {
-  if (persisted.kind === 'share') return 'GROUP_ID_NOT_FOUND';
-  if (persisted.memberCount === 0 && input.generationIdOrMemberEpoch < 0) return 'NONE';
-  return 'UNKNOWN_MEMBER_ID';
+/** A client that claims no membership may commit to a group that does not exist. This creates a simple group. */
+function checkCommitToUnknownGroup(input: OffsetCommitInput): ErrorName {
+  if (input.generationIdOrMemberEpoch < 0) return 'NONE';
+  return input.apiVersion >= 9 ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION';
 }
 
-/** What a group of another kind subscribes to is not known: all topics, as long as it has members. */
-export function isSubscribed(persisted: PersistedGroup, group: ClassicGroup | undefined, topic: string): boolean {
-  if (group !== undefined) return group.isSubscribedToTopic(topic);
-  if (persisted.kind === 'consumer') return persisted.subscribesTo(topic);
-  return persisted.kind !== 'classic' && persisted.memberCount > 0;
+function checkTransactionalCommitToUnknownGroup(input: TransactionalOffsetCommitInput): ErrorName {
+  return input.generationId < 0 ? 'NONE' : 'ILLEGAL_GENERATION';
 }

@@ -7,13 +7,10 @@
  * an earlier one saw: which rules hold for a group is looked up anew, and a group goes when its last piece leaves no offset of it.
  * What is committed behind the round's back waits for the next one.
  */
-import type { ClassicGroup } from '../classic/classic-group.ts';
-import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { Turn } from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';
+import type { GroupLookup } from '../group-lookup.ts';
 import { newOffsetCommitTombstone } from '../group-records.ts';
-import type { GroupStore, PersistedGroup } from '../group-store.ts';
-import { isSubscribed } from './group-offsets.ts';
 import type { CommittedOffset, OffsetStore } from './offset-store.ts';
 
 /** Groups and offsets that one piece looks at. */
@@ -32,23 +29,21 @@ interface Place {
 
 export class OffsetExpiry {
   readonly #config: GroupConfig;
-  readonly #groups: GroupStore;
-  readonly #classic: ClassicGroups;
+  readonly #groups: GroupLookup;
   readonly #offsets: OffsetStore;
   /** What this round has still before it; null between rounds. It sees what changes meanwhile, as a map's iterator does. */
   #groupIds: Iterator<string> | null = null;
   /** The group in which the last piece ended. */
   #place: Place | null = null;
 
-  constructor(config: GroupConfig, groups: GroupStore, classic: ClassicGroups, offsets: OffsetStore) {
+  constructor(config: GroupConfig, groups: GroupLookup, offsets: OffsetStore) {
     this.#config = config;
     this.#groups = groups;
-    this.#classic = classic;
     this.#offsets = offsets;
   }
 
   /** Whether the round is over. */
-  piece(turn: Turn, deleteGroup: (groupId: string) => void): boolean {
+  piece(turn: Turn): boolean {
     this.#groupIds ??= this.#groups.groupIds();
     let left = LOOKED_AT_MAX;
     while (left > 0) {
@@ -58,7 +53,7 @@ export class OffsetExpiry {
         return true;
       }
       this.#place = place;
-      left = this.#expireOffsetsOf(place, { turn, left: left - 1, deleteGroup });
+      left = this.#expireOffsetsOf(place, left - 1, turn);
     }
     return false;
   }
@@ -69,20 +64,12 @@ export class OffsetExpiry {
   }
 
   /** How much is left of the piece; the group is left behind where that is more than nothing. */
-  #expireOffsetsOf(
-    { groupId, offsets }: Place,
-    {
-      turn,
-      left,
-      deleteGroup,
-    }: { readonly turn: Turn; readonly left: number; readonly deleteGroup: (groupId: string) => void },
-  ): number {
-    const persisted = this.#groups.get(groupId);
-    const group = this.#classic.get(groupId);
-    const retainedSince = persisted === undefined ? null : this.#retainedSince(persisted, group);
+  #expireOffsetsOf({ groupId, offsets }: Place, left: number, turn: Turn): number {
+    const group = this.#groups.forWrite(groupId);
+    const retentionStart = group?.offsetRetentionStart() ?? null;
     let looksLeft = left;
     let expiredCount = 0;
-    while (persisted !== undefined && retainedSince !== null) {
+    while (group !== undefined && retentionStart !== null) {
       if (looksLeft <= 0) return 0;
       const next = offsets.next();
       if (next.done === true) break;
@@ -90,37 +77,17 @@ export class OffsetExpiry {
       const { topic, partition, committed } = next.value;
       const expired =
         committed.expireTimestampMs === null
-          ? turn.nowMs - retainedSince(committed) >= this.#config.offsetsRetentionMs
+          ? turn.nowMs - retentionStart(committed) >= this.#config.offsetsRetentionMs
           : turn.nowMs >= committed.expireTimestampMs;
-      if (!expired || isSubscribed(persisted, group, topic)) continue;
+      if (!expired || group.isSubscribedTo(topic)) continue;
       if (this.#offsets.hasPending(groupId, topic, partition)) continue;
       turn.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
       looksLeft -= LOOKS_PER_TOMBSTONE;
       expiredCount++;
     }
     this.#place = null;
-    if (this.#offsets.countOf(groupId) === expiredCount && !this.#offsets.hasOpenTransaction(groupId)) {
-      const isEmpty =
-        persisted?.kind === 'consumer' ? persisted.memberCount === 0 : this.#classic.get(groupId)?.state === 'Empty';
-      if (isEmpty) deleteGroup(groupId);
-    }
+    const hasNoOffsets = this.#offsets.countOf(groupId) === expiredCount && !this.#offsets.hasOpenTransaction(groupId);
+    if (hasNoOffsets && group?.canExpire() === true) turn.records.push(...group.tombstones());
     return looksLeft;
-  }
-
-  /** From when on an offset's retention counts; `null` where the group keeps all. */
-  #retainedSince(
-    persisted: PersistedGroup,
-    group: ClassicGroup | undefined,
-  ): ((committed: CommittedOffset) => number) | null {
-    const sinceCommit = (committed: CommittedOffset) => committed.commitTimestampMs;
-    if (group === undefined) return persisted.kind === 'share' ? null : sinceCommit;
-    // Consumers without a group have nothing but their commits.
-    if (group.protocolType === null) return sinceCommit;
-    if (group.state === 'Empty') {
-      return (committed) => group.currentStateTimestampMs ?? committed.commitTimestampMs;
-    }
-    // Of a living group, only topics that nobody in it subscribes to any more.
-    if (group.usesConsumerProtocol && group.subscribedTopics !== null && group.state === 'Stable') return sinceCommit;
-    return null;
   }
 }
