@@ -1,6 +1,6 @@
-/** What a coordinator's shards have done since the start, all together: plain numbers that only grow, for whoever shows them. */
+/** Cumulative counters over all shards of a coordinator since the broker started. The metrics endpoint reads them. */
 export class CoordinatorCounters {
-  /** Partitions that were loaded, and the time it took them all together. */
+  /** The number of partitions loaded. `loadMs` is their total load time. */
   loadedPartitions = 0;
   failedLoads = 0;
   loadMs = 0;
@@ -11,6 +11,6 @@ export class CoordinatorCounters {
   writtenBatches = 0;
   writtenRecords = 0;
   failedWrites = 0;
-  /** Writes whose answer was that they were not committed in time. */
+  /** Writes that were not committed within the write timeout. */
   timedOutWrites = 0;
 }

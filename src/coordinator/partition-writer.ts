@@ -1,15 +1,17 @@
 /**
- * What a coordinator needs of the partition that owns its state. Declared here, implemented by `replication`, plugged in
- * by `node.ts`.
+ * The interface through which a coordinator reads and writes the partition that stores its state. `replication`
+ * implements it, and `node` wires the two together.
  *
- * Invariants: `append` decides synchronously (offsets are assigned when it returns); whether the batch survives is told
- * by the high watermark alone. All offsets handed to a listener are exclusive ends.
+ * Invariants: `append` is synchronous, so offsets are assigned when it returns. A batch is durable only once the high
+ * watermark has passed it. All offsets passed to a listener are exclusive.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
 import type { ErrorName } from '../wire/errors.ts';
 
-/** Stands until its producer's transaction begins or ends in the partition; compared by identity. */
+/**
+ * A token that is valid until its producer's transaction begins or ends in the partition. It is compared by identity.
+ */
 export interface TransactionGuard {
   readonly producerId: number;
 }
@@ -19,23 +21,25 @@ export type PartitionAppendResult =
   | { readonly kind: 'failed'; readonly error: ErrorName; readonly message: string | null };
 
 export interface PartitionReadResult {
-  /** Whole batches; the first may begin before the offset asked for. Empty when nothing is there. */
+  /** Whole batches, the first of which may begin before the requested offset. Empty if there is no data. */
   readonly records: Buffer;
 }
 
 export interface PartitionListener {
   /** Everything below `highWatermark` is committed. May be called from inside `append`. */
   highWatermarkAdvanced(highWatermark: Offset): void;
-  /** This replica can take no more appends: another leader, a failed log directory, or the partition is gone. */
+  /** This replica accepts no more appends: leadership moved, its log directory failed, or the partition was deleted. */
   lostLeadership(): void;
 }
 
 export interface PartitionWriter {
   /**
-   * Appends one batch as leader, origin 'coordinator'. The caller's base offset is a placeholder and is overwritten.
-   * `leaderEpoch` is the epoch in which the shard was loaded: another one is refused with NOT_LEADER_OR_FOLLOWER.
-   * A batch larger than the topic's `max.message.bytes` is refused with MESSAGE_TOO_LARGE. `transactionVersion`: of the transaction
-   * that a marker ends. `transactionGuard`: a batch that would open a transaction is refused with INVALID_TXN_STATE unless it stands.
+   * Appends one batch as the leader, with the origin 'coordinator'. The batch's base offset is overwritten.
+   *
+   * `leaderEpoch` is the epoch in which the shard was loaded; the append fails with NOT_LEADER_OR_FOLLOWER if it has
+   * changed. A batch larger than the topic's `max.message.bytes` fails with MESSAGE_TOO_LARGE. `transactionVersion` is
+   * the version of the transaction that a marker ends. A batch that would open a transaction fails with
+   * INVALID_TXN_STATE unless `transactionGuard` is still valid.
    */
   append(
     partition: TopicPartition,
@@ -44,20 +48,23 @@ export interface PartitionWriter {
     transaction?: { readonly transactionVersion?: number; readonly transactionGuard?: TransactionGuard },
   ): PartitionAppendResult;
   /**
-   * For `append`, to be had before the transaction's coordinator is asked whether the producer may write here (KIP-890): what
-   * it answers holds until the transaction ends. `null` when this replica does not lead the partition.
+   * Returns a guard to pass to `append`, or `null` if this replica is not the leader. Call this before verifying the
+   * transaction with its coordinator (KIP-890): the guard shows that the transaction has not ended since.
    */
   guardTransaction(
     partition: TopicPartition,
     producer: { readonly producerId: number; readonly producerEpoch: number },
   ): TransactionGuard | null;
-  /** `max.message.bytes` of the topic: the largest batch that `append` takes; 0 where the partition is not held. */
+  /**
+   * Returns the topic's `max.message.bytes`, the largest batch that `append` accepts, or 0 if the partition is not on
+   * this broker.
+   */
   batchSizeMax(partition: TopicPartition): number;
   /** `null` when this replica does not lead the partition. */
   offsets(partition: TopicPartition): PartitionOffsets | null;
-  /** Reads uncommitted data too: the leader's own log is replayed to its end. */
+  /** Also reads above the high watermark, because a leader replays its log to the end. */
   read(partition: TopicPartition, fetchOffset: Offset, sizeMax: number): Promise<PartitionReadResult>;
-  /** Returns the function that ends the subscription. */
+  /** Returns a function that removes the listener. */
   watch(partition: TopicPartition, listener: PartitionListener): () => void;
 }
 

@@ -2,12 +2,12 @@
  * Runs a coordinator over the partitions of its internal topic: one shard per partition that this broker leads.
  *
  *     (none) ──load──▶ loading ──▶ active ──unload──▶ (none)
- *                       │  ▲────────┘ somebody else wrote into the partition
- *                       └──▶ failed (logged; loaded again by the next election, and soon where only a read failed)
+ *                       │  ▲────────┘ another writer appended to the partition
+ *                       └──▶ failed (logged; retried at the next election, or after a delay if a read failed)
  *
- * Invariants: a shard is loaded by replaying its partition's whole log through the same `replay` that serves live
- * commands; requests are answered COORDINATOR_LOAD_IN_PROGRESS meanwhile and NOT_COORDINATOR where there is no shard; an
- * election of an older leader epoch than the shard's is ignored.
+ * Invariants: a shard is loaded by replaying its whole partition through the same `replay` that live commands use.
+ * Requests fail with COORDINATOR_LOAD_IN_PROGRESS during a load, and with NOT_COORDINATOR if there is no shard. An
+ * election with an older leader epoch than the shard's is ignored.
  */
 
 import type { Clock, Timer } from '../base/clock.ts';
@@ -46,25 +46,25 @@ export interface RuntimeOptions<LogRecord, Reply, Shard> {
   readonly timer: Timer;
   readonly logger: Logger;
   readonly events?: EventSink | undefined;
-  /** Of the batches written (`offsets.topic.compression.codec`). */
+  /** The compression of written batches (`offsets.topic.compression.codec`). */
   readonly compression: CompressionType;
   /** Bytes of log read at a time while loading (`offsets.load.buffer.size`). */
   readonly loadBufferSize: number;
   readonly writeTimeoutMs: number;
-  /** See `ShardHostOptions`; -1 when left out. */
+  /** See `ShardHostOptions`. The default is -1. */
   readonly appendLingerMs?: number;
   readonly queueCountMax: number;
-  /** Carries answers to requests that wait in a shard. */
+  /** Delivers responses to requests that are pending in a shard. */
   readonly reply: (reply: Reply) => void;
-  /** How much loading and other long work does in a turn of the event loop, all partitions together. */
+  /** The time budget per event-loop iteration for loading and other background work. All partitions share it. */
   readonly turns: TurnBudget;
-  /** When to drain a shard's queue; a microtask when left out. */
+  /** Schedules the draining of a shard's queue. The default is a microtask. */
   readonly defer?: (drain: () => void) => void;
 }
 
-/** A disk that could not be read, for want of file handles say, but has not failed. */
+/** The delay before a load is retried after a transient read error, such as running out of file descriptors. */
 const RELOAD_MS = 1000;
-/** Replayed, while a shard loads, before the clock is looked at. */
+/** The number of records that a load replays between two checks of the time budget. */
 const STEP_RECORDS = 100;
 
 interface Slot<Command extends { readonly kind: string }, Response, LogRecord, Reply, Shard> {
@@ -73,7 +73,7 @@ interface Slot<Command extends { readonly kind: string }, Response, LogRecord, R
   shard: Shard | null;
   host: ShardHost<Command, Response, LogRecord, Reply> | null;
   unwatch: (() => void) | null;
-  /** Settles when the load has ended in whatever way. */
+  /** Resolves when the load has succeeded, failed or been abandoned. */
   loaded: Promise<void>;
 }
 
@@ -93,7 +93,10 @@ export class CoordinatorRuntime<
     this.#options = options;
   }
 
-  /** This broker leads the partition in `leaderEpoch`. Resolves when the shard serves, or has failed to load. */
+  /**
+   * Loads a partition that this broker leads in `leaderEpoch`. Resolves when the shard is active or the load has
+   * failed.
+   */
   load(partition: number, leaderEpoch: LeaderEpoch): Promise<void> {
     const old = this.#slots.get(partition);
     if (old !== undefined) {
@@ -123,7 +126,7 @@ export class CoordinatorRuntime<
     return slot.loaded;
   }
 
-  /** This broker leads the partition no more; `null` where the epoch is not known (the replica is gone). */
+  /** Unloads a partition that this broker has stopped leading. `leaderEpoch` is `null` if the replica was removed. */
   unload(partition: number, leaderEpoch: LeaderEpoch | null): void {
     const slot = this.#slots.get(partition);
     if (slot === undefined || (leaderEpoch !== null && leaderEpoch < slot.leaderEpoch)) return;
@@ -139,7 +142,7 @@ export class CoordinatorRuntime<
     return new Promise((resolve) => host.submit(command, resolve));
   }
 
-  /** Ends a producer's transaction in this partition; the answer comes when the marker is committed. Never rejects. */
+  /** Ends a producer's transaction in this partition. Resolves when the marker is committed. Never rejects. */
   endTransaction(partition: number, end: TransactionEnd): Promise<Outcome<unknown>> {
     const slot = this.#slots.get(partition);
     if (slot?.state !== 'active' || slot.host === null) return Promise.resolve(notServing(slot?.state));
@@ -147,12 +150,12 @@ export class CoordinatorRuntime<
     return new Promise((resolve) => host.endTransaction(end, resolve));
   }
 
-  /** The same command on every shard that serves. */
+  /** Submits the same command to every active shard. */
   submitAll(command: Command): Promise<Outcome<Response>[]> {
     return Promise.all([...this.activePartitions()].map((partition) => this.submit(partition, command)));
   }
 
-  /** Looks at the committed state, now. */
+  /** Runs a query synchronously against the shard's committed state. */
   read<T>(partition: number, query: (shard: Shard, committedOffset: Offset) => T): Outcome<T> {
     const slot = this.#slots.get(partition);
     if (slot?.state !== 'active' || slot.host === null || slot.shard === null) return notServing(slot?.state);
@@ -160,8 +163,9 @@ export class CoordinatorRuntime<
   }
 
   /**
-   * Visits the keys of every shard, a few per step, each as it is committed when its step runs. A partition that has gone to another
-   * broker is skipped; one that is loading has keys that cannot be reported yet, and its error is returned.
+   * Visits the keys of every shard, a few per step. Each step sees the state that is committed when it runs. A
+   * partition that has moved to another broker is skipped. If a partition is still loading, the result would be
+   * incomplete, so its error is returned.
    */
   *readInSteps(
     keysOf: (shard: Shard, committedOffset: Offset) => readonly string[],
@@ -181,7 +185,7 @@ export class CoordinatorRuntime<
     return 'NONE';
   }
 
-  /** Partitions of the topic for which this broker has a shard, also one that is loading. */
+  /** Returns the partitions for which this broker has a shard, including shards that are still loading. */
   partitions(): readonly number[] {
     return [...this.#slots.keys()];
   }
@@ -212,7 +216,7 @@ export class CoordinatorRuntime<
     const offsets = writer.offsets(topicPartition);
     if (offsets === null) throw new Error(`this broker does not lead ${topic}-${partition}`);
     let nextOffset = offsets.logStartOffset;
-    // Reads see committed state alone, so what lies above the high watermark is replayed between snapshots.
+    // Reads see only committed state, so take a snapshot at every batch boundary from the high watermark on.
     const writtenEnds: Offset[] = [];
     const passed = (endOffset: Offset, highWatermark: Offset): void => {
       if (endOffset < highWatermark) return;
@@ -236,7 +240,7 @@ export class CoordinatorRuntime<
         nextOffset = Math.max(nextOffset, lastOffset(batch, 0) + 1, baseOffset(batch, 0) + 1);
         passed(nextOffset, now.highWatermark);
       }
-      if (nextOffset === before) nextOffset = now.logEndOffset; // Nothing is left behind the last kept batch.
+      if (nextOffset === before) nextOffset = now.logEndOffset; // No batch remains between here and the log end.
     }
     registry.take(nextOffset);
     if (writtenEnds.at(-1) !== nextOffset) writtenEnds.push(nextOffset);
@@ -278,7 +282,7 @@ export class CoordinatorRuntime<
     slot.unwatch = unwatch;
     if (isClosed(slot)) return unwatch();
     host.start(writtenEnds, writer.offsets(topicPartition)?.highWatermark ?? 0);
-    // Starting may append, and appending may tell that leadership is lost.
+    // Starting may append records, and an append may discover that leadership is lost.
     if (isClosed(slot)) return;
     slot.state = 'active';
     const ms = Math.round(clock.monotonicMs() - startedMs);
@@ -289,7 +293,7 @@ export class CoordinatorRuntime<
   }
 }
 
-/** Behind a call, so that the compiler does not hold on to what it knew before an `await` or a callback. */
+/** This is a function so that TypeScript does not keep `state` narrowed across an `await` or a callback. */
 function isClosed(slot: { readonly state: string }): boolean {
   return slot.state === 'closed';
 }
@@ -298,7 +302,7 @@ function notServing<T>(state: 'loading' | 'active' | 'failed' | 'closed' | undef
   return { kind: 'failed', error: state === 'loading' ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NOT_COORDINATOR' };
 }
 
-/** Replays one batch as it stands in the log, but for what lies before `fromOffset`; a few records a step. */
+/** Replays the records of one batch from `fromOffset` on, yielding after every few records. */
 function* replayBatch<Command, Response, LogRecord, Reply>(
   shard: CoordinatorShard<Command, Response, LogRecord, Reply>,
   codec: RecordCodec<LogRecord>,

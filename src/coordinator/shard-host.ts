@@ -1,13 +1,14 @@
 /**
- * Runs one shard: a bounded queue of commands, the batch that is being filled, the writes that wait for the high watermark.
+ * Runs one shard. It owns a bounded command queue, the open batch, and the writes that wait for the high watermark.
  *
  *     queue → handle → replay → batch ──append──▶ log        state of the replayed maps:
  *                                  │                          committed ≤ lastWritten ≤ nextOffset
  *                                  └─ waiting ◀─ high watermark  (snapshots at each written batch end ≥ committed)
  *
- * Invariants: commands run one at a time, in order; a batch holds whole commands (unless divisible) and is appended before
- * the queue's owner yields, or when its linger time has passed, and that of a transaction at once; a failed append puts the maps back to `lastWritten` and fails every command of that batch;
- * an answer leaves only when everything written before it is committed, effects leave at once.
+ * Invariants: commands run one at a time, in order. A command's records stay in one batch unless they are divisible. A
+ * batch is appended when the queue is empty or its linger time has passed; a transactional batch is appended
+ * immediately. A failed append rolls the maps back to `lastWritten` and fails every command in the batch. A response is
+ * sent only when all earlier writes are committed, whereas effects run immediately.
  */
 
 import { assert } from '../base/assert.ts';
@@ -43,7 +44,7 @@ export interface ShardHostOptions<Command, Response, LogRecord, Reply> {
   readonly writer: PartitionWriter;
   readonly clock: Clock;
   readonly timer: Timer;
-  /** For long work, of all partitions together. */
+  /** The time budget for background work. All partitions share it. */
   readonly turns: TurnBudget;
   readonly logger: Logger;
   readonly events?: EventSink | undefined;
@@ -51,16 +52,19 @@ export interface ShardHostOptions<Command, Response, LogRecord, Reply> {
   /** `offsets.commit.timeout.ms`: a write that is not committed by then fails with REQUEST_TIMED_OUT. */
   readonly writeTimeoutMs: number;
   /**
-   * How long records are collected before they are written: -1, while there is something to do; 0, not at all
-   * (`group.coordinator.append.linger.ms`).
+   * `group.coordinator.append.linger.ms`: how long records are batched before they are appended. With -1 they are
+   * appended when the queue is empty, and with 0 after every command.
    */
   readonly appendLingerMs: number;
-  /** Requests that may wait in the queue; more are refused with COORDINATOR_NOT_AVAILABLE. */
+  /** The capacity of the queue. Further requests fail with COORDINATOR_NOT_AVAILABLE. */
   readonly queueCountMax: number;
-  /** Lets the drain run soon, outside the caller's stack. */
+  /** Schedules `drain` to run soon, outside the caller's stack. */
   readonly defer: (drain: () => void) => void;
   readonly reply: (reply: Reply) => void;
-  /** Somebody else has written into the partition, as administrators can who restore offsets: the shard has to be loaded again. */
+  /**
+   * Called when the partition has records that the shard did not write, for example because an administrator restored
+   * offsets by producing to it. The shard must be reloaded.
+   */
   readonly outOfSync: () => void;
   readonly counters: CoordinatorCounters;
 }
@@ -75,7 +79,7 @@ type Event<Command, Response> =
   | { readonly kind: 'write-timeout' }
   | { readonly kind: 'linger-passed' };
 
-/** A handled command whose records are in the batch being filled, or that waits for the high watermark. */
+/** A handled command whose records are in the open batch, or that waits for the high watermark. */
 interface Waiting<Command, Response> {
   readonly endOffset: Offset;
   readonly deadlineMs: number;
@@ -95,11 +99,14 @@ interface KeyValue {
   readonly value: Buffer | null;
 }
 
-/** Length, attributes and deltas of a record are at most this, beside key and value. */
+/** An upper bound on the size of a record without its key and value: the lengths, attributes and deltas. */
 const RECORD_OVERHEAD_BYTES_MAX = 30;
 const BATCH_OVERHEAD_BYTES = 61;
 const NO_PRODUCER: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
-/** Kafka's is 500; but all members that a machine took with it may wait for the same replicas, and each try writes a batch. */
+/**
+ * The delay before a timer's failed write is retried. Kafka uses 500 ms. This is longer because the timers of all
+ * members on a failed machine may be waiting for the same replicas, and every retry writes a batch.
+ */
 const TIMER_RETRY_BACKOFF_MS = 5000;
 
 export class ShardHost<Command extends { readonly kind: string }, Response, LogRecord, Reply> {
@@ -111,7 +118,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
   #drainDeferred = false;
   #closed = false;
 
-  /** Ends of the written batches that are not committed yet, ascending. */
+  /** The end offsets of the batches that are written but not yet committed, in ascending order. */
   readonly #writtenEnds: Offset[] = [];
   #waiting: Waiting<Command, Response>[] = [];
   #committed: Offset = 0;
@@ -120,14 +127,14 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
 
   #batch: KeyValue[] = [];
   #batchSize = BATCH_OVERHEAD_BYTES;
-  /** Whose transaction the batch belongs to; a batch has one producer at most. */
+  /** The producer whose transaction the open batch belongs to. A batch has at most one producer. */
   #batchProducer: ProducerIdentity | null = null;
   #batchGuard: TransactionGuard | undefined;
   #batchWaiting: Waiting<Command, Response>[] = [];
 
   readonly #timers = new Map<string, ScheduledTimer<Command>>();
   #writeTimer: TimerHandle | null = null;
-  /** Runs while a batch waits for more. */
+  /** Runs while the open batch lingers for more records. */
   #lingerTimer: TimerHandle | null = null;
 
   constructor(options: ShardHostOptions<Command, Response, LogRecord, Reply>) {
@@ -137,8 +144,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
   }
 
   /**
-   * Where reads look at the maps: what is committed. What was loaded counts as that: the leader before may have acknowledged all of it,
-   * and the high watermark of a new leader lags behind.
+   * The offset at which reads see the state. Everything that was loaded counts as committed, because the previous
+   * leader may have acknowledged all of it and a new leader's high watermark lags.
    */
   get committedOffset(): Offset {
     return Math.max(this.#committed, this.#loadedEndOffset);
@@ -149,8 +156,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
   }
 
   /**
-   * Begins to serve. `writtenEnds`: the batch ends at which the loader took snapshots, ascending, the first being what is
-   * committed at least, the last the log's end.
+   * Starts serving. `writtenEnds` are the batch end offsets at which the loader took snapshots, in ascending order. The
+   * first is known to be committed, and the last is the log end offset.
    */
   start(writtenEnds: readonly Offset[], highWatermark: Offset): void {
     const first = writtenEnds[0];
@@ -173,7 +180,10 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     } else this.#enqueue({ kind: 'command', command, answer });
   }
 
-  /** Writes the marker that ends a producer's transaction here. `answer` hears when it is committed; its value says nothing. */
+  /**
+   * Writes the marker that ends a producer's transaction. `respond` is called when the marker is committed; the value
+   * that it receives has no meaning.
+   */
   endTransaction(end: TransactionEnd, answer: Answer<Response>): void {
     if (this.#closed) answer({ kind: 'failed', error: 'NOT_COORDINATOR' });
     else this.#enqueue({ kind: 'end-transaction', end, answer });
@@ -181,12 +191,12 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
 
   highWatermarkAdvanced(highWatermark: Offset): void {
     const next = this.#writtenEnds[0];
-    // While an append is under way its end is not known yet, so the event is kept whatever it says.
+    // The end offset of an append in progress is not known yet, so the event is queued whatever its offset.
     if (next === undefined && this.#batch.length === 0) return;
     this.#enqueue({ kind: 'high-watermark', highWatermark });
   }
 
-  /** Fails everything that waits with NOT_COORDINATOR. The replayed state is of no use afterwards. */
+  /** Fails all pending requests with NOT_COORDINATOR. The replayed state must not be used afterwards. */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -251,7 +261,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
         return;
       case 'timer': {
         const timer = this.#timers.get(event.key);
-        // Rescheduled or cancelled after it fired: the younger decision counts.
+        // The timer was rescheduled or cancelled after it fired, and the later decision wins.
         if (timer !== event.handle) return;
         this.#timers.delete(event.key);
         this.#run(timer.command, (outcome) => this.#maybeRetryTimer(event.key, timer.command, outcome));
@@ -269,10 +279,10 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     }
   }
 
-  /** A client comes again when its request could not be written; what time brought comes again by itself. */
+  /** Retries a timer's command whose write failed. Unlike a request, it has no client that would retry it. */
   #maybeRetryTimer(key: string, command: Command, outcome: Outcome<Response>): void {
     if (outcome.kind === 'done' || this.#closed || this.#timers.has(key)) return;
-    // The one is written all the same, the other would fail again.
+    // A write that timed out is still in the log, and one that failed with a server error would fail again.
     if (outcome.error === 'REQUEST_TIMED_OUT' || outcome.error === 'UNKNOWN_SERVER_ERROR') return;
     this.#perform([{ kind: 'schedule', key, delayMs: TIMER_RETRY_BACKOFF_MS, command }]);
   }
@@ -308,7 +318,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     if (this.#batch.length > 0) this.#batchWaiting.push(waiting);
     else if (this.#writtenEnds.length > 0) this.#wait(waiting);
     else this.#release(waiting);
-    // The log may refuse this producer, which must fail nobody who comes behind it.
+    // The log may reject this producer. Flush now, so that later commands do not fail with it.
     if (decision.transaction !== undefined) this.#flush();
   }
 
@@ -319,7 +329,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     return {
       endOffset: this.#nextOffset,
       deadlineMs: this.#options.clock.monotonicMs() + this.#options.writeTimeoutMs,
-      // `null` comes from `loaded` alone, which nobody awaits: its answer is null as well.
+      // Only `loaded` has a `null` response, and it has no callback that could receive it.
       response: decision.response as Response,
       answer: answer as Answer<Response> | null,
       settled: decision.settled,
@@ -345,7 +355,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
       nowMs: clock.nowMs(),
     });
     const result = this.#closed ? null : writer.append(partition, marker, this.leaderEpoch, { transactionVersion });
-    // The append itself may have told that leadership is lost.
+    // The append may have discovered that leadership is lost.
     if (this.#closed || result === null || result.kind === 'failed') {
       const error = result?.kind === 'failed' ? result.error : 'NOT_COORDINATOR';
       answer({ kind: 'failed', error });
@@ -359,12 +369,12 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     this.shard.replayEndTransaction(end);
     const deadlineMs = clock.monotonicMs() + this.#options.writeTimeoutMs;
     this.#written(result.lastOffset + 1, [
-      // Nobody looks at the value of an answer to a marker.
+      // The caller ignores the response value of a marker.
       { endOffset: result.lastOffset + 1, deadlineMs, response: null as Response, answer, settled: undefined },
     ]);
   }
 
-  /** Replays the records and puts them into the batch; an error when they can never fit into one. */
+  /** Replays the records and adds them to the open batch. Returns an error if they cannot be written. */
   #addToBatch(decision: {
     readonly records: readonly LogRecord[];
     readonly divisible?: true;
@@ -372,7 +382,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     readonly transactionGuard?: TransactionGuard | undefined;
   }): ErrorName | null {
     const producer = decision.transaction ?? null;
-    // What waits for more to come is of no transaction. A decision that was made on top of records that cannot be written is void with them.
+    // The open batch is not transactional, so flush it first. If that fails, this decision fails too, because it was
+    // based on the records in that batch.
     if (producer !== null) {
       const lost = this.#flush();
       if (lost !== null) return lost;
@@ -385,7 +396,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     try {
       encoded = decision.records.map((record) => this.#options.codec.encode(record));
     } catch (error) {
-      // What a client sent may have no place in a record, such as a name that is too long.
+      // A value from a client may not fit the record's schema, such as a name that is too long.
       this.#options.logger.error('coordinator record cannot be encoded', { error });
       return 'UNKNOWN_SERVER_ERROR';
     }
@@ -409,7 +420,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
       try {
         this.shard.replay(decision.records[i]!, origin);
       } catch (error) {
-        // A decision that its own shard cannot replay must not reach the log, where it would stop every later load.
+        // A record that its own shard cannot replay must not reach the log, where it would fail every later load.
         this.#options.logger.error('coordinator record cannot be replayed', { error });
         this.#dropBatch('UNKNOWN_SERVER_ERROR');
         return 'UNKNOWN_SERVER_ERROR';
@@ -428,7 +439,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     for (const each of waiting) this.#fail(each, error);
   }
 
-  /** The error when the batch could not be written, and the state went back to what it was before it. */
+  /** Appends the open batch. If that fails, rolls the state back to the start of the batch and returns the error. */
   #flush(): ErrorName | null {
     this.#lingerTimer?.cancel();
     this.#lingerTimer = null;
@@ -443,7 +454,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
         baseOffset: this.#lastWritten,
         partitionLeaderEpoch: this.leaderEpoch,
         compressionType: this.#options.compression,
-        // The sequence is not checked; Kafka's coordinators write 0 into each of these.
+        // The sequence number is not checked. Kafka's coordinators also write 0 in every transactional batch.
         ...(this.#batchProducer === null ? {} : { ...this.#batchProducer, baseSequence: 0, transactional: true }),
         records,
         nowMs,
@@ -451,10 +462,10 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
       this.leaderEpoch,
       this.#batchGuard === undefined ? {} : { transactionGuard: this.#batchGuard },
     );
-    if (this.#closed) return 'NOT_COORDINATOR'; // The append itself may have told that leadership is lost.
+    if (this.#closed) return 'NOT_COORDINATOR'; // The append may have discovered that leadership is lost.
     if (result.kind === 'failed') {
       counters.failedWrites++;
-      // The writer reports too few in-sync replicas itself, with the setting involved.
+      // The writer already logs that the ISR is too small, and names the setting involved.
       const level = result.error === 'NOT_ENOUGH_REPLICAS' ? 'debug' : 'warn';
       this.#options.logger[level]('coordinator append failed', { ...partition, error: result.error });
       this.#dropBatch(result.error);
@@ -478,7 +489,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     return null;
   }
 
-  /** A batch is in the log and replayed: what waits for it waits for the high watermark. */
+  /** Records that a batch was appended and replayed. Its commands then wait for the high watermark. */
   #written(endOffset: Offset, waiting: readonly Waiting<Command, Response>[]): void {
     const { writer, partition, registry } = this.#options;
     this.#lastWritten = endOffset;

@@ -1,45 +1,48 @@
 /**
- * A coordinator's state machine over one partition of an internal topic: groups over `__consumer_offsets` now,
- * transactions and share state over theirs later. `runtime.ts` runs it.
+ * A shard is a coordinator's state machine over one partition of an internal topic: `__consumer_offsets` for groups,
+ * `__transaction_state` for transactions. `runtime.ts` runs it.
  *
- * `handle` decides: it reads, and returns records, an answer and effects as data. `replay` alone changes what is
- * recovered from the log. What a shard keeps beside that (members that wait, timers) is soft: it is lost with the shard,
- * as Kafka's is, and clients come again. No clock, randomness, I/O or `await` inside: times and ids come with the command.
+ * `handle` returns records, a response and effects as data. Only `replay` changes the state that is recovered from the
+ * log. All other state (waiting members, timers) is soft state: as in Kafka, it is lost with the shard, and clients
+ * retry. A shard uses no clock, randomness, I/O or `await`; times and ids arrive with the command.
  */
 import type { BrokerEvent } from '../base/event-log.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { TransactionGuard } from './partition-writer.ts';
 
-/** What should happen outside the shard; carried out in order, at once. */
+/** A side effect that a shard requests. Effects run immediately and in order. */
 export type Effect<Command, Reply> =
-  /** Answers a request that waits, or the one just handled, without waiting for the high watermark. */
+  /** Responds to a pending request, or to the current one, without waiting for the high watermark. */
   | { readonly kind: 'reply'; readonly reply: Reply }
-  /** Runs `command` after `delayMs` unless the key is scheduled again or cancelled before. */
+  /** Runs `command` after `delayMs`, unless the key is rescheduled or cancelled first. */
   | {
       readonly kind: 'schedule';
       readonly key: string;
       readonly delayMs: number;
       readonly command: Command;
-      /** When it is due, it waits for its place in a turn of the event loop, behind other long work. */
+      /** When the timer fires, the command queues for the time budget that all background work shares. */
       readonly longWork?: true;
     }
   | { readonly kind: 'cancel'; readonly key: string };
 
 export interface Decision<Command, Response, LogRecord, Reply> {
   readonly records: readonly LogRecord[];
-  /** Released when `records`, and everything written before, are committed. */
+  /** Sent once `records` and all earlier writes are committed. */
   readonly response: Response;
   readonly effects: readonly Effect<Command, Reply>[];
-  /** What happened, for the log. Reported once the records are written, and never by `replay`. */
+  /** Events for the broker's event log. They are reported once the records are written, and never during replay. */
   readonly events?: readonly BrokerEvent[];
   /** A command to run once the records are committed (`null`) or have failed with an error. */
   readonly settled?: (error: ErrorName | null) => Command;
-  /** The records need not stand in one batch (clean-up of many offsets). */
+  /** The records may be split across batches, as when many offsets are deleted. */
   readonly divisible?: true;
-  /** The records belong to this producer's transaction: they are written as its batch, and count when its marker says so. */
+  /**
+   * The records belong to this producer's transaction. They are written in a transactional batch, and take effect when
+   * its commit marker is written.
+   */
   readonly transaction?: ProducerIdentity;
-  /** Of that transaction, where it was verified. */
+  /** The guard of that transaction, if the transaction was verified. */
   readonly transactionGuard?: TransactionGuard | undefined;
 }
 
@@ -48,15 +51,18 @@ export interface ProducerIdentity {
   readonly producerEpoch: number;
 }
 
-/** What a transaction coordinator tells a partition that the transaction wrote to. */
+/** The content of the marker that a transaction coordinator sends to each partition of a transaction. */
 export interface TransactionEnd extends ProducerIdentity {
   readonly coordinatorEpoch: number;
   readonly committed: boolean;
-  /** From 2 on the epoch is the one of the producer's next transaction, which a marker that comes late must not end (KIP-890). */
+  /**
+   * From version 2 on, the marker carries the epoch of the producer's next transaction, which a delayed marker must not
+   * end (KIP-890).
+   */
   readonly transactionVersion: number;
 }
 
-/** Where a replayed record stands. `producerId` is -1 outside transactions. */
+/** The offset and producer of a replayed record. `producerId` is -1 outside transactions. */
 export interface RecordOrigin {
   readonly offset: Offset;
   readonly producerId: number;
@@ -65,26 +71,29 @@ export interface RecordOrigin {
 
 export interface CoordinatorShard<Command, Response, LogRecord, Reply> {
   handle(command: Command, nowMs: number): Decision<Command, Response, LogRecord, Reply>;
-  /** Must take every record that a log may hold, also those of later releases. */
+  /** Must accept every record that a log may contain, including those written by later releases. */
   replay(record: LogRecord, origin: RecordOrigin): void;
-  /** The end marker of a transaction that wrote into this partition. */
+  /** Replays the end marker of a transaction that wrote to this partition. */
   replayEndTransaction(end: {
     readonly producerId: number;
     readonly producerEpoch: number;
     readonly committed: boolean;
   }): void;
-  /** The whole log has been replayed: arm timers. */
+  /** Called when the whole log has been replayed, so that the shard can start its timers. */
   loaded(nowMs: number): Decision<Command, Response | null, LogRecord, Reply>;
-  /** Leadership is gone: answer everything that waits. */
+  /** Called when leadership is lost. The shard must respond to all pending requests. */
   unloaded(): readonly Effect<Command, Reply>[];
-  /** An append failed with `error` and the replayed state went back: drop the soft state that no longer fits. */
+  /**
+   * Called when an append failed with `error` and the replayed state was rolled back. The shard must drop soft state
+   * that depends on the lost records.
+   */
   rolledBack(error: ErrorName): readonly Effect<Command, Reply>[];
 }
 
-/** Between a shard's records and the bytes in the log. */
+/** Converts a shard's records to and from their bytes in the log. */
 export interface RecordCodec<LogRecord> {
   encode(record: LogRecord): { readonly key: Buffer; readonly value: Buffer | null };
-  /** Must not throw for a kind or version that it does not know. */
+  /** Must not throw for an unknown record type or version. */
   decode(key: Buffer, value: Buffer | null): LogRecord;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Everything that can happen to the groups of one shard, as data: requests, timers, and the fate of written records.
- * Ids and times come with the command or with `nowMs`; `requestId` names a request whose answer may have to wait.
+ * The commands of a group shard: requests, timers, and the results of earlier writes. Ids and times arrive with the
+ * command or as `nowMs`. `requestId` identifies a request whose response may be delayed.
  */
 import type { BrokerEvent } from '../../base/event-log.ts';
 import type { Uuid } from '../../base/uuid.ts';
@@ -31,9 +31,9 @@ export interface JoinGroupCommand {
   readonly requestId: number;
   readonly input: JoinGroupInput;
   readonly client: GroupClient;
-  /** The random part of the member id, should a new one be needed. */
+  /** The random part of the member id, used if a classic group has to create one. */
   readonly newMemberIdSuffix: string;
-  /** What a new member is called where the group is a KIP-848 one. */
+  /** The id for a new member if the group is a KIP-848 group. */
   readonly newMemberId: string;
 }
 
@@ -43,7 +43,7 @@ export interface SyncGroupCommand {
   readonly input: SyncGroupInput;
 }
 
-/** What must be put back when the record of a returning static member cannot be written. */
+/** The result of writing a returning static member's record, with the values to restore if the write failed. */
 export interface StaticMemberWrittenCommand {
   readonly kind: 'staticMemberWritten';
   readonly groupId: string;
@@ -72,7 +72,7 @@ export interface ConsumerHeartbeatCommand {
   readonly kind: 'consumerHeartbeat';
   readonly input: ConsumerGroupHeartbeatInput;
   readonly client: GroupClient;
-  /** For a client of version 0 that leaves it to the broker. */
+  /** The id for a new member whose client lets the broker choose it (ConsumerGroupHeartbeat v0). */
   readonly newMemberId: string;
 }
 
@@ -83,7 +83,7 @@ export interface ClassicMemberWrittenCommand {
   readonly memberId: string;
   readonly requestId: number;
   readonly sessionTimeoutMs: number;
-  /** How long SyncGroup may take to follow; `null` behind a SyncGroup. */
+  /** The time limit for the SyncGroup request that must follow a JoinGroup; `null` after a SyncGroup. */
   readonly syncTimeoutMs: number | null;
   readonly result:
     | { readonly kind: 'joinGroup'; readonly result: JoinGroupResult }
@@ -120,7 +120,7 @@ export type GroupCommand =
   | {
       readonly kind: 'topicsChanged';
       readonly names: readonly string[];
-      /** Offset of the image, where topics were created in it. */
+      /** The offset of the metadata image, if it created topics. */
       readonly createdAtVersion: number | null;
     }
   // Timers.
@@ -148,7 +148,7 @@ export type GroupCommand =
   | { readonly kind: 'joinPhaseExpired'; readonly groupId: string }
   | { readonly kind: 'syncPhaseExpired'; readonly groupId: string; readonly generationId: number }
   | { readonly kind: 'expireOffsets' }
-  // The fate of records written before.
+  // The results of earlier writes.
   | {
       readonly kind: 'groupCreated';
       readonly groupId: string;
@@ -160,7 +160,7 @@ export type GroupCommand =
 
 export type DeletedGroup = { readonly groupId: string; readonly error: ErrorName };
 
-/** What each kind of command answers; joinGroup and syncGroup answer by a reply instead. */
+/** The response type of each kind of command. joinGroup and syncGroup respond through a reply effect instead. */
 export interface GroupResponses {
   consumerHeartbeat: ConsumerGroupHeartbeatResult;
   topicsChanged: null;
@@ -216,7 +216,7 @@ export function syncGroupFailure(error: ErrorName): SyncGroupResult {
   return { error, protocolType: null, protocolName: null, assignment: NO_BYTES };
 }
 
-/** Collects what one command decides. */
+/** Collects the records, effects and events of one command. */
 export class Turn {
   readonly nowMs: number;
   readonly records: GroupRecord[] = [];
@@ -249,7 +249,7 @@ export class Turn {
     this.effects.push({ kind: 'cancel', key });
   }
 
-  /** The request is refused after all. */
+  /** Discards everything collected so far, because the request turned out to be invalid. */
   forget(): void {
     this.records.length = 0;
     this.effects.length = 0;

@@ -1,9 +1,9 @@
 import type { ConsumerGroupConfig } from './consumer/consumer-group-config.ts';
 
-/** Kafka's constant of five minutes, for `newMemberJoinTimeoutMs`. */
+/** The value of `newMemberJoinTimeoutMs`. Kafka fixes it at five minutes. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
 
-/** The settings that the group state machine obeys; `config` has their names, ranges and defaults. */
+/** The settings of the group state machine. `src/config` defines their names, ranges and defaults. */
 export interface GroupConfig {
   /** `group.min.session.timeout.ms` and `group.max.session.timeout.ms`. */
   readonly minSessionTimeoutMs: number;
@@ -14,12 +14,12 @@ export interface GroupConfig {
   readonly initialRebalanceDelayMs: number;
   /** How long a new member may wait in its first JoinGroup. */
   readonly newMemberJoinTimeoutMs: number;
-  /** `offset.metadata.max.bytes`; Kafka counts UTF-16 units, and so do we. */
+  /** `offset.metadata.max.bytes`. Like Kafka, Ottla counts UTF-16 code units, not bytes. */
   readonly offsetMetadataSizeMax: number;
   /** `offsets.retention.minutes`, in milliseconds. */
   readonly offsetsRetentionMs: number;
   /** `offsets.retention.check.interval.ms`. */
   readonly offsetsRetentionCheckIntervalMs: number;
-  /** Of KIP-848 groups. */
+  /** The settings of KIP-848 groups. */
   readonly consumer: ConsumerGroupConfig;
 }

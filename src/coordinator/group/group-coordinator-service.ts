@@ -1,6 +1,6 @@
 /**
- * The group coordinator of a broker: finds the shard of each group, gives commands their ids, waits, and turns what can go
- * wrong with a write into what clients of groups understand.
+ * A broker's group coordinator. It routes each request to the group's shard, generates request and member ids, waits
+ * for the response, and maps write failures to errors that group clients handle.
  */
 
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -61,7 +61,7 @@ import { GroupShard } from './group-shard.ts';
 
 export interface GroupCoordinatorOptions {
   readonly config: GroupConfig;
-  /** Of `__consumer_offsets`: of the topic where it exists, else `offsets.topic.num.partitions`. */
+  /** The partition count of `__consumer_offsets`, or `offsets.topic.num.partitions` if the topic does not exist. */
   readonly partitionCount: () => number;
   readonly writer: PartitionWriter;
   readonly clock: Clock;
@@ -76,11 +76,11 @@ export interface GroupCoordinatorOptions {
   readonly turns: TurnBudget;
   /** `offsets.commit.timeout.ms`. */
   readonly writeTimeoutMs: number;
-  /** Requests that may wait per shard. */
   /** `group.coordinator.append.linger.ms` */
   readonly appendLingerMs: number;
+  /** The capacity of each shard's request queue. */
   readonly queueCountMax: number;
-  /** When to drain a shard's queue; a microtask when left out. */
+  /** Schedules the draining of a shard's queue. The default is a microtask. */
   readonly defer?: (drain: () => void) => void;
 }
 
@@ -93,10 +93,10 @@ type DeletedTopics = readonly {
 export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinatorEvents {
   readonly #options: GroupCoordinatorOptions;
   readonly #runtime: CoordinatorRuntime<GroupCommand, GroupResponse, GroupRecord, GroupReply, GroupShard>;
-  /** Joins and syncs that are not answered yet. */
+  /** Pending JoinGroup and SyncGroup requests, by request id. */
   readonly #joins = new Map<number, (result: JoinGroupResult) => void>();
   readonly #syncs = new Map<number, (result: SyncGroupResult) => void>();
-  /** Deleted topics whose offsets are still being removed, each with the groups whose removal was moved ahead. */
+  /** Deleted topics whose offsets are still being removed. Each entry lists the groups that were processed early. */
   readonly #deletions = new Map<DeletedTopics, Map<string, Promise<Outcome<null>>>>();
   #lastRequestId = 0;
   #active = true;
@@ -123,7 +123,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     });
   }
 
-  /** What has been done since the start, all partitions together. */
+  /** Cumulative counters over all partitions. */
   get counters(): CoordinatorCounters {
     return this.#runtime.counters;
   }
@@ -133,7 +133,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     if (this.#active) void this.#runtime.load(partition, leaderEpoch);
   }
 
-  /** As `elected`, for callers that want to know when the shard serves. */
+  /** Like `elected`, but resolves when the load has finished. */
   load(partition: number, leaderEpoch: number): Promise<void> {
     return this.#runtime.load(partition, leaderEpoch);
   }
@@ -150,11 +150,14 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     if (topics.length > 0) void this.#removeOffsetsOf(topics);
   }
 
-  /** Groups are served meanwhile. An ordinary commit for a new topic of the same name has another topic id, and stays. */
+  /**
+   * Removes the offsets of deleted topics while requests continue to be served. A non-transactional commit for a new
+   * topic of the same name has another topic id, and is kept.
+   */
   async #removeOffsetsOf(topics: DeletedTopics): Promise<void> {
     const early = new Map<string, Promise<Outcome<null>>>();
     this.#deletions.set(topics, early);
-    // Commits that are queued already run first, so that their groups are seen below.
+    // Let the commits that are already queued run first, so that their groups are seen below.
     await null;
     let pending: Promise<Outcome<null>>[] = [];
     for (const partition of [...this.#runtime.activePartitions()]) {
@@ -187,7 +190,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     });
   }
 
-  /** Answers everything that waits; requests fail with COORDINATOR_NOT_AVAILABLE from now on. */
+  /** Fails all pending requests. Later requests fail with COORDINATOR_NOT_AVAILABLE. */
   close(): void {
     this.#active = false;
     this.#runtime.close();
@@ -205,7 +208,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       return joinGroupFailure(input.memberId, 'INVALID_SESSION_TIMEOUT');
     }
     const requestId = ++this.#lastRequestId;
-    // Drawn for those only that have none: the system's random numbers are not cheap.
+    // Generate ids only for members that have none, because secure random numbers are expensive.
     const isNew = input.memberId === '';
     const newMemberIdSuffix = isNew ? this.#newRandomUuid() : '';
     const newMemberId = isNew ? randomUuid(this.#options.random) : '';
@@ -239,7 +242,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     if (input.groupId === '') return 'INVALID_GROUP_ID';
     const outcome = await this.#submit({ kind: 'heartbeat', input });
     if (outcome.kind === 'done') return outcome.value;
-    // While the group is being loaded its members are taken to be well, so that a failover does not stop them.
+    // Heartbeats succeed while the group is loading, so that a coordinator failover does not interrupt its members.
     return outcome.error === 'COORDINATOR_LOAD_IN_PROGRESS' ? 'NONE' : toGroupError(outcome.error);
   }
 
@@ -291,7 +294,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   async commitTransactionalOffsets(input: TransactionalOffsetCommitInput): Promise<OffsetCommitResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', topics: [] };
     if (input.groupId === '') return { error: 'INVALID_GROUP_ID', topics: [] };
-    // These offsets carry no topic id, so a later removal would take them for those of a deleted topic of the same name.
+    // These offsets have no topic id, so a later removal would mistake them for offsets of a deleted topic of the same
+    // name.
     if (this.#deletions.size > 0) this.#removeOffsetsEarly(input.groupId);
     const outcome = await this.#submit({ kind: 'commitTransactionalOffsets', input });
     return outcome.kind === 'done' ? outcome.value : { error: toGroupError(outcome.error), topics: [] };
@@ -308,7 +312,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     // The removal may not have reached this group yet, and a deleted topic must not be reported.
     if (this.#deletions.size > 0) await Promise.all(this.#removeOffsetsEarly(input.groupId));
     if (input.requireStable) {
-      // As a command, so that the answer waits until every commit before it is committed.
+      // Run the fetch as a command, so that its response waits until all earlier writes are committed.
       const outcome = await this.#submit({ kind: 'fetchOffsets', input });
       return outcome.kind === 'done' ? outcome.value : { error: toOffsetFetchError(outcome.error), topics: [] };
     }
@@ -403,7 +407,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     partition: number,
     command: Extract<GroupCommand, { kind: K }>,
   ): Promise<Outcome<GroupResponses[K]>> {
-    // The shard answers each kind of command with its own kind of response (see GroupResponses).
+    // Each kind of command has its own response type (see GroupResponses).
     return this.#runtime.submit(partition, command as GroupCommand) as Promise<Outcome<GroupResponses[K]>>;
   }
 
@@ -414,7 +418,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   #reply(reply: GroupReply): void {
     switch (reply.kind) {
       case 'joinGroup':
-        // A reply to a request that was answered already (a failed write of what it had been told) is dropped.
+        // The request may already have its response, because a write failed. A second reply is dropped.
         this.#joins.get(reply.requestId)?.({ ...reply.result, error: toGroupError(reply.result.error) });
         this.#joins.delete(reply.requestId);
         return;
@@ -425,7 +429,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     }
   }
 
-  /** Version 4, in the form that tools print: the random part of member ids. */
+  /** Returns a version 4 UUID in hyphenated hex form, for the random part of a member id. */
   #newRandomUuid(): string {
     const bytes = this.#options.random.bytes(16);
     bytes[6] = (bytes[6]! & 0x0f) | 0x40;
@@ -456,7 +460,7 @@ const NO_GROUP: DescribedGroup = {
   members: [],
 };
 
-/** What a failed write is to a client of groups; other errors are its own already. */
+/** Maps the error of a failed write to one that group clients handle. Other errors are returned unchanged. */
 export function toGroupError(error: ErrorName): ErrorName {
   switch (error) {
     case 'NETWORK_EXCEPTION':
@@ -477,7 +481,7 @@ export function toGroupError(error: ErrorName): ErrorName {
   }
 }
 
-/** Consumers before 3.9 do not try again on COORDINATOR_NOT_AVAILABLE in an OffsetFetch response. */
+/** Consumers before 3.9 do not retry on COORDINATOR_NOT_AVAILABLE in an OffsetFetch response. */
 function toOffsetFetchError(error: ErrorName): ErrorName {
   const groupError = toGroupError(error);
   return groupError === 'COORDINATOR_NOT_AVAILABLE' ? 'NOT_COORDINATOR' : groupError;

@@ -1,7 +1,7 @@
 /**
- * The group coordinator as the API handlers (and the console) see it. Implemented by group-coordinator-service.ts.
+ * The group coordinator's interface for API handlers and the console, implemented by group-coordinator-service.ts.
  *
- * Every answer is a value: `error` is 'NONE' or the error of the whole group; nothing here rejects.
+ * Errors are returned as values, and no method rejects. A result's `error` applies to the whole group.
  */
 
 import type { Long } from '../../base/long.ts';
@@ -12,7 +12,7 @@ import type { TransactionEnd } from '../shard.ts';
 
 export const GROUP_METADATA_TOPIC = '__consumer_offsets';
 
-/** Who asks; `clientHost` is Kafka's text of the peer's address, '/127.0.0.1'. */
+/** The client that sent a request. `clientHost` is its address in Kafka's format, such as '/127.0.0.1'. */
 export interface GroupClient {
   readonly clientId: string;
   readonly clientHost: string;
@@ -28,7 +28,7 @@ export interface JoinGroupInput {
   readonly protocolType: string;
   readonly protocols: readonly { readonly name: string; readonly metadata: Buffer }[];
   readonly reason: string | null;
-  /** KIP-394 (JoinGroup v4+): a new dynamic member is given its id and sent away to come again with it. */
+  /** KIP-394 (JoinGroup v4+): a new dynamic member receives its id in an error response and must rejoin with it. */
   readonly requiresKnownMemberId: boolean;
   /** KIP-814 (JoinGroup v9+): a returning static leader is told to skip the assignment. */
   readonly supportsSkippingAssignment: boolean;
@@ -42,7 +42,7 @@ export interface JoinGroupResult {
   readonly leader: string;
   readonly skipAssignment: boolean;
   readonly memberId: string;
-  /** Only for the leader. */
+  /** Empty for every member but the leader. */
   readonly members: readonly {
     readonly memberId: string;
     readonly groupInstanceId: string | null;
@@ -77,16 +77,16 @@ export interface HeartbeatInput {
 export interface ConsumerGroupHeartbeatInput {
   readonly groupId: string;
   readonly memberId: string;
-  /** 0 joins, -1 leaves, -2 leaves for a while (static members). */
+  /** 0 joins the group, -1 leaves it, and -2 leaves it temporarily (static members only). */
   readonly memberEpoch: number;
   readonly instanceId: string | null;
   readonly rackId: string | null;
-  /** -1: as before; so does `null` below. */
+  /** -1 means unchanged since the last heartbeat, as does `null` in the fields below. */
   readonly rebalanceTimeoutMs: number;
   readonly subscribedTopicNames: readonly string[] | null;
   readonly subscribedTopicRegex: string | null;
   readonly serverAssignor: string | null;
-  /** What the member has. */
+  /** The partitions that the member currently owns. */
   readonly topicPartitions: readonly TopicIdPartitions[] | null;
 }
 
@@ -101,7 +101,7 @@ export interface ConsumerGroupHeartbeatResult {
   readonly memberId: string | null;
   readonly memberEpoch: number;
   readonly heartbeatIntervalMs: number;
-  /** `null`: as before. */
+  /** `null` if the assignment is unchanged. */
   readonly assignment: readonly TopicIdPartitions[] | null;
 }
 
@@ -113,7 +113,7 @@ export interface DescribedConsumerGroup {
   readonly error: ErrorName;
   readonly errorMessage: string | null;
   readonly groupId: string;
-  /** 'Empty', 'Assigning', 'Reconciling', 'Stable'; '' with an error. */
+  /** 'Empty', 'Assigning', 'Reconciling' or 'Stable'; '' if there is an error. */
   readonly groupState: string;
   readonly groupEpoch: number;
   readonly assignmentEpoch: number;
@@ -162,9 +162,9 @@ export interface OffsetCommitInput {
   readonly generationIdOrMemberEpoch: number;
   readonly memberId: string;
   readonly groupInstanceId: string | null;
-  /** -1: the broker's retention (OffsetCommit v2-4 alone can say otherwise). */
+  /** -1 selects the broker's retention. Only OffsetCommit v2-4 can set another value. */
   readonly retentionTimeMs: number;
-  /** v9+: an unknown group is GROUP_ID_NOT_FOUND rather than ILLEGAL_GENERATION. */
+  /** From v9 on, an unknown group fails with GROUP_ID_NOT_FOUND instead of ILLEGAL_GENERATION. */
   readonly apiVersion: number;
   readonly topics: readonly {
     readonly name: string;
@@ -173,17 +173,17 @@ export interface OffsetCommitInput {
   }[];
 }
 
-/** Offsets that count when the producer's transaction is committed (KIP-98, 447). */
+/** Offsets that take effect when the producer's transaction commits (KIP-98, KIP-447). */
 export interface TransactionalOffsetCommitInput {
   readonly groupId: string;
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** -1, '' and null where the producer does not say for which consumer it commits (TxnOffsetCommit v0-2). */
+  /** This and the next two fields are -1, '' and null if the producer names no consumer (TxnOffsetCommit v0-2). */
   readonly generationId: number;
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly topics: OffsetCommitInput['topics'];
-  /** Where the transaction was verified. */
+  /** Set if the transaction was verified with its coordinator. */
   readonly transactionGuard?: TransactionGuard | undefined;
 }
 
@@ -193,7 +193,7 @@ export interface PartitionError {
 }
 
 export interface OffsetCommitResult {
-  /** Not 'NONE': nothing was committed, every partition fails with it. */
+  /** If this is not 'NONE', nothing was committed and every partition fails with this error. */
   readonly error: ErrorName;
   readonly topics: readonly { readonly name: string; readonly partitions: readonly PartitionError[] }[];
 }
@@ -211,11 +211,11 @@ export interface OffsetFetchInput {
   readonly groupId: string;
   readonly memberId: string | null;
   readonly memberEpoch: number;
-  /** `null`: every topic with a committed offset. `topicId` is ZERO_UUID where only the name was given. */
+  /** `null` selects every topic with a committed offset. `topicId` is ZERO_UUID if the request gave only the name. */
   readonly topics:
     | readonly { readonly name: string; readonly topicId: Uuid; readonly partitions: readonly number[] }[]
     | null;
-  /** KIP-447: wait for pending writes, and answer UNSTABLE_OFFSET_COMMIT where a transaction is open. */
+  /** KIP-447: wait for pending writes, and return UNSTABLE_OFFSET_COMMIT for offsets in an open transaction. */
   readonly requireStable: boolean;
 }
 
@@ -237,7 +237,7 @@ export interface DescribedGroup {
   readonly error: ErrorName;
   readonly errorMessage: string | null;
   readonly groupId: string;
-  /** 'Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead'; '' with an error. */
+  /** 'Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable' or 'Dead'; '' if there is an error. */
   readonly groupState: string;
   readonly protocolType: string;
   readonly protocolData: string;
@@ -278,7 +278,10 @@ export interface GroupCoordinator {
   ): Promise<ConsumerGroupHeartbeatResult>;
   describeConsumerGroups(groupIds: readonly string[]): Promise<readonly DescribedConsumerGroup[]>;
   commitOffsets(input: OffsetCommitInput): Promise<OffsetCommitResult>;
-  /** To be had before a transaction is verified, and given to the commit. Null: the group's coordinator is another broker. */
+  /**
+   * Returns a guard to pass to `commitTransactionalOffsets`, or null if another broker coordinates the group. Call this
+   * before verifying the transaction.
+   */
   guardTransaction(
     groupId: string,
     producer: { readonly producerId: number; readonly producerEpoch: number },
@@ -290,7 +293,10 @@ export interface GroupCoordinator {
     groupId: string,
     topics: readonly { readonly name: string; readonly partitions: readonly number[] }[],
   ): Promise<OffsetDeleteResult>;
-  /** `apiVersion` 6+ answers GROUP_ID_NOT_FOUND where older versions answer state 'Dead' (KIP-1043). */
+  /**
+   * For an unknown group, version 6 and later return GROUP_ID_NOT_FOUND, and older versions the state 'Dead'
+   * (KIP-1043).
+   */
   describeGroups(groupIds: readonly string[], apiVersion: number): Promise<readonly DescribedGroup[]>;
   /** Both filters are case-insensitive; empty means all. */
   listGroups(statesFilter: readonly string[], typesFilter: readonly string[]): Promise<ListGroupsResult>;
@@ -299,18 +305,21 @@ export interface GroupCoordinator {
   ): Promise<readonly { readonly groupId: string; readonly error: ErrorName }[]>;
 }
 
-/** What `replication` and the metadata publisher tell the coordinator. */
+/** Notifications from `replication` and the metadata publisher to the coordinator. */
 export interface GroupCoordinatorEvents {
-  /** This broker became leader of the partition of `__consumer_offsets`: load it. */
+  /** This broker became the leader of a partition of `__consumer_offsets`, and must load it. */
   elected(partition: number, leaderEpoch: number): void;
-  /** `leaderEpoch` null: the replica is gone altogether. */
+  /** This broker stopped leading the partition. `leaderEpoch` is null if the replica was removed. */
   resigned(partition: number, leaderEpoch: number | null): void;
-  /** Writes the marker of a transaction into a partition of `__consumer_offsets`; NONE when it is committed. */
+  /** Writes a transaction marker to a partition of `__consumer_offsets`. Resolves to NONE once it is committed. */
   endTransaction(partition: number, end: TransactionEnd): Promise<ErrorName>;
-  /** Topics that are gone from the metadata: their committed offsets go too. */
+  /** These topics were deleted, so their committed offsets must be deleted too. */
   topicsDeleted(
     topics: readonly { readonly name: string; readonly topicId: Uuid; readonly partitions: readonly number[] }[],
   ): void;
-  /** Topics that came, went or got more partitions; `createdAtVersion` is the image's offset if any were created. */
+  /**
+   * These topics were created, deleted or given more partitions. If any was created, `createdAtVersion` is the offset
+   * of the metadata image.
+   */
   topicsChanged(names: readonly string[], createdAtVersion: number | null): void;
 }

@@ -1,4 +1,4 @@
-/** The events that a group shard returns with its decisions, the same for classic and KIP-848 groups. */
+/** The events that a group shard returns with its decisions. Classic and KIP-848 groups use the same ones. */
 import type { BrokerEvent } from '../../base/event-log.ts';
 
 export type LeaveCause = 'left' | 'session-timeout' | 'rebalance-timeout';
@@ -20,7 +20,7 @@ export type RebalanceCause =
 export interface RebalanceTrigger {
   readonly cause: RebalanceCause;
   readonly memberId?: string | undefined;
-  /** What the client gave as its reason (KIP-800). */
+  /** The reason that the client sent (KIP-800). */
   readonly reason?: string | null | undefined;
 }
 
@@ -28,7 +28,7 @@ export interface Departure {
   readonly cause: LeaveCause;
   /** The timeout that the member missed. */
   readonly timeoutMs?: number;
-  /** What the client gave as its reason (KIP-800). */
+  /** The reason that the client sent (KIP-800). */
   readonly reason?: string | null;
 }
 

@@ -1,11 +1,12 @@
 /**
- * Changing a living group between the classic and the KIP-848 protocol (`group.consumer.migration.policy`).
+ * Online migration of a group between the classic and KIP-848 protocols (`group.consumer.migration.policy`).
  *
  *     classic ──a member of the new protocol joins──▶ KIP-848, with classic members in it (consumer-classic-members.ts)
- *     classic ◀──the last member of the new protocol leaves, or a classic static member takes its place── KIP-848
+ *     classic ◀──the last member of the new protocol leaves, or a classic static member replaces it── KIP-848
  *
- * What the members have stays theirs: in the first direction the old generation becomes the epoch and everybody stands
- * reconciled to what the leader assigned; in the second all are told to rebalance.
+ * Members keep their partitions. In an upgrade, the generation becomes the group epoch, and every member starts out
+ * reconciled to the leader's last assignment. A downgrade starts a rebalance, unless a static member was replaced and
+ * the target assignment is current.
  */
 import { KafkaError } from '../../wire/errors.ts';
 import { WireError } from '../../wire/wire-error.ts';
@@ -54,7 +55,7 @@ export class GroupMigration implements Migration {
     if (!group.usesConsumerProtocol) throw refuse('its members are not consumers. Use another group id');
     if (group.members.size > groupSizeMax) throw refuse('it is larger than group.consumer.max.size. Raise that limit');
     try {
-      // What it tells its members would be lost, and they could not go on.
+      // The assignor's user data would be lost in the upgrade, and the members depend on it.
       if ([...group.members.values()].some(({ assignment }) => hasUserData(assignment))) {
         throw refuse('its assignor sends user data, which would be lost. Switch to a built-in assignor first');
       }
@@ -109,8 +110,8 @@ export class GroupMigration implements Migration {
   }
 
   /**
-   * Whoever waits in the classic group is told to come again. Its timers go on: where the records of the upgrade cannot
-   * be written the group is a classic one still, whose clients may be gone.
+   * Fails the classic group's pending requests, so that the members rejoin. The group's timers keep running: if the
+   * upgrade cannot be written, the group remains classic, and members whose clients have died must still expire.
    */
   upgraded(groupId: string, turn: Turn): void {
     const group = this.#classic.get(groupId);
@@ -118,7 +119,7 @@ export class GroupMigration implements Migration {
     for (const member of group.members.values()) {
       group.completeJoin(member, joinGroupFailure(member.memberId, 'REBALANCE_IN_PROGRESS'), turn);
       const waited = group.completeSync(member, syncGroupFailure('REBALANCE_IN_PROGRESS'), turn);
-      // Its session may have run out unnoticed meanwhile.
+      // The session timer is ignored while a member waits, so it may have fired already.
       if (waited) this.#classic.rebalance.scheduleSession(group, member, turn);
     }
   }
@@ -150,7 +151,8 @@ export class GroupMigration implements Migration {
       memberId === replaced.memberId ? joining.memberId : memberId,
     );
     turn.records.push(...groupTombstones(group, ids), this.#adopt(classic, turn));
-    // Whoever takes the other's place takes its partitions as well; the others need not notice.
+    // The joining member inherits the replaced member's partitions, so a rebalance is needed only if the assignment is
+    // stale.
     if (isStale) this.#classic.rebalance.prepare(classic, { cause: 'protocol-downgraded' }, turn);
   }
 
@@ -189,7 +191,7 @@ export class GroupMigration implements Migration {
     return classic;
   }
 
-  /** The classic group is there from now on; gives the record that says so. */
+  /** Installs the classic group, starts its session timers, and returns its GroupMetadata record. */
   #adopt(classic: ClassicGroup, turn: Turn): GroupRecord {
     const assignments = new Map([...classic.members.values()].map((member) => [member.memberId, member.assignment]));
     this.#classic.adopt(classic);

@@ -1,10 +1,13 @@
 /**
- * Divides work on many groups of one shard into commands of bounded cost. A shard handles a command in one piece and has no clock, so
- * the time budget is checked here, between two commands.
+ * Splits work on many groups of one shard into commands of bounded cost. A shard runs each command to completion and
+ * has no clock, so the time budget is checked here, between commands.
  */
 import type { Turns } from '../../base/steps.ts';
 
-/** Groups and offsets per command: about a millisecond where each needs a tombstone. A group is never divided. */
+/**
+ * The number of groups plus offsets per command, which takes about a millisecond if each needs a tombstone. A group is
+ * never split.
+ */
 const PIECE_WEIGHT = 200;
 
 export interface PieceOptions<Result> {
@@ -16,8 +19,8 @@ export interface PieceOptions<Result> {
 }
 
 /**
- * Resolves when the last command is queued. The results are still pending then: waiting for each write to be committed would take one
- * replication round trip per piece.
+ * Resolves when the last command is queued, while the results are still pending. Waiting for each write to be committed
+ * would cost one replication round trip per chunk.
  */
 export async function submitInPieces<Result>(options: PieceOptions<Result>): Promise<Promise<Result>[]> {
   const { groupIds, offsetCountOf, submit, turns } = options;

@@ -1,13 +1,13 @@
 /**
- * The records of `__consumer_offsets`. Keys: int16 record type, then the body; values: int16 version, then the body.
+ * The records of `__consumer_offsets`. A key starts with an int16 record type, and a value with an int16 version.
  *
  *     type 0, 1  OffsetCommit      group, topic, partition → offset      (0 is the layout before 0.9)
  *     type 2     GroupMetadata     group → generation and members of a classic group
  *     type 3-8, 16  KIP-848 groups: consumer-group-records.ts
- *     other      groups of other kinds (KIP-932, 1071): kept as bytes
+ *     other      share and streams groups (KIP-932, KIP-1071): preserved as bytes
  *
- * A null value is a tombstone. Versions written: OffsetCommitValue 4 (1 where the client set its own retention, which
- * only that version carries), GroupMetadataValue 3, as Kafka 4.3.1 does.
+ * A null value is a tombstone. Like Kafka 4.3.1, Ottla writes GroupMetadataValue version 3 and OffsetCommitValue
+ * version 4. If the client set its own retention, it writes OffsetCommitValue version 1, the only one with that field.
  */
 import {
   decodeCoordinatorKey,
@@ -48,11 +48,11 @@ export interface GroupMetadataRecord {
   readonly valueVersion: number;
 }
 
-/** A record of another kind of group, of a later release, or one that does not decode. */
+/** A record of a share or streams group, one that a later release wrote, or one that cannot be decoded. */
 export interface OtherGroupRecord {
   readonly kind: 'other';
   readonly type: number;
-  /** The group that its key begins with; `null` when the key is of no known form. */
+  /** The group id at the start of the key, or `null` if the key does not start with a string. */
   readonly groupId: string | null;
   readonly key: Buffer;
   readonly value: Buffer | null;
@@ -169,13 +169,13 @@ function decodeKnown(key: Buffer, value: Buffer | null): GroupRecord | null {
   }
 }
 
-/** The bytes are copied: they are a view into what was read from the log, and stay for long. */
+/** Copies the bytes, because they are a view into a read buffer and the record is long-lived. */
 function otherRecord(key: Buffer, value: Buffer | null): OtherGroupRecord {
   const type = key.length >= 2 ? key.readInt16BE(0) : -1;
   let groupId: string | null = null;
   if (key.length >= 4) {
     const length = key.readInt16BE(2);
-    // Every key of a group begins with the group's id.
+    // The key of every group record starts with the group id.
     if (length >= 0 && 4 + length <= key.length) groupId = key.toString('utf8', 4, 4 + length);
   }
   return { kind: 'other', type, groupId, key: Buffer.from(key), value: value === null ? null : Buffer.from(value) };

@@ -1,7 +1,7 @@
 /**
- * The group coordinator's state machine over one partition of `__consumer_offsets`. `handle` and `replay` only hand out:
- * classic-groups.ts has the rebalance protocol, group-offsets.ts the offsets, group-store.ts and offset-store.ts what is
- * replayed.
+ * The group coordinator's state machine over one partition of `__consumer_offsets`. `handle` and `replay` only
+ * dispatch. The rebalance protocols are in classic/ and consumer/, offset handling is in offsets/, and group-store.ts
+ * and offset-store.ts hold the replayed state. group-operations.ts defines what every group type provides.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -129,7 +129,9 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     }
   }
 
-  /** Classic members are in classic groups, or in KIP-848 groups that are not empty. */
+  /**
+   * Routes a classic-protocol request. A classic member may belong to a classic group or to a non-empty KIP-848 group.
+   */
   #handleClassicProtocol(
     command: Extract<GroupCommand, { kind: 'joinGroup' | 'syncGroup' | 'heartbeat' | 'leaveGroup' }>,
     turn: Turn,
@@ -250,7 +252,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     turn.scheduleLongWork(EXPIRY_KEY, delayMs, { kind: 'expireOffsets' });
   }
 
-  // Reads: which groups and offsets there are is committed state; what a living group is doing is its present state.
+  // Reads see the committed groups and offsets, but the current soft state of a classic group.
 
   fetchCommitted(input: OffsetFetchInput, committedOffset: Offset): OffsetFetchResult {
     return this.#groupOffsets.fetch(input, committedOffset);
@@ -285,12 +287,12 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return this.#offsets.countOf(groupId);
   }
 
-  /** Those of `groupIds` that exist. */
+  /** Lists the given groups, skipping those that do not exist. */
   list(committedOffset: Offset, groupIds: readonly string[] = this.groupIds(committedOffset)): readonly ListedGroup[] {
     return groupIds.flatMap((groupId) => this.#lookup.forRead(groupId, committedOffset)?.list(committedOffset) ?? []);
   }
 
-  /** Records of kinds that are not understood, as they came (share and streams groups). */
+  /** Returns the records that are not decoded (those of share and streams groups), unchanged. */
   otherRecords(): readonly OtherGroupRecord[] {
     return this.#groups.otherRecords();
   }

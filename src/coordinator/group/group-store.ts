@@ -1,10 +1,10 @@
 /**
- * Which groups exist, as the log says: the replayed part of the state, readable at past offsets.
+ * The groups of a shard, as replayed from the log. The state can be read at past offsets.
  *
- * A classic group exists by its GroupMetadata record, or by the offsets committed for it ("simple" group: no members, no
- * protocol type). KIP-848 groups keep all their state here (consumer-group.ts). Groups of other kinds are known by their
- * own records, which are kept as bytes: their kind and how many members they have, so that a classic request cannot take
- * them over and nothing is lost.
+ * A classic group is created by its GroupMetadata record, or by an offset commit; the latter makes a "simple" group,
+ * which has no members and no protocol type. KIP-848 groups keep all their state here (consumer-group.ts). The records
+ * of share and streams groups are preserved as bytes. Only their type and member count are tracked, so that a classic
+ * request cannot take over their group id.
  */
 import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
@@ -52,7 +52,10 @@ const SIMPLE_GROUP: PersistedClassicGroup = {
   members: [],
 };
 
-/** Record types that make a group and a member of it known; the order in which Kafka wants a group's tombstones. */
+/**
+ * For each kind of group: the record types that create a group and a member, and the order in which Kafka expects the
+ * group's tombstones.
+ */
 const otherKinds: Record<
   OtherGroupKind,
   { readonly groupType: number; readonly memberType: number; readonly tombstoneOrder: readonly number[] }
@@ -71,7 +74,7 @@ function otherKindOf(recordType: number): OtherGroupKind | null {
 export class GroupStore {
   readonly #registry: SnapshotRegistry;
   readonly #groups: TimelineMap<string, PersistedGroup>;
-  /** Records of other kinds by the text of their key's bytes. */
+  /** Records that are not decoded, keyed by their key bytes as a latin1 string. */
   readonly #others: TimelineMap<string, OtherGroupRecord>;
 
   constructor(registry: SnapshotRegistry) {
@@ -84,7 +87,7 @@ export class GroupStore {
     return this.#groups.get(groupId, atOffset);
   }
 
-  /** As a map's iterator: what is added while it is under way comes, too. */
+  /** The iterator is live, like that of a Map: it also yields groups that are added during the iteration. */
   groupIds(atOffset?: Offset): IterableIterator<string> {
     return this.#groups.keys(atOffset);
   }
@@ -93,12 +96,12 @@ export class GroupStore {
     return this.#groups.entries(atOffset);
   }
 
-  /** Records of kinds that are not understood, as they came. */
+  /** Returns the records that are not decoded, unchanged. */
   otherRecords(): readonly OtherGroupRecord[] {
     return [...this.#others.values()];
   }
 
-  /** Committing an offset makes a group out of nothing. */
+  /** Replays an offset commit, which creates a simple group if the group does not exist. */
   replayOffsetOf(groupId: string): void {
     if (!this.#groups.has(groupId)) this.#groups.set(groupId, SIMPLE_GROUP);
   }
@@ -106,7 +109,7 @@ export class GroupStore {
   replayGroupMetadata(record: GroupMetadataRecord): void {
     const { groupId, value } = record;
     if (value === null) {
-      // A group that went over to KIP-848 has this tombstone before its new records.
+      // A group that was upgraded to KIP-848 has this tombstone before its new records.
       if (this.#groups.get(groupId)?.kind === 'classic') this.#groups.delete(groupId);
       return;
     }
@@ -140,8 +143,8 @@ export class GroupStore {
       return;
     }
     if (group?.kind !== 'consumer') {
-      // A tombstone of what is not known here ends nothing. A real classic group does not give way, a simple one does:
-      // an offset that stood earlier in the log made it.
+      // Ignore tombstones for unknown groups. A consumer group replaces a simple group, which an earlier offset commit
+      // in the log created, but no other group.
       if (record.value === null || (group !== undefined && !isSimple(group))) return;
       group = new ConsumerGroup(groupId, this.#registry);
       this.#groups.set(groupId, group);
@@ -168,13 +171,13 @@ export class GroupStore {
       }
       return;
     }
-    // A simple group, made by an offset that stood earlier in the log, gives way; a real classic group does not.
+    // The group replaces a simple group, which an earlier offset commit in the log created, but no other group.
     if (mine === null && group !== undefined && !isSimple(group)) return;
     const memberCount = (mine?.memberCount ?? 0) + (record.type === memberType && !known ? 1 : 0);
     this.#groups.set(record.groupId, { kind, memberCount });
   }
 
-  /** Tombstones for every record of a group of another kind, in an order that Kafka can replay. */
+  /** Returns tombstones for all records of a share or streams group, in an order that Kafka can replay. */
   newOtherGroupTombstones(groupId: string, kind: OtherGroupKind): GroupRecord[] {
     const order = otherKinds[kind].tombstoneOrder;
     return [...this.#others.values()]

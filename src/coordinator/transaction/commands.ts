@@ -1,6 +1,6 @@
 /**
- * Everything that can happen to the transactional ids of one shard, as data. Producer ids come with the command: a command
- * that turns out to need one and has none answers `needsProducerId`, changes nothing, and is sent again with one.
+ * The commands of a transaction shard. New producer ids arrive with the command. If a command needs one and has none,
+ * the shard changes nothing and responds with `needsProducerId`, and the command is resubmitted with an id.
  */
 import type { ErrorName } from '../../wire/errors.ts';
 import type { Decision, Effect } from '../shard.ts';
@@ -25,19 +25,19 @@ export type TransactionCommand =
   | { readonly kind: 'addPartitions'; readonly input: AddPartitionsInput }
   | { readonly kind: 'verifyPartitions'; readonly input: VerifyPartitionsInput }
   | { readonly kind: 'endTransaction'; readonly input: EndTransactionInput; readonly newProducerId: number | null }
-  /** A transaction has timed out and its epoch is exhausted: the new producer id is here. */
+  /** Aborts a timed-out transaction whose producer epoch is exhausted, which requires a new producer id. */
   | { readonly kind: 'abortTimedOut'; readonly producer: ProducerOfTransaction; readonly newProducerId: number }
-  /** Every partition of the transaction has its marker. */
+  /** The transaction's marker has been written to all of its partitions. */
   | { readonly kind: 'markersWritten'; readonly producer: ProducerOfTransaction; readonly decidedAtMs: number }
   // Timers.
   | { readonly kind: 'abortAllTimedOut' }
   | { readonly kind: 'removeExpired' }
-  /** The fate of the records that decided these transactions. */
+  /** The records that prepare the commit or abort of these transactions were committed, or failed with `error`. */
   | { readonly kind: 'decided'; readonly transactionalIds: readonly string[]; readonly error: ErrorName | null };
 
 export type NeedsProducerId = 'needsProducerId';
 
-/** What each kind of command answers. */
+/** The response type of each kind of command. */
 export interface TransactionResponses {
   initProducerId: ProducerIdResult | NeedsProducerId;
   addPartitions: ErrorName;
@@ -52,7 +52,7 @@ export interface TransactionResponses {
 
 export type TransactionResponse = TransactionResponses[TransactionCommand['kind']];
 
-/** What the shard asks of its surroundings. */
+/** Work that the shard asks the coordinator service to do. */
 export type TransactionReply =
   | {
       readonly kind: 'writeMarkers';

@@ -1,9 +1,9 @@
 /**
- * The transaction coordinator of a broker: finds the shard of each transactional id, gives it producer ids, and takes care
- * that the partitions of every decided transaction are told.
+ * A broker's transaction coordinator. It routes each transactional id to its shard, supplies new producer ids, and
+ * writes the markers of every decided transaction.
  *
- * Telling them goes on until each has its marker, is gone, or this broker no longer coordinates the id: the next
- * coordinator finds the decision in its log and goes on. A marker told twice does no harm.
+ * A marker is retried until it is written, its partition is deleted, or this broker stops being the coordinator. The
+ * next coordinator then finds the decision in the log and continues. Writing a marker twice is harmless.
  */
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -48,7 +48,10 @@ export interface TransactionCoordinatorOptions {
   readonly config: TransactionConfig;
   /** `transaction.max.timeout.ms` */
   readonly maxTimeoutMs: number;
-  /** Of `__transaction_state`: of the topic where it exists, else `transaction.state.log.num.partitions`. */
+  /**
+   * The partition count of `__transaction_state`, or `transaction.state.log.num.partitions` if the topic does not
+   * exist.
+   */
   readonly partitionCount: () => number;
   readonly producerIds: { next(): Promise<number | 'COORDINATOR_LOAD_IN_PROGRESS'> };
   readonly markers: MarkerWriter;
@@ -59,10 +62,10 @@ export interface TransactionCoordinatorOptions {
   /** `transaction.state.log.load.buffer.size` */
   readonly loadBufferSize: number;
   readonly turns: TurnBudget;
-  /** `request.timeout.ms`: Kafka waits for the transaction's own timeout; requests do not wait that long. */
+  /** `request.timeout.ms`. Kafka uses the transaction's own timeout here, but clients do not wait that long. */
   readonly writeTimeoutMs: number;
   readonly queueCountMax: number;
-  /** When to drain a shard's queue; a microtask when left out. */
+  /** Schedules the draining of a shard's queue. The default is a microtask. */
   readonly defer?: (drain: () => void) => void;
 }
 
@@ -77,9 +80,12 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     TransactionReply,
     TransactionShard
   >;
-  /** Leader epoch of each partition of the state topic that is led here: the coordinator epoch of its markers. */
+  /** The leader epoch of each state partition that this broker leads. Markers carry it as the coordinator epoch. */
   readonly #coordinatorEpochs = new Map<number, number>();
-  /** Transactions whose partitions are being told: a shard that is loaded again with the same epoch asks for it again. */
+  /**
+   * Transactions whose markers are in flight. A shard that is reloaded in the same epoch requests them again, and this
+   * set filters out the duplicates.
+   */
   readonly #ending = new Set<string>();
   readonly #pauses = new Map<TimerHandle, () => void>();
   #active = true;
@@ -105,7 +111,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     });
   }
 
-  /** What has been done since the start, all partitions together. */
+  /** Cumulative counters over all partitions. */
   get counters(): CoordinatorCounters {
     return this.#runtime.counters;
   }
@@ -114,7 +120,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     if (this.#active) void this.load(partition, leaderEpoch);
   }
 
-  /** As `elected`, for callers that want to know when the shard serves. */
+  /** Like `elected`, but resolves when the load has finished. */
   load(partition: number, leaderEpoch: number): Promise<void> {
     if (leaderEpoch > (this.#coordinatorEpochs.get(partition) ?? -1)) {
       this.#coordinatorEpochs.set(partition, leaderEpoch);
@@ -130,7 +136,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     this.#runtime.unload(partition, leaderEpoch);
   }
 
-  /** Answers everything that waits; requests fail with COORDINATOR_NOT_AVAILABLE from now on. */
+  /** Fails all pending requests. Later requests fail with COORDINATOR_NOT_AVAILABLE. */
   close(): void {
     this.#active = false;
     this.#coordinatorEpochs.clear();
@@ -213,7 +219,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     return outcome.value ?? undescribed(transactionalId, 'TRANSACTIONAL_ID_NOT_FOUND');
   }
 
-  /** Most commands need no new producer id, so one is taken only for those that say so. */
+  /** Most commands need no new producer id, so one is allocated only if the shard asks for it. */
   async #withProducerId(
     submit: (newProducerId: number | null) => Promise<Outcome<ProducerIdResult | NeedsProducerId>>,
   ): Promise<ProducerIdResult> {
@@ -224,7 +230,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
       outcome = await submit(producerId);
     }
     if (outcome.kind === 'failed') return producerFailure(toTransactionError(outcome.error));
-    // With an id at hand no command asks for one.
+    // A command that was given a producer id never asks for one.
     return outcome.value === 'needsProducerId' ? producerFailure('UNKNOWN_SERVER_ERROR') : outcome.value;
   }
 
@@ -239,7 +245,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     partition: number,
     command: Extract<TransactionCommand, { kind: K }>,
   ): Promise<Outcome<TransactionResponses[K]>> {
-    // The shard answers each kind of command with its own kind of response (see TransactionResponses).
+    // Each kind of command has its own response type (see TransactionResponses).
     return this.#runtime.submit(partition, command as TransactionCommand) as Promise<Outcome<TransactionResponses[K]>>;
   }
 
@@ -251,7 +257,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
       void this.#abortTimedOut(statePartition, reply.producer);
       return;
     }
-    // None of these rejects: `write` and `submit` answer with values.
+    // These promises never reject, because `write` and `submit` return errors as values.
     for (const transaction of reply.transactions) {
       const { producerId, producerEpoch, decidedAtMs, transactionalId } = transaction;
       const ending = `${coordinatorEpoch} ${producerId} ${producerEpoch} ${decidedAtMs} ${transactionalId}`;
@@ -265,7 +271,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
 
   async #abortTimedOut(statePartition: number, producer: ProducerOfTransaction): Promise<void> {
     const newProducerId = await this.#options.producerIds.next();
-    // Without one, the next search for timed out transactions finds it again.
+    // If no id is available, the next scan for timed-out transactions tries again.
     if (typeof newProducerId === 'string') return;
     await this.#submitTo(statePartition, { kind: 'abortTimedOut', producer, newProducerId });
   }
@@ -277,11 +283,12 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     const { committed, transactionVersion } = decided;
     const end = { producerId, producerEpoch, committed, coordinatorEpoch, transactionVersion };
     const isMine = () => this.#coordinatorEpochs.get(statePartition) === coordinatorEpoch;
-    // Each by itself: a partition whose leader has moved gets its marker while another one's does not answer.
+    // Each partition retries independently, so an unresponsive leader does not delay the other partitions' markers.
     const write = async (partition: TopicPartition): Promise<void> => {
       while (isMine()) {
         const result = await this.#options.markers.write(partition, end);
-        // A newer epoch has written there since, which only another coordinator can have allowed; nothing is left to end.
+        // The partition has seen a newer epoch, which only another coordinator can have issued. There is nothing left
+        // to end.
         if (result === 'fenced') {
           this.#options.logger.warn('transaction marker rejected: fenced by a newer epoch', {
             transactionalId,
@@ -330,7 +337,7 @@ function undescribed(transactionalId: string, error: ErrorName): DescribedTransa
   };
 }
 
-/** What a failed write is to a producer; other errors are its own already. */
+/** Maps the error of a failed write to one that producers handle. Other errors are returned unchanged. */
 export function toTransactionError(error: ErrorName): ErrorName {
   switch (error) {
     case 'UNKNOWN_TOPIC_OR_PARTITION':

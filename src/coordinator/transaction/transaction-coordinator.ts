@@ -1,6 +1,6 @@
 /**
- * The transaction coordinator as the API handlers and produce verification see it. Implemented by
- * transaction-coordinator-service.ts. Every answer is a value; nothing here rejects.
+ * The transaction coordinator's interface for API handlers and produce verification, implemented by
+ * transaction-coordinator-service.ts. Errors are returned as values; no method rejects.
  */
 import type { ErrorName } from '../../wire/errors.ts';
 import type { TopicPartitions } from './transaction-metadata.ts';
@@ -14,15 +14,15 @@ export interface ProducerOfTransaction {
 }
 
 export interface InitProducerIdInput {
-  /** `null`: an idempotent producer without transactions. */
+  /** `null` for an idempotent producer without transactions. */
   readonly transactionalId: string | null;
   readonly timeoutMs: number;
-  /** What the producer had before (KIP-360); both -1 where it says nothing. */
+  /** The producer's previous id and epoch (KIP-360). Both are -1 if it sent none. */
   readonly producerId: number;
   readonly producerEpoch: number;
 }
 
-/** With an error, both numbers are -1. */
+/** If there is an error, the producer id and epoch are -1. */
 export interface ProducerIdResult {
   readonly error: ErrorName;
   readonly producerId: number;
@@ -31,7 +31,7 @@ export interface ProducerIdResult {
 
 export interface AddPartitionsInput extends ProducerOfTransaction {
   readonly partitions: readonly TopicPartitions[];
-  /** transaction.version that the client speaks. */
+  /** The transaction.version that the client uses. */
   readonly clientTransactionVersion: number;
 }
 
@@ -51,12 +51,12 @@ export interface EndTransactionInput extends ProducerOfTransaction {
 }
 
 export interface TransactionFilters {
-  /** Empty: all. */
+  /** An empty list matches all states. */
   readonly states: readonly string[];
   readonly producerIds: readonly number[];
-  /** Only transactions that have run for longer; -1: all. */
+  /** Matches only transactions that have run for longer than this. -1 matches all. */
   readonly durationMs: number;
-  /** `null`: all. */
+  /** `null` matches all transactional ids. */
   readonly matches: ((transactionalId: string) => boolean) | null;
 }
 
@@ -88,33 +88,36 @@ export interface TransactionCoordinator {
   partitionFor(transactionalId: string): number;
   initProducerId(input: InitProducerIdInput): Promise<ProducerIdResult>;
   addPartitions(input: AddPartitionsInput): Promise<ErrorName>;
-  /** Changes nothing: is each partition in the producer's open transaction (KIP-890)? */
+  /** Checks whether each partition is in the producer's open transaction (KIP-890). Changes nothing. */
   verifyPartitions(input: VerifyPartitionsInput): Promise<readonly PartitionVerification[]>;
   endTransaction(input: EndTransactionInput): Promise<ProducerIdResult>;
   listTransactions(filters: TransactionFilters): Promise<ListTransactionsResult>;
   describeTransaction(transactionalId: string): DescribedTransaction;
 }
 
-/** A transaction whose end is decided and in the log: what its partitions have to be told. */
+/** A transaction whose commit or abort is recorded in the log, and whose markers must be written. */
 export interface DecidedTransaction {
   readonly transactionalId: string;
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly committed: boolean;
-  /** When it was decided: tells it from the next one, which has the same epoch with clients before transaction.version 2. */
+  /**
+   * The time of the decision. It distinguishes this transaction from the next, which has the same epoch for clients
+   * before transaction.version 2.
+   */
   readonly decidedAtMs: number;
   readonly transactionVersion: number;
   readonly partitions: readonly TopicPartitions[];
 }
 
 /**
- * What became of a marker: `gone` (the partition no longer exists), `fenced` (a newer coordinator or producer epoch has
- * been there), `retry` (its leader cannot take it now).
+ * The result of writing a marker. `gone` means that the partition was deleted, `fenced` that it has seen a newer
+ * coordinator or producer epoch, and `retry` that its leader cannot accept the marker at the moment.
  */
 export type MarkerResult = 'written' | 'gone' | 'fenced' | 'retry';
 
 export interface MarkerWriter {
-  /** Resolves when the marker is committed, or with why it is not. Never rejects. */
+  /** Resolves when the marker is committed or has failed. Never rejects. */
   write(
     partition: { readonly topic: string; readonly partition: number },
     end: {

@@ -1,6 +1,6 @@
 /**
- * What is known of one transactional id, and every transition between its states. Values are immutable: a transition gives
- * the next one, which goes into the log as a record and becomes the state when that is replayed.
+ * The state of one transactional id, and all of its transitions. Values are immutable: a transition returns the next
+ * value, which is written to the log and becomes the current state when the record is replayed.
  *
  *     (none) ──init──▶ Empty ──add──▶ Ongoing ──commit──▶ PrepareCommit ──markers written──▶ CompleteCommit
  *                        ▲               │ ▲                                                      │
@@ -9,11 +9,11 @@
  *                        └──────────────────────── init ──────────────────────────────────────────┘
  *     Empty, CompleteCommit, CompleteAbort ──unused for long──▶ (none): a tombstone
  *
- * Kafka's states Dead and PrepareEpochFence live in memory only, while a record is on its way; here a record is replayed
- * at once, so they are only names in the log's schema.
+ * In Kafka, the states Dead and PrepareEpochFence exist only in memory while a record is being written. Ottla replays
+ * records immediately and never enters them; they appear here because the log's schema names them.
  *
- * With transaction.version 2 (KIP-890) every end of a transaction bumps the producer epoch, so nothing that was sent
- * before it can land in the next one. An epoch that cannot be bumped any more is followed by a new producer id.
+ * With transaction.version 2 (KIP-890), ending a transaction bumps the producer epoch, so a delayed request cannot
+ * become part of the next transaction. When the epoch is exhausted, the producer gets a new producer id.
  */
 import { bumpsEpoch } from '../../wire/records/control-batch.ts';
 
@@ -36,12 +36,16 @@ export interface TopicPartitions {
 
 export interface TransactionMetadata {
   readonly producerId: number;
-  /** The producer id before the last transition, -1 when unknown: an answer that got lost may have named another one. */
+  /**
+   * The producer id before the last transition, or -1 if unknown. A producer that missed a response may still use it.
+   */
   readonly previousProducerId: number;
-  /** Takes over when the markers are written; -1 where the producer id stays. */
+  /** The producer id that takes effect once the markers are written, or -1 if the id does not change. */
   readonly nextProducerId: number;
   readonly producerEpoch: number;
-  /** The epoch before the last bump, by which a retry is known. -1: none. Not in the log, as in Kafka. */
+  /**
+   * The epoch before the last bump, which identifies retries, or -1 if there is none. As in Kafka, it is not persisted.
+   */
   readonly lastProducerEpoch: number;
   readonly timeoutMs: number;
   readonly state: TransactionState;
@@ -50,7 +54,7 @@ export interface TransactionMetadata {
   /** -1 before the first transaction. */
   readonly startTimestampMs: number;
   readonly lastUpdateTimestampMs: number;
-  /** transaction.version as the client of the transaction speaks it: 0 or 2. */
+  /** The transaction.version that the transaction's client uses: 0 or 2. */
   readonly clientTransactionVersion: number;
 }
 
@@ -59,12 +63,12 @@ export const NO_PRODUCER_EPOCH = -1;
 const PRODUCER_EPOCH_MAX = 32_767;
 const NO_PARTITIONS: readonly TopicPartitions[] = [];
 
-/** The last epoch is kept for fencing. */
+/** The highest epoch is reserved for fencing. */
 export function isEpochExhausted(producerEpoch: number): boolean {
   return producerEpoch >= PRODUCER_EPOCH_MAX - 1;
 }
 
-/** An id that nobody has used yet; its first record is an `initialised` one. */
+/** Returns the initial state of a transactional id that has never been used. */
 export function newTransactionMetadata(producerId: number, timeoutMs: number, nowMs: number): TransactionMetadata {
   return {
     producerId,
@@ -81,7 +85,7 @@ export function newTransactionMetadata(producerId: number, timeoutMs: number, no
   };
 }
 
-/** InitProducerId between transactions. */
+/** The transition for InitProducerId when no transaction is open. */
 export function initialised(
   metadata: TransactionMetadata,
   next: {
@@ -127,8 +131,9 @@ export function withPartitions(
 }
 
 /**
- * The decision to commit or abort. `nextProducerId` where the epoch is exhausted. `beginsNow`: there was no transaction
- * (a client of version 2 may abort one of which it does not know whether it began), so its start is not known.
+ * The transition to PrepareCommit or PrepareAbort. `nextProducerId` is set if the epoch is exhausted. `beginsNow` means
+ * that no transaction was open, so there is no start time: with transaction.version 2, a client may abort without
+ * knowing whether its transaction began.
  */
 export function prepared(
   metadata: TransactionMetadata,
@@ -156,7 +161,10 @@ export function prepared(
   };
 }
 
-/** The coordinator aborts by itself (timeout, or another producer takes the id): whatever the version, the epoch fences. */
+/**
+ * The transition for an abort by the coordinator, after a timeout or because another producer took the id. It bumps the
+ * epoch in every transaction.version, which fences the old producer.
+ */
 export function fenced(
   metadata: TransactionMetadata,
   end: { readonly transactionVersion: number; readonly nextProducerId: number; readonly nowMs: number },
@@ -169,7 +177,7 @@ export function fenced(
   return prepared(next, { ...aborted, clientTransactionVersion: 0, nowMs });
 }
 
-/** Every partition has its marker. */
+/** The transition to CompleteCommit or CompleteAbort, once every partition has its marker. */
 export function completed(metadata: TransactionMetadata, nowMs: number): TransactionMetadata {
   const rotates = metadata.nextProducerId !== NO_PRODUCER_ID && bumpsEpoch(metadata.clientTransactionVersion);
   return {
@@ -184,7 +192,7 @@ export function completed(metadata: TransactionMetadata, nowMs: number): Transac
   };
 }
 
-/** The end is decided, its markers are on their way. */
+/** Whether the commit or abort is decided, but its markers are not all written. */
 export function isPrepared(metadata: TransactionMetadata): boolean {
   return metadata.state === 'PrepareCommit' || metadata.state === 'PrepareAbort';
 }

@@ -1,7 +1,7 @@
 /**
- * The records of `__transaction_state`. Key: int16 record type 0, transactional id; value: int16 version, then the state.
- * A null value is a tombstone. Version 0 is written while the cluster's transaction.version is 0, version 1 (flexible, with
- * the fields of KIP-890) from 1 on.
+ * The records of `__transaction_state`. The key is the int16 record type 0 and the transactional id. The value is an
+ * int16 version and the state; a null value is a tombstone. Version 0 is written if the cluster's transaction.version
+ * is 0, and otherwise version 1, which is flexible and has the KIP-890 fields.
  */
 import {
   decodeCoordinatorKey,
@@ -22,7 +22,7 @@ export interface TransactionRecord {
   readonly valueVersion: number;
 }
 
-/** Of a later release, or one that does not decode; left where it is. */
+/** A record that a later release wrote or that cannot be decoded. Replay ignores it, and it stays in the log. */
 export interface OtherTransactionRecord {
   readonly kind: 'other';
   readonly key: Buffer;
@@ -64,7 +64,7 @@ export const transactionRecordCodec: RecordCodec<TransactionLogRecord> = {
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
     }
-    // Copied: what was read from the log is a view into a larger buffer.
+    // Copy the bytes, because they are a view into a larger read buffer.
     return { kind: 'other', key: Buffer.from(key), value: value === null ? null : Buffer.from(value) };
   },
 };

@@ -1,10 +1,11 @@
 /**
- * The transaction coordinator's state machine over one partition of `__transaction_state`. The states and what leads from
- * one to the next are drawn in transaction-metadata.ts; here is who may ask for it (KIP-98, 360, 588, 890).
+ * The transaction coordinator's state machine over one partition of `__transaction_state`. It validates requests
+ * (KIP-98, KIP-360, KIP-588, KIP-890); transaction-metadata.ts defines the states and transitions.
  *
- * Invariants: an answer leaves when its record is committed; markers are asked for only once the decision is committed,
- * and the transaction is complete only when every partition has its marker. Between decision and completion every request
- * for the id is told CONCURRENT_TRANSACTIONS, so its partitions are never in two transactions at a time.
+ * Invariants: a response is sent when its record is committed. Markers are requested only after the decision to commit
+ * or abort is committed, and the transaction completes only when every partition has its marker. Between decision and
+ * completion, every request for the id fails with CONCURRENT_TRANSACTIONS, so the id never has two transactions at
+ * once.
  */
 import { unreachable } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -61,7 +62,7 @@ export interface TransactionConfig {
 
 const ABORT_KEY = 'abort timed out transactions';
 const EXPIRY_KEY = 'remove expired transactional ids';
-/** Ids that are looked at in one piece of a round of expiry, and how many of them a tombstone takes as long as. */
+/** The work limit of one slice of an expiry pass. Checking an id costs 1, and writing a tombstone costs more. */
 const EXPIRY_LOOKED_AT_MAX = 4000;
 const EXPIRY_LOOKS_PER_TOMBSTONE = 20;
 
@@ -73,7 +74,7 @@ export class TransactionShard
   readonly #config: TransactionConfig;
   readonly #statePartition: number;
   readonly #transactions: TimelineMap<string, TransactionMetadata>;
-  /** What the round of expiry that is under way has still before it; null between rounds. */
+  /** The ids that the current expiry pass has yet to check, or null between passes. */
   #expiring: Iterator<[string, TransactionMetadata]> | null = null;
 
   constructor(config: TransactionConfig, statePartition: number, registry: SnapshotRegistry) {
@@ -116,7 +117,7 @@ export class TransactionShard
       if (newProducerId === null) return answer('needsProducerId');
       return this.#initialise(transactionalId, newTransactionMetadata(newProducerId, timeoutMs, nowMs));
     }
-    // Its partitions still wait for their markers: the producer asks again.
+    // The previous transaction's markers are still being written. The producer retries.
     if (isPrepared(metadata)) return refuse('CONCURRENT_TRANSACTIONS');
     const expects = input.producerId !== NO_PRODUCER_ID;
     if (expects && !this.#isProducerOf(metadata, input)) return refuse('PRODUCER_FENCED');
@@ -138,20 +139,20 @@ export class TransactionShard
       const bumped = { ...same, producerEpoch: producerEpoch + 1, lastProducerEpoch: producerEpoch };
       return this.#initialise(transactionalId, initialised(metadata, bumped));
     }
-    // The answer to the same request got lost: nobody else has taken the id since, so it is given again.
+    // This is a retry after a lost response. No other producer has taken the id since, so return the same epoch.
     if (input.producerEpoch === lastProducerEpoch) {
       return this.#initialise(transactionalId, initialised(metadata, { ...same, producerEpoch, lastProducerEpoch }));
     }
     return refuse('PRODUCER_FENCED');
   }
 
-  /** KIP-360: does the producer that asks hold this id, or the one before it, whose epochs ran out? */
+  /** Whether the caller has the current producer id, or the previous one with an exhausted epoch (KIP-360). */
   #isProducerOf(metadata: TransactionMetadata, { producerId, producerEpoch }: InitCommand['input']): boolean {
     if (producerId === metadata.producerId) return true;
     return producerId === metadata.previousProducerId && isEpochExhausted(producerEpoch);
   }
 
-  /** Another incarnation of the producer left a transaction open: it is aborted, and the new one asks again. */
+  /** Aborts the transaction that an earlier incarnation of the producer left open. The new incarnation retries. */
   #fenceOngoing(
     transactionalId: string,
     metadata: TransactionMetadata,
@@ -176,12 +177,14 @@ export class TransactionShard
   #addPartitions(input: AddPartitionsInput, nowMs: number): TransactionDecision {
     const metadata = this.#transactions.get(input.transactionalId);
     if (metadata === undefined) return answer<ErrorName>('INVALID_PRODUCER_ID_MAPPING');
-    // First: with transaction.version 2 the producer may use the id and epoch that only the completion will bring.
+    // Check this first: with transaction.version 2, the producer may already use the id and epoch that take effect on
+    // completion.
     if (isPrepared(metadata)) return answer<ErrorName>('CONCURRENT_TRANSACTIONS');
     const error = checkProducer(metadata, input);
     if (error !== 'NONE') return answer(error);
-    // Where the epoch stays, a deposed coordinator takes the producer's next transaction for the one that it knows: only a record that is
-    // committed shows that this one is not.
+    // If the epoch is not bumped per transaction, a deposed coordinator could mistake the producer's next transaction
+    // for the one that it knows. In that case always write a record, because only a committed write proves that this
+    // coordinator is still current.
     const isSameTransaction = metadata.state === 'Ongoing' && bumpsEpoch(input.clientTransactionVersion);
     if (isSameTransaction && containsAll(metadata, input.partitions)) return answer<ErrorName>('NONE');
     const next = withPartitions(metadata, input.partitions, input.clientTransactionVersion, nowMs);
@@ -221,8 +224,9 @@ export class TransactionShard
       case 'CompleteAbort':
         if (retry !== null) {
           if (input.committed !== (metadata.state === 'CompleteCommit')) {
-            // An end that comes again is the same one: what is to be committed was aborted by the coordinator itself. Kafka Streams
-            // gets over being fenced, and ends with INVALID_TXN_STATE.
+            // A retry asks for the same result as the original request, so a commit that finds an abort means that the
+            // coordinator aborted the transaction. Kafka Streams recovers from PRODUCER_FENCED, but treats
+            // INVALID_TXN_STATE as fatal.
             return refuse(input.committed ? 'PRODUCER_FENCED' : 'INVALID_TXN_STATE');
           }
           const { producerId, producerEpoch } = metadata;
@@ -231,7 +235,8 @@ export class TransactionShard
         break;
       default:
     }
-    // The client does not know whether any of its batches began a transaction: aborting none is fine, committing is not.
+    // No transaction is open. The client may not know whether its batches began one, so an abort is allowed, but a
+    // commit is not.
     if (input.committed) return refuse('INVALID_TXN_STATE');
     return this.#endWithNextEpoch(input, metadata, newProducerId, true, nowMs);
   }
@@ -248,12 +253,12 @@ export class TransactionShard
     const nextProducerId = rotates ? newProducerId! : NO_PRODUCER_ID;
     const { committed, clientTransactionVersion } = input;
     const next = prepared(metadata, { committed, clientTransactionVersion, nextProducerId, beginsNow, nowMs });
-    // The producer goes on with what it will be once the markers are written.
+    // Return the producer id and epoch that will be current once the markers are written.
     const { producerId, producerEpoch } = completed(next, nowMs);
     return this.#decide([[input.transactionalId, next]], { error: 'NONE', producerId, producerEpoch });
   }
 
-  /** Clients before transaction.version 2: the epoch stays, and an end may be told again as often as they like. */
+  /** Handles EndTxn from clients before transaction.version 2. The epoch is not bumped, and retries are idempotent. */
   #endWithSameEpoch(input: EndTransactionInput, metadata: TransactionMetadata, nowMs: number): TransactionDecision {
     const error = checkProducer(metadata, input);
     if (error !== 'NONE') return refuse(error);
@@ -287,7 +292,7 @@ export class TransactionShard
 
   // ---- from decision to completion
 
-  /** Writes decisions; what then has to be told to the partitions is asked for when they are committed. */
+  /** Writes the PrepareCommit or PrepareAbort records. The markers are requested once these are committed. */
   #decide(
     decisions: readonly (readonly [transactionalId: string, next: TransactionMetadata])[],
     response: TransactionResponse,
@@ -303,7 +308,7 @@ export class TransactionShard
   }
 
   #decided(transactionalIds: readonly string[], error: ErrorName | null): TransactionDecision {
-    // The coordinator that comes next looks for itself.
+    // The next coordinator finds the prepared transactions when it loads the partition.
     if (error === 'NOT_COORDINATOR') return answer(null);
     const transactions = transactionalIds.flatMap((transactionalId): DecidedTransaction[] => {
       const metadata = this.#transactions.get(transactionalId);
@@ -315,7 +320,8 @@ export class TransactionShard
     });
     if (transactions.length === 0) return answer(null);
     if (error !== null) {
-      // What is prepared still is in the log, and may be committed yet: of many decisions only some may have failed, or another batch did.
+      // A transaction that is still prepared was not rolled back, so its record may yet be committed: only some of the
+      // decisions may have failed, or the error came from another batch. Check again when the pending writes settle.
       const prepared = transactions.map(({ transactionalId }) => transactionalId);
       return { ...answer(null), settled: (later) => ({ kind: 'decided', transactionalIds: prepared, error: later }) };
     }
@@ -323,7 +329,7 @@ export class TransactionShard
     return { ...answer(null), effects: [{ kind: 'reply', reply }] };
   }
 
-  /** May come twice: it is told again when its record was not committed in time. */
+  /** Must be idempotent, because the command is resubmitted if its record is not committed in time. */
   #markersWritten(producer: ProducerOfTransaction, decidedAtMs: number, nowMs: number): TransactionDecision {
     const metadata = this.#transactions.get(producer.transactionalId);
     if (metadata === undefined || !isPrepared(metadata) || checkProducer(metadata, producer) !== 'NONE') {
@@ -365,7 +371,10 @@ export class TransactionShard
     return this.#decide([[producer.transactionalId, next]], null);
   }
 
-  /** `transactional.id.expiration.ms`: ids that nobody uses go; an open transaction never does. One piece of the round. */
+  /**
+   * Runs one slice of the pass that removes ids unused for `transactional.id.expiration.ms`. An id with an open
+   * transaction never expires.
+   */
   #removeExpired(nowMs: number): TransactionDecision {
     const records: TransactionLogRecord[] = [];
     this.#expiring ??= this.#transactions.entries();
@@ -406,7 +415,7 @@ export class TransactionShard
     else this.#transactions.set(record.transactionalId, record.metadata);
   }
 
-  /** Nobody writes into this topic in a transaction. */
+  /** This topic has no transactional writes. */
   replayEndTransaction(): void {}
 
   loaded(): TransactionDecision<null> {
@@ -418,7 +427,7 @@ export class TransactionShard
         this.#schedule(ABORT_KEY, this.#config.abortTimedOutIntervalMs, { kind: 'abortAllTimedOut' }),
         this.#scheduleExpiry(this.#config.removeExpiredIntervalMs),
       ],
-      // A coordinator that went before its time decided these and may not have told all partitions.
+      // The previous coordinator decided these transactions, but may not have written all of their markers.
       settled: (error) => ({ kind: 'decided', transactionalIds: decided, error }),
     };
   }
@@ -437,7 +446,7 @@ export class TransactionShard
     return [...this.#transactions.keys(committedOffset)];
   }
 
-  /** Those of `transactionalIds` that exist and pass the filters. */
+  /** Lists the given transactional ids that exist and match the filters. */
   list(
     filters: TransactionFilters,
     committedOffset: Offset,
@@ -494,7 +503,7 @@ function checkProducer(metadata: TransactionMetadata, producer: ProducerOfTransa
   return metadata.producerEpoch === producer.producerEpoch ? 'NONE' : 'PRODUCER_FENCED';
 }
 
-/** Is this an end that was decided before, told again by a producer that has not heard of its new epoch? */
+/** Detects a retry of a completed EndTxn request from a producer that never received its new epoch. */
 function retriedEnd(
   metadata: TransactionMetadata,
   { producerId, producerEpoch }: ProducerOfTransaction,

@@ -112,7 +112,7 @@ export class ClassicGroupOperations implements GroupOperations {
 
   offsetRetentionStart(): RetentionStart | null {
     const group = this.#latest();
-    // A simple group never has members, so the commit time is the only time that is known.
+    // A simple group has no membership, so retention can only be measured from the commit.
     if (group.protocolType === null) return sinceCommit;
     if (group.state === 'Empty') return (committed) => group.currentStateTimestampMs ?? committed.commitTimestampMs;
     // In an active group only the offsets of unsubscribed topics expire, so the subscriptions must be known.

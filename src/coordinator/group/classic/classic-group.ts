@@ -1,14 +1,15 @@
 /**
- * A classic group as its coordinator sees it right now: members, votes and who waits. Soft state: only what a
- * GroupMetadata record says (generation, protocol, leader, members with subscription and assignment) survives a restart.
+ * The current state of a classic group: its members, their protocols and their pending requests. This is soft state.
+ * Only the content of the GroupMetadata record (generation, protocol, leader, and each member's subscription and
+ * assignment) survives a restart.
  *
- *     Empty ──join──▶ PreparingRebalance ──all joined or time is up──▶ CompletingRebalance ──leader's sync──▶ Stable
+ *     Empty ──join──▶ PreparingRebalance ──all joined, or timeout────▶ CompletingRebalance ──leader's sync──▶ Stable
  *       ▲                │        ▲  ▲                                       │                                 │
  *       └──all gone──────┘        │  └──member joins, leaves, fails──────────┘                                 │
  *                                 └────────────────────────────────────────────────────────────────────────────┘
  *
- * Invariants: every member supports at least one protocol that all support; `staticMembers` maps each instance id to the
- * one member that has it; a waiting request is answered at most once (taking it clears it).
+ * Invariants: at least one protocol is supported by all members. `staticMembers` maps each instance id to the one
+ * member that has it. A pending request gets at most one response, because responding clears it.
  */
 import { assert } from '../../../base/assert.ts';
 import { decodeFrom } from '../../../wire/codec.ts';
@@ -39,15 +40,15 @@ export interface ClassicMember {
   /** In the order of the member's preference. */
   protocols: readonly ClassicProtocol[];
   assignment: Buffer;
-  /** The JoinGroup request that waits for the other members. */
+  /** The id of the member's pending JoinGroup request, which waits for the other members. */
   awaitingJoin: number | null;
-  /** The SyncGroup request that waits for the leader's. */
+  /** The id of the member's pending SyncGroup request, which waits for the leader's assignment. */
   awaitingSync: number | null;
-  /** Has not had its first JoinGroup answered: it cannot send heartbeats yet. */
+  /** True until the member's first JoinGroup completes. A new member cannot send heartbeats yet. */
   isNew: boolean;
 }
 
-/** What the protocol of plain consumers calls itself; only its subscriptions can be read here. */
+/** The protocol type of ordinary consumers. It is the only type whose subscriptions the coordinator can decode. */
 export const CONSUMER_PROTOCOL_TYPE = 'consumer';
 
 const NO_BYTES = Buffer.alloc(0);
@@ -69,15 +70,15 @@ export class ClassicGroup {
   leaderId: string | null = null;
   /** `null` in groups loaded from records older than this field. */
   currentStateTimestampMs: number | null;
-  /** Topics of the members' subscriptions; `null` where they cannot be known. */
+  /** The topics that the members subscribe to, or `null` if they are unknown. */
   subscribedTopics: ReadonlySet<string> | null = null;
-  /** During the initial rebalance: somebody joined since the delay began. */
+  /** Whether a member has joined since the initial rebalance delay last started. */
   newMemberAdded = false;
   readonly members = new Map<string, ClassicMember>();
   readonly staticMembers = new Map<string, string>();
-  /** Were given an id (KIP-394) and have not come back with it. */
+  /** Members that were given an id (KIP-394) and have not yet rejoined with it. */
   readonly pendingJoinMembers = new Set<string>();
-  /** Had their JoinGroup answered and have not sent SyncGroup. */
+  /** Members that have received their JoinGroup response and have not yet sent SyncGroup. */
   readonly pendingSyncMembers = new Set<string>();
 
   constructor(groupId: string, nowMs: number | null) {
@@ -156,7 +157,7 @@ export class ClassicGroup {
     this.pendingSyncMembers.delete(memberId);
   }
 
-  /** The member of `groupInstanceId` goes on under a new id; whoever waits under the old one is fenced. */
+  /** Gives the static member a new member id. Pending requests under the old id fail with FENCED_INSTANCE_ID. */
   replaceStaticMember(
     ids: { readonly groupInstanceId: string; readonly oldMemberId: string; readonly newMemberId: string },
     turn: Turn,
@@ -177,7 +178,9 @@ export class ClassicGroup {
     return member;
   }
 
-  /** Whether some leader is there that has joined; picks another joined member where the leader did not come. */
+  /**
+   * Elects a member that has rejoined if the leader has not. Returns whether the group has a leader that has rejoined.
+   */
   maybeElectNewJoinedLeader(): boolean {
     if (this.leaderId === null) return false;
     const leader = this.members.get(this.leaderId);
@@ -201,14 +204,14 @@ export class ClassicGroup {
     return this.pendingJoinMembers.size === 0 && this.awaitingJoinCount === this.members.size;
   }
 
-  /** The longest of the members'. */
+  /** The longest rebalance timeout of any member. */
   get rebalanceTimeoutMs(): number {
     let longest = 0;
     for (const member of this.members.values()) longest = Math.max(longest, member.rebalanceTimeoutMs);
     return longest;
   }
 
-  /** 'NONE' when the request may speak for the member. */
+  /** Returns 'NONE' if the member id and instance id identify a current member. */
   checkMember(memberId: string, groupInstanceId: string | null): ErrorName {
     if (groupInstanceId !== null) {
       const current = this.staticMembers.get(groupInstanceId);
@@ -221,13 +224,13 @@ export class ClassicGroup {
   supportsProtocols(protocolType: string, protocols: readonly ClassicProtocol[]): boolean {
     if (this.state === 'Empty') return protocolType !== '' && protocols.length > 0;
     if (this.protocolType !== protocolType) return false;
-    // All may have left while the group prepares: nobody is there who would have to support what a new member brings.
+    // All members may have left during PreparingRebalance. Any protocol is then acceptable.
     if (this.members.size === 0) return protocols.length > 0;
     const candidates = this.#candidateProtocols();
     return protocols.some((protocol) => candidates.has(protocol.name));
   }
 
-  /** The protocol with the most votes; each member votes for the first of its own that all support. */
+  /** Returns the protocol with the most votes. Each member votes for its most preferred protocol that all support. */
   selectProtocol(): string {
     const candidates = this.#candidateProtocols();
     const votes = new Map<string, number>();
@@ -256,7 +259,7 @@ export class ClassicGroup {
     this.pendingSyncMembers.clear();
   }
 
-  /** Consumer subscriptions of any version begin as version 0 does. */
+  /** Decodes every subscription as version 0, which is a prefix of all later versions. */
   computeSubscribedTopics(): ReadonlySet<string> | null {
     if (!this.usesConsumerProtocol) return null;
     const topics = new Set<string>();
@@ -283,7 +286,7 @@ export class ClassicGroup {
     }));
   }
 
-  /** The answer to a member's JoinGroup in the current generation. */
+  /** Returns the JoinGroup response for a member in the current generation. */
   joinResult(memberId: string, options: { readonly members: JoinGroupResult['members'] }): JoinGroupResult {
     return {
       error: 'NONE',
@@ -303,7 +306,7 @@ export class ClassicGroup {
     member.awaitingJoin = null;
   }
 
-  /** Whether the member was waiting. */
+  /** Responds to the member's pending SyncGroup request, and returns whether there was one. */
   completeSync(member: ClassicMember, result: SyncGroupResult, turn: Turn): boolean {
     if (member.awaitingSync === null) return false;
     turn.replyToSync(member.awaitingSync, result);
@@ -311,7 +314,7 @@ export class ClassicGroup {
     return true;
   }
 
-  /** The record of the current generation; members without an assignment get an empty one. */
+  /** Returns the record value for the current generation. Members without an assignment get an empty one. */
   metadataValue(assignments: ReadonlyMap<string, Buffer>): GroupMetadataValue {
     return {
       protocolType: this.protocolType ?? '',
@@ -332,7 +335,7 @@ export class ClassicGroup {
     };
   }
 
-  /** The record that makes a new group known before any generation of it exists. */
+  /** Returns the record value that creates a new group, before its first generation. */
   emptyMetadataValue(): GroupMetadataValue {
     return {
       protocolType: '',
@@ -370,12 +373,12 @@ export class ClassicGroup {
   }
 }
 
-/** The member's metadata for the protocol; empty where it has none. */
+/** Returns the member's metadata for the protocol, or an empty buffer if it has none. */
 export function metadataOf(member: ClassicMember, protocolName: string | null): Buffer {
   return member.protocols.find((protocol) => protocol.name === protocolName)?.metadata ?? NO_BYTES;
 }
 
-/** Whether a JoinGroup says nothing new about the member. */
+/** Whether the protocols and their metadata equal those that the member sent before. */
 export function sameProtocols(member: ClassicMember, protocols: readonly ClassicProtocol[]): boolean {
   return (
     member.protocols.length === protocols.length &&

@@ -1,7 +1,8 @@
 /**
- * The classic groups of a shard: the soft state of each, on top of what the log says of it (group-store.ts).
+ * The soft state of a shard's classic groups, on top of their replayed state in group-store.ts.
  *
- * Invariants: a group lives here only while the store has it; one that the store has and that is not here is what its record says.
+ * Invariants: a group has soft state only while it exists in the store. A group without soft state is rebuilt from its
+ * record.
  */
 import type { ErrorName } from '../../../wire/errors.ts';
 import {
@@ -36,7 +37,7 @@ export class ClassicGroups {
     this.rebalance = new Rebalance(config);
   }
 
-  /** The group as it is now; undefined where there is none, or one of another kind. */
+  /** Returns the group's current state, or undefined if there is no classic group with this id. */
   get(groupId: string): ClassicGroup | undefined {
     const persisted = this.#store.get(groupId);
     if (persisted?.kind !== 'classic') {
@@ -52,9 +53,10 @@ export class ClassicGroups {
   }
 
   /**
-   * A group whose members the log has, but that is not kept here, was about to become a KIP-848 one when that could not be written.
-   * Its members must not come back, as nothing would watch their sessions: they join anew. The time in the record is not the one
-   * from which on the group is empty, and its offsets must not expire by it.
+   * Rebuilds a group from its record. After loading, a group that has members in the log lacks soft state only if its
+   * upgrade to KIP-848 could not be written. Those members are not restored, because they would have no session timers;
+   * they rejoin instead. The record's timestamp is dropped too: it is not the time at which the group became empty, so
+   * offset expiry must not use it.
    */
   #fromPersisted(groupId: string, persisted: PersistedClassicGroup): ClassicGroup {
     const empty = this.#loaded && persisted.members.length > 0;
@@ -66,17 +68,17 @@ export class ClassicGroups {
     );
   }
 
-  /** For reads: does not begin to keep the group. */
+  /** Like `get`, but for reads: it does not cache a group that it rebuilds. */
   peek(groupId: string, persisted: PersistedClassicGroup): ClassicGroup {
     return this.#groups.get(groupId) ?? this.#fromPersisted(groupId, persisted);
   }
 
-  /** A KIP-848 group goes on as this one, which its record says too. */
+  /** Installs the classic group that results from downgrading a KIP-848 group. The caller writes its record. */
   adopt(group: ClassicGroup): void {
     this.#groups.set(group.groupId, group);
   }
 
-  /** The group's tombstone was replayed: nobody is in it. */
+  /** Drops the soft state of a group that was deleted or is not a classic group. */
   forget(groupId: string): void {
     this.#groups.delete(groupId);
   }
@@ -91,7 +93,7 @@ export class ClassicGroups {
       return;
     }
     if (persisted !== undefined) {
-      // An empty KIP-848 group becomes a classic one when a classic member joins; its offsets stay.
+      // An empty KIP-848 group becomes a classic group when a classic member joins. It keeps its offsets.
       if (persisted.kind !== 'consumer' || persisted.memberCount > 0) {
         turn.replyToJoin(requestId, joinGroupFailure('', 'INCONSISTENT_GROUP_PROTOCOL'));
         return;
@@ -107,7 +109,7 @@ export class ClassicGroups {
     const group = new ClassicGroup(groupId, turn.nowMs);
     this.#groups.set(groupId, group);
     joinClassicGroup(group, command, parts, turn);
-    // The group must be in the log before it has a generation, so that it can be listed and cannot vanish unnoticed.
+    // Write the group before its first generation, so that it can be listed and survives a reload.
     turn.records.push(newGroupMetadataRecord(groupId, group.emptyMetadataValue()));
     turn.settled = (error) => ({ kind: 'groupCreated', groupId, requestId, error });
   }
@@ -143,7 +145,7 @@ export class ClassicGroups {
         member.awaitingSync = requestId;
         this.rebalance.syncReceived(group, input.memberId, turn);
         if (!group.isLeader(input.memberId)) return;
-        // Copies: the request's bytes belong to the connection.
+        // Copy the assignments, because the request's buffer belongs to the connection.
         const assignments = new Map(input.assignments.map((each) => [each.memberId, Buffer.from(each.assignment)]));
         turn.records.push(newGroupMetadataRecord(group.groupId, group.metadataValue(assignments)));
         const { generationId, groupId } = group;
@@ -162,7 +164,7 @@ export class ClassicGroups {
 
   assignmentWritten(command: AssignmentWrittenCommand, turn: Turn): void {
     const group = this.get(command.groupId);
-    // Another rebalance may have begun while the record was on its way.
+    // Another rebalance may have begun while the record was being written.
     if (group?.state !== 'CompletingRebalance' || group.generationId !== command.generationId) return;
     if (command.error === null) {
       this.rebalance.propagateAssignments(group, command.assignments, turn);
@@ -244,13 +246,13 @@ export class ClassicGroups {
     if (member !== undefined) this.rebalance.removeMember(group, member, { cause: 'left', reason }, turn);
   }
 
-  /** After loading: every member must show itself within its session timeout. */
+  /** Starts the session timer of every member after the shard is loaded. */
   loaded(turn: Turn): void {
     for (const [groupId, persisted] of this.#store.entries()) {
       if (persisted.kind !== 'classic' || persisted.members.length === 0) continue;
       const group = this.get(groupId)!;
       for (const member of group.members.values()) this.rebalance.scheduleSession(group, member, turn);
-      // `group.max.size` may have become smaller since.
+      // `group.max.size` may have been lowered since the record was written.
       if (group.members.size > this.#config.groupSizeMax)
         this.rebalance.prepare(group, { cause: 'group-too-large' }, turn);
     }

@@ -1,5 +1,6 @@
 /**
- * JoinGroup on a classic group, as Kafka decides it, for new and known, dynamic (KIP-394) and static (KIP-345) members.
+ * Handles JoinGroup for a classic group with Kafka's rules, for new and existing members, both dynamic (KIP-394) and
+ * static (KIP-345).
  */
 
 import { type JoinGroupCommand, joinGroupFailure, type StaticMemberWrittenCommand, type Turn } from '../commands.ts';
@@ -32,9 +33,9 @@ export function joinClassicGroup(
 }
 
 /**
- * `group.max.size`: while preparing, only those that wait already count, so that a group which became too large by a
- * changed setting shrinks to those who come first; later, all members count. A static member that starts again, without
- * an id, takes its own place.
+ * Enforces `group.max.size`. In PreparingRebalance only the members that have rejoined count, so a group that exceeds a
+ * lowered limit shrinks to the members that rejoin first. In later states all members count. A static member that
+ * restarts without a member id replaces itself and needs no extra capacity.
  */
 function acceptsMember(group: ClassicGroup, { memberId, groupInstanceId }: JoinGroupInput, sizeMax: number): boolean {
   const formerId = memberId === '' && groupInstanceId !== null ? group.staticMembers.get(groupInstanceId) : undefined;
@@ -81,7 +82,7 @@ function joinExisting(
   const { input, requestId } = command;
   const { memberId } = input;
   if (group.pendingJoinMembers.has(memberId)) {
-    // A pending id was given to a dynamic member; one that now names an instance id does not keep to the protocol.
+    // Only dynamic members get a pending id, so rejoining with an instance id violates the protocol.
     if (input.groupInstanceId !== null) turn.replyToJoin(requestId, joinGroupFailure('', 'UNKNOWN_SERVER_ERROR'));
     else addMember(group, command, memberId, parts, turn);
     return;
@@ -98,14 +99,15 @@ function joinExisting(
       break;
     case 'CompletingRebalance':
       if (!unchanged) break;
-      // Its JoinGroup response got lost: it is told the current generation again.
+      // The member probably missed its JoinGroup response, so send the current generation again.
       turn.replyToJoin(
         requestId,
         group.joinResult(memberId, { members: group.isLeader(memberId) ? group.membersForLeader() : [] }),
       );
       return;
     case 'Stable':
-      // A leader that joins wants a new assignment, be it for changes that its metadata does not show.
+      // A leader that rejoins always triggers a rebalance, because it may have seen changes that its metadata does not
+      // show.
       if (group.isLeader(memberId) || !unchanged) break;
       turn.replyToJoin(requestId, group.joinResult(memberId, { members: [] }));
       return;
@@ -115,7 +117,7 @@ function joinExisting(
   }
   updateMember(group, member, input, turn);
   member.awaitingJoin = requestId;
-  // Changed metadata is no proof of a new subscription: it also holds the partitions that the member owns.
+  // Changed metadata does not imply a new subscription, because it also lists the partitions that the member owns.
   parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-rejoined', memberId, reason: input.reason }, turn);
 }
 
@@ -144,13 +146,13 @@ function addMember(
   if (group.state === 'PreparingRebalance' && group.previousState === 'Empty') group.newMemberAdded = true;
   group.add(member);
   turn.events.push(memberJoined(group.groupId, member));
-  // It does not know its id, so it sends no heartbeats, and a client that went away and tries again would leave a dead
-  // member behind each time: the first join has a time limit of its own.
+  // A new member does not know its id and cannot send heartbeats. A client that disconnects and retries would leave a
+  // dead member behind each time, so the first join has its own timeout.
   parts.rebalance.scheduleSession(group, member, turn, parts.config.newMemberJoinTimeoutMs);
   parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-joined', memberId }, turn);
 }
 
-/** The earlier request of the member, if one waits, is left to its client: it cannot be listening any more. */
+/** Updates the member from a new JoinGroup request, and fails its earlier one, which the client has abandoned. */
 function updateMember(group: ClassicGroup, member: ClassicMember, input: JoinGroupInput, turn: Turn): void {
   group.completeJoin(member, joinGroupFailure(member.memberId, 'REBALANCE_IN_PROGRESS'), turn);
   member.protocols = ownedProtocols(input);
@@ -158,7 +160,7 @@ function updateMember(group: ClassicGroup, member: ClassicMember, input: JoinGro
   member.sessionTimeoutMs = input.sessionTimeoutMs;
 }
 
-/** A static member restarted: it comes without an id and takes over the place of its former self. */
+/** Handles a restarted static member, which joins without a member id and replaces its previous incarnation. */
 function returnAsStaticMember(
   group: ClassicGroup,
   command: JoinGroupCommand,
@@ -184,7 +186,7 @@ function returnAsStaticMember(
         rebalance.maybePrepareOrCompleteJoin(group, { cause: 'assignor-changed', memberId: member.memberId }, turn);
         return;
       }
-      // Nothing that the others depend on has changed: only the new id is written down, nobody rebalances.
+      // The change does not affect the other members, so write the new member id without a rebalance.
       turn.records.push(newGroupMetadataRecord(group.groupId, group.metadataValue(assignmentsOf(group))));
       turn.settled = (error) => ({
         kind: 'staticMemberWritten',
@@ -198,7 +200,7 @@ function returnAsStaticMember(
       });
       return;
     case 'CompletingRebalance':
-      // The leader may be assigning to the old id right now.
+      // The leader may be computing an assignment for the old member id.
       rebalance.prepare(group, { cause: 'member-joined', memberId: member.memberId }, turn);
       return;
     case 'PreparingRebalance':
@@ -208,7 +210,7 @@ function returnAsStaticMember(
   }
 }
 
-/** The record of `returnAsStaticMember` is committed, or has failed. */
+/** Completes a static member's JoinGroup once the record from `returnAsStaticMember` is committed or has failed. */
 export function staticMemberWritten(
   group: ClassicGroup,
   command: StaticMemberWrittenCommand,
@@ -236,7 +238,8 @@ export function staticMemberWritten(
     return;
   }
   const isLeader = group.isLeader(command.newMemberId);
-  if (group.state === 'PreparingRebalance') return; // Another member came meanwhile: this one is answered with the rest.
+  // A rebalance has started in the meantime. This member gets its response together with the others.
+  if (group.state === 'PreparingRebalance') return;
   if (command.supportsSkippingAssignment) {
     group.completeJoin(
       member,
@@ -247,8 +250,8 @@ export function staticMemberWritten(
       turn,
     );
   } else {
-    // Before KIP-814 the returning leader is told the old leader's id, so that it does not take itself for the leader
-    // and assign anew.
+    // Before KIP-814, a returning leader is sent the old leader id, so that it does not act as the leader and compute a
+    // new assignment.
     group.completeJoin(
       member,
       { ...group.joinResult(command.newMemberId, { members: [] }), leader: command.oldLeader ?? '' },
@@ -261,7 +264,7 @@ function assignmentsOf(group: ClassicGroup): Map<string, Buffer> {
   return new Map([...group.members.values()].map((member) => [member.memberId, member.assignment]));
 }
 
-/** Copies: the request's bytes belong to the connection. */
+/** Copies the protocols, because the request's buffer belongs to the connection. */
 function ownedProtocols(input: JoinGroupInput): ClassicMember['protocols'] {
   return input.protocols.map((protocol) => ({ name: protocol.name, metadata: Buffer.from(protocol.metadata) }));
 }

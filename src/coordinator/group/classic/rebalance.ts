@@ -4,7 +4,8 @@
  *     prepare ─▶ (initial delay, or: wait for all members, at most the rebalance timeout) ─▶ complete the join phase
  *             ─▶ (wait for the SyncGroup of each member, at most the rebalance timeout)   ─▶ stable, or prepare again
  *
- * Timer keys are unique within a shard; scheduling one again replaces it. A timer that finds its group gone does nothing.
+ * Timer keys are unique within a shard, and scheduling a key again replaces its timer. A timer does nothing if its
+ * group has been deleted.
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -15,7 +16,7 @@ import { type Departure, memberLeft, type RebalanceTrigger, rebalanceStarted } f
 import { newGroupMetadataRecord } from '../group-records.ts';
 import type { ClassicGroup, ClassicMember } from './classic-group.ts';
 
-// With the length, because ids may hold spaces: one member must never cancel the timer of another.
+// Ids may contain spaces, so the key includes the group id's length to keep the keys of different members distinct.
 const sessionKey = (groupId: string, memberId: string) => `session ${groupId.length} ${groupId} ${memberId}`;
 const joinKey = (groupId: string) => `join ${groupId}`;
 const syncKey = (groupId: string) => `sync ${groupId}`;
@@ -35,7 +36,7 @@ export class Rebalance {
     this.#config = config;
   }
 
-  /** (Re)starts the time after which a silent member is removed. */
+  /** Starts or restarts the member's session timer. */
   scheduleSession(group: ClassicGroup, member: ClassicMember, turn: Turn, timeoutMs = member.sessionTimeoutMs): void {
     this.scheduleSessionOf({ groupId: group.groupId, memberId: member.memberId }, timeoutMs, turn);
   }
@@ -59,7 +60,7 @@ export class Rebalance {
 
   prepare(group: ClassicGroup, trigger: RebalanceTrigger, turn: Turn): void {
     if (group.members.size > 0) turn.events.push(rebalanceStarted(group.groupId, trigger));
-    // Whoever awaits an assignment of the old generation has to join again.
+    // Members that are waiting for an assignment in the old generation must rejoin.
     if (group.state === 'CompletingRebalance') this.failSyncs(group, 'REBALANCE_IN_PROGRESS', turn);
     group.pendingSyncMembers.clear();
     turn.cancel(syncKey(group.groupId));
@@ -67,7 +68,7 @@ export class Rebalance {
     const initial = group.state === 'Empty';
     group.transitionTo('PreparingRebalance', turn.nowMs);
     if (initial) {
-      // KIP-134: give the other members of a starting application time to come too.
+      // KIP-134: give the other members of a starting application time to join.
       const delayMs = this.#config.initialRebalanceDelayMs;
       const remainingMs = Math.max(group.rebalanceTimeoutMs - delayMs, 0);
       this.#scheduleInitialDelay(group, { delayMs, remainingMs }, turn);
@@ -78,7 +79,7 @@ export class Rebalance {
     }
   }
 
-  /** Ends the join phase when nobody is missing; the initial rebalance ends by its delay alone. */
+  /** Ends the join phase if all members have joined. The initial rebalance ends only when its delay has passed. */
   maybeCompleteJoin(group: ClassicGroup, turn: Turn): void {
     if (group.state !== 'PreparingRebalance' || group.previousState === 'Empty') return;
     if (group.hasAllMembersJoined) this.completeJoin(group, turn);
@@ -99,19 +100,19 @@ export class Rebalance {
     }
   }
 
-  /** The join phase is over: members that did not come are out, the others are told the new generation. */
+  /** Ends the join phase: removes the members that did not rejoin, and sends the new generation to the others. */
   completeJoin(group: ClassicGroup, turn: Turn): void {
     if (group.state !== 'PreparingRebalance') return;
     turn.cancel(joinKey(group.groupId));
     for (const member of [...group.members.values()]) {
-      // KIP-345: a static member that is away keeps its place until its session times out.
+      // KIP-345: a static member that has not rejoined stays in the group until its session times out.
       if (member.awaitingJoin !== null || member.groupInstanceId !== null) continue;
       reportRebalanceTimeout(group, member, turn);
       group.remove(member.memberId);
       this.cancelSession(group, member.memberId, turn);
     }
     if (!group.maybeElectNewJoinedLeader() && group.members.size > 0) {
-      // Only absent static members are left: wait for them, or for the end of their sessions.
+      // Only static members that have not rejoined are left. Wait until they rejoin or their sessions expire.
       this.#scheduleJoinPhaseEnd(group, turn);
       return;
     }
@@ -134,7 +135,7 @@ export class Rebalance {
     });
   }
 
-  /** Members that were told the generation and never sent SyncGroup are out. */
+  /** Removes the members that received the new generation but never sent SyncGroup. */
   syncPhaseExpired(group: ClassicGroup, generationId: number, turn: Turn): void {
     if (group.generationId !== generationId) return;
     if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return;
@@ -162,7 +163,8 @@ export class Rebalance {
     }
     const member = group.members.get(memberId);
     if (member === undefined) return;
-    // Whoever waits for us cannot send heartbeats, unless it is a new member whose first join has taken too long.
+    // A member with a pending request cannot send heartbeats, so it does not expire. The exception is a new member
+    // whose first join has timed out.
     if (!member.isNew && (member.awaitingJoin !== null || member.awaitingSync !== null)) return;
     const cause = 'session-timeout';
     const timeoutMs = member.isNew ? this.#config.newMemberJoinTimeoutMs : member.sessionTimeoutMs;
@@ -172,16 +174,18 @@ export class Rebalance {
     } else if (group.state === 'PreparingRebalance' && group.hasAllMembersJoined) this.completeJoin(group, turn);
   }
 
-  /** A JoinGroup that still waits is told to begin anew. */
+  /**
+   * Removes a member. Its pending requests fail with UNKNOWN_MEMBER_ID, which makes the client rejoin as a new member.
+   */
   removeMember(group: ClassicGroup, member: ClassicMember, departure: Departure, turn: Turn): void {
     turn.events.push(memberLeft(group.groupId, member, departure));
     group.completeJoin(member, joinGroupFailure('', 'UNKNOWN_MEMBER_ID'), turn);
-    // Kafka leaves such a SyncGroup to its client's timeout; an answer now is the same to the client, and sooner.
+    // Kafka lets a pending SyncGroup time out in the client. Failing it has the same effect, only sooner.
     group.completeSync(member, syncGroupFailure('UNKNOWN_MEMBER_ID'), turn);
     group.remove(member.memberId);
   }
 
-  /** Forgets what was assigned in this generation and fails everyone who waits for it. */
+  /** Clears the assignments of this generation and fails all pending SyncGroup requests. */
   failSyncs(group: ClassicGroup, error: ErrorName, turn: Turn): void {
     assert(group.state === 'CompletingRebalance', 'members wait for assignments only in CompletingRebalance');
     for (const member of group.members.values()) {
@@ -200,7 +204,7 @@ export class Rebalance {
         protocolName: group.protocolName,
         assignment: member.assignment,
       } as const;
-      // Its session may have run out unnoticed while it waited.
+      // The session timer is ignored while a member waits, so it may have fired already.
       if (group.completeSync(member, result, turn)) this.scheduleSession(group, member, turn);
     }
   }

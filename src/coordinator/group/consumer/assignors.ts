@@ -1,10 +1,10 @@
 /**
- * Server-side assignors of KIP-848 groups: who is to have which partition. Pure functions of members and topics; both
- * give each partition of a subscribed topic to exactly one subscriber. Racks are told to neither, as in Kafka since 4.0.
+ * The server-side assignors of KIP-848 groups. Both are pure functions of members and topics, and give each partition
+ * of a subscribed topic to exactly one subscriber. As in Kafka since 4.0, neither is rack-aware.
  *
- *     uniform  all partitions evenly over all members, moving as few as can be
- *     range    per topic a contiguous range to each member in the order of their ids, so that topics with equally many
- *              partitions are split alike (co-partitioning)
+ *     uniform  spreads all partitions evenly over all members, and moves as few as possible
+ *     range    gives each member a contiguous range of each topic, in member id order, so that topics with the same
+ *              partition count are split the same way (co-partitioning)
  */
 import { assert } from '../../../base/assert.ts';
 import type { Uuid } from '../../../base/uuid.ts';
@@ -15,7 +15,7 @@ export interface MemberToAssign {
   readonly instanceId: string | null;
   /** Only topics that exist. */
   readonly topicIds: ReadonlySet<Uuid>;
-  /** The target assignment until now. */
+  /** The member's previous target assignment. */
   readonly assignment: Assignment;
 }
 
@@ -40,7 +40,10 @@ function assignUniformly(input: AssignmentInput): ReadonlyMap<string, Assignment
   return alike ? assignToAlike(input, first.topicIds) : assignToDifferent(input);
 }
 
-/** All members subscribe to the same topics: a quota for each, what is above it moves to those below. */
+/**
+ * Assigns when all members subscribe to the same topics. Each member gets a quota, and partitions above it move to
+ * members that are below theirs.
+ */
 function assignToAlike(
   { members, partitionCount }: AssignmentInput,
   topicIds: ReadonlySet<Uuid>,
@@ -55,7 +58,7 @@ function assignToAlike(
   for (const { assignment } of members) {
     for (const [topicId, partitions] of assignment) {
       const ofTopic = taken.get(topicId);
-      // A write beyond the last partition does nothing.
+      // A typed array ignores a write beyond its end, so partitions that do not exist are skipped.
       if (ofTopic !== undefined) for (const partition of partitions) ofTopic[partition] = 1;
     }
   }
@@ -99,7 +102,7 @@ function assignToAlike(
   return result;
 }
 
-/** Whether the member can keep exactly what it has: with many members, most of them can. */
+/** Whether the member can keep its assignment unchanged. In a large group, most members can. */
 function fits(assignment: Assignment, quota: number, topics: ReadonlyMap<Uuid, { readonly length: number }>): boolean {
   let count = 0;
   for (const [topicId, partitions] of assignment) {
@@ -111,7 +114,7 @@ function fits(assignment: Assignment, quota: number, topics: ReadonlyMap<Uuid, {
   return count === quota;
 }
 
-/** Topics are gone through again until nothing moves any more, but not for ever. */
+/** Balancing repeats over the topics until no partition moves, but for at most this many passes. */
 const ROUNDS_MAX = 16;
 
 function assignToDifferent({ members, partitionCount }: AssignmentInput): ReadonlyMap<string, Assignment> {
@@ -141,7 +144,7 @@ function assignToDifferent({ members, partitionCount }: AssignmentInput): Readon
     }
   });
 
-  // The topics that leave the least choice come first.
+  // Assign the topics with the most partitions per subscriber first, because they are the most constrained.
   const load = (topicId: Uuid) => partitionCount(topicId) / subscribers.get(topicId)!.length;
   const topicIds = [...subscribers.keys()].sort(
     (a, b) => load(b) - load(a) || subscribers.get(a)!.length - subscribers.get(b)!.length || compareUuids(a, b),
@@ -165,7 +168,7 @@ function assignToDifferent({ members, partitionCount }: AssignmentInput): Readon
   return new Map(members.map(({ memberId }, index) => [memberId, drafts[index]!]));
 }
 
-/** Moves partitions of one topic from the most to the least loaded subscriber; gives how many were moved. */
+/** Moves partitions of one topic from the most to the least loaded subscriber, and returns how many moved. */
 function balanceTopic(
   subscribers: readonly number[],
   owners: readonly number[],
@@ -220,7 +223,10 @@ function assignRanges({ members, partitionCount }: AssignmentInput): ReadonlyMap
   return new Map(members.map(({ memberId }) => [memberId, result.get(memberId)!]));
 }
 
-/** Static members come first, so that their ranges do not depend on the ids that a restart gives them. */
+/**
+ * Sorts static members first, by instance id, so that their ranges do not change when a restart gives them new member
+ * ids.
+ */
 function byInstanceThenMember(a: MemberToAssign, b: MemberToAssign): number {
   if (a.instanceId !== null && b.instanceId !== null) return compareText(a.instanceId, b.instanceId);
   if (a.instanceId !== null) return -1;
@@ -232,7 +238,7 @@ function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** As Kafka orders them: two signed halves. */
+/** Compares UUIDs as Kafka does, as two signed 64-bit halves. */
 function compareUuids(a: Uuid, b: Uuid): number {
   const [left, right] = [Buffer.from(a, 'base64url'), Buffer.from(b, 'base64url')];
   for (const position of [0, 8]) {

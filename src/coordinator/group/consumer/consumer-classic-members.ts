@@ -1,7 +1,7 @@
 /**
- * Members of KIP-848 groups that speak the classic protocol (online migration): their JoinGroup goes through the same
- * steps as a heartbeat of the new protocol, the epoch that it gives is their generation, and SyncGroup fetches what they
- * have been assigned. Nobody waits for anybody; a member that has to come again is told so by its Heartbeat.
+ * Classic-protocol members of KIP-848 groups, which exist during online migration. Their JoinGroup goes through the
+ * same steps as a KIP-848 heartbeat, the member epoch serves as their generation, and SyncGroup returns their
+ * assignment. No request waits for other members. A member learns from its Heartbeat response that it must rejoin.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
@@ -24,7 +24,7 @@ import { readSubscription, writeAssignment } from './embedded-protocol.ts';
 export class ConsumerClassicMembers {
   readonly #config: ConsumerGroupConfig;
   readonly #groups: ConsumerGroups;
-  /** Timers of members that were told to join again; a second reminder gives no more time. */
+  /** The timer keys of members that were asked to rejoin. Asking a member again does not extend its deadline. */
   readonly #reminded = new Set<string>();
 
   constructor(config: ConsumerGroupConfig, groups: ConsumerGroups) {
@@ -87,13 +87,13 @@ export class ConsumerClassicMembers {
       rackId: subscription.rackId ?? before.rackId,
       rebalanceTimeoutMs: input.rebalanceTimeoutMs === -1 ? before.rebalanceTimeoutMs : input.rebalanceTimeoutMs,
       subscribedTopicNames: sortedOnce(subscription.topics),
-      // Regular expressions of the broker are not known to this protocol.
+      // The classic protocol has no broker-side regex subscriptions.
       subscribedTopicRegex: '',
       clientId: client.clientId,
       clientHost: client.clientHost,
       classic: {
         sessionTimeoutMs: input.sessionTimeoutMs,
-        // Copies: the request's bytes belong to the connection.
+        // Copy the metadata, because the request's buffer belongs to the connection.
         supportedProtocols: input.protocols.map(({ name, metadata }) => ({ name, metadata: Buffer.from(metadata) })),
       },
     };
@@ -129,7 +129,7 @@ export class ConsumerClassicMembers {
       const otherType = input.protocolType !== null && input.protocolType !== 'consumer';
       const otherName = input.protocolName !== null && input.protocolName !== protocol?.name;
       if (otherType || otherName) error = 'INCONSISTENT_GROUP_PROTOCOL';
-      // A member that is to revoke has joined already: it finishes that first.
+      // A member that must revoke partitions has just joined, and finishes the revocation before it rejoins.
       else if (this.#isBehind(group, member, turn) && member.state !== 'UNREVOKED_PARTITIONS') {
         this.#remind(groupId, member, turn);
         error = 'REBALANCE_IN_PROGRESS';
@@ -156,7 +156,7 @@ export class ConsumerClassicMembers {
     });
   }
 
-  /** What a join or sync was told is committed, or has failed. */
+  /** Responds to a JoinGroup or SyncGroup request once its records are committed or have failed. */
   written(command: ClassicMemberWrittenCommand, turn: Turn): void {
     const { groupId, memberId, requestId, result, error } = command;
     if (result.kind === 'joinGroup') {
@@ -165,7 +165,7 @@ export class ConsumerClassicMembers {
       turn.replyToSync(requestId, error === null ? result.result : syncGroupFailure(error));
     }
     if (this.#groups.get(groupId)?.member(memberId) === undefined) return;
-    // Also where the write was not committed in time: it may be yet, and the client be gone.
+    // Start the session timer even if the write timed out: it may still be committed, and the client may have died.
     this.#groups.scheduleSession(groupId, memberId, turn, command.sessionTimeoutMs);
     if (error !== null) return;
     if (command.syncTimeoutMs === null) {
@@ -197,8 +197,9 @@ export class ConsumerClassicMembers {
   }
 
   /**
-   * There is a newer assignment; or one is due, and nobody is left who would make it with a heartbeat, as members of the new protocol do.
-   * Apache Kafka waits for somebody to join.
+   * Whether the member must rejoin to get a newer assignment. That is also the case if an assignment is due and the
+   * group has no KIP-848 member whose heartbeat would compute it. In that situation, Apache Kafka waits for a member to
+   * join.
    */
   #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember, turn: Turn): boolean {
     const { groupEpoch, assignmentEpoch } = group.epochs();
@@ -270,7 +271,10 @@ function checkMember(
   return generationId === member.memberEpoch ? member : 'ILLEGAL_GENERATION';
 }
 
-/** Members of both protocols: an administrator removes them so, and may name a static one by its instance id alone. */
+/**
+ * Finds the member that a LeaveGroup request names. Administrators use LeaveGroup to remove members of either protocol,
+ * and may identify a static member by its instance id alone.
+ */
 function leavingMember(group: ConsumerGroup, memberId: string, instanceId: string | null): ConsumerMember {
   if (instanceId === null) return knownMember(group, memberId);
   const existing = group.staticMember(instanceId);

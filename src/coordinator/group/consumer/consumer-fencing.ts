@@ -1,6 +1,6 @@
 /**
- * Whether a request may speak for a member of a KIP-848 group: members that are not known, instance ids that somebody else has, and
- * epochs of another time are refused. What is thrown is the answer.
+ * Checks that a request comes from a current member of a KIP-848 group. An unknown member, an instance id that belongs
+ * to another member, or a wrong epoch throws a KafkaError, which becomes the response.
  */
 import { KafkaError } from '../../../wire/errors.ts';
 import type { ConsumerGroupHeartbeatInput } from '../group-coordinator.ts';
@@ -52,8 +52,9 @@ export function checkStaticMember(
 }
 
 /**
- * A member that is one answer behind is let through if it has nothing but what is assigned to it; one that joins again,
- * always: clients that were fenced keep their id and begin anew, with nothing.
+ * Accepts the current epoch. It also accepts the previous epoch, from a member that missed one response, if the member
+ * owns only partitions that are assigned to it. The join epoch is always accepted, because a fenced client keeps its
+ * member id and rejoins without partitions.
  */
 export function checkEpoch(member: ConsumerMember, input: ConsumerGroupHeartbeatInput): void {
   const received = input.memberEpoch;

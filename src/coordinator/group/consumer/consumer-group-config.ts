@@ -1,22 +1,22 @@
-/** What KIP-848 groups obey; `config` has the names, ranges and defaults. */
+/** The settings of KIP-848 groups. `src/config` defines their names, ranges and defaults. */
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { AssignorName } from './assignors.ts';
 
 export type MigrationPolicy = 'disabled' | 'downgrade' | 'upgrade' | 'bidirectional';
 
-/** Of one group: its dynamic settings over the broker's. */
+/** The timing settings of one group. Its dynamic configuration overrides the broker's. */
 export interface ConsumerGroupTimes {
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
-  /** At least this long between two target assignments. */
+  /** The minimum time between two target assignments. */
   readonly assignmentIntervalMs: number;
 }
 
-/** Compiles an expression of RE2's dialect; the function says whether a whole name matches. Throws on bad syntax. */
+/** Compiles an RE2 expression to a function that tests whether a whole name matches. Throws on a syntax error. */
 export type RegexCompiler = (expression: string) => (name: string) => boolean;
 
 export interface ConsumerGroupConfig {
-  /** `group.coordinator.rebalance.protocols` has `consumer`, and the cluster `group.version` 1. */
+  /** Whether `group.coordinator.rebalance.protocols` includes `consumer` and the cluster's `group.version` is 1. */
   readonly enabled: () => boolean;
   /** `group.consumer.assignors`; the first is the default. */
   readonly assignors: readonly AssignorName[];
@@ -28,6 +28,6 @@ export interface ConsumerGroupConfig {
   readonly regexRefreshIntervalMs: number;
   readonly timesOf: (groupId: string) => ConsumerGroupTimes;
   readonly compileRegex: RegexCompiler;
-  /** The cluster's metadata as it is now: which topics there are. */
+  /** Returns the current cluster metadata. */
   readonly image: () => MetadataImage;
 }

@@ -1,4 +1,4 @@
-/** What ConsumerGroupDescribe says of a group: committed state, topics by the names that they have now. */
+/** Builds the ConsumerGroupDescribe entry of a group from its committed state and the current topic names. */
 import type { Offset } from '../../../base/flavor.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { DescribedConsumerGroup, DescribedTopicPartitions } from '../group-coordinator.ts';
@@ -31,7 +31,7 @@ export function describeConsumerGroup(
       clientHost: member.clientHost,
       subscribedTopicNames: member.subscribedTopicNames,
       subscribedTopicRegex: member.subscribedTopicRegex,
-      // What it is still to give up is its own until it has.
+      // A member still owns the partitions that are pending revocation.
       assignment: described(union(member.assigned, member.pendingRevocation), image),
       targetAssignment: described(group.target(member.memberId, atOffset), image),
       usesClassicProtocol: member.classic !== null,
@@ -39,7 +39,7 @@ export function describeConsumerGroup(
   };
 }
 
-/** Topics that are gone have no name to tell and are left out. */
+/** Deleted topics are omitted, because their names are unknown. */
 function described(held: Assignment | CurrentAssignment, image: MetadataImage): DescribedTopicPartitions[] {
   const topics: DescribedTopicPartitions[] = [];
   for (const [topicId, partitions] of held) {

@@ -1,8 +1,8 @@
 /**
- * The records of KIP-848 groups in `__consumer_offsets`, between bytes and values. `null` values are tombstones.
+ * Encodes and decodes the records of KIP-848 groups in `__consumer_offsets`. A `null` value is a tombstone.
  *
  *     type 3  group        → group epoch, hash of the subscribed topics' metadata
- *     type 4  group        → partition metadata (written before 4.1; only its tombstones are written now)
+ *     type 4  group        → partition metadata (from Kafka before 4.1; Ottla writes only its tombstones)
  *     type 5  group, member → subscription       type 6  group         → epoch and time of the target assignment
  *     type 7  group, member → target assignment  type 8  group, member → current assignment
  *     type 16 group, regular expression → the topics that it matched
@@ -151,7 +151,7 @@ export function encodeConsumerGroupRecord(record: ConsumerGroupRecord): KeyValue
   }
 }
 
-/** `null` for a type that is none of these. The value's bytes may be a view into the log: what is kept is copied. */
+/** Returns `null` for other record types. `value` may be a view into a read buffer, so retained bytes are copied. */
 export function decodeConsumerGroupRecord(type: number, key: Buffer, value: Buffer | null): ConsumerGroupRecord | null {
   switch (type) {
     case 3: {
@@ -197,12 +197,12 @@ export function decodeConsumerGroupRecord(type: number, key: Buffer, value: Buff
   }
 }
 
-// ConsumerGroupMetadataValue, version 0: int16 version, int32 epoch, tagged fields; tag 0 has eight bytes, the hash.
+// ConsumerGroupMetadataValue version 0 is an int16 version, an int32 epoch and tagged fields. Tag 0 is the 8-byte hash.
 const HASH_TAG_POSITION = 7;
 const HASH_POSITION = 9;
 const VALUE_WITH_HASH_BYTES = 17;
 
-/** The schema's int64 is a number; here the eight bytes of the hash are put behind what it writes. */
+/** The generated codec represents int64 as a number, so encode a placeholder and overwrite it with the exact hash. */
 function encodeEpochValue({ epoch, metadataHash }: ConsumerGroupEpochValue): Buffer {
   if (metadataHash === 0n) return encodeCoordinatorValue(consumerGroupMetadataValue, 0, { epoch, metadataHash: 0 });
   const bytes = encodeCoordinatorValue(consumerGroupMetadataValue, 0, { epoch, metadataHash: 1 });

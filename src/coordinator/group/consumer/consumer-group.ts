@@ -1,10 +1,10 @@
 /**
- * A KIP-848 group as its records say: all of it is replayed, nothing is soft state. Readable at past offsets.
+ * The state of a KIP-848 group. All of it is replayed from the log, and it can be read at past offsets.
  *
- *     Empty ──join──▶ Assigning (group epoch > assignment epoch) ──▶ Reconciling (members on their way) ──▶ Stable
+ *     Empty ──join──▶ Assigning (group epoch > assignment epoch) ──▶ Reconciling (members converge) ──▶ Stable
  *
- * Invariants: a partition has a holder here as long as a member has it assigned or has still to revoke it, and no second
- * member is given it meanwhile; `staticMembers` maps each instance id to the member that has it now.
+ * Invariants: a partition has a holder as long as it is assigned to a member or pending revocation, and no other member
+ * receives it during that time. `staticMembers` maps each instance id to the member that currently has it.
  */
 import type { Offset } from '../../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
@@ -13,9 +13,9 @@ import type { ConsumerGroupCurrentMemberAssignmentValue } from '../../../wire/sc
 import type { ConsumerGroupMemberMetadataValue } from '../../../wire/schema/consumer-group-member-metadata-record.ts';
 import type { ConsumerGroupRecord } from './consumer-group-records.ts';
 
-/** What a member is to have in the end. */
+/** A member's target assignment. */
 export type Assignment = ReadonlyMap<Uuid, ReadonlySet<number>>;
-/** What a member has: each partition with the member epoch in which it came (KIP-1251). */
+/** A member's current partitions, each with the member epoch in which it was assigned (KIP-1251). */
 export type CurrentAssignment = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
 
 export type MemberState = 'STABLE' | 'UNREVOKED_PARTITIONS' | 'UNRELEASED_PARTITIONS' | 'UNKNOWN';
@@ -31,13 +31,13 @@ export interface ConsumerMember {
   readonly rackId: string | null;
   readonly clientId: string;
   readonly clientHost: string;
-  /** Sorted, each once. */
+  /** Sorted, without duplicates. */
   readonly subscribedTopicNames: readonly string[];
-  /** '' where there is none. */
+  /** '' if the member has no regex subscription. */
   readonly subscribedTopicRegex: string;
   readonly rebalanceTimeoutMs: number;
   readonly serverAssignor: string | null;
-  /** Of a member that speaks the classic protocol. */
+  /** Set if the member uses the classic protocol. */
   readonly classic: ClassicMemberMetadata | null;
   readonly memberEpoch: number;
   readonly previousMemberEpoch: number;
@@ -48,7 +48,7 @@ export interface ConsumerMember {
 
 export interface ResolvedRegex {
   readonly topics: ReadonlySet<string>;
-  /** Offset of the metadata image in which it was resolved. */
+  /** The offset of the metadata image against which the expression was resolved. */
   readonly version: number;
   readonly timestampMs: number;
 }
@@ -88,9 +88,9 @@ interface GroupEpochs {
   readonly groupEpoch: number;
   readonly metadataHash: bigint;
   readonly assignmentEpoch: number;
-  /** When the target assignment was computed; 0 where that is not known. */
+  /** When the target assignment was computed, or 0 if that is unknown. */
   readonly assignmentTimestampMs: number;
-  /** Has a record of type 4 of an older release, which wants a tombstone. */
+  /** Whether the group has a type 4 record from an older Kafka release, which needs a tombstone. */
   readonly hasPartitionMetadata: boolean;
 }
 
@@ -109,10 +109,13 @@ export class ConsumerGroup {
   readonly #members: TimelineMap<string, ConsumerMember>;
   readonly #staticMembers: TimelineMap<string, string>;
   readonly #targets: TimelineMap<string, Assignment>;
-  /** Member ids by topic id and partition, as `partitionKey` writes them. */
+  /** The id of the member that holds each partition, keyed by `partitionKey`. */
   readonly #holders: TimelineMap<string, string>;
   readonly #regexes: TimelineMap<string, ResolvedRegex>;
-  /** How many members subscribe with each expression: asked with each heartbeat, when going through all members is too much. */
+  /**
+   * The number of members that subscribe with each expression. Every heartbeat needs it, so scanning the members would
+   * be too slow.
+   */
   readonly #regexSubscribers: TimelineMap<string, number>;
 
   constructor(groupId: string, registry: SnapshotRegistry) {
@@ -169,7 +172,9 @@ export class ConsumerGroup {
     return this.#regexSubscribers.keys();
   }
 
-  /** The member that has the partition, or has still to give it up; undefined when it is free. */
+  /**
+   * Returns the member that has the partition assigned or pending revocation, or undefined if the partition is free.
+   */
   holderOf(topicId: Uuid, partition: number): string | undefined {
     return this.#holders.get(partitionKey(topicId, partition));
   }
@@ -247,8 +252,9 @@ export class ConsumerGroup {
   }
 
   /*
-   * A log that is compacted while it is read can lack the record by which a member gave up a partition or its instance id. So each is taken
-   * by the record that names it alone, and given up only by the one who has it: somebody else may have it by now.
+   * If the log is compacted during a load, the record in which a member released a partition or instance id may be
+   * missing. So a record that claims one always succeeds, and a release takes effect only if that member is still the
+   * holder.
    */
 
   #putSubscription(memberId: string, subscription: ReturnType<typeof subscriptionFrom>): void {
@@ -324,7 +330,7 @@ export function isReconciledTo(member: ConsumerMember, assignmentEpoch: number):
   return member.state === 'STABLE' && member.memberEpoch === assignmentEpoch;
 }
 
-/** Numbers of the state in the record. */
+/** The index of each state is its number in the record. */
 const memberStates: readonly MemberState[] = ['STABLE', 'UNREVOKED_PARTITIONS', 'UNRELEASED_PARTITIONS'];
 const UNKNOWN_STATE = 127;
 
@@ -352,7 +358,7 @@ function currentFrom(value: ConsumerGroupCurrentMemberAssignmentValue) {
   };
 }
 
-/** Records before 4.3 have no epochs: every partition came with the member's epoch at the latest. */
+/** Records before Kafka 4.3 have no assignment epochs. The member epoch is used instead, as an upper bound. */
 function heldFrom(
   topics: ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'],
   memberEpoch: number,
@@ -427,7 +433,7 @@ function heldValue(held: CurrentAssignment): ConsumerGroupCurrentMemberAssignmen
   });
 }
 
-/** In the order in which Kafka replays a member's end. */
+/** Returns the tombstones that delete a member, in the order that Kafka's replay requires. */
 export function memberTombstones(groupId: string, memberId: string): ConsumerGroupRecord[] {
   return [
     { kind: 'consumerCurrent', groupId, memberId, value: null },
@@ -436,7 +442,10 @@ export function memberTombstones(groupId: string, memberId: string): ConsumerGro
   ];
 }
 
-/** In the order in which Kafka replays a group's end. `memberIds` where they are about to be others than the group has. */
+/**
+ * Returns the tombstones that delete a group, in the order that Kafka's replay requires. Pass `memberIds` if earlier
+ * records of the same command change the group's members.
+ */
 export function groupTombstones(
   group: ConsumerGroup,
   memberIds: readonly string[] = [...group.members()].map(({ memberId }) => memberId),
@@ -447,7 +456,7 @@ export function groupTombstones(
   for (const memberId of memberIds) records.push({ kind: 'consumerTarget', groupId, memberId, value: null });
   records.push({ kind: 'consumerTargetEpoch', groupId, value: null });
   for (const memberId of memberIds) records.push({ kind: 'consumerMember', groupId, memberId, value: null });
-  // Whether there is such a record or not, as Kafka does.
+  // Like Kafka, write this tombstone whether or not the record exists.
   records.push({ kind: 'consumerPartitionMetadata', groupId, value: null });
   for (const regularExpression of group.regexes().keys()) {
     records.push({ kind: 'consumerRegex', groupId, regularExpression, value: null });

@@ -1,13 +1,13 @@
 /**
- * The KIP-848 groups of a shard: heartbeats, leaving, fencing and the timers that end a member's time.
+ * The KIP-848 groups of a shard: heartbeats, leaving, fencing, and the timers that expire members.
  *
- * A heartbeat goes through the same steps each time, every one of which may write records:
+ * Every heartbeat goes through the same steps, each of which may write records:
  *
- *     member and its subscription ─▶ group epoch (subscription or metadata changed) ─▶ target assignment (group epoch is
- *     ahead of it) ─▶ the member's current assignment (reconciliation.ts) ─▶ answer
+ *     member and its subscription ─▶ group epoch (subscription or metadata changed) ─▶ target assignment (if the
+ *     group epoch is ahead of it) ─▶ the member's current assignment (reconciliation.ts) ─▶ response
  *
- * Soft state: which group has compared its subscription with the newest metadata, and timers. Losing it costs nothing
- * but comparing again.
+ * The only soft state is the timers and the set of groups whose subscriptions have been checked against the latest
+ * metadata. If that set is lost, the groups are checked again.
  */
 
 import { SnapshotRegistry } from '../../../base/timeline-map.ts';
@@ -60,38 +60,41 @@ const rebalanceKey = (groupId: string, memberId: string) =>
 export const joinKey = (groupId: string, memberId: string) => `consumer join ${groupId.length} ${groupId} ${memberId}`;
 export const syncKey = (groupId: string, memberId: string) => `consumer sync ${groupId.length} ${groupId} ${memberId}`;
 
-/** What the online migration does; consumer-migration.ts. */
+/** Online migration between classic and KIP-848 groups, implemented by group-migration.ts. */
 export interface Migration {
-  /** The records that make a KIP-848 group of a classic one, whose waiting members are told to come again. */
+  /** Returns the records that convert a classic group to a KIP-848 group. Throws if the upgrade is not allowed. */
   upgrade(groupId: string): ConsumerGroupRecord[];
-  /** The upgrade is decided: what the classic group was doing ends. */
+  /** Fails the classic group's pending requests once the upgrade is certain. */
   upgraded(groupId: string, turn: Turn): void;
-  /** Makes the group classic when none but classic members remain; whether it did. */
+  /** Downgrades the group if only classic members remain, and returns whether it did. */
   maybeDowngrade(group: ConsumerGroup, leaving: ReadonlySet<string>, turn: Turn): boolean;
-  /** Whether the group would become classic without those that leave. */
+  /** Whether the group would be downgraded if these members left. */
   mayDowngrade(group: ConsumerGroup, leaving: ReadonlySet<string>, restCount: number): boolean;
-  /** Makes the group classic with a classic member in the place of its last one of the new protocol. */
+  /** Downgrades the group when a classic static member replaces its last KIP-848 member. */
   downgradeReplacing(group: ConsumerGroup, step: Replacement, turn: Turn): void;
 }
 
 export interface Replacement {
   readonly replaced: ConsumerMember;
   readonly joining: ConsumerMember;
-  /** The target assignment is older than the group epoch: the classic group begins with a rebalance. */
+  /** Whether the target assignment is older than the group epoch. If so, the classic group starts with a rebalance. */
   readonly isStale: boolean;
 }
 
-/** A member on its way through one request. */
+/** The state of one member while a request is being handled. */
 export interface Step {
   readonly group: ConsumerGroup;
-  /** As it was; of a new member, empty. */
+  /** The member before the request. For a new member, this has default values. */
   readonly before: ConsumerMember;
-  /** With what the request says of it. */
+  /** The member with the request's changes applied. */
   readonly updated: ConsumerMember;
-  /** The former self of a returning static member. */
+  /** The previous member id of a returning static member. */
   readonly replacedId: string | null;
   readonly owned: OwnedPartitions;
-  /** The last member of the new protocol, whose place a classic one takes: the group becomes classic where it may. */
+  /**
+   * The static member that a joining classic member replaces. If it was the last KIP-848 member, the group may be
+   * downgraded.
+   */
   readonly replacedByClassic: ConsumerMember | null;
 }
 
@@ -100,7 +103,7 @@ export class ConsumerGroups {
   readonly #store: GroupStore;
   readonly #migration: Migration;
   readonly #regexes: ConsumerRegexes;
-  /** The group epoch up to which the group's subscription is known to agree with the metadata. */
+  /** For each group, the group epoch at which its subscriptions were last checked against the metadata. */
   readonly #refreshed = new Map<string, number>();
 
   constructor(config: ConsumerGroupConfig, store: GroupStore, migration: Migration) {
@@ -163,7 +166,7 @@ export class ConsumerGroups {
     };
   }
 
-  /** The group comes into being; it may have been a classic one until now. */
+  /** Finishes creating a group, which may be replacing a classic group. */
   #upgraded(group: ConsumerGroup, turn: Turn): void {
     this.#migration.upgraded(group.groupId, turn);
     for (const { memberId, classic } of group.members()) {
@@ -171,7 +174,7 @@ export class ConsumerGroups {
     }
   }
 
-  /** The steps from a subscription to a current assignment; gives the member as it is after them. */
+  /** Runs the steps from the member's subscription to its current assignment, and returns the resulting member. */
   advance(step: Step, turn: Turn): ConsumerMember {
     const { group, before, updated } = step;
     const { groupId } = group;
@@ -220,7 +223,7 @@ export class ConsumerGroups {
     const { group, updated, replacedId } = step;
     const { groupEpoch, metadataHash, hasPartitionMetadata } = group.epochs();
     const refreshedEpoch = this.#refreshed.get(group.groupId);
-    // An epoch below the one of the comparison: what had been decided then was rolled back.
+    // If the group epoch is lower than at the last check, that check's records were rolled back, so check again.
     if (!bump && refreshedEpoch !== undefined && groupEpoch >= refreshedEpoch) return groupEpoch;
     const names = new Set<string>();
     for (const member of membersWith(group, updated, replacedId)) {
@@ -263,11 +266,15 @@ export class ConsumerGroups {
     return { targetEpoch: groupEpoch, target };
   }
 
-  /** Members that come one after the other share an assignment, instead of moving partitions for each of them. */
+  /**
+   * Whether the assignment interval delays the next target assignment. Members that join in quick succession then share
+   * one assignment, and partitions do not move for each of them.
+   */
   assignmentWaits(group: ConsumerGroup, nowMs: number): boolean {
     const { assignmentTimestampMs } = group.epochs();
     const { assignmentIntervalMs } = this.#config.timesOf(group.groupId);
-    // One of the future was made by another clock, or before this one was set back: Kafka waits for its own to get there.
+    // A timestamp in the future comes from another broker's clock, or from before this clock was set back. Kafka waits
+    // until its clock reaches that time; Ottla ignores the timestamp.
     const sinceMs = nowMs - assignmentTimestampMs;
     return assignmentTimestampMs !== 0 && sinceMs >= 0 && sinceMs < assignmentIntervalMs;
   }
@@ -298,7 +305,7 @@ export class ConsumerGroups {
     return created;
   }
 
-  /** A static member that comes back under a new id takes its own place. */
+  /** Enforces `group.consumer.max.size`. A static member that returns with a new member id needs no extra capacity. */
   checkRoom(group: ConsumerGroup, memberId: string, instanceId: string | null): void {
     const { groupSizeMax } = this.#config;
     const hasPlace =
@@ -333,9 +340,9 @@ export class ConsumerGroups {
     }
     if (existing === undefined) return { before: newConsumerMember(memberId), replacedId: null };
     const isAway = existing.memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
-    // It was fenced, or the answer to its join was lost: it begins anew, as a dynamic member does.
+    // The member was fenced or missed its join response. It rejoins in the same way as a dynamic member.
     if (existing.memberId === memberId && !isAway) return { before: existing, replacedId: null };
-    // Of two that are both alive the first one stays; only after it has said good-bye can its place be taken.
+    // The first member keeps the instance id. Another member can take it only after the first has left.
     if (existing.classic === null && !isAway) {
       throw new KafkaError(
         'UNRELEASED_INSTANCE_ID',
@@ -345,7 +352,9 @@ export class ConsumerGroups {
     return { before: this.replaceStatic(group, existing, memberId, turn), replacedId: existing.memberId };
   }
 
-  /** The same member under a new id: it keeps its subscription and assignments, and nobody else notices. */
+  /**
+   * Gives a static member a new member id. It keeps its subscription and assignments, so other members are unaffected.
+   */
   replaceStatic(group: ConsumerGroup, existing: ConsumerMember, memberId: string, turn: Turn): ConsumerMember {
     const { groupId } = group;
     const member: ConsumerMember = { ...existing, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
@@ -370,7 +379,7 @@ export class ConsumerGroups {
         ? knownMember(group, memberId)
         : checkStaticMember(group.staticMember(instanceId), memberId, instanceId);
     if (instanceId !== null && memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH) {
-      // It will be back: its partitions stay its own until its session ends.
+      // The member is expected to return, so it keeps its partitions until its session expires.
       const away = {
         ...member,
         memberEpoch: LEAVE_GROUP_STATIC_MEMBER_EPOCH,
@@ -392,7 +401,7 @@ export class ConsumerGroups {
     };
   }
 
-  /** The members are out: the rest of the group gets a new epoch, and with the next heartbeat a new assignment. */
+  /** Removes the members and bumps the group epoch. The next heartbeat computes a new assignment for the rest. */
   removeMembers(group: ConsumerGroup, members: readonly ConsumerMember[], departure: Departure, turn: Turn): void {
     if (members.length === 0) return;
     const { groupId } = group;
@@ -432,7 +441,7 @@ export class ConsumerGroups {
     this.removeMembers(group, [member], { cause, timeoutMs }, turn);
   }
 
-  /** The member has not given up what it had to in its rebalance timeout. */
+  /** Removes a member that did not revoke its partitions within its rebalance timeout. */
   rebalanceExpired(groupId: string, memberId: string, memberEpoch: number, turn: Turn): void {
     const group = this.get(groupId);
     const member = group?.member(memberId);
@@ -449,7 +458,10 @@ export class ConsumerGroups {
     turn.events.push(rebalanceStarted(groupId, { cause: 'regex-resolved' }));
   }
 
-  /** Topics came, went or grew: groups that subscribe to them compare with their next heartbeat. */
+  /**
+   * Topics were created, deleted or given more partitions. Groups that subscribe to them check the metadata again on
+   * their next heartbeat.
+   */
   topicsChanged(names: readonly string[], createdAtVersion: number | null): void {
     if (createdAtVersion !== null) this.#regexes.topicsCreated(createdAtVersion);
     for (const groupId of [...this.#refreshed.keys()]) {
@@ -492,13 +504,16 @@ export class ConsumerGroups {
     });
   }
 
-  /** Its session goes on: where the records of its end cannot be written it is a member still, whose client may be gone. */
+  /**
+   * Cancels all of a member's timers except the session timer. If the removal cannot be written, the member stays in
+   * the group, and must still expire if its client has died.
+   */
   #cancelTimers(groupId: string, memberId: string, turn: Turn): void {
     for (const key of [rebalanceKey, joinKey, syncKey]) turn.cancel(key(groupId, memberId));
   }
 }
 
-/** Reports that the member is new, and why the group has a new epoch if it has. */
+/** Reports a member that has joined, and the cause of a new group epoch if there is one. */
 function reportStep(
   { group, updated, replacedId }: Step,
   outcome: { readonly groupEpoch: number; readonly subscriptionChanged: boolean; readonly mustAssign: boolean },
@@ -520,7 +535,7 @@ export function heartbeatFailure(error: ErrorName, errorMessage: string | null):
   return { error, errorMessage, memberId: null, memberEpoch: 0, heartbeatIntervalMs: 0, assignment: null };
 }
 
-/** The one that most members ask for; the broker's first where nobody asks. */
+/** Returns the assignor that most members request, or the broker's default if none does. */
 export function preferredAssignor(members: Iterable<ConsumerMember>, config: ConsumerGroupConfig) {
   const votes = new Map<string, number>();
   for (const { serverAssignor } of members) {
@@ -541,7 +556,7 @@ function newEpochRecord(groupId: string, epoch: number, metadataHash: bigint): G
   return { kind: 'consumerEpoch', groupId, value: { epoch, metadataHash } };
 }
 
-/** What the request leaves out stays as it was. */
+/** Applies a heartbeat to a member. Fields that the request omits keep their values. */
 function withSubscription(
   member: ConsumerMember,
   input: ConsumerGroupHeartbeatInput,

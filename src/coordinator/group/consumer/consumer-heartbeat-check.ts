@@ -1,4 +1,4 @@
-/** What is wrong with a ConsumerGroupHeartbeat whatever state its group is in, in Kafka's order. */
+/** Validates a ConsumerGroupHeartbeat request independently of the group's state. The checks run in Kafka's order. */
 import type { ErrorName } from '../../../wire/errors.ts';
 import type { ConsumerGroupHeartbeatInput } from '../group-coordinator.ts';
 import { LEAVE_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from './consumer-group.ts';

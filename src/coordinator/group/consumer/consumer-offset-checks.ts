@@ -1,15 +1,18 @@
-/** Who may commit to and fetch from a KIP-848 group: its members, in their present epoch, and strangers while it is empty. */
+/**
+ * Validates offset commits and fetches for a KIP-848 group. Members must use their current epoch. Other clients may
+ * fetch at any time, but commit only while the group is empty.
+ */
 import type { Offset } from '../../../base/flavor.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
 import type { OffsetCommitInput, OffsetFetchInput } from '../group-coordinator.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 
-/** From here on clients know STALE_MEMBER_EPOCH. */
+/** The first OffsetCommit version whose clients understand STALE_MEMBER_EPOCH. */
 const firstVersionOfMembers = 9;
 
 /**
- * A commit of an earlier epoch is good for the partitions that the member has had since then (KIP-1251): it was on its
- * way while the member moved on.
+ * A commit with an earlier epoch is accepted for partitions that the member has owned since that epoch (KIP-1251),
+ * because the epoch may have been bumped while the request was in flight.
  */
 export function checkConsumerCommit(
   group: ConsumerGroup,
@@ -19,16 +22,16 @@ export function checkConsumerCommit(
 ): ErrorName {
   const received = input.generationIdOrMemberEpoch;
   if (received < 0 && group.memberCount === 0) return 'NONE';
-  // A producer that names no member (before KIP-447): its transactional id fences it.
+  // A producer from before KIP-447 names no member. It is fenced through its transactional id instead.
   if (transactional && received === -1 && input.memberId === '' && input.groupInstanceId === null) return 'NONE';
   const member = group.member(input.memberId);
   if (member === undefined) return 'UNKNOWN_MEMBER_ID';
-  // Which version of OffsetCommit a member speaks says nothing about a commit in a transaction.
+  // The version requirement applies to OffsetCommit only, not to TxnOffsetCommit.
   if (!transactional && member.classic === null && (input.apiVersion ?? 0) < firstVersionOfMembers) {
     return 'UNSUPPORTED_VERSION';
   }
   if (received === member.memberEpoch) return 'NONE';
-  // Producers do not know the new protocol's error.
+  // Producers do not understand STALE_MEMBER_EPOCH.
   const stale = transactional ? 'ILLEGAL_GENERATION' : epochError(member);
   if (received > member.memberEpoch) return stale;
   for (const { topicId, partitions } of input.topics) {
@@ -42,7 +45,7 @@ export function checkConsumerCommit(
 }
 
 export function checkConsumerFetch(group: ConsumerGroup, input: OffsetFetchInput, atOffset?: Offset): ErrorName {
-  // Administrators and clients of older versions name nobody.
+  // Admin clients and older request versions send no member id.
   if (input.memberId === null && input.memberEpoch < 0) return 'NONE';
   const member = group.member(input.memberId ?? '', atOffset);
   if (member === undefined) return 'UNKNOWN_MEMBER_ID';

@@ -1,9 +1,9 @@
 /**
- * Regular-expression subscriptions of KIP-848 groups. The broker alone knows which topics an expression matches: it is
- * resolved by a command of its own, right after the heartbeat that needs it, and what it gave is a record of the group.
+ * Regular-expression subscriptions of KIP-848 groups. The broker resolves an expression to topics in a separate
+ * command, right after the heartbeat that needs it, and stores the result in a record of the group.
  *
- * Resolved again: when a member brings a new expression, when topics were created, and after
- * `group.consumer.regex.refresh.interval.ms`; not more often than every ten seconds, since all topics are gone through.
+ * Expressions are resolved again when a member subscribes with a new one, when topics are created, and after
+ * `group.consumer.regex.refresh.interval.ms`. This happens at most every ten seconds, because it scans all topics.
  */
 
 import { errorMessage } from '../../../base/error-text.ts';
@@ -14,17 +14,20 @@ import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { groupMetadataHash } from './metadata-hash.ts';
 
-/** Kafka's constant. */
+/** The same fixed value as in Kafka. */
 const REFRESH_INTERVAL_MS_MIN = 10_000;
 
-/** 'resolved': the members' topics are known now, so the group epoch changes with it; 'updated': not yet. */
+/**
+ * 'resolved' means that the member's expression changed and its topics are known, so the group epoch must be bumped.
+ * 'updated' means that it changed but is not resolved yet.
+ */
 export type RegexUpdate = 'unchanged' | 'updated' | 'resolved';
 
 const regexKey = (groupId: string) => `consumer regex ${groupId}`;
 
 export class ConsumerRegexes {
   readonly #config: ConsumerGroupConfig;
-  /** Offset of the newest image that created topics. */
+  /** The offset of the newest metadata image that created topics. */
   #newestTopicsVersion = -1;
 
   constructor(config: ConsumerGroupConfig) {
@@ -58,7 +61,8 @@ export class ConsumerRegexes {
     let resolvedAtMs = Number.NEGATIVE_INFINITY;
     let version = -1;
     for (const regex of regexes.values()) {
-      // One of the future was made by another clock, or before this one was set back: Kafka waits for its own to get there.
+      // A timestamp in the future comes from another broker's clock, or from before this clock was set back. Kafka
+      // waits until its clock reaches that time; Ottla ignores the timestamp.
       if (regex.timestampMs <= turn.nowMs) resolvedAtMs = Math.max(resolvedAtMs, regex.timestampMs);
       version = Math.max(version, regex.version);
     }
@@ -74,7 +78,9 @@ export class ConsumerRegexes {
     return status;
   }
 
-  /** Writes what the expressions match now; the new group epoch where that is something else than before. */
+  /**
+   * Writes the topics that each expression matches. Returns the new group epoch if they changed, and otherwise null.
+   */
   resolve(group: ConsumerGroup, turn: Turn): number | null {
     const { groupId } = group;
     const image = this.#config.image();
@@ -87,12 +93,12 @@ export class ConsumerRegexes {
         const matches = this.#config.compileRegex(regularExpression);
         topics = [...image.topicsByName.keys()].filter(matches).sort();
       } catch (error) {
-        // Without the package the members keep their topics. Otherwise another release with other syntax accepted the
-        // expression, and it matches nothing.
+        // If the regex package cannot be loaded, the members keep their topics. Any other error means that a release
+        // with different syntax rules accepted the expression, and it matches nothing.
         if (error instanceof PackageLoadError)
           topics = [...(before ?? [])].filter((name) => image.topicsByName.has(name));
       }
-      // A new expression that matches nothing changes nothing, unless there is something to take from who brought it.
+      // A new expression that matches nothing needs a new epoch only if its subscribers have partitions to revoke.
       if (before === undefined && topics.length === 0) changed ||= isAnythingAssignedTo(group, regularExpression);
       else if (before?.size !== topics.length || topics.some((topic) => !before.has(topic))) changed = true;
       const value = { topics, version: image.highestOffset, timestamp: turn.nowMs };
@@ -139,7 +145,7 @@ function isAnythingAssignedTo(group: ConsumerGroup, regex: string): boolean {
   return false;
 }
 
-/** Of all members, once `updated` is among them. */
+/** Returns the expressions of all members, taking `updated` into account. */
 function subscribedRegexes(group: ConsumerGroup, updated: ConsumerMember | null): Set<string> {
   const regexes = new Set(group.subscribedRegexes());
   const before = updated === null ? '' : (group.member(updated.memberId)?.subscribedTopicRegex ?? '');

@@ -1,6 +1,6 @@
 /**
- * The consumer protocol that classic clients embed in JoinGroup and SyncGroup, for members that meet KIP-848 groups:
- * int16 version, then the body. Versions above the highest one known are read as that one.
+ * The consumer protocol that classic clients embed in JoinGroup and SyncGroup, needed for classic members of KIP-848
+ * groups. A message is an int16 version followed by the body. Unknown later versions are read as the highest known one.
  */
 
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
@@ -19,13 +19,15 @@ import type { Assignment, CurrentAssignment } from './consumer-group.ts';
 
 const HIGHEST_VERSION = 3;
 
-/** Throws WireError where the bytes are none. */
+/** Throws WireError if the bytes are malformed. */
 export function readSubscription(metadata: Buffer): ConsumerProtocolSubscription {
   const reader = new Reader(metadata);
   return decodeFrom(consumerProtocolSubscription, Math.min(reader.int16(), HIGHEST_VERSION), reader);
 }
 
-/** Topics by name to topics by id; those that do not exist are left out. Throws WireError where the bytes are none. */
+/**
+ * Returns the partitions by topic id, omitting topics that do not exist. Throws WireError if the bytes are malformed.
+ */
 export function readAssignment(bytes: Buffer, image: MetadataImage): Map<string, Set<number>> {
   const assignment = new Map<string, Set<number>>();
   for (const { topic, partitions } of decodeAssignment(bytes)?.assignedPartitions ?? []) {
@@ -35,7 +37,7 @@ export function readAssignment(bytes: Buffer, image: MetadataImage): Map<string,
   return assignment;
 }
 
-/** Whether the client's assignor tells its members more than their partitions, as that of Kafka Streams does. */
+/** Whether the assignment carries assignor-specific user data, as those of Kafka Streams do. */
 export function hasUserData(assignment: Buffer): boolean {
   return (decodeAssignment(assignment)?.userData?.length ?? 0) > 0;
 }
@@ -46,7 +48,7 @@ function decodeAssignment(bytes: Buffer): ConsumerProtocolAssignment | null {
   return decodeFrom(consumerProtocolAssignment, Math.min(reader.int16(), HIGHEST_VERSION), reader);
 }
 
-/** In the version of the member's own metadata, which is one that it can read. */
+/** Encodes an assignment in the version of the member's own metadata, so that the member can read it. */
 export function writeAssignment(held: Assignment | CurrentAssignment, metadata: Buffer, image: MetadataImage): Buffer {
   const version = Math.min(new Reader(metadata).int16(), HIGHEST_VERSION);
   const assignedPartitions: { topic: string; partitions: number[] }[] = [];

@@ -1,16 +1,19 @@
 /**
- * The hash of the topics that a KIP-848 group subscribes to (KIP-1101): when it changes, the group gets a new target
- * assignment. It stands in the group's record, so it is Kafka's to the bit: streaming XXH3 (64 bits, seed 0) over
+ * The hash of the topics that a KIP-848 group subscribes to (KIP-1101). When it changes, the group gets a new target
+ * assignment. It is stored in the group's record, so it must equal Kafka's exactly: XXH3 (64 bits, seed 0) over
  *
  *     topic  byte 0 · topic id (two int64) · name · int32 partition count · per partition: int32 index, then its racks
  *     group  int64 hash of each topic, in the order of their names
  *
- * in little endian; a text is its UTF-16 units and then their number. 0 where there is no topic.
+ * Numbers are little-endian. A string is its UTF-16 code units followed by their count. The hash of no topics is 0.
  */
 import type { MetadataImage, TopicImage } from '../../../metadata/metadata-image.ts';
 import { xxh3 } from './xxh3.ts';
 
-/** Members of a group join one after the other, mostly with the same topics; images of topics and brokers are immutable. */
+/**
+ * Caches topic hashes, because the members of a group mostly subscribe to the same topics. Topic and broker images are
+ * immutable, so their identity is a valid key.
+ */
 const knownHashes = new WeakMap<TopicImage, { readonly brokers: MetadataImage['brokers']; readonly hash: bigint }>();
 
 export function topicMetadataHash(topic: TopicImage, image: MetadataImage): bigint {
@@ -44,7 +47,7 @@ function computeTopicHash(topic: TopicImage, image: MetadataImage): bigint {
   return xxh3(bytes.toBuffer());
 }
 
-/** Of the topics that exist among `names`. */
+/** Hashes the named topics, skipping those that do not exist. */
 export function groupMetadataHash(names: Iterable<string>, image: MetadataImage): bigint {
   const bytes = new HashedBytes();
   let empty = true;

@@ -1,39 +1,39 @@
 /**
- * Brings one member of a KIP-848 group from what it has to what it is to have, a step per heartbeat:
+ * Moves one member of a KIP-848 group from its current assignment to its target assignment, one step per heartbeat:
  *
- *     STABLE ──new target──▶ UNREVOKED_PARTITIONS (must give up) ──has given up──┐
+ *     STABLE ──new target──▶ UNREVOKED_PARTITIONS (must revoke) ───has revoked───┐
  *       ▲  └─────────────────────────────────────────────────────────────────────┤
- *       └──all there──── UNRELEASED_PARTITIONS (others must give up first) ◀─────┘
+ *       └──all assigned── UNRELEASED_PARTITIONS (others must revoke first) ◀─────┘
  *
- * Invariants: a member takes the target's epoch only when it has nothing left to revoke; it is given only partitions
- * that nobody else has.
+ * Invariants: a member advances to the target epoch only when it has nothing left to revoke. It receives only
+ * partitions that no other member holds.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { Assignment, ConsumerMember, CurrentAssignment } from './consumer-group.ts';
 
-/** Partitions that a client says it has, by topic id; null when it said nothing. */
+/** The partitions that a client reports as owned, by topic id, or null if the request omitted them. */
 export type OwnedPartitions = readonly { readonly topicId: Uuid; readonly partitions: readonly number[] }[] | null;
 
 export interface ReconciliationInput {
   readonly targetEpoch: number;
   readonly target: Assignment;
-  /** Topics of the member's subscription that exist. */
+  /** The member's subscribed topics that exist. */
   readonly subscribedTopicIds: ReadonlySet<Uuid>;
   readonly subscriptionChanged: boolean;
   readonly owned: OwnedPartitions;
-  /** Whether no member has the partition, nor has still to give it up. */
+  /** Whether no member has the partition assigned or pending revocation. */
   readonly isFree: (topicId: Uuid, partition: number) => boolean;
 }
 
-/** The member after this step; the same object when nothing changed. */
+/** Returns the member after this step, or the same object if nothing changed. */
 export function reconcile(member: ConsumerMember, input: ReconciliationInput): ConsumerMember {
   switch (member.state) {
     case 'STABLE':
       if (member.memberEpoch !== input.targetEpoch) return nextAssignment(member, member.memberEpoch, input);
       return input.subscriptionChanged ? withoutUnsubscribed(member, input) : member;
     case 'UNREVOKED_PARTITIONS':
-      // Revoked means: not among what the client says it has any more.
+      // A partition is revoked once the client stops reporting it as owned.
       if (owns(input.owned, member.pendingRevocation)) {
         return input.subscriptionChanged ? withoutUnsubscribed(member, input) : member;
       }
@@ -41,7 +41,7 @@ export function reconcile(member: ConsumerMember, input: ReconciliationInput): C
     case 'UNRELEASED_PARTITIONS':
       return nextAssignment(member, member.memberEpoch, input);
     case 'UNKNOWN':
-      // A state of a later release: the member begins anew, without partitions.
+      // A later release wrote this state. The member must rejoin without partitions.
       if (input.owned === null || input.owned.length > 0) {
         throw new KafkaError(
           'FENCED_MEMBER_EPOCH',
@@ -65,7 +65,7 @@ function nextAssignment(member: ConsumerMember, memberEpoch: number, input: Reco
     }
     for (const partition of target ?? []) {
       if (current?.has(partition) === true) continue;
-      // What it was giving up itself it can have back.
+      // A member can take back a partition that it was revoking itself.
       const isMine = member.pendingRevocation.get(topicId)?.has(partition) === true;
       if (isMine || input.isFree(topicId, partition)) added.push([topicId, partition]);
       else unreleased = true;
@@ -92,7 +92,7 @@ function nextAssignment(member: ConsumerMember, memberEpoch: number, input: Reco
   };
 }
 
-/** What the member does not subscribe to any more goes at once, before there is a new target. */
+/** Revokes the partitions of unsubscribed topics immediately, without waiting for a new target assignment. */
 function withoutUnsubscribed(member: ConsumerMember, input: ReconciliationInput): ConsumerMember {
   const assigned = new Map(member.assigned);
   const pendingRevocation = new Map(member.pendingRevocation);
@@ -113,7 +113,7 @@ function withoutUnsubscribed(member: ConsumerMember, input: ReconciliationInput)
       pendingRevocation,
     };
   }
-  // The client has given them up by itself.
+  // The client has already released these partitions.
   return { ...member, previousMemberEpoch: member.memberEpoch, assigned };
 }
 
@@ -123,13 +123,13 @@ function put(held: Map<Uuid, Map<number, number>>, topicId: Uuid, partition: num
   else partitions.set(partition, epoch);
 }
 
-/** A client that says nothing may have them still. */
+/** Whether the client owns any of the revoked partitions. If it did not report its partitions, assume that it does. */
 function owns(owned: OwnedPartitions, revoked: CurrentAssignment): boolean {
   if (owned === null) return true;
   return owned.some(({ topicId, partitions }) => partitions.some((each) => revoked.get(topicId)?.has(each) === true));
 }
 
-/** Whether everything that the client says it has is assigned to it. */
+/** Whether every partition that the client reports as owned is assigned to it. */
 export function ownsSubsetOf(owned: OwnedPartitions, assigned: CurrentAssignment): boolean {
   if (owned === null) return false;
   return owned.every(({ topicId, partitions }) => {

@@ -1,6 +1,6 @@
 /**
- * The target assignment of a KIP-848 group: the assignor's answer for the members as they are about to be, and the
- * records of what changed by it.
+ * Computes the target assignment of a KIP-848 group. It runs the assignor on the members as they will be after the
+ * current request, and returns records for the assignments that changed.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
@@ -24,7 +24,7 @@ export function* subscribedTopicNames(member: ConsumerMember, regexes: Regexes):
   yield* regexes.get(member.subscribedTopicRegex)?.topics ?? [];
 }
 
-/** Those of the member's topics that exist. */
+/** Returns the ids of the member's subscribed topics that exist. */
 export function subscribedTopicIds(member: ConsumerMember, regexes: Regexes, image: MetadataImage): Set<Uuid> {
   const topicIds = new Set<Uuid>();
   for (const name of subscribedTopicNames(member, regexes)) {
@@ -34,7 +34,7 @@ export function subscribedTopicIds(member: ConsumerMember, regexes: Regexes, ima
   return topicIds;
 }
 
-/** The members once `updated` is in the group, in place of the one it replaces. */
+/** Returns the group's members with `updated` added or updated, and without the member that it replaces. */
 export function membersWith(
   group: ConsumerGroup,
   updated: ConsumerMember,
@@ -55,7 +55,7 @@ export function computeTarget(input: {
   readonly group: ConsumerGroup;
   readonly groupEpoch: number;
   readonly updated: ConsumerMember;
-  /** The former self of a static member that came back under a new id. */
+  /** The previous member id of a static member that returned with a new one. */
   readonly replacedId: string | null;
   readonly assignor: Assignor;
   readonly regexes: Regexes;

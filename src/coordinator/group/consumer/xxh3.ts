@@ -1,6 +1,7 @@
 /**
- * XXH3, 64 bits, seed 0 (https://github.com/Cyan4973/xxHash/blob/dev/doc/xxhash_spec.md), as a signed int64. For small
- * things hashed rarely: plain `bigint` arithmetic, no tables but the secret.
+ * XXH3 with 64 bits and seed 0, returned as a signed int64
+ * (https://github.com/Cyan4973/xxHash/blob/dev/doc/xxhash_spec.md). The inputs are small and rarely hashed, so this
+ * uses plain `bigint` arithmetic.
  */
 
 const SECRET = Buffer.from(

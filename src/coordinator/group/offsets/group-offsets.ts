@@ -1,6 +1,4 @@
-/**
- * Committing, fetching and deleting offsets: decisions over the offset store and the groups that own them.
- */
+/** Commits, fetches and deletes offsets. Each group type validates the requests through `GroupOperations`. */
 import type { Offset } from '../../../base/flavor.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
@@ -40,18 +38,21 @@ export class GroupOffsets {
     if (error !== 'NONE') return { error, topics: [] };
     group?.offsetCommitAccepted?.(input.memberId, turn);
 
-    // Clients that mean "for ever" send the largest number there is.
+    // Clamp the sum, because clients send Long.MAX_VALUE to mean "forever".
     const expireTimestamp =
       input.retentionTimeMs === -1 ? -1 : Math.min(turn.nowMs + input.retentionTimeMs, Number.MAX_SAFE_INTEGER);
     return { error: 'NONE', topics: this.#write(groupId, input.topics, expireTimestamp, turn) };
   }
 
-  /** The offsets are pending until the transaction's marker comes; the turn's records must be its producer's. */
+  /**
+   * The offsets are pending until the transaction's marker arrives. The caller must write the records in a
+   * transactional batch of that producer.
+   */
   commitTransactional(input: TransactionalOffsetCommitInput, turn: Turn): OffsetCommitResult {
     const group = this.#groups.forWrite(input.groupId);
     const error = group?.checkTransactionalOffsetCommit(input) ?? checkTransactionalCommitToUnknownGroup(input);
     if (error !== 'NONE') return { error, topics: [] };
-    // Kafka's records of offsets in transactions name no topic id.
+    // Kafka writes no topic id in the records of transactional offsets.
     const topics = input.topics.map((topic) => ({ ...topic, topicId: ZERO_UUID }));
     return { error: 'NONE', topics: this.#write(input.groupId, topics, -1, turn) };
   }
@@ -91,7 +92,7 @@ export class GroupOffsets {
     return 'NONE';
   }
 
-  /** `atOffset` left out: everything written counts, and open transactions make an offset unstable. */
+  /** Reads at `atOffset`, or the latest state, including uncommitted writes, if that is omitted. */
   fetch(input: OffsetFetchInput, atOffset?: Offset): OffsetFetchResult {
     const { groupId } = input;
     const group = this.#groups.forRead(groupId, atOffset);
@@ -181,7 +182,7 @@ export class GroupOffsets {
     };
   }
 
-  /** Tombstones for every offset of the group, pending ones too. */
+  /** Writes tombstones for all offsets of the group, including pending ones. */
   deleteAll(groupId: string, turn: Turn): void {
     for (const { topic, partition } of this.#offsets.all(groupId)) {
       turn.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
@@ -193,7 +194,10 @@ export class GroupOffsets {
     }
   }
 
-  /** Offsets of a topic that was created again under the same name stay; a tombstone would take what is pending with it. */
+  /**
+   * Deletes the offsets of deleted topics. An offset of a new topic with the same name is kept, even if it is only
+   * pending, because a tombstone would delete the pending offset too.
+   */
   topicsDeleted(
     topics: readonly { readonly name: string; readonly topicId: Uuid; readonly partitions: readonly number[] }[],
     turn: Turn,
@@ -201,7 +205,7 @@ export class GroupOffsets {
   ): void {
     const partitionsByTopic = new Map(topics.map((topic) => [topic.name, new Set(topic.partitions)]));
     const topicIds = new Map(topics.map((topic) => [topic.name, topic.topicId]));
-    /** By group, topic and partition; `null` where something there is of the new topic. */
+    /** Tombstones by group, topic and partition. `null` marks a key that has an offset of the new topic. */
     const gone = new Map<string, GroupRecord | null>();
     for (const { groupId, topic, partition, committed } of this.#offsets.ofTopics(partitionsByTopic, groupIds)) {
       const key = JSON.stringify([groupId, topic, partition]);

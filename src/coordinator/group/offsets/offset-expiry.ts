@@ -1,11 +1,13 @@
 /**
- * `offsets.retention.minutes` (KIP-211): offsets past it get tombstones, and groups with nothing left go as well.
+ * Deletes offsets that are older than `offsets.retention.minutes` (KIP-211), and empty groups that have no offsets
+ * left.
  *
- *     (between rounds) ──piece──▶ in a group ──piece──▶ … ──piece──▶ (between rounds)
+ *     (between passes) ──slice──▶ in a group ──slice──▶ … ──slice──▶ (between passes)
  *
- * A round goes over all groups of the shard in pieces, and commands of all kinds may come in between. So a piece trusts nothing that
- * an earlier one saw: which rules hold for a group is looked up anew, and a group goes when its last piece leaves no offset of it.
- * What is committed behind the round's back waits for the next one.
+ * A pass scans all groups of the shard in slices, and other commands may run between two slices. A slice therefore
+ * relies on nothing that an earlier one saw: it looks up the group's expiry rules again, and deletes the group only if
+ * no offset remains after its last slice. An offset that is committed after the pass has scanned its position is
+ * checked in the next pass.
  */
 import type { Turn } from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';
@@ -13,9 +15,9 @@ import type { GroupLookup } from '../group-lookup.ts';
 import { newOffsetCommitTombstone } from '../group-records.ts';
 import type { CommittedOffset, OffsetStore } from './offset-store.ts';
 
-/** Groups and offsets that one piece looks at. */
+/** The work limit of one slice. Checking a group or an offset costs 1. */
 const LOOKED_AT_MAX = 4000;
-/** To write a tombstone takes as long as to look at this many. */
+/** Writing a tombstone takes as long as checking this many offsets. */
 const LOOKS_PER_TOMBSTONE = 20;
 
 interface Place {
@@ -31,9 +33,9 @@ export class OffsetExpiry {
   readonly #config: GroupConfig;
   readonly #groups: GroupLookup;
   readonly #offsets: OffsetStore;
-  /** What this round has still before it; null between rounds. It sees what changes meanwhile, as a map's iterator does. */
+  /** The groups that the current pass has yet to scan, or null between passes. The iterator sees concurrent changes. */
   #groupIds: Iterator<string> | null = null;
-  /** The group in which the last piece ended. */
+  /** The position at which the last slice stopped, if that was inside a group. */
   #place: Place | null = null;
 
   constructor(config: GroupConfig, groups: GroupLookup, offsets: OffsetStore) {
@@ -42,7 +44,7 @@ export class OffsetExpiry {
     this.#offsets = offsets;
   }
 
-  /** Whether the round is over. */
+  /** Runs one slice, and returns whether the pass is complete. */
   piece(turn: Turn): boolean {
     this.#groupIds ??= this.#groups.groupIds();
     let left = LOOKED_AT_MAX;
@@ -63,7 +65,7 @@ export class OffsetExpiry {
     return next.done === true ? null : { groupId: next.value, offsets: this.#offsets.all(next.value) };
   }
 
-  /** How much is left of the piece; the group is left behind where that is more than nothing. */
+  /** Expires one group's offsets until they are all checked or the budget is spent. Returns the remaining budget. */
   #expireOffsetsOf({ groupId, offsets }: Place, left: number, turn: Turn): number {
     const group = this.#groups.forWrite(groupId);
     const retentionStart = group?.offsetRetentionStart() ?? null;

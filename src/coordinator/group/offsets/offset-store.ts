@@ -1,8 +1,9 @@
 /**
- * Committed offsets of all groups of a shard, as the log says; readable at past offsets.
+ * The committed offsets of all groups of a shard, as replayed from the log. The state can be read at past offsets.
  *
- * Offsets that a transaction commits are pending until its marker is replayed, and then count only if no younger
- * ordinary commit has passed them (compaction may have brought them out of order otherwise).
+ * Transactional offsets are pending until the transaction's marker is replayed. They then take effect only if no later
+ * record has committed the same partition. Compaction keeps the later record, so any other rule would give a different
+ * result after a reload.
  */
 
 import type { Offset } from '../../../base/flavor.ts';
@@ -13,14 +14,14 @@ import type { RecordOrigin } from '../../shard.ts';
 import type { OffsetCommitRecord } from '../group-records.ts';
 
 export interface CommittedOffset {
-  /** Where the record stands in the log. */
+  /** The offset of the record in `__consumer_offsets`. */
   readonly recordOffset: Offset;
   readonly committedOffset: Long;
   /** -1 when unknown. */
   readonly leaderEpoch: number;
   readonly metadata: string;
   readonly commitTimestampMs: number;
-  /** Only of commits whose client set a retention of its own (OffsetCommit v2-4). */
+  /** Set only if the client specified its own retention (OffsetCommit v2-4). */
   readonly expireTimestampMs: number | null;
   /** ZERO_UUID in records of older releases. */
   readonly topicId: Uuid;
@@ -29,7 +30,7 @@ export interface CommittedOffset {
 type ByPartition = TimelineMap<number, CommittedOffset>;
 type ByTopic = TimelineMap<string, ByPartition>;
 
-/** group → topic → partition; no empty map is left inside. */
+/** Offsets by group, topic and partition. Inner maps are removed when they become empty. */
 class Offsets {
   readonly #registry: SnapshotRegistry;
   readonly byGroup: TimelineMap<string, ByTopic>;
@@ -79,7 +80,7 @@ export class OffsetStore {
   readonly #registry: SnapshotRegistry;
   readonly #offsets: Offsets;
   readonly #pending: TimelineMap<number, Offsets>;
-  /** group → producer ids with pending offsets in it. */
+  /** For each group, the ids of the producers that have pending offsets in it. */
   readonly #openTransactions: TimelineMap<string, TimelineMap<number, true>>;
 
   constructor(registry: SnapshotRegistry) {
@@ -93,7 +94,7 @@ export class OffsetStore {
     return this.#offsets.byGroup.get(groupId, atOffset)?.get(topic, atOffset)?.get(partition, atOffset);
   }
 
-  /** By topic and partition. */
+  /** Yields the group's offsets by topic and partition. */
   *topicsOf(groupId: string, atOffset?: Offset): Generator<[string, IterableIterator<[number, CommittedOffset]>]> {
     const topics = this.#offsets.byGroup.get(groupId, atOffset);
     if (topics === undefined) return;
@@ -214,7 +215,10 @@ export class OffsetStore {
   }
 }
 
-/** Whether an offset was committed for another topic of the same name (KIP-848's follow-up: topic ids in v10). */
+/**
+ * Whether an offset was committed for another topic of the same name. OffsetCommit and OffsetFetch carry topic ids from
+ * v10 on.
+ */
 export function isOfOtherTopic(committed: CommittedOffset, topicId: Uuid): boolean {
   return committed.topicId !== ZERO_UUID && topicId !== ZERO_UUID && committed.topicId !== topicId;
 }
