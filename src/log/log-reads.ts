@@ -48,8 +48,8 @@ export class LogReads {
       kind: 'failed',
       error: 'OFFSET_OUT_OF_RANGE',
       message:
-        `Received request for offset ${fetchOffset} for partition ${name}, but we only have log segments from ` +
-        `offset: ${log.logStartOffset} up to ${log.logEndOffset}.`,
+        `Offset ${fetchOffset} is out of range for ${name}, whose log starts at ${log.logStartOffset} and ends at ` +
+        `${log.logEndOffset}. Fetch from an offset in that range.`,
     };
   }
 
@@ -107,7 +107,7 @@ export class LogReads {
     const log = this.#log;
     if (isDiskError(error) || isShortage(error)) log.diskFailed(error);
     const reason = errorMessage(error);
-    log.environment.logger.error('a read failed', { log: log.name, ...details, reason });
+    log.environment.logger.error('could not read from a log', { log: log.name, ...details, reason });
     return reason;
   }
 }

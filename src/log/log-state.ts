@@ -124,7 +124,10 @@ export class LogState {
     if (!isShortage(error)) this.writer.fail(error);
     else if (!this.isShort) {
       this.isShort = true;
-      this.environment.logger.warn('the disk is full, or no file handle is left', { log: this.name, error });
+      this.environment.logger.warn('a log operation failed: no disk space or file descriptors left', {
+        log: this.name,
+        error,
+      });
     }
   }
 }

@@ -100,7 +100,7 @@ export function validateProduceRecords(records: Buffer, produceVersion: number):
     const invalid = recordErrorResult(error);
     return { ...invalid, message: invalid.reason };
   }
-  if (size === 0) return invalidRecord('no whole record batch');
+  if (size === 0) return invalidRecord('no complete record batch');
   if (header.magic(records, 0) !== header.CURRENT_MAGIC) return invalidRecord('a record batch of magic 0 or 1');
   if (size < header.RECORD_BATCH_OVERHEAD) return corrupt(`a record batch of ${size} bytes`);
   if (produceVersion < ZSTD_PRODUCE_VERSION_MIN && header.compressionType(header.attributes(records, 0)) === 'zstd') {
@@ -129,13 +129,13 @@ export function validateAndAssignOffsets(
 /** Throws RecordError. */
 function validate(records: Buffer, baseOffset: number, nowMs: number, options: ValidationOptions): ValidationResult {
   const size = batchSizeAt(records, 0);
-  if (size === 0) return invalidRecord('no whole record batch');
+  if (size === 0) return invalidRecord('no complete record batch');
   const refused = validateHeader(records, size, options);
   if (refused !== null) return refused;
   const attributes = header.attributes(records, 0);
   const source = header.compressionType(attributes);
   if (source === null) {
-    const message = `Unknown compression type id: ${attributes & header.COMPRESSION_MASK}`;
+    const message = `The batch uses compression codec ${attributes & header.COMPRESSION_MASK}, which does not exist. Use gzip, snappy, lz4, zstd or none.`;
     return invalid('UNSUPPORTED_COMPRESSION_TYPE', message, message);
   }
   const batch = size === records.length ? records : records.subarray(0, size);
@@ -188,7 +188,7 @@ function validateHeader(records: Buffer, size: number, options: ValidationOption
   const { origin } = options;
   if (header.magic(records, 0) !== header.CURRENT_MAGIC) return invalidRecord('a record batch of magic 0 or 1');
   if (origin === 'raft-leader' && header.partitionLeaderEpoch(records, 0) !== options.partitionLeaderEpoch) {
-    return invalidRecord('Append from Raft leader did not set the batch epoch correctly');
+    return invalidRecord("the batch does not carry the raft leader's epoch");
   }
   if (origin === 'client' && header.baseOffset(records, 0) !== 0) {
     return invalidRecord(`the base offset is ${header.baseOffset(records, 0)}, not 0`);
@@ -196,7 +196,7 @@ function validateHeader(records: Buffer, size: number, options: ValidationOption
   if (origin !== 'raft-leader' && size > options.maxMessageBytes) return tooLarge(size, options);
   if (size < header.RECORD_BATCH_OVERHEAD) return corrupt(`a record batch of ${size} bytes`);
   if (header.crc(records, 0) !== header.computeCrc(records, 0)) {
-    return corrupt(`Record is corrupt (stored crc = ${header.crc(records, 0)})`);
+    return corrupt(`the batch does not match its CRC ${header.crc(records, 0)}`);
   }
   const another = validateSingleBatch(records, size);
   if (another !== null) return another;
@@ -245,8 +245,8 @@ class RecordWalk {
   readonly #options: ValidationOptions;
   /** Offset deltas must count up from 0. Kafka is as strict only where compression is involved and nothing is rebuilt. */
   readonly #deltasMatter: boolean;
-  /** How the official broker names a record in a message depends on how it reads it. */
-  readonly #recordClass: string;
+  /** Whether an error message reports a null key or value as size -1 rather than 0, as Apache Kafka's does. */
+  readonly #reportsNullSize: boolean;
   readonly #errors: BatchRecordError[] = [];
   #errorCount = 0;
   #timestampRefused = false;
@@ -257,8 +257,7 @@ class RecordWalk {
     this.#options = options;
     this.count = header.recordCount(batch, 0);
     this.#deltasMatter = compression && inPlace;
-    const skipsKeys = inPlace && header.compressionType(header.attributes(batch, 0)) !== 'none';
-    this.#recordClass = skipsKeys ? 'PartialDefaultRecord' : 'DefaultRecord';
+    this.#reportsNullSize = inPlace && header.compressionType(header.attributes(batch, 0)) !== 'none';
   }
 
   /** Throws RecordError where `bytes` from `start` on are no records; refusals of single records are returned. */
@@ -305,10 +304,7 @@ class RecordWalk {
 
   #refuseKey(batchIndex: number): void {
     const { topic, partition } = this.#options;
-    this.#refuse(
-      batchIndex,
-      `Compacted topic cannot accept message without key in topic partition ${topic}-${partition}`,
-    );
+    this.#refuse(batchIndex, `The record has no key, but ${topic}-${partition} is compacted. Give every record a key.`);
   }
 
   #refuseTimestamp(batchIndex: number, timestamp: Long, cursor: RecordCursor): void {
@@ -319,21 +315,20 @@ class RecordWalk {
     const latest = addLongs(this.#nowMs, timestampAfterMaxMs);
     this.#refuse(
       batchIndex,
-      `Timestamp ${timestamp} of message with offset ${offset} is out of range. ` +
-        `The timestamp should be within [${earliest}, ${latest}]`,
+      `The record at offset ${offset} has timestamp ${timestamp}, but the topic accepts only ${earliest} to ${latest}. ` +
+        "Check the producer's clock and the topic's timestamp limits.",
     );
   }
 
   #refuseTimestampType(batchIndex: number, timestamp: Long, cursor: RecordCursor): void {
     this.#timestampRefused = true;
     const offset = header.baseOffset(this.#batch, 0) + cursor.offsetDelta;
-    const partial = this.#recordClass === 'PartialDefaultRecord';
-    const keySize = partial ? cursor.keySize : Math.max(0, cursor.keySize);
-    const valueSize = partial ? cursor.valueSize : Math.max(0, cursor.valueSize);
+    const keySize = this.#reportsNullSize ? cursor.keySize : Math.max(0, cursor.keySize);
+    const valueSize = this.#reportsNullSize ? cursor.valueSize : Math.max(0, cursor.valueSize);
     this.#refuse(
       batchIndex,
-      `Invalid timestamp type in message ${this.#recordClass}(offset=${offset}, timestamp=${timestamp}, ` +
-        `key=${keySize} bytes, value=${valueSize} bytes). Producer should not set timestamp type to LogAppendTime.`,
+      `The record at offset ${offset} (timestamp ${timestamp}, key size ${keySize}, value size ${valueSize}) is ` +
+        'marked LogAppendTime, which only the broker may set. Send it as CreateTime.',
     );
   }
 
@@ -342,13 +337,11 @@ class RecordWalk {
   }
 
   #refusal(): InvalidBatch {
-    const shown = this.#errors
-      .slice(0, 3)
-      .map(({ batchIndex, message }) => `RecordError(batchIndex=${batchIndex}, message='${message}')`);
+    const shown = this.#errors.slice(0, 3).map(({ batchIndex, message }) => `Record ${batchIndex}: ${message}`);
     const message = this.#timestampRefused
-      ? 'One or more records have been rejected due to invalid timestamp'
-      : `One or more records have been rejected due to ${this.#errorCount} record errors in total, ` +
-        `and only showing the first three errors at most: [${shown.join(', ')}]`;
+      ? 'The batch was rejected because a record has an invalid timestamp. See the record errors for details.'
+      : `The batch was rejected because ${this.#errorCount} of its records failed validation (up to three are ` +
+        `listed). ${shown.join(' ')}`;
     const error = this.#timestampRefused ? 'INVALID_TIMESTAMP' : 'INVALID_RECORD';
     return { kind: 'invalid', error, message, recordErrors: this.#errors, reason: message };
   }
@@ -391,7 +384,7 @@ function rebuild(batch: Buffer, bytes: Buffer, to: Rebuild, options: ValidationO
   const transactional = header.isTransactional(attributes);
   const producerId = header.producerId(batch, 0);
   const producerEpoch = header.producerEpoch(batch, 0);
-  if (header.isControl(attributes)) throw refusedByBuilder('control records cannot be compressed anew');
+  if (header.isControl(attributes)) throw refusedByBuilder('control records cannot be recompressed');
   if (transactional && producerId === header.NO_PRODUCER_ID)
     throw refusedByBuilder('a transaction without producer id');
   if (producerId !== header.NO_PRODUCER_ID) {
@@ -446,7 +439,7 @@ function tooLarge(size: number, { topic, partition, maxMessageBytes }: Validatio
   return invalid(
     'MESSAGE_TOO_LARGE',
     null,
-    `The record batch size in the append to ${topic}-${partition} is ${size} bytes, more than ${maxMessageBytes}`,
+    `a batch of ${size} bytes for ${topic}-${partition} exceeds max.message.bytes (${maxMessageBytes})`,
   );
 }
 

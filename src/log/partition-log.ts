@@ -160,8 +160,8 @@ export class PartitionLog {
     if (bytes.length > this.#state.config.segmentBytes) {
       return this.#failed(
         'RECORD_LIST_TOO_LARGE',
-        `Message batch size is ${bytes.length} bytes in append to partition ${this.#state.name}, which exceeds the maximum ` +
-          `configured segment size of ${this.#state.config.segmentBytes}.`,
+        `A batch of ${bytes.length} bytes does not fit into a segment of ${this.#state.name}, which holds ` +
+          `${this.#state.config.segmentBytes} bytes. Send smaller batches, or raise segment.bytes.`,
       );
     }
     if (validated.producerId >= 0) {
@@ -374,7 +374,7 @@ export class PartitionLog {
 
   /** `abort` is called when the log is cut, deleted or closed, or is no longer to be compacted. */
   beginCleaning(abort: () => void): void {
-    assert(this.#state.onAbortCleaning === null, 'one cleaning of a log at a time');
+    assert(this.#state.onAbortCleaning === null, 'only one compaction may run on a log at a time');
     this.#state.onAbortCleaning = abort;
   }
 
@@ -653,7 +653,10 @@ export class PartitionLog {
   }
 
   #heldBack(reason: StorageError): FailedAppend {
-    return this.#failed('KAFKA_STORAGE_ERROR', `${this.#state.name} takes no appends at the moment: ${reason.message}`);
+    return this.#failed(
+      'KAFKA_STORAGE_ERROR',
+      `${this.#state.name} is temporarily not accepting appends: ${reason.message}`,
+    );
   }
 
   #storageError(): FailedAppend {

@@ -48,7 +48,7 @@ export function checkReadyBatches(
     if (end + size > records.length) break;
     const epoch = batch.partitionLeaderEpoch(records, end);
     if (origin === 'raft-leader' && epoch !== leaderEpoch) {
-      const message = 'Append from Raft leader did not set the batch epoch correctly';
+      const message = "the batch does not carry the raft leader's epoch";
       return { kind: 'bad', error: 'INVALID_RECORD', message };
     }
     if (epoch > leaderEpoch) break;

@@ -24,7 +24,7 @@ const RETRY_MS = 500;
  * done. Rejects with StorageError.
  */
 export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
-  assert(offset >= 0, `truncation to ${offset}`);
+  assert(offset >= 0, `cannot truncate to negative offset ${offset}`);
   await log.writer.drained();
   if (offset >= log.logEndOffset) {
     assertOnline(log);

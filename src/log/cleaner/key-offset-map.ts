@@ -31,7 +31,7 @@ export class KeyOffsetMap {
 
   /** `hashKey`: 16 random bytes. */
   constructor(slotCount: number, hashKey: Uint8Array) {
-    assert(slotCount > 0 && hashKey.length === HASH_KEY_SIZE, 'a map has slots and a key');
+    assert(slotCount > 0 && hashKey.length === HASH_KEY_SIZE, 'the offset map needs at least one slot and a hash key');
     this.slotCount = slotCount;
     this.#slots = new Int32Array(slotCount * INTS_PER_SLOT);
     this.#hashKey = new Int32Array(new Uint8Array(hashKey).buffer);
@@ -44,7 +44,7 @@ export class KeyOffsetMap {
     const known = this.#offsetAt(at);
     if (known < 0) {
       // One slot stays free: a search ends there.
-      assert(this.size + 1 < this.slotCount, 'the map of keys is full');
+      assert(this.size + 1 < this.slotCount, 'the offset map is full');
       slots.set(this.#hash, at);
       this.size++;
     }

@@ -213,7 +213,7 @@ export class LogCleaner {
       this.#cleanings++;
       this.#checkpoints.set(name, result.endOffset);
       this.#writeCheckpoints();
-      this.#directory.logger.info('a log is compacted', {
+      this.#directory.logger.info('compacted a log', {
         directory: path,
         log: name,
         ...result,
@@ -263,13 +263,13 @@ export class LogCleaner {
   /** True: the log is given up, and another one's turn has come. False: it is tried again, later. */
   #cleaningFailed(log: PartitionLog, name: string, error: unknown): boolean {
     if (isShortage(error)) {
-      this.#directory.logger.warn('a log is not compacted now', { log: name, error });
+      this.#directory.logger.warn('compaction postponed: no disk space or file descriptors left', { log: name, error });
       return false;
     }
     if (isDiskError(error)) throw error;
     this.#uncleanable.set(log, log.config);
     const reason = errorMessage(error);
-    this.#directory.logger.error('a log cannot be compacted and is left alone until its config changes', {
+    this.#directory.logger.error('compaction failed; skipping the log until its config changes', {
       log: name,
       reason,
     });
@@ -296,7 +296,7 @@ export class LogCleaner {
     } catch (error) {
       if (!(error instanceof CorruptFileError)) throw error;
       // Worth another cleaning from the start.
-      logger.warn('a checkpoint is broken and is ignored', { reason: error.message });
+      logger.warn('ignoring a corrupt checkpoint file', { reason: error.message });
       return new Map();
     }
   }

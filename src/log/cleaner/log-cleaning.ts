@@ -50,7 +50,7 @@ export function replaceSegments(log: LogState, group: CleanedGroup): void {
   const { fileSystem, files, pendingRemovals } = log.environment;
   const bases = new Set(group.replacedBaseOffsets);
   const replaced = log.segments.all().filter(({ baseOffset }) => bases.has(baseOffset));
-  assert(replaced.length === bases.size, 'the segments that were cleaned are there still');
+  assert(replaced.length === bases.size, 'the cleaned segments must still be in the log');
   const endOffset = log.segments.closedFrom(group.replacedBaseOffsets[bases.size - 1]!)[1]?.baseOffset;
   try {
     const paths = swapCleanedSegment({

@@ -46,7 +46,7 @@ export function swapCleanedSegment(options: {
   } catch (error) {
     if (!isShortage(error) || isFailedSync(error)) throw error;
     renameAll(SWAP_SUFFIX, CLEANED_SUFFIX);
-    throw new PostponedSwap('no file handle is left', { cause: error });
+    throw new PostponedSwap('no file descriptors left', { cause: error });
   }
   const deleted = replaced.flatMap((segment) => segment.renameToDeleted());
   renameAll(SWAP_SUFFIX, '');

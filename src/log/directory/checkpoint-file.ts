@@ -18,13 +18,13 @@ function readLines(fileSystem: FileSystem, path: string, fieldCount: number): st
   const text = fileSystem.readFile(path).toString('utf8');
   if (text === '') return [];
   // The last number may be a part of itself.
-  if (!text.endsWith('\n')) throw new CorruptFileError(`${path}: the last line is torn`);
+  if (!text.endsWith('\n')) throw new CorruptFileError(`${path}: the last line is incomplete`);
   const lines = text.split('\n');
   lines.pop();
   if (lines[0] !== '0') throw new CorruptFileError(`${path}: unknown version ${JSON.stringify(lines[0])}`);
   const entries = lines.slice(2).map((line) => line.split(' '));
   if (String(entries.length) !== lines[1]) {
-    throw new CorruptFileError(`${path}: ${lines[1]} entries announced, ${entries.length} there`);
+    throw new CorruptFileError(`${path}: the header declares ${lines[1]} entries, but the file has ${entries.length}`);
   }
   for (const fields of entries) {
     if (

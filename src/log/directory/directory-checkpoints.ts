@@ -153,7 +153,8 @@ export class DirectoryCheckpoints {
     if (isShortage(error)) {
       // A checkpoint that could not be written for want of room is only late, which it may be.
       const { logger, path, recoveryPointCheckpointIntervalMs } = this.#options;
-      if (!this.#isShort) logger.warn('a checkpoint is not written now', { directory: path, error });
+      if (!this.#isShort)
+        logger.warn('checkpoint postponed: no disk space or file descriptors left', { directory: path, error });
       this.#isShort = true;
       this.later(this.#current().unsaved.length > 0 ? LOG_START_RETRY_MS : recoveryPointCheckpointIntervalMs);
     } else {
@@ -249,7 +250,7 @@ export class DirectoryCheckpoints {
       return readOffsetCheckpoint(this.#options.fileSystem, `${this.#options.path}/${name}`);
     } catch (error) {
       if (!(error instanceof CorruptFileError)) throw error;
-      this.#options.logger.warn('a checkpoint is broken and is ignored', { reason: error.message });
+      this.#options.logger.warn('ignoring a corrupt checkpoint file', { reason: error.message });
       return new Map();
     }
   }

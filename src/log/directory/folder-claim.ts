@@ -32,7 +32,7 @@ export function checkFolder(fileSystem: FileSystem, directory: string, name: str
     throw new FolderTakenError(`${path} is a file, but the partition needs a folder of that name. Move the file away.`);
   }
   if (holdsLog(fileSystem.list(path)) && readPartitionMetadata(fileSystem, path) !== topicId) {
-    throw new FolderTakenError(`${path} holds the log of another topic than ${topicId}. Move the folder away.`);
+    throw new FolderTakenError(`${path} holds the log of a topic other than ${topicId}. Move the folder away.`);
   }
   return true;
 }

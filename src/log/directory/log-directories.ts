@@ -113,7 +113,7 @@ export class LogDirectories {
       this.#directories.push(directory);
     } catch (error) {
       if (!isDiskError(error) || !(error instanceof Error)) throw error;
-      this.#options.logger.error('a log directory cannot be opened and is offline', {
+      this.#options.logger.error('could not open a log directory; marking it offline', {
         directory: path,
         reason: error.message,
       });
@@ -202,11 +202,14 @@ export class LogDirectories {
         const [kept, dropped] = isOtherKept ? [other, directory] : [directory, other];
         if (kept.directoryId !== assigned && !isLeft(dropped)) {
           throw new DuplicateLogError(
-            `Duplicate log directories for ${name} are found in both ${other.path} and ${directory.path}, and the ` +
-              'metadata names neither. Delete the one that is known to have failed recently.',
+            `Both ${other.path} and ${directory.path} hold a log for ${name}, and the cluster metadata assigns it to ` +
+              'neither. Delete the copy in the directory that failed recently, then start the broker again.',
           );
         }
-        this.#options.logger.warn('a move between log directories is finished', { log: name, directory: kept.path });
+        this.#options.logger.warn('completed an interrupted move between log directories', {
+          log: name,
+          directory: kept.path,
+        });
         dropped.deleteLog(topic, partition);
         owners.set(name, kept);
       }
@@ -229,7 +232,10 @@ export class LogDirectories {
     const current = this.log(topic, partition);
     if (assigned !== directory.directoryId) return;
     if (current !== undefined && isBehind(future, current)) return;
-    this.#options.logger.warn('a move between log directories is finished', { log: name, directory: directory.path });
+    this.#options.logger.warn('completed an interrupted move between log directories', {
+      log: name,
+      directory: directory.path,
+    });
     const before = this.#holder(topic, partition);
     if (current !== undefined && future.advanceLogStartOffset(Math.min(current.logStartOffset, future.logEndOffset))) {
       directory.checkpoint();
@@ -307,8 +313,8 @@ export class LogDirectories {
     const named = this.live.find((directory) => directory.directoryId === directoryId);
     if (named === undefined && directoryId !== UNASSIGNED && this.#offlinePaths.size > 0) {
       throw new StorageError(
-        `${name} is not created: its directory ${directoryId} is not online, and it may lie in one of ` +
-          `${[...this.#offlinePaths].join(', ')}, which failed.`,
+        `Cannot create ${name}: its log directory ${directoryId} is not online, and the log may already exist in a ` +
+          `failed directory (${[...this.#offlinePaths].join(', ')}). Repair the directory and restart the broker.`,
       );
     }
     const copy = this.future(topic, partition);
@@ -408,7 +414,7 @@ export class LogDirectories {
   /** Each directory has a cleaner; the buffer for keys is shared out among them. */
   startCleaner(options: CleanerOptions): void {
     const count = this.live.length;
-    assert(count > 0, 'a log directory is online');
+    assert(count > 0, 'at least one log directory must be online');
     const settings = (): CleanerSettings => {
       const all = options.settings();
       const share = Math.max(DEDUPE_BUFFER_SIZE_MIN, Math.floor(all.dedupeBufferSize / count));

@@ -214,7 +214,9 @@ export class LogDirectory {
     const lockPath = `${options.path}/${LOCK_FILE}`;
     const lock = options.fileSystem.lock(lockPath);
     if (isRefusal(lock)) {
-      throw new LogDirectoryLockedError(`Failed to acquire lock: ${lockRefusalMessage(options.path, lockPath, lock)}`);
+      throw new LogDirectoryLockedError(
+        `Cannot lock the log directory: ${lockRefusalMessage(options.path, lockPath, lock)}`,
+      );
     }
     try {
       return new LogDirectory(options, lock);
@@ -319,7 +321,11 @@ export class LogDirectory {
       // Somebody's `app-2`, where a directory is shared with other things.
       if (!holdsLog(fileSystem.list(directory))) return null;
       const strayName = renamedDirectoryName(topic, partition, random.bytes(16).toString('hex'), 'stray');
-      logger.warn('a log that the cluster does not know is set aside', { directory, topicId, renamedTo: strayName });
+      logger.warn('marked a log as stray: it is not in the cluster metadata', {
+        directory,
+        topicId,
+        renamedTo: strayName,
+      });
       fileSystem.rename(directory, `${this.path}/${strayName}`);
       return null;
     }
@@ -330,7 +336,9 @@ export class LogDirectory {
         const logs = isFuture ? this.#futureLogs : this.#logs;
         const key = partitionDirectoryName(topic, partition);
         const twin = logs.get(key);
-        if (twin !== undefined) throw new Error(`Duplicate log directories found: ${directory}, ${twin.directory}`);
+        if (twin !== undefined) {
+          throw new Error(`${directory} and ${twin.directory} hold the same partition. Move one of them away.`);
+        }
         logs.set(key, this.#newLog(directory, found, loaded));
       },
     };
@@ -456,7 +464,7 @@ export class LogDirectory {
   #create(options: CreateLogOptions, logs: Map<string, PartitionLog>, folder: string): PartitionLog {
     const name = partitionDirectoryName(options.topic, options.partition);
     if (this.#failure !== null) throw this.#failure;
-    if (logs.has(name)) throw new Error(`log ${name} exists already in ${this.path}`);
+    if (logs.has(name)) throw new Error(`log ${name} already exists in ${this.path}`);
     const directory = `${this.path}/${folder}`;
     let existed = true;
     try {
@@ -549,7 +557,10 @@ export class LogDirectory {
   adoptFutureLog(topic: string, partition: number): PartitionLog {
     const name = partitionDirectoryName(topic, partition);
     const log = this.#futureLogs.get(name);
-    assert(log !== undefined && !this.#logs.has(name), `${name} is to replace a log of another directory`);
+    assert(
+      log !== undefined && !this.#logs.has(name),
+      `${name} must have a future log and no current log in this directory`,
+    );
     this.#futureLogs.delete(name);
     this.#logs.set(name, log);
     return log;
@@ -589,7 +600,7 @@ export class LogDirectory {
 
   /** From now on old segments are looked for, all logs' by one timer; until `close`. */
   startRetention(options: RetentionOptions): void {
-    assert(this.#retention === null, 'retention starts once');
+    assert(this.#retention === null, 'retention must be started only once');
     const { logger, timer } = this.#options;
     // What is compacted the cleaner looks after, between two cleanings; with `log.cleaner.enable=false` nobody, as in Kafka.
     const isOurs = (log: PartitionLog) => !log.config.cleanupPolicy.compact;
@@ -615,7 +626,7 @@ export class LogDirectory {
 
   /** From now on compacted topics are compacted; until `close`. */
   startCleaner(options: CleanerOptions): void {
-    assert(this.#cleaner === null, 'the cleaner starts once');
+    assert(this.#cleaner === null, 'the cleaner must be started only once');
     this.#cleaner = new LogCleaner(
       {
         ...this.#environment,
@@ -664,7 +675,10 @@ export class LogDirectory {
     if (this.#failure !== null) return this.#failure;
     const error = cause instanceof StorageError ? cause : new StorageError(errorMessage(cause), { cause });
     this.#failure = error;
-    this.#options.logger.error('the log directory goes offline', { directory: this.path, reason: error.message });
+    this.#options.logger.error('the log directory failed and is offline', {
+      directory: this.path,
+      reason: error.message,
+    });
     this.#stopTimers();
     this.#opening?.abandon();
     this.#cleaner?.abandon();

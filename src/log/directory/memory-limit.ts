@@ -33,7 +33,8 @@ export class MemoryLimit {
     const isReached = usedBytes() >= limitBytes;
     if (isReached !== this.#isReached) {
       const fields = { usedBytes: usedBytes(), limitBytes };
-      if (isReached) logger.warn('records are rejected', { reason: this.#message, ...fields });
+      if (isReached)
+        logger.warn('records are rejected: the memory limit is reached', { reason: this.#message, ...fields });
       else logger.info('records are accepted again: memory was freed', fields);
     }
     this.#isReached = isReached;

@@ -74,6 +74,6 @@ export class PendingRemovals {
 
   #failed(path: string, error: unknown): void {
     // It is out of the way already; the next start tries again.
-    this.#logger.warn('a deleted file could not be removed', { path, reason: String(error) });
+    this.#logger.warn('could not remove a file that is marked for deletion', { path, reason: String(error) });
   }
 }

@@ -334,8 +334,8 @@ export class ProducerState {
         kind: 'refused',
         error: 'INVALID_TXN_STATE',
         message:
-          `Expected transactional write from producer ${producerId} at offset ` +
-          `${batch.baseOffset(buffer, position)} in partition ${this.#name()}`,
+          `Producer ${producerId} has an open transaction in ${this.#name()}, but its batch at offset ` +
+          `${batch.baseOffset(buffer, position)} is not transactional. Commit or abort the transaction first.`,
       };
     }
     return ACCEPTED;
@@ -351,7 +351,7 @@ export class ProducerState {
       return {
         kind: 'refused',
         error: 'INVALID_TXN_STATE',
-        message: 'Record was not part of an ongoing transaction',
+        message: 'The batch does not belong to an open transaction. Abort the transaction and begin a new one.',
       };
     }
     const baseSequence = batch.baseSequence(buffer, position);
@@ -363,8 +363,9 @@ export class ProducerState {
       kind: 'refused',
       error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
       message:
-        `Out of order sequence number for producer ${producerId} at offset ${batch.baseOffset(buffer, position)} in ` +
-        `partition ${this.#name()}: ${baseSequence} (incoming seq. number), ${lowestSequence} (earliest seen sequence)`,
+        `Producer ${producerId} sent sequence ${baseSequence} to ${this.#name()} at offset ` +
+        `${batch.baseOffset(buffer, position)}, but its transaction starts at sequence ${lowestSequence}. ` +
+        'Resend the earlier batches first.',
     };
   }
 
@@ -401,8 +402,9 @@ export class ProducerState {
       kind: 'refused',
       error: 'INVALID_PRODUCER_EPOCH',
       message:
-        `Epoch of producer ${batch.producerId(buffer, position)} at offset ${batch.baseOffset(buffer, position)} in ` +
-        `${this.#name()} is ${batch.producerEpoch(buffer, position)}, which is smaller than the last seen epoch ${lastEpoch}`,
+        `Producer ${batch.producerId(buffer, position)} sent stale epoch ${batch.producerEpoch(buffer, position)} to ` +
+        `${this.#name()} at offset ${batch.baseOffset(buffer, position)}; its current epoch is ${lastEpoch}. ` +
+        'Initialize the producer again.',
     };
   }
 
@@ -421,9 +423,9 @@ export class ProducerState {
         kind: 'refused',
         error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
         message:
-          `Invalid sequence number for new epoch of producer ${entry.producerId} at offset ` +
-          `${batch.baseOffset(buffer, position)} in partition ${this.#name()}: ${producerEpoch} (request epoch), ` +
-          `${baseSequence} (seq. number), ${entry.producerEpoch} (current producer epoch)`,
+          `Producer ${entry.producerId} moved from epoch ${entry.producerEpoch} to ${producerEpoch} with sequence ` +
+          `${baseSequence} in ${this.#name()} at offset ${batch.baseOffset(buffer, position)}. ` +
+          'Start a new epoch at sequence zero.',
       };
     }
     const lastSequence = entry.lastSequence;
@@ -432,9 +434,9 @@ export class ProducerState {
       kind: 'refused',
       error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
       message:
-        `Out of order sequence number for producer ${entry.producerId} at offset ` +
-        `${batch.baseOffset(buffer, position)} in partition ${this.#name()}: ${baseSequence} (incoming seq. number), ` +
-        `${lastSequence} (current end sequence number)`,
+        `Producer ${entry.producerId} sent sequence ${baseSequence} to ${this.#name()} at offset ` +
+        `${batch.baseOffset(buffer, position)}, but its last sequence there is ${lastSequence}. ` +
+        'Send batches in order and without gaps.',
     };
   }
 
@@ -454,8 +456,8 @@ export class ProducerState {
         kind: 'refused',
         error: 'INVALID_PRODUCER_EPOCH',
         message:
-          `The marker of producer ${entry.producerId} with epoch ${producerEpoch} in partition ${this.#name()} is of the ` +
-          'transaction before the one that is open',
+          `The marker of producer ${entry.producerId} with epoch ${producerEpoch} in partition ${this.#name()} ` +
+          'belongs to an earlier transaction, not to the open one.',
       };
     }
     const marker = readMarker(buffer, position);
@@ -466,9 +468,9 @@ export class ProducerState {
       kind: 'refused',
       error: 'TRANSACTION_COORDINATOR_FENCED',
       message:
-        `Invalid coordinator epoch for producerId ${entry.producerId} at offset ` +
-        `${batch.baseOffset(buffer, position)} in partition ${this.#name()}: ${marker.coordinatorEpoch} (zombie), ` +
-        `${entry.coordinatorEpoch} (current)`,
+        `The marker for producer ${entry.producerId} in ${this.#name()} at offset ` +
+        `${batch.baseOffset(buffer, position)} comes from a fenced coordinator: its epoch is ` +
+        `${marker.coordinatorEpoch}, and the current one is ${entry.coordinatorEpoch}.`,
     };
   }
 

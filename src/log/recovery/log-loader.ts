@@ -155,7 +155,7 @@ class LogLoader {
     } catch (error) {
       if (!(error instanceof CorruptFileError)) throw error;
       // It stays until it is written anew: a crash before that must not leave a log that seems to have had none.
-      logger.warn('a leader epoch checkpoint is broken and is built anew', { reason: error.message });
+      logger.warn('rebuilding a corrupt leader epoch checkpoint', { reason: error.message });
       this.#epochsLost = true;
       const epochs = new LeaderEpochCache(fileSystem, path, false);
       epochs.fileIsBroken();
@@ -182,7 +182,7 @@ class LogLoader {
     const recovered = recoverFrom < this.#segments.length;
     if (recovered) logEndOffset = yield* this.#recover(recoverFrom);
     if (logEndOffset !== null && logEndOffset < logStartOffsetCheckpoint) {
-      this.#options.environment.logger.warn('the log ends before its start offset; it begins anew there', {
+      this.#options.environment.logger.warn('the log ends before its start offset; resetting it to the start offset', {
         logEndOffset,
         logStartOffset: logStartOffsetCheckpoint,
       });
@@ -317,7 +317,7 @@ class LogLoader {
         if (!complete) {
           // After a kill this is the rule: indexes of the active segment are written when it is closed. The transaction
           // index may be missing as well, which nobody would notice.
-          logger.debug('an index is missing and is built anew', { directory, segment: name });
+          logger.debug('rebuilding a missing index', { directory, segment: name });
           broken ??= this.#segments.length - 1;
         }
         const hasTransactionIndex = names.has(segmentFileName(offset, TRANSACTION_INDEX_SUFFIX));
@@ -326,7 +326,7 @@ class LogLoader {
         SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix)) &&
         !names.has(segmentFileName(offset, LOG_SUFFIX))
       ) {
-        logger.warn('an index without a segment is removed', { file: name });
+        logger.warn('removing an index file that has no segment', { file: name });
         fileSystem.remove(`${directory}/${name}`);
       }
     }
@@ -338,7 +338,7 @@ class LogLoader {
       return segment.transactionIndex.entryCount >= 0;
     } catch (error) {
       if (!(error instanceof CorruptIndexError)) throw error;
-      this.#options.environment.logger.warn('a transaction index is broken and is built anew', {
+      this.#options.environment.logger.warn('rebuilding a corrupt transaction index', {
         reason: error.message,
       });
       return false;
@@ -402,7 +402,7 @@ class LogLoader {
       }
       const later = this.#segments.slice(isMisplaced ? index : index + 1);
       if (isMisplaced || segment.size < sizeBefore) {
-        logger.warn('the log is cut where its records stop making sense', {
+        logger.warn('truncated the log at the first corrupt or missing batch', {
           log,
           logEndOffset: nextOffset,
           removedBytes: isMisplaced ? 0 : sizeBefore - segment.size,
@@ -510,7 +510,7 @@ class LogLoader {
     }
     throw new UnsupportedFormatError(
       `${segment.file.path} has records of message format v0 or v1 at position ${position}, from before Apache Kafka 0.11, which ` +
-        `Ottla does not read. Nothing was changed. Copy the topic with Apache Kafka, or take ${directory} away, to start.`,
+        `Ottla does not read. Nothing was changed. To start the broker, copy the topic with Apache Kafka or move ${directory} away.`,
     );
   }
 
@@ -585,7 +585,7 @@ export function rebuildProducerState(
       break;
     } catch (error) {
       if (!(error instanceof CorruptFileError)) throw error;
-      logger.warn('a producer snapshot is broken and is dropped', { reason: error.message });
+      logger.warn('deleting a corrupt producer snapshot', { reason: error.message });
       fileSystem.remove(path);
     }
   }

@@ -71,7 +71,7 @@ export class LogsOpening {
     if (this.#failure !== null) throw this.#failure.error;
     if (this.#logsRecovered > 0) {
       const recovered = { logs: this.#logsRecovered, bytes: this.#bytesRecovered };
-      logger.info('logs were recovered by threads', { directory: path, ...recovered });
+      logger.info('recovered logs in worker threads', { directory: path, ...recovered });
     }
   }
 
@@ -144,7 +144,10 @@ export class LogsOpening {
       this.#assertGoesOn();
       if (isAboutTheLog(error)) throw error;
       const reason = errorMessage(error);
-      logger.warn('a recovery thread failed; the log is recovered without it', { log: options.directory, reason });
+      logger.warn('a recovery thread failed; recovering the log in the main thread', {
+        log: options.directory,
+        reason,
+      });
       return null;
     }
   }

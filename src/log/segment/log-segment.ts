@@ -244,7 +244,9 @@ export class LogSegment {
     try {
       const position = this.offsetIndex.lastPosition();
       if (position >= this.size && this.size > 0 && position > 0) {
-        throw new CorruptIndexError(`${this.offsetIndex.path}: position ${position} of ${this.size}`);
+        throw new CorruptIndexError(
+          `${this.offsetIndex.path}: position ${position} is beyond the segment size ${this.size}`,
+        );
       }
       void this.timeIndex.entryCount;
     } catch (error) {

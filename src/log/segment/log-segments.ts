@@ -45,7 +45,7 @@ export class LogSegments {
 
   /** Takes out a segment without records, behind which another one has begun. */
   takeEmpty(segment: LogSegment): LogSegment {
-    assert(segment.size === 0 && segment !== this.active, 'an empty segment that is active no more');
+    assert(segment.size === 0 && segment !== this.active, 'the segment must be empty and inactive');
     this.#segments = this.#segments.filter((other) => other !== segment);
     return segment;
   }
@@ -68,7 +68,10 @@ export class LogSegments {
   /** Puts one segment in the place of neighbours, of which none is active. */
   replace(replaced: readonly LogSegment[], by: LogSegment): void {
     const index = this.#segments.indexOf(replaced[0]!);
-    assert(index >= 0 && index + replaced.length < this.#segments.length, 'closed segments of this log are replaced');
+    assert(
+      index >= 0 && index + replaced.length < this.#segments.length,
+      'only inactive segments of this log can be replaced',
+    );
     this.#segments.splice(index, replaced.length, by);
   }
 

@@ -23,7 +23,7 @@ export class OffsetIndex extends IndexFile {
       const nextPosition = entries.readInt32BE(i * ENTRY_SIZE + 4);
       // A single entry at the base offset is right: a compacted segment may begin so.
       if (nextOffset <= offset || nextPosition <= position) {
-        throw new CorruptIndexError(`${this.path}: entry ${i} does not ascend`);
+        throw new CorruptIndexError(`${this.path}: entry ${i} is out of order`);
       }
       offset = nextOffset;
       position = nextPosition;

@@ -31,7 +31,7 @@ export class TimeIndex extends IndexFile {
       const nextTimestampMs = readLong(entries, i * ENTRY_SIZE);
       const nextOffset = entries.readInt32BE(i * ENTRY_SIZE + 8);
       if (nextTimestampMs <= timestampMs || nextOffset < offset || nextOffset < 0) {
-        throw new CorruptIndexError(`${this.path}: entry ${i} does not ascend`);
+        throw new CorruptIndexError(`${this.path}: entry ${i} is out of order`);
       }
       timestampMs = nextTimestampMs;
       offset = nextOffset;

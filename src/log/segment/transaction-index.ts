@@ -37,7 +37,7 @@ export class TransactionIndex extends IndexFile {
       const at = i * ENTRY_SIZE;
       const next = readInt64(entries, at + 18);
       if (entries.readInt16BE(at) !== 0 || next <= lastOffset || next < this.place.baseOffset) {
-        throw new CorruptIndexError(`${this.path}: entry ${i} cannot be`);
+        throw new CorruptIndexError(`${this.path}: entry ${i} is invalid`);
       }
       lastOffset = next;
     }

@@ -122,7 +122,7 @@ describe('the compaction thread', () => {
     expect(last).toEqual(newest);
     expect(offsets).toEqual([...offsets].sort((a, b) => a - b));
     expect(offsets.length).toBeLessThan(rounds * KEYS);
-    expect(broker.output()).toContain('a log is compacted');
+    expect(broker.output()).toContain('compacted a log');
 
     client.close();
     await broker.stop();

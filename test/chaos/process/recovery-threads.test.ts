@@ -176,8 +176,8 @@ test('logs of two directories come out of a kill the same, with threads and howe
   };
 
   await startOver('');
-  expect(lines('logs were recovered by threads')).toHaveLength(DIRECTORIES.length);
-  expect(lines('the log is cut where its records stop making sense')).toHaveLength(1);
+  expect(lines('recovered logs in worker threads')).toHaveLength(DIRECTORIES.length);
+  expect(lines('truncated the log at the first corrupt or missing batch')).toHaveLength(1);
   for (let index = 0; index < PARTITIONS; index++) {
     expect(await offsetsOf(index)).toEqual(Array.from({ length: BATCHES }, (_, count) => count * 7));
   }
@@ -195,6 +195,6 @@ test('logs of two directories come out of a kill the same, with threads and howe
   expect(await accountThenStop()).toEqual(wanted);
 
   await startOver('break /two/');
-  expect(lines('the log directory goes offline').map((line) => line.includes(join(data, 'two')))).toEqual([true]);
+  expect(lines('the log directory failed and is offline').map((line) => line.includes(join(data, 'two')))).toEqual([true]);
   await broker.stop();
 });

@@ -300,8 +300,8 @@ describe('validateAndAssignOffsets', () => {
         {
           batchIndex: 0,
           message:
-            'Invalid timestamp type in message DefaultRecord(offset=0, timestamp=1760000000000, key=1 bytes, value=1 bytes). ' +
-            'Producer should not set timestamp type to LogAppendTime.',
+            'The record at offset 0 (timestamp 1760000000000, key size 1, value size 1) is ' +
+            'marked LogAppendTime, which only the broker may set. Send it as CreateTime.',
         },
         { batchIndex: 1 },
         { batchIndex: 2 },
@@ -316,7 +316,7 @@ describe('validateAndAssignOffsets', () => {
       recordErrors: [
         {
           batchIndex: 0,
-          message: `Timestamp ${nowMs + HOUR_MS + 1} of message with offset 0 is out of range. The timestamp should be within [${BigInt(nowMs) - (2n ** 63n - 1n)}, ${nowMs + HOUR_MS}]`,
+          message: `The record at offset 0 has timestamp ${nowMs + HOUR_MS + 1}, but the topic accepts only ${BigInt(nowMs) - (2n ** 63n - 1n)} to ${nowMs + HOUR_MS}. Check the producer's clock and the topic's timestamp limits.`,
         },
       ],
     });

@@ -176,7 +176,7 @@ describe('threads', () => {
     expect([threads.runningMax, threads.threadsEnded]).toEqual([3, 3]);
     expect(threads.begun.sort()).toEqual([0, 1, 2, 3, 4].map((partition) => `/data/t-${partition}`));
     for (const log of directory.logs()) expect(log.logEndOffset).toBe(history.endOffset);
-    expect(lines.find(({ message }) => message === 'logs were recovered by threads')?.fields).toMatchObject({
+    expect(lines.find(({ message }) => message === 'recovered logs in worker threads')?.fields).toMatchObject({
       logs: 5,
     });
   });
