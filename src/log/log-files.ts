@@ -22,8 +22,6 @@ export const CLEANER_OFFSET_CHECKPOINT = 'cleaner-offset-checkpoint';
 export const CLEAN_SHUTDOWN_MARKER = '.kafka_cleanshutdown';
 export const LOCK_FILE = '.lock';
 
-export const CLUSTER_METADATA_TOPIC = '__cluster_metadata';
-
 /** The four files that belong to one segment. */
 export const SEGMENT_SUFFIXES = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX] as const;
 

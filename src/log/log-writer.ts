@@ -13,16 +13,15 @@
  * write left behind is a torn tail, which the next start cuts.
  */
 import type { TimerHandle } from '../base/clock.ts';
-import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
 import { sleep } from '../base/sleep.ts';
+import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
 import type { FileHandle } from '../io/file-system.ts';
 import type { LogEnvironment } from './log-environment.ts';
-import { CLUSTER_METADATA_TOPIC } from './log-files.ts';
 import type { LogTail, TailBlock } from './log-tail.ts';
 import type { LogSegment } from './segment/log-segment.ts';
-import { isFailedSync, isShortage, StorageError } from './storage-error.ts';
+import { asStorageError, isFailedSync, isShortage, type StorageError } from './storage-error.ts';
 
 /** Whoever sets a longer `flush.ms`, as Kafka's default is, leaves it to the system: no log needs a timer for that. */
 const FLUSH_MS_MAX = 2 ** 31 - 1;
@@ -277,7 +276,7 @@ export class LogWriter {
     this.#retryTimer = this.#environment.timer.schedule(HELD_RETRY_MS, () => this.retryHeld());
     this.#wakeWriteWaiters();
     if (this.#held !== null) return;
-    this.#held = new StorageError(errorMessage(error), { cause: error });
+    this.#held = asStorageError(error);
     this.#environment.writesHeld(this.#topicPartition, this.#held);
   }
 
@@ -576,7 +575,7 @@ export class LogWriter {
 
   fail(cause: unknown): void {
     if (this.#failure !== null) return;
-    const error = cause instanceof StorageError ? cause : new StorageError(errorMessage(cause), { cause });
+    const error = asStorageError(cause);
     this.stop(error);
     this.#environment.storageFailed(error);
   }

@@ -15,6 +15,7 @@ import { assert } from '../base/assert.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import { atOnce, type Steps, type Turns } from '../base/steps.ts';
+import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -24,7 +25,7 @@ import type { CleanedGroup, CompactionSegment, LastOfProducer } from './cleaner/
 import { cleanablePart, compactionSegments, replaceSegments } from './cleaner/log-cleaning.ts';
 import type { EpochEntry } from './directory/checkpoint-file.ts';
 import type { LogConfig } from './log-config.ts';
-import { CLUSTER_METADATA_TOPIC, LEADER_EPOCH_CHECKPOINT } from './log-files.ts';
+import { LEADER_EPOCH_CHECKPOINT } from './log-files.ts';
 import { LogReads } from './log-reads.ts';
 import { LogState, type PartitionLogOptions } from './log-state.ts';
 import type {

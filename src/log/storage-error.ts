@@ -1,6 +1,13 @@
+import { errorMessage } from '../base/error-text.ts';
+
 /** The disk under a log failed; its directory is offline. Clients see KAFKA_STORAGE_ERROR. */
 export class StorageError extends Error {
   override name = 'StorageError';
+}
+
+/** Returns a StorageError unchanged, and wraps any other error in one that has the same message. */
+export function asStorageError(cause: unknown): StorageError {
+  return cause instanceof StorageError ? cause : new StorageError(errorMessage(cause), { cause });
 }
 
 /** What went wrong below: the error itself where nobody wrapped it. */

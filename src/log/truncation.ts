@@ -6,15 +6,15 @@
  * waits until it can be cut.
  */
 import { assert } from '../base/assert.ts';
-import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
 import { sleep } from '../base/sleep.ts';
-import { CLUSTER_METADATA_TOPIC, DELETED_SUFFIX, LOG_SUFFIX, segmentFileName } from './log-files.ts';
+import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
+import { DELETED_SUFFIX, LOG_SUFFIX, segmentFileName } from './log-files.ts';
 import type { LogState } from './log-state.ts';
 import { rebuildProducerState } from './recovery/log-loader.ts';
 import type { LogSegment } from './segment/log-segment.ts';
 import { beginSegment, removeSegments, removeSnapshots } from './segment/segment-changes.ts';
-import { StorageError } from './storage-error.ts';
+import { asStorageError, StorageError } from './storage-error.ts';
 
 const RETRY_MS = 500;
 
@@ -157,6 +157,6 @@ function attempt(log: LogState, prepare: () => void): StorageError | null {
   } catch (error) {
     log.diskFailed(error);
     if (log.writer.failure !== null) throw log.writer.failure;
-    return new StorageError(errorMessage(error), { cause: error });
+    return asStorageError(error);
   }
 }

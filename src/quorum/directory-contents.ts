@@ -1,11 +1,11 @@
 /** Distinguishes the files that a broker writes into a data directory from those of anybody else. */
 import type { Logger } from '../base/logger.ts';
+import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
 import {
   CLEAN_SHUTDOWN_MARKER,
   CLEANER_OFFSET_CHECKPOINT,
-  CLUSTER_METADATA_TOPIC,
   holdsLog,
   LOCK_FILE,
   LOG_START_OFFSET_CHECKPOINT,

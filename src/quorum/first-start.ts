@@ -6,11 +6,12 @@
  * formatted before, if another process holds one, or if any partition has a record.
  */
 import { dirname, resolve } from 'node:path';
+import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { type FileLock, type FileSystem, isRefusal } from '../io/file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { removeEmptyDirectory } from '../io/remove-empty-directory.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
-import { CLUSTER_METADATA_TOPIC, isSegmentFile, LOCK_FILE, LOG_SUFFIX, parseDirectoryName } from '../log/log-files.ts';
+import { isSegmentFile, LOCK_FILE, LOG_SUFFIX, parseDirectoryName } from '../log/log-files.ts';
 import { CLUSTER_FILE, isBrokerEntry } from './directory-contents.ts';
 
 export class FirstStart {

@@ -12,11 +12,11 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { errorMessage } from '../../base/error-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Logger } from '../../base/logger.ts';
 import { microtask } from '../../base/microtask.ts';
 import type { Random } from '../../base/random.ts';
+import { CLUSTER_METADATA_TOPIC } from '../../base/topic-name.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import {
@@ -32,14 +32,7 @@ import { MemoryRetention } from '../cleaner/memory-retention.ts';
 import { type RetentionOptions, RetentionRounds } from '../cleaner/retention-checks.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
-import {
-  CLUSTER_METADATA_TOPIC,
-  holdsLog,
-  LOCK_FILE,
-  parseDirectoryName,
-  partitionDirectoryName,
-  renamedDirectoryName,
-} from '../log-files.ts';
+import { holdsLog, LOCK_FILE, parseDirectoryName, partitionDirectoryName, renamedDirectoryName } from '../log-files.ts';
 import { TailBudget } from '../log-tail.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { AppendAdmission, type IncomingBatch } from '../producers/append-admission.ts';
@@ -48,7 +41,14 @@ import { type FoundFolder, LogsOpening } from '../recovery/log-opener.ts';
 import type { RecoveryThreads } from '../recovery/log-recovery.ts';
 import { OpenFiles } from '../segment/open-files.ts';
 import { SegmentWrites, type SegmentWritesOptions } from '../segment/segment-writes.ts';
-import { isDiskError, isFailedSync, isShortage, LogDirectoryLockedError, StorageError } from '../storage-error.ts';
+import {
+  asStorageError,
+  isDiskError,
+  isFailedSync,
+  isShortage,
+  LogDirectoryLockedError,
+  StorageError,
+} from '../storage-error.ts';
 import { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import {
   readCleanShutdownMarker,
@@ -483,7 +483,7 @@ export class LogDirectory {
       if (error instanceof FolderTakenError) throw error;
       if (!isShortage(error)) throw this.#goOffline(error);
       if (!existed) this.#removeNow(directory);
-      throw new StorageError(errorMessage(error), { cause: error });
+      throw asStorageError(error);
     }
   }
 
@@ -673,7 +673,7 @@ export class LogDirectory {
 
   #goOffline(cause: unknown): StorageError {
     if (this.#failure !== null) return this.#failure;
-    const error = cause instanceof StorageError ? cause : new StorageError(errorMessage(cause), { cause });
+    const error = asStorageError(cause);
     this.#failure = error;
     this.#options.logger.error('the log directory failed and is offline', {
       directory: this.path,

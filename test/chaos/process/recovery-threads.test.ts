@@ -195,6 +195,8 @@ test('logs of two directories come out of a kill the same, with threads and howe
   expect(await accountThenStop()).toEqual(wanted);
 
   await startOver('break /two/');
-  expect(lines('the log directory failed and is offline').map((line) => line.includes(join(data, 'two')))).toEqual([true]);
+  expect(lines('the log directory failed and is offline').map((line) => line.includes(join(data, 'two')))).toEqual([
+    true,
+  ]);
   await broker.stop();
 });
