@@ -135,7 +135,8 @@ function validate(records: Buffer, baseOffset: number, nowMs: number, options: V
   const attributes = header.attributes(records, 0);
   const source = header.compressionType(attributes);
   if (source === null) {
-    const message = `The batch uses compression codec ${attributes & header.COMPRESSION_MASK}, which does not exist. Use gzip, snappy, lz4, zstd or none.`;
+    const codec = attributes & header.COMPRESSION_MASK;
+    const message = `Compression codec ${codec} does not exist. Use gzip, snappy, lz4, zstd or none.`;
     return invalid('UNSUPPORTED_COMPRESSION_TYPE', message, message);
   }
   const batch = size === records.length ? records : records.subarray(0, size);
@@ -315,7 +316,7 @@ class RecordWalk {
     const latest = addLongs(this.#nowMs, timestampAfterMaxMs);
     this.#refuse(
       batchIndex,
-      `The record at offset ${offset} has timestamp ${timestamp}, but the topic accepts only ${earliest} to ${latest}. ` +
+      `The record at offset ${offset} has timestamp ${timestamp}, but the topic accepts only [${earliest}, ${latest}]. ` +
         "Check the producer's clock and the topic's timestamp limits.",
     );
   }

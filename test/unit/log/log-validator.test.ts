@@ -316,7 +316,7 @@ describe('validateAndAssignOffsets', () => {
       recordErrors: [
         {
           batchIndex: 0,
-          message: `The record at offset 0 has timestamp ${nowMs + HOUR_MS + 1}, but the topic accepts only ${BigInt(nowMs) - (2n ** 63n - 1n)} to ${nowMs + HOUR_MS}. Check the producer's clock and the topic's timestamp limits.`,
+          message: `The record at offset 0 has timestamp ${nowMs + HOUR_MS + 1}, but the topic accepts only [${BigInt(nowMs) - (2n ** 63n - 1n)}, ${nowMs + HOUR_MS}]. Check the producer's clock and the topic's timestamp limits.`,
         },
       ],
     });
