@@ -58,7 +58,9 @@ export function listenerProblem({
     ({ securityProtocol }) => securityProtocol < 0 || securityProtocol >= SECURITY_PROTOCOL_COUNT,
   );
   if (unknown === undefined) return null;
-  const message = `Unknown security protocol ${unknown.securityProtocol} of listener ${unknown.name}`;
+  const message =
+    `Listener ${unknown.name} has the unknown security protocol ${unknown.securityProtocol}. ` +
+    'Use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.';
   return failure('INVALID_REGISTRATION', message);
 }
 
@@ -112,10 +114,12 @@ export class BrokerControl {
   epochProblem(brokerId: number, brokerEpoch: number): ControlFailure | null {
     const broker = this.#brokers.get(brokerId);
     if (broker === undefined) {
-      return failure('STALE_BROKER_EPOCH', `No broker registration found for broker id ${brokerId}`);
+      return failure('STALE_BROKER_EPOCH', `Broker ${brokerId} is not registered. It must register first.`);
     }
     if (broker.brokerEpoch === brokerEpoch) return null;
-    const message = `Expected broker epoch ${broker.brokerEpoch}, but got broker epoch ${brokerEpoch}`;
+    const message =
+      `Broker ${brokerId} is registered with epoch ${broker.brokerEpoch}, ` +
+      `but the request has epoch ${brokerEpoch}.`;
     return failure('STALE_BROKER_EPOCH', message);
   }
 
@@ -135,14 +139,16 @@ export class BrokerControl {
   /** `hasValidSession`: the run of this broker that is registered now was heard of lately. */
   registrationProblem(registration: BrokerRegistration, hasValidSession: boolean): ControlFailure | null {
     if (registration.clusterId !== this.#clusterId) {
-      const message = `Expected cluster ID ${this.#clusterId}, but got cluster ID ${registration.clusterId}`;
+      const message =
+        `The broker was formatted for cluster ${registration.clusterId}, but this controller belongs to cluster ` +
+        `${this.#clusterId}. Check the broker's log.dirs and controller addresses.`;
       return failure('INCONSISTENT_CLUSTER_ID', message);
     }
     const existing = this.#brokers.get(registration.brokerId);
     if (hasValidSession && existing !== undefined && existing.incarnationId !== registration.incarnationId) {
       const message =
-        'Another broker is registered with that broker id. If the broker was recently restarted, this ends by itself ' +
-        'when the session of its previous run does.';
+        `Broker id ${registration.brokerId} is in use by another process. Give each broker its own node.id. ` +
+        'After a restart, the id becomes free when the previous session expires.';
       return failure('DUPLICATE_BROKER_REGISTRATION', message);
     }
     return this.#directoryProblem(registration) ?? this.#featureProblem(registration) ?? listenerProblem(registration);
@@ -151,15 +157,19 @@ export class BrokerControl {
   #directoryProblem({ brokerId, logDirs }: BrokerRegistration): ControlFailure | null {
     if (!allows.directoryAssignment(this.#features.metadataVersion)) return null;
     const invalid = (message: string): ControlFailure => failure('INVALID_REGISTRATION', message);
-    if (logDirs.length === 0) return invalid('No directories specified in request');
+    if (logDirs.length === 0) return invalid('A broker must register at least one log directory.');
     if (logDirs.some((directory) => reservedDirectories.includes(directory))) {
-      return invalid('Reserved directory ID in request');
+      return invalid('A log directory has a reserved directory.id. Check its meta.properties.');
     }
-    if (new Set(logDirs).size !== logDirs.length) return invalid('Duplicate directory ID in request');
+    if (new Set(logDirs).size !== logDirs.length) {
+      return invalid('Two log directories have the same directory.id. Check their meta.properties.');
+    }
     for (const broker of this.#brokers.values()) {
       const shared = broker.brokerId === brokerId ? undefined : broker.logDirs.find((id) => logDirs.includes(id));
       if (shared !== undefined) {
-        return invalid(`Broker ${broker.brokerId} is already registered with directory ${shared}`);
+        return invalid(
+          `Log directory ${shared} belongs to broker ${broker.brokerId}. Format a separate directory for each broker.`,
+        );
       }
     }
     return null;
@@ -167,14 +177,17 @@ export class BrokerControl {
 
   #featureProblem({ supportedFeatures }: BrokerRegistration): ControlFailure | null {
     if (supportedFeatures[METADATA_VERSION] === undefined) {
-      return failure('INVALID_REGISTRATION', "Request features do not contain 'metadata.version'");
+      return failure(
+        'INVALID_REGISTRATION',
+        "The broker did not report which levels of 'metadata.version' it supports.",
+      );
     }
     for (const [name, level] of this.#features.levels) {
       const range = supportedFeatures[name] ?? { min: 0, max: 0 };
       if (level >= range.min && level <= range.max) continue;
       const message =
-        `Unable to register because the broker does not support finalized version ${level} of ${name}. The broker ` +
-        `wants a version between ${range.min} and ${range.max}, inclusive.`;
+        `The cluster uses ${name} level ${level}, but the broker supports only levels ${range.min} to ${range.max}. ` +
+        'Run a release that supports this level.';
       return failure('UNSUPPORTED_VERSION', message);
     }
     return null;

@@ -3,7 +3,7 @@
  * topics whose names differ only in case cannot both exist.
  */
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
-import { isInternalTopic } from '../base/topic-name.ts';
+import { CLUSTER_METADATA_TOPIC, isInternalTopic } from '../base/topic-name.ts';
 import { type ControlFailure, failure } from './control-record.ts';
 
 /** Part of the message, by which a broker recognises this refusal among others with the same error code. */
@@ -20,7 +20,7 @@ export class CaseCollisions {
   /** `pending` has the topics that the same request creates, by their lower-case form. */
   problem(name: string, pending: ReadonlyMap<string, string>): ControlFailure | null {
     const key = name.toLowerCase();
-    const isReserved = isInternalTopic(key) || key === '__cluster_metadata';
+    const isReserved = isInternalTopic(key) || key === CLUSTER_METADATA_TOPIC;
     const other = isReserved ? key : (this.#names.get(key)?.[0] ?? pending.get(key));
     if (other === undefined || other === name) return null;
     return failure(

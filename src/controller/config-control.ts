@@ -93,7 +93,7 @@ export class ConfigControl {
     isNew: boolean,
   ): ControlFailure | readonly ControlRecord[] {
     const kind = kinds.get(resource.resourceType);
-    if (kind === undefined) return failure('INVALID_REQUEST', `Unknown resource type ${resource.resourceType}`);
+    if (kind === undefined) return unknownResourceType(resource);
     const current = this.resource(resource.resourceType, resource.resourceName);
     const altered = new Map<string, string | null>();
     for (const change of changes) {
@@ -117,7 +117,7 @@ export class ConfigControl {
     configs: readonly { readonly name: string; readonly value: string | null }[],
   ): ControlFailure | readonly ControlRecord[] {
     const kind = kinds.get(resource.resourceType);
-    if (kind === undefined) return failure('INVALID_REQUEST', `Unknown resource type ${resource.resourceType}`);
+    if (kind === undefined) return unknownResourceType(resource);
     const current = this.resource(resource.resourceType, resource.resourceName);
     const altered = new Map<string, string | null>();
     const target = new Map<string, string>();
@@ -146,7 +146,7 @@ export class ConfigControl {
         const { rules } = this.#options;
         if (!rules.isList(kind, name)) {
           const verb = operation === configOperation.append ? 'APPEND' : 'SUBTRACT';
-          return failure('INVALID_CONFIG', `Can't ${verb} to key ${name} because its type is not LIST.`);
+          return failure('INVALID_CONFIG', `${verb} works only on lists, and ${name} is not a list. Use SET.`);
         }
         const elements = (current.get(name) ?? rules.defaultText(kind, name) ?? '')
           .split(',')
@@ -157,7 +157,10 @@ export class ConfigControl {
         );
       }
       default:
-        return failure('INVALID_REQUEST', `Unknown operations type ${operation}`);
+        return failure(
+          'INVALID_REQUEST',
+          `Config operation ${operation} is not defined. Use SET, DELETE, APPEND or SUBTRACT.`,
+        );
     }
   }
 
@@ -211,24 +214,25 @@ export class ConfigControl {
         const isMinimum = name === MIN_INSYNC_REPLICAS && features.eligibleLeaderReplicasEnabled;
         // The cluster-wide minimum must always be there, and a single broker must not have its own (KIP-966).
         if (isMinimum && resource.resourceName !== CLUSTER_DEFAULT) {
-          return invalid('Broker-level min.insync.replicas cannot be altered while ELR is enabled.');
+          return invalid(
+            'With eligible leader replicas (ELR), min.insync.replicas cannot be changed for a single broker. ' +
+              'Set the cluster-wide default or a topic config instead.',
+          );
         }
         if (isMinimum && value === null) {
-          return invalid('Cluster-level min.insync.replicas cannot be removed while ELR is enabled.');
+          return invalid(
+            'With eligible leader replicas (ELR), the cluster-wide min.insync.replicas cannot be deleted. ' +
+              'Set it to another value instead.',
+          );
         }
         if (name === CORDONED_LOG_DIRS && !allows.cordonedLogDirs(features.metadataVersion)) {
           const needed = metadataVersionName(CORDONED_LOG_DIRS_METADATA_VERSION);
-          return invalid(
-            `The ${name} configuration value cannot be set because it requires metadata.version >= ${needed}`,
-          );
+          return invalid(`${name} needs metadata.version ${needed} or later. Upgrade metadata.version first.`);
         }
       }
       // A request has no longer one, but APPEND can make one.
       if (value !== null && Buffer.byteLength(value) > VALUE_BYTES_MAX) {
-        return invalid(
-          'The configuration value cannot be added because it exceeds the maximum value size of ' +
-            `${VALUE_BYTES_MAX} bytes.`,
-        );
+        return invalid(`The new value of ${name} would be longer than the limit of ${VALUE_BYTES_MAX} bytes.`);
       }
     }
     return null;
@@ -265,6 +269,10 @@ export class ConfigControl {
   replayTopicRemoved(topicName: string): void {
     this.#configs.delete(resourceKey(configResourceType.topic, topicName));
   }
+}
+
+function unknownResourceType({ resourceType }: ConfigResource): ControlFailure {
+  return failure('INVALID_REQUEST', `Resource type ${resourceType} has no configs that can be changed.`);
 }
 
 /** Each once, unless it is there already. */

@@ -50,11 +50,14 @@ export function failure(error: ErrorName, message: string | null): ControlFailur
 export const RECORDS_PER_USER_OPERATION_MAX = 10_000;
 export const RECORDS_PER_BATCH_MAX = 10_000;
 
+export const OPERATION_TOO_LARGE =
+  'The request makes too many metadata changes at once. Split it into smaller requests.';
+
 /** Answered with POLICY_VIOLATION, as Kafka does. */
 export class OperationTooLargeError extends Error {
   override name = 'OperationTooLargeError';
   constructor() {
-    super('Unable to perform excessively large batch operation.');
+    super(OPERATION_TOO_LARGE);
   }
 }
 

@@ -239,13 +239,13 @@ export class ControllerMachine {
 
   #missing({ resourceType, resourceName }: ConfigResource): ControlFailure | null {
     if (resourceType === configResourceType.topic && this.topics.topicId(resourceName) === undefined) {
-      return failure('UNKNOWN_TOPIC_OR_PARTITION', `The topic '${resourceName}' does not exist.`);
+      return failure('UNKNOWN_TOPIC_OR_PARTITION', `There is no topic '${resourceName}'. Create it first.`);
     }
     if (resourceType !== configResourceType.broker || resourceName === CLUSTER_DEFAULT) return null;
     const brokerId = Number(resourceName);
     const known = this.brokers.broker(brokerId) ?? this.brokers.controller(brokerId);
     if (known !== undefined || brokerId === this.#nodeId) return null;
-    return failure('BROKER_ID_NOT_REGISTERED', `No node with id ${resourceName} found.`);
+    return failure('BROKER_ID_NOT_REGISTERED', `No broker or controller is registered as node ${resourceName}.`);
   }
 
   *#registerBroker({
@@ -275,7 +275,7 @@ export class ControllerMachine {
 
   #registerController({ registration }: CommandOf<'registerController'>): ControlResult<ControlFailure> {
     if (!allows.controllerRegistration(this.features.metadataVersion)) {
-      const message = 'The current MetadataVersion is too old to support controller registrations.';
+      const message = 'Controllers cannot register until metadata.version is upgraded.';
       return { records: [], response: failure('UNSUPPORTED_VERSION', message), append: 'atomic' };
     }
     const problem = listenerProblem(registration);
@@ -358,7 +358,7 @@ export class ControllerMachine {
   *#unregisterBroker(brokerId: number): Steps<ControlResult<ControlFailure>> {
     const broker = this.brokers.broker(brokerId);
     if (broker === undefined) {
-      const problem = failure('BROKER_ID_NOT_REGISTERED', `Broker ID ${brokerId} is not currently registered`);
+      const problem = failure('BROKER_ID_NOT_REGISTERED', `Broker ${brokerId} is not registered.`);
       return { records: [], response: problem, append: 'batches' };
     }
     const records = [...(yield* this.partitions.brokerUnregistered(brokerId)), this.brokers.unregisterRecord(broker)];
@@ -367,7 +367,10 @@ export class ControllerMachine {
 
   #assignReplicasToDirs(command: CommandOf<'assignReplicasToDirs'>): ControlResult<ResponseOf<'assignReplicasToDirs'>> {
     if (!allows.directoryAssignment(this.features.metadataVersion)) {
-      const problem = failure('UNSUPPORTED_VERSION', 'Directory assignment is not supported yet.');
+      const problem = failure(
+        'UNSUPPORTED_VERSION',
+        'Replicas cannot be assigned to log directories until metadata.version is upgraded.',
+      );
       return { records: [], response: problem, append: 'batches' };
     }
     return this.#refusal(command) ?? this.directories.assign(command.brokerId, command.directories);

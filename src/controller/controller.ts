@@ -129,7 +129,7 @@ export class Controller {
     let offset = batch.baseOffset;
     for (const record of batch.records) {
       if (turns.isSpent()) await turns.nextTurn();
-      assert(!this.active, 'the active controller has replayed what it appended');
+      assert(!this.active, 'only a standby controller replays committed batches');
       this.#machine.replay(record, offset);
       offset++;
     }
@@ -142,7 +142,7 @@ export class Controller {
     this.#machine = this.#newMachine();
     for (const record of snapshot.records) {
       if (turns.isSpent()) await turns.nextTurn();
-      assert(!this.active, 'the active controller has no use for a snapshot');
+      assert(!this.active, 'only a standby controller loads a snapshot');
       this.#machine.replay(record, snapshot.lastContainedOffset);
     }
   }
@@ -155,7 +155,7 @@ export class Controller {
     this.restartSessions();
     const records = this.#machine.activationRecords(this.#options.bootstrapRecords);
     if (records.length > 0) {
-      this.#options.logger.debug('the controller is active and writes its first records', { records: records.length });
+      this.#options.logger.debug('controller activated; writing activation records', { records: records.length });
       await atOnce(this.#appendSteps({ records, append: 'atomic', response: null }, {})).published;
     }
   }
@@ -407,7 +407,7 @@ export class Controller {
   async brokerIsDown({ brokerId, brokerEpoch }: BrokerOfEpoch): Promise<void> {
     const broker = this.#machine.brokers.broker(brokerId);
     if (!this.active || broker?.brokerEpoch !== brokerEpoch || broker.fenced) return;
-    this.#options.logger.warn('fencing a broker whose process is over', { brokerId, brokerEpoch });
+    this.#options.logger.warn('fencing a broker whose process has exited', { brokerId, brokerEpoch });
     this.#sessions.end(brokerId);
     await this.#run({ kind: 'fenceBroker', brokerId, brokerEpoch });
   }
@@ -541,5 +541,5 @@ export class Controller {
 }
 
 function notController(): KafkaError {
-  return new KafkaError('NOT_CONTROLLER', 'No controller appears to be active.');
+  return new KafkaError('NOT_CONTROLLER', 'This node is not the active controller. Retry the request.');
 }

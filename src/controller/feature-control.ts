@@ -96,31 +96,30 @@ export class FeatureControl {
     surroundings: FeatureSurroundings,
   ): ControlFailure | null {
     const invalid = (reason: string): ControlFailure =>
-      failure('INVALID_UPDATE_VERSION', `Invalid update version ${level} for feature ${name}. ${reason}`);
-    if (upgradeType === 'unknown') return invalid('The controller does not support the given upgrade type.');
+      failure('INVALID_UPDATE_VERSION', `Cannot set ${name} to level ${level}. ${reason}`);
+    if (upgradeType === 'unknown') return invalid('The request has an unknown upgrade type.');
     const current = name === KRAFT_VERSION ? surroundings.kraft.level : this.#currentLevel(name);
-    if (level < 0) return invalid('A feature version cannot be less than 0.');
+    if (level < 0) return invalid('Feature levels start at 0.');
     const unsupported = unsupportedReason(name, level, surroundings);
     if (unsupported !== null) return invalid(unsupported);
     if (level < current && upgradeType === 'upgrade') {
-      return invalid(
-        "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe " +
-          'downgrade.',
-      );
+      return invalid('That is below the current level. Request a safe or unsafe downgrade instead of an upgrade.');
     }
-    if (level > current && upgradeType !== 'upgrade') return invalid("Can't downgrade to a newer version.");
+    if (level > current && upgradeType !== 'upgrade') {
+      return invalid('That is above the current level. Request an upgrade instead of a downgrade.');
+    }
     if (name === METADATA_VERSION) return downgradeProblem(current, level, upgradeType);
     if (name === KRAFT_VERSION) {
-      if (level < current) return invalid("Can't downgrade the version of this feature.");
+      if (level < current) return invalid('This feature can only be upgraded.');
       const problem = surroundings.kraft.problem(level);
       return problem === null ? null : failure('INVALID_UPDATE_VERSION', problem);
     }
     // Level 0 is within the bounds of what nobody supports.
-    if (!localFeatures.has(name)) return invalid(`Feature ${name} not found.`);
+    if (!localFeatures.has(name)) return invalid('There is no feature with that name.');
     const dependency = featureDependencies.find((row) => row.name === name && row.level <= level);
     if (dependency === undefined || (proposed.get(dependency.needs.name) ?? 0) >= dependency.needs.level) return null;
     const { needs } = dependency;
-    return invalid(`${name} could not be set to ${level} because it depends on ${needs.name} level ${needs.level}`);
+    return invalid(`Upgrade ${needs.name} to level ${needs.level} first.`);
   }
 
   #currentLevel(name: string): number {
@@ -134,25 +133,25 @@ export class FeatureControl {
 }
 
 function unsupportedReason(name: string, level: number, surroundings: FeatureSurroundings): string | null {
-  const local = { title: `Local controller ${surroundings.nodeId}`, supportedFeatures: localFeatures };
+  const local = { title: `Controller ${surroundings.nodeId}`, supportedFeatures: localFeatures };
   for (const { title, supportedFeatures: supported } of [local, ...surroundings.brokers, ...surroundings.controllers]) {
     const { min, max } = supported.get(name) ?? NOT_SUPPORTED;
     if (level >= min && level <= max) continue;
-    return max === 0 ? `${title} does not support this feature.` : `${title} only supports versions ${min}-${max}`;
+    return max === 0 ? `${title} has no support for it.` : `${title} supports only levels ${min} to ${max}.`;
   }
   const { silentController } = surroundings;
   return silentController === null
     ? null
-    : `controller ${silentController} has not registered, and may not support this feature`;
+    : `The levels that controller ${silentController} supports are unknown. Start it so that it registers.`;
 }
 
 function downgradeProblem(from: number, to: number, upgradeType: UpgradeType): ControlFailure | null {
   if (to >= from || !losesMetadata(from, to)) return null;
   const reason =
     upgradeType === 'unsafe downgrade'
-      ? 'Unsafe metadata downgrade is not supported in this version.'
-      : 'Refusing to perform the requested downgrade because it might delete metadata information.';
-  const message = `Unsupported metadata.version downgrade from ${from} to ${to}. ${reason}`;
+      ? 'Unsafe downgrades are not implemented.'
+      : 'The lower level cannot represent all metadata, so some could be lost.';
+  const message = `Cannot lower metadata.version from level ${from} to ${to}. ${reason}`;
   return failure('INVALID_UPDATE_VERSION', message);
 }
 

@@ -8,14 +8,14 @@ import type { TopicControl } from './topic-control.ts';
 /** Kafka's limit: elections of one round, so that commands of others come in between. */
 export const ELECTIONS_PER_ROUND_MAX = 1_000;
 
-const electionNotNeeded = failure('ELECTION_NOT_NEEDED', 'Leader election not needed for topic partition.');
+const electionNotNeeded = failure('ELECTION_NOT_NEEDED', 'The partition already has a suitable leader.');
 const preferredLeaderNotAvailable = failure(
   'PREFERRED_LEADER_NOT_AVAILABLE',
-  'The preferred leader was not available.',
+  'The preferred replica is offline or not in the ISR. Retry when it has caught up.',
 );
 const eligibleLeadersNotAvailable = failure(
   'ELIGIBLE_LEADERS_NOT_AVAILABLE',
-  'Eligible topic partition leaders are not available.',
+  'No replica of the partition is online. Start a broker that hosts one.',
 );
 
 export type ElectionKind = 'preferred' | 'unclean';
@@ -59,10 +59,10 @@ export class LeaderControl {
 
   #elect(name: string, partitionId: number, election: ElectionKind, records: ControlRecord[]): ControlFailure {
     const topic = this.#topics.topicNamed(name);
-    if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `No such topic as ${name}`);
+    if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `There is no topic '${name}'.`);
     const partition = topic.partitions.get(partitionId);
     if (partition === undefined) {
-      return failure('UNKNOWN_TOPIC_OR_PARTITION', `No such partition as ${name}-${partitionId}`);
+      return failure('UNKNOWN_TOPIC_OR_PARTITION', `Topic '${name}' has no partition ${partitionId}.`);
     }
     const needed =
       election === 'preferred' ? partition.leader !== partition.replicas[0] : partition.leader === NO_LEADER;

@@ -75,7 +75,7 @@ export class ControllerDuties {
       }
     } catch (error) {
       // Another controller is active by now, and does it.
-      this.#options.logger.debug('a duty of the controller was left', { error: String(error) });
+      this.#options.logger.debug('a periodic controller task was aborted', { error: String(error) });
     }
   }
 }

@@ -7,7 +7,7 @@ export function refusal(policy: (() => unknown) | null): ControlFailure | null {
   try {
     // A promise may still be rejected, when it is too late.
     if (policy() instanceof Promise) {
-      return failure('POLICY_VIOLATION', 'The policy of this broker is asynchronous; it has to decide at once.');
+      return failure('POLICY_VIOLATION', "The broker's policy returned a promise. Policies must be synchronous.");
     }
     return null;
   } catch (error) {

@@ -68,7 +68,7 @@ export class QuotaControl {
       }
       // The records of an entity that was named before stay, as in Kafka; only its answer is lost.
       const altered = repeated
-        ? invalid(`Ignoring duplicate entity ${entityText(entity)}`)
+        ? invalid(`The request names the entity ${entityText(entity)}, or one of its quotas, more than once.`)
         : this.#alterEntity(entity, changes, unknownHosts);
       if ('error' in altered) results.set(key, { entity, ...altered });
       else {
@@ -106,13 +106,13 @@ export class QuotaControl {
 
   #valueProblem(kind: QuotaEntityKind, key: string, value: number): ControlFailure | null {
     const type = this.#rules.quotaType(kind, key);
-    if (type === null) return invalid(`Invalid configuration key ${key}`);
-    if (value <= 0) return invalid(`Quota ${key} must be greater than 0`);
+    if (type === null) return invalid(`${key} is not a quota of this entity type.`);
+    if (value <= 0) return invalid(`${key} needs a value above 0. To lift the limit, remove the quota.`);
     if (type === 'DOUBLE') return null;
     const [max, name] =
       type === 'SHORT' ? [SHORT_MAX, 'a SHORT'] : type === 'INT' ? [INT_MAX, 'an INT'] : [LONG_MAX, 'a LONG'];
-    if (value > max) return invalid(`Proposed value for ${key} is too large for ${name}.`);
-    return value % 1 > FRACTION_MAX ? invalid(`${key} cannot be a fractional value.`) : null;
+    if (value > max) return invalid(`The value of ${key} does not fit in ${name}. Use a smaller value.`);
+    return value % 1 > FRACTION_MAX ? invalid(`${key} must be a whole number.`) : null;
   }
 
   replay({ entity, key, value, remove }: ClientQuotaRecord): void {
@@ -138,19 +138,18 @@ function normalised(entity: readonly QuotaEntityPart[]): QuotaEntityPart[] {
 }
 
 function entityProblem(entity: readonly QuotaEntityPart[], unknownHosts: ReadonlySet<string>): ControlFailure | null {
-  if (entity.length === 0) return invalid('Invalid empty client quota entity');
+  if (entity.length === 0) return invalid('The quota entity is empty. Name a user, a client-id or an ip.');
   for (const { entityType, entityName } of entity) {
-    if (!ENTITY_TYPES.includes(entityType)) return invalid(`Unhandled client quota entity type: ${entityType}`);
-    if (entityName === '') return invalid(`Empty ${entityType} not supported`);
+    if (!ENTITY_TYPES.includes(entityType)) {
+      return invalid(`'${entityType}' is not a quota entity type. Use user, client-id or ip.`);
+    }
+    if (entityName === '') return invalid(`The ${entityType} name is empty. Give a name, or null for the default.`);
   }
   const ip = entity.find(({ entityType }) => entityType === 'ip');
   if (ip === undefined) return null;
-  if (entity.length > 1) {
-    // The missing space is Kafka's.
-    return invalid('Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId');
-  }
+  if (entity.length > 1) return invalid('A quota for an ip cannot also name a user or a client-id.');
   if (ip.entityName === null || !unknownHosts.has(ip.entityName)) return null;
-  return invalid(`${ip.entityName} is not a valid IP or resolvable host.`);
+  return invalid(`Cannot resolve ${ip.entityName}. Use an IP address or a known host name.`);
 }
 
 function invalid(message: string): ControlFailure {
@@ -159,5 +158,5 @@ function invalid(message: string): ControlFailure {
 
 function entityText(entity: readonly QuotaEntityPart[]): string {
   const parts = entity.map(({ entityType, entityName }) => `${entityType}=${entityName}`);
-  return `ClientQuotaEntity(entries={${parts.join(', ')}})`;
+  return `(${parts.join(', ')})`;
 }

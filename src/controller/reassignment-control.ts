@@ -59,11 +59,11 @@ export class ReassignmentControl {
   ): ControlRecord | ControlFailure | null {
     const topic = this.#topics.topicNamed(name);
     if (topic === undefined) {
-      return failure('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find a topic named ${name}.`);
+      return failure('UNKNOWN_TOPIC_OR_PARTITION', `There is no topic '${name}'.`);
     }
     const partition = topic.partitions.get(partitionId);
     if (partition === undefined) {
-      return failure('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find partition ${name}:${partitionId}.`);
+      return failure('UNKNOWN_TOPIC_OR_PARTITION', `Topic '${name}' has no partition ${partitionId}.`);
     }
     if (target === null) return this.#cancel(topic, partitionId, partition);
     const problem =
@@ -81,8 +81,8 @@ export class ReassignmentControl {
     const election = this.#partitions.automaticElection(topic.name);
     if (unclean && election !== 'unclean') {
       const message =
-        `Unable to revert partition assignment for ${topic.name}:${partitionId} because it would require an unclean ` +
-        'leader election.';
+        `Cannot cancel the reassignment of partition ${partitionId} of topic '${topic.name}': none of its original ` +
+        'replicas is in the ISR. Wait for one to catch up, or set unclean.leader.election.enable and risk data loss.';
       return failure('INVALID_REPLICA_ASSIGNMENT', message);
     }
     const target = { replicas, isr, addingReplicas: [], removingReplicas: [], election };
@@ -114,6 +114,8 @@ function replicationFactorProblem(partition: PartitionImage, target: readonly nu
   const replicas = new Set([...partition.replicas, ...partition.addingReplicas]);
   for (const replica of partition.removingReplicas) replicas.delete(replica);
   if (replicas.size === target.length) return null;
-  const message = `The replication factor is changed from ${replicas.size} to ${target.length}`;
+  const message =
+    `The partition has a replication factor of ${replicas.size}, and the request does not allow changing it to ` +
+    `${target.length}. Keep the number of replicas, or allow the change.`;
   return failure('INVALID_REPLICATION_FACTOR', message);
 }

@@ -9,6 +9,8 @@ export interface UsableBroker {
 }
 
 export interface PlacementSpec {
+  /** Used only in error messages. */
+  readonly topicName: string;
   readonly partitionCount: number;
   readonly replicationFactor: number;
   /** From a random source; all that is drawn here follows from it. */
@@ -25,20 +27,24 @@ export function placeReplicas(
   brokers: readonly UsableBroker[],
   spec: PlacementSpec,
 ): readonly (readonly number[])[] | ControlFailure {
-  const { partitionCount, replicationFactor, start } = spec;
+  const { topicName, partitionCount, replicationFactor, start } = spec;
   const usableCount = brokers.filter((broker) => !broker.fenced).length;
   if (replicationFactor <= 0) {
-    const message = `Invalid replication factor ${replicationFactor}: the replication factor must be positive.`;
+    const message = `Topic '${topicName}' needs a positive replication factor, not ${replicationFactor}.`;
     return failure('INVALID_REPLICATION_FACTOR', message);
   }
+  const needs = `Topic '${topicName}' needs ${counted(replicationFactor, 'replica')} of each partition`;
   if (usableCount === 0) {
-    const message = 'All brokers are currently fenced, or have all their log directories cordoned.';
+    const message =
+      `${needs}, but every broker is fenced, shutting down or cordoned. ` +
+      'Start a broker, or check cordoned.log.dirs.';
     return failure('INVALID_REPLICATION_FACTOR', message);
   }
   if (replicationFactor > brokers.length) {
     const message =
-      `The target replication factor of ${replicationFactor} cannot be reached because only ` +
-      `${brokers.length} broker(s) are registered or some brokers have all their log directories cordoned.`;
+      `${needs}, but only ${counted(brokers.length, 'broker')} can take new replicas. ` +
+      `Add brokers (--brokers ${replicationFactor} for a local cluster), lower the replication factor, ` +
+      'or check cordoned.log.dirs.';
     return failure('INVALID_REPLICATION_FACTOR', message);
   }
   const chance = new Chance(start);
@@ -54,6 +60,10 @@ export function placeReplicas(
     placements.push(placePartition(racks, firstRack % racks.length, replicationFactor));
   }
   return placements;
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function placePartition(racks: readonly Rack[], firstRack: number, replicationFactor: number): number[] {

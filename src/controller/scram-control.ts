@@ -39,7 +39,7 @@ export class ScramControl {
       if (records.delete(userName)) {
         results.set(
           userName,
-          failure('DUPLICATE_RESOURCE', 'A user credential cannot be altered twice in the same request'),
+          failure('DUPLICATE_RESOURCE', 'The request names this user more than once. Send one change per user.'),
         );
       }
       if (results.has(userName)) return;
@@ -57,7 +57,7 @@ export class ScramControl {
     const mechanism = this.#mechanismOf(name, type);
     if ('error' in mechanism) return mechanism;
     if (!this.#credentials.has(scramKey(type, name))) {
-      return failure('RESOURCE_NOT_FOUND', 'Attempt to delete a user credential that does not exist');
+      return failure('RESOURCE_NOT_FOUND', `The user has no ${mechanism.name} credential to delete.`);
     }
     return newControlRecord(removeUserScramCredentialRecord, 0, { name, mechanism: type });
   }
@@ -66,20 +66,22 @@ export class ScramControl {
     const { name, iterations, salt, saltedPassword } = upsertion;
     const mechanism = this.#mechanismOf(name, upsertion.mechanism);
     if ('error' in mechanism) return mechanism;
-    if (iterations < mechanism.iterationsMin) return failure('UNACCEPTABLE_CREDENTIAL', 'Too few iterations');
-    if (iterations > mechanism.iterationsMax) return failure('UNACCEPTABLE_CREDENTIAL', 'Too many iterations');
-    if (saltedPassword.length === 0) return failure('UNACCEPTABLE_CREDENTIAL', 'Salted password must not be empty');
+    const { iterationsMin, iterationsMax } = mechanism;
+    if (iterations < iterationsMin || iterations > iterationsMax) {
+      return failure('UNACCEPTABLE_CREDENTIAL', `Use ${iterationsMin} to ${iterationsMax} iterations.`);
+    }
+    if (saltedPassword.length === 0) return failure('UNACCEPTABLE_CREDENTIAL', 'The salted password is empty.');
     const secret = { salt, iterations, password: { salted: saltedPassword } };
     return newControlRecord(userScramCredentialRecord, 0, newScramCredential(name, mechanism, secret));
   }
 
   #mechanismOf(userName: string, type: number): ControlFailure | ScramMechanism {
     if (!allows.scramCredentials(this.#features.metadataVersion)) {
-      return failure('UNSUPPORTED_VERSION', 'The current metadata.version does not support SCRAM');
+      return failure('UNSUPPORTED_VERSION', 'SCRAM credentials cannot be stored until metadata.version is upgraded.');
     }
-    if (userName === '') return failure('UNACCEPTABLE_CREDENTIAL', 'Username must not be empty');
+    if (userName === '') return failure('UNACCEPTABLE_CREDENTIAL', 'The user name is empty.');
     const mechanism = scramMechanisms.find((each) => each.type === type);
-    return mechanism ?? failure('UNSUPPORTED_SASL_MECHANISM', 'Unknown SCRAM mechanism');
+    return mechanism ?? failure('UNSUPPORTED_SASL_MECHANISM', 'The mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512.');
   }
 
   replay(record: UserScramCredentialRecord): void {

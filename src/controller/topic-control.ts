@@ -27,6 +27,7 @@ import {
   type ControlResult,
   failure,
   newControlRecord,
+  OPERATION_TOO_LARGE,
   RECORDS_PER_USER_OPERATION_MAX,
   succeeded,
 } from './control-record.ts';
@@ -142,7 +143,7 @@ export class TopicControl {
     const response: CreatableTopicResult[] = [];
     // Before anything of that size is built.
     if (this.#newPartitionCount(topics) > RECORDS_PER_USER_OPERATION_MAX) {
-      const errorMessage = 'Excessively large number of partitions per request.';
+      const errorMessage = 'The request creates too many partitions at once. Create fewer, and add the rest later.';
       const refused = topics.map(({ name }) => ({ name, errorCode: errorCode('POLICY_VIOLATION'), errorMessage }));
       return { records, response: refused, append: 'atomic' };
     }
@@ -181,17 +182,20 @@ export class TopicControl {
     mutationQuota: MutationQuota,
   ): Steps<ControlFailure | { readonly records: readonly ControlRecord[]; readonly result: CreatableTopicResult }> {
     const { name } = topic;
-    if (this.#topicIds.has(name)) return failure('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);
+    if (this.#topicIds.has(name)) return failure('TOPIC_ALREADY_EXISTS', `A topic named '${name}' already exists.`);
     const collision = collisionName(name);
     const colliding = collision === null ? undefined : this.#collisions.get(collision)?.[0];
     if (colliding !== undefined) {
-      return failure('INVALID_TOPIC_EXCEPTION', `Topic '${name}' collides with existing topic: ${colliding}`);
+      const message =
+        `Topic '${name}' would share its metric names with the topic '${colliding}', because '.' and '_' count as ` +
+        'the same character. Choose another name.';
+      return failure('INVALID_TOPIC_EXCEPTION', message);
     }
     const nameProblem = topicNameProblem(name);
     if (nameProblem !== null) return failure('INVALID_TOPIC_EXCEPTION', nameProblem);
     const withoutValue = topic.configs.filter((config) => config.value === null).map((config) => config.name);
     if (withoutValue.length > 0) {
-      const message = `Null value not supported for topic configs: ${withoutValue.join(',')}`;
+      const message = `These topic configs are null: ${withoutValue.join(',')}. Give each a value, or leave it out.`;
       return failure('INVALID_CONFIG', message);
     }
     const overrides = new Map(topic.configs.map((config) => [config.name, config.value ?? '']));
@@ -260,16 +264,16 @@ export class TopicControl {
   }
 
   #assigned({ assignments, replicationFactor, numPartitions }: CreatableTopic): ControlFailure | NewPartition[] {
-    const specified = 'A manual partition assignment was specified, but';
+    const withAssignment = 'when the request assigns the replicas itself.';
     if (replicationFactor !== -1) {
-      return failure('INVALID_REQUEST', `${specified} replication factor was not set to -1.`);
+      return failure('INVALID_REQUEST', `Pass -1 as the replication factor ${withAssignment}`);
     }
-    if (numPartitions !== -1) return failure('INVALID_REQUEST', `${specified} numPartitions was not set to -1.`);
+    if (numPartitions !== -1) return failure('INVALID_REQUEST', `Pass -1 as numPartitions ${withAssignment}`);
     const partitions = new Map<number, NewPartition>();
     let replicaCount: number | null = null;
     for (const { partitionIndex, brokerIds } of assignments) {
       if (partitions.has(partitionIndex)) {
-        const message = `Found multiple manual partition assignments for partition ${partitionIndex}`;
+        const message = `The replica assignment lists partition ${partitionIndex} more than once.`;
         return failure('INVALID_REPLICA_ASSIGNMENT', message);
       }
       const partition = this.#assignedPartition(partitionIndex, brokerIds, replicaCount);
@@ -279,7 +283,7 @@ export class TopicControl {
     }
     for (let i = 0; i < partitions.size; i++) {
       if (!partitions.has(i)) {
-        const message = 'partitions should be a consecutive 0-based integer sequence';
+        const message = 'The replica assignment must number its partitions from 0, without gaps.';
         return failure('INVALID_REPLICA_ASSIGNMENT', message);
       }
     }
@@ -297,27 +301,28 @@ export class TopicControl {
     const isr = replicas.filter((brokerId) => this.#options.brokers.isActive(brokerId));
     if (isr.length > 0) return { partitionId, replicas, isr };
     const message =
-      `All brokers specified in the manual partition assignment for partition ${partitionId} are fenced or in ` +
-      'controlled shutdown.';
+      `No broker assigned to partition ${partitionId} can lead it: each is fenced or shutting down. ` +
+      'Include a running broker.';
     return failure('INVALID_REPLICA_ASSIGNMENT', message);
   }
 
   /** `replicaCount`: how many replicas there must be; null for any number. */
   assignmentProblem(replicas: readonly number[], replicaCount: number | null): ControlFailure | null {
     const invalid = (message: string): ControlFailure => failure('INVALID_REPLICA_ASSIGNMENT', message);
-    const includes = 'The manual partition assignment includes';
-    if (replicas.length === 0) return invalid(`${includes} an empty replica list.`);
+    if (replicas.length === 0) return invalid('The replica assignment must give each partition at least one broker.');
     const sorted = [...replicas].sort((a, b) => a - b);
     for (const [index, brokerId] of sorted.entries()) {
       if (this.#options.brokers.broker(brokerId) === undefined) {
-        return invalid(`${includes} broker ${brokerId}, but no such broker is registered.`);
+        return invalid(`The replica assignment names broker ${brokerId}, which is not registered.`);
       }
-      if (sorted[index - 1] === brokerId) return invalid(`${includes} the broker ${brokerId} more than once.`);
+      if (sorted[index - 1] === brokerId) {
+        return invalid(`The replica assignment repeats broker ${brokerId} within one partition.`);
+      }
     }
     if (replicaCount !== null && replicas.length !== replicaCount) {
       return invalid(
-        `${includes} a partition with ${replicas.length} replica(s), but this is not consistent with previous ` +
-          `partitions, which have ${replicaCount} replica(s).`,
+        `All partitions of a topic need the same replication factor, but the replica assignment has ` +
+          `${replicas.length} where earlier partitions have ${replicaCount}.`,
       );
     }
     return null;
@@ -325,23 +330,21 @@ export class TopicControl {
 
   #placed(topic: CreatableTopic, placementStart: number): ControlFailure | NewPartition[] {
     if (topic.replicationFactor < -1 || topic.replicationFactor === 0) {
-      const message = 'Replication factor must be larger than 0, or -1 to use the default value.';
+      const message = "Use a replication factor above 0, or -1 for the broker's default.";
       return failure('INVALID_REPLICATION_FACTOR', message);
     }
     if (topic.numPartitions < -1 || topic.numPartitions === 0) {
-      return failure('INVALID_PARTITIONS', 'Number of partitions was set to an invalid non-positive value.');
+      return failure('INVALID_PARTITIONS', 'A topic needs at least one partition.');
     }
     const settings = this.#options.settings();
     const partitionCount = topic.numPartitions === -1 ? settings.numPartitions : topic.numPartitions;
     const replicationFactor =
       topic.replicationFactor === -1 ? settings.defaultReplicationFactor : topic.replicationFactor;
-    const partitions = this.#place(0, partitionCount, replicationFactor, placementStart);
-    if (!('error' in partitions)) return partitions;
-    const message = `Unable to replicate the partition ${replicationFactor} time(s): ${partitions.message}`;
-    return failure(partitions.error, message);
+    return this.#place(topic.name, 0, partitionCount, replicationFactor, placementStart);
   }
 
   #place(
+    topicName: string,
     firstPartition: number,
     partitionCount: number,
     replicationFactor: number,
@@ -352,7 +355,7 @@ export class TopicControl {
       // One that has stopped is fenced, and may get what it will hold when it is back; one that is about to stop may not.
       .filter((broker) => (broker.fenced || !broker.inControlledShutdown) && brokers.hasUncordonedDirectory(broker))
       .map(({ brokerId, rack, fenced }) => ({ brokerId, rack, fenced }));
-    const spec = { partitionCount, replicationFactor, start: placementStart };
+    const spec = { topicName, partitionCount, replicationFactor, start: placementStart };
     const placements = placeReplicas(usable, spec);
     if ('error' in placements) return placements;
     return placements.map((replicas, index) => ({
@@ -395,7 +398,7 @@ export class TopicControl {
     for (const topicId of topicIds) {
       const topic = this.#topics.get(topicId);
       if (topic === undefined) {
-        response.set(topicId, failure('UNKNOWN_TOPIC_ID', 'This server does not host this topic ID.'));
+        response.set(topicId, failure('UNKNOWN_TOPIC_ID', 'There is no topic with this id.'));
         continue;
       }
       if (response.has(topicId)) continue;
@@ -438,9 +441,13 @@ export class TopicControl {
       return { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: null };
     }
     const present = topic.partitions.size;
-    if (count === present) return failure('INVALID_PARTITIONS', `Topic already has ${present} partition(s).`);
+    if (count === present) {
+      return failure('INVALID_PARTITIONS', `The partition count is already ${present}. Request a higher total.`);
+    }
     if (count < present) {
-      const message = `The topic ${name} currently has ${present} partition(s); ${count} would not be an increase.`;
+      const message =
+        `Cannot reduce the partition count of topic '${name}' from ${present} to ${count}. ` +
+        'Partitions can only be added.';
       return failure('INVALID_PARTITIONS', message);
     }
     const additional = count - present;
@@ -448,13 +455,13 @@ export class TopicControl {
     if (!mutationQuota.take(additional)) return quotaExceeded;
     if (assignments !== null && assignments.length !== additional) {
       const message =
-        `Attempted to add ${additional} additional partition(s), but only ${assignments.length} assignment(s) were ` +
-        'specified.';
+        `The number of replica assignments (${assignments.length}) must equal ` +
+        `the number of new partitions (${additional}).`;
       return failure('INVALID_REPLICA_ASSIGNMENT', message);
     }
     const replicationFactor = topic.partitions.get(0)?.replicas.length ?? 1;
     let partitions: ControlFailure | NewPartition[];
-    if (assignments === null) partitions = this.#place(present, additional, replicationFactor, placementStart);
+    if (assignments === null) partitions = this.#place(name, present, additional, replicationFactor, placementStart);
     else {
       partitions = [];
       for (const [index, { brokerIds }] of assignments.entries()) {
@@ -519,4 +526,4 @@ export class TopicControl {
 }
 
 const quotaExceeded: ControlFailure = { error: 'THROTTLING_QUOTA_EXCEEDED', message: null };
-const tooManyRecords = failure('POLICY_VIOLATION', 'Unable to perform excessively large batch operation.');
+const tooManyRecords = failure('POLICY_VIOLATION', OPERATION_TOO_LARGE);

@@ -273,7 +273,7 @@ export class MetadataDelta {
     const broker = (this.#brokers ?? this.#base.brokers).get(brokerId);
     if (broker === undefined) throw new MetadataError(`broker ${brokerId} is not registered`);
     if (broker.brokerEpoch !== brokerEpoch) {
-      throw new MetadataError(`broker ${brokerId} has epoch ${broker.brokerEpoch}, the record ${brokerEpoch}`);
+      throw new MetadataError(`broker ${brokerId} has epoch ${broker.brokerEpoch}, but the record has ${brokerEpoch}`);
     }
     return broker;
   }

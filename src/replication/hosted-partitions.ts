@@ -317,7 +317,11 @@ export class HostedPartitions implements PartitionLookup {
       for (const [index, partition] of topic.partitions) {
         if (!(partition instanceof Partition) || !partition.log.offline) continue;
         const led = partition.isLeader;
-        this.#logger.error('a partition is offline', { topic: partition.topic, partition: index, error });
+        this.#logger.error('partition is offline: its log directory failed', {
+          topic: partition.topic,
+          partition: index,
+          error,
+        });
         topic.partitions.set(index, 'offline');
         this.#options.followers.unfollow(partition);
         partition.close('KAFKA_STORAGE_ERROR');
@@ -492,7 +496,7 @@ export class HostedPartitions implements PartitionLookup {
     } catch (error) {
       const isTaken = error instanceof FolderTakenError;
       if (!(isTaken && this.#isRetrying))
-        this.#logger.error('a log cannot be opened', { topic: topic.name, partition: index, error });
+        this.#logger.error('failed to open a partition log', { topic: topic.name, partition: index, error });
       if (!isTaken) this.#storageFailedIn(error);
       if (isTaken || isShortage(causeOf(error))) this.#openLater(topic, index, state);
       return null;

@@ -103,7 +103,7 @@ export class IsrChanges {
       },
       (error: unknown) => {
         this.#underWay = false;
-        this.#options.logger.debug('AlterPartition was not answered, and is asked again', { error: String(error) });
+        this.#options.logger.debug('AlterPartition request failed; retrying', { error: String(error) });
         this.#retryLater();
       },
     );

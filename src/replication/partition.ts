@@ -185,7 +185,7 @@ export class Partition {
   /** Takes over what the metadata log says; older states than the known one are ignored. */
   applyState(state: PartitionState): void {
     if (state.partitionEpoch < this.#state.partitionEpoch) return;
-    assert(this.#cutting === null, 'the state changes while the log is being cut');
+    assert(this.#cutting === null, 'the partition state must not change during a truncation');
     const newLeaderEpoch = state.leaderEpoch > this.#state.leaderEpoch;
     const wasLeader = this.isLeader;
     if (state.partitionEpoch > this.#state.partitionEpoch) this.#pendingIsr = null;
@@ -453,7 +453,7 @@ export class Partition {
   }
 
   #cut(cut: () => Promise<void>): Promise<void> {
-    assert(!this.isLeader && this.#cutting === null, 'only a follower cuts its log, once at a time');
+    assert(!this.isLeader && this.#cutting === null, 'only a follower truncates its log, one truncation at a time');
     this.#forgetLeaderOffsets();
     const cutting = cut().then(
       () => {
@@ -574,7 +574,7 @@ export class Partition {
    * all that it was given so far is in its file.
    */
   replaceLog(log: ReplicaLog, written: Promise<void>): void {
-    assert(log.logEndOffset === this.#log.logEndOffset, 'a copy that lacks something cannot be the log');
+    assert(log.logEndOffset === this.#log.logEndOffset, 'the future log must be caught up to replace the current log');
     this.#log = log;
     this.#watchWrite(written);
   }

@@ -161,7 +161,10 @@ export class ReplicaFetcher {
       },
       (error: unknown) => {
         this.#running = false;
-        this.#options.logger.error('a replica fetcher stopped', { leaderId: this.#options.leaderId, error });
+        this.#options.logger.error('replica fetcher stopped on an unexpected error', {
+          leaderId: this.#options.leaderId,
+          error,
+        });
         throw error;
       },
     );
@@ -269,7 +272,7 @@ export class ReplicaFetcher {
       this.#session.failed();
       if (!this.#closed) {
         const { leaderId, logger } = this.#options;
-        logger.debug('a leader cannot be fetched from', { leaderId, error: String(error) });
+        logger.debug('fetch request to the leader failed; retrying', { leaderId, error: String(error) });
       }
       return false;
     }
@@ -358,7 +361,10 @@ export class ReplicaFetcher {
         if (appended.error === 'OFFSET_OUT_OF_RANGE' && beginsWithin(partition, records)) {
           return this.#beginAtBatch(followed, data, baseOffset(records, 0));
         }
-        this.#options.logger.warn('what the leader sent cannot be appended', { ...nameOf(partition), ...appended });
+        this.#options.logger.warn('failed to append records fetched from the leader; retrying', {
+          ...nameOf(partition),
+          ...appended,
+        });
         this.#leaveOut(followed, appended.error);
         return null;
       }
@@ -407,7 +413,10 @@ export class ReplicaFetcher {
     if (typeof end === 'string') return this.#leaveOut(followed, end);
     if (!isCurrent(followed)) return;
     if (end < partition.log.logEndOffset) {
-      this.#options.logger.warn('the leader has less than this replica, which is cut', { ...nameOf(partition), end });
+      this.#options.logger.warn("replica is ahead of the leader's log end offset; truncating", {
+        ...nameOf(partition),
+        end,
+      });
       return this.#cut(followed, partition.truncateTo(end));
     }
     const start = await this.#leaderOffset(followed, earliestTimestamp);
@@ -468,7 +477,7 @@ export class ReplicaFetcher {
     }
     followed.notBeforeMs = this.#options.clock.monotonicMs() + pauseMs;
     const { logger, leaderId } = this.#options;
-    logger.debug('a partition cannot be fetched now', { ...nameOf(followed.partition), leaderId, error });
+    logger.debug('failed to replicate a partition; backing off', { ...nameOf(followed.partition), leaderId, error });
   }
 }
 

@@ -130,7 +130,12 @@ export class ReplicaMoves {
       const { topicId, log } = found;
       this.#start(found, target.createFutureLog({ topic, partition, topicId, config: log.config }), target);
     } catch (error) {
-      this.#options.logger.error('a copy of a log cannot be made', { topic, partition, path, error });
+      this.#options.logger.error('failed to create the future log for a move between log directories', {
+        topic,
+        partition,
+        path,
+        error,
+      });
       return 'KAFKA_STORAGE_ERROR';
     }
     return 'NONE';
@@ -391,7 +396,8 @@ class ReplicaMove {
       const { topic, partition } = this.#partition;
       const details = { topic, partition, to: this.#target.path, usableBytes: volume?.usableBytes };
       if (hasRoom) this.#options.logger.info('a move between log directories resumed', details);
-      else this.#options.logger.warn('a move between log directories waits for room on the disk', details);
+      else
+        this.#options.logger.warn('a move between log directories is paused: the target disk is almost full', details);
     }
     return hasRoom;
   }

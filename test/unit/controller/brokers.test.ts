@@ -55,20 +55,29 @@ test('a first registration is fenced; the first heartbeat names cordoned directo
 });
 
 test.each([
-  [{ clusterId: 'other' }, 'INCONSISTENT_CLUSTER_ID', `Expected cluster ID ${CLUSTER_ID}, but got cluster ID other`],
-  [{ logDirs: [] }, 'INVALID_REGISTRATION', 'No directories specified in request'],
-  [{ logDirs: ['AAAAAAAAAAAAAAAAAAAAAA'] }, 'INVALID_REGISTRATION', 'Reserved directory ID in request'],
+  [
+    { clusterId: 'other' },
+    'INCONSISTENT_CLUSTER_ID',
+    `The broker was formatted for cluster other, but this controller belongs to cluster ${CLUSTER_ID}. ` +
+      "Check the broker's log.dirs and controller addresses.",
+  ],
+  [{ logDirs: [] }, 'INVALID_REGISTRATION', 'A broker must register at least one log directory.'],
+  [
+    { logDirs: ['AAAAAAAAAAAAAAAAAAAAAA'] },
+    'INVALID_REGISTRATION',
+    'A log directory has a reserved directory.id. Check its meta.properties.',
+  ],
   // Apache Kafka's nodes, which read the record, too, die of it.
   [
     { listeners: [{ name: 'ODD', host: 'h', port: 1, securityProtocol: 4 }] },
     'INVALID_REGISTRATION',
-    'Unknown security protocol 4 of listener ODD',
+    'Listener ODD has the unknown security protocol 4. Use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.',
   ],
   [
     { supportedFeatures: { 'metadata.version': { min: 7, max: 29 } } },
     'UNSUPPORTED_VERSION',
-    'Unable to register because the broker does not support finalized version 30 of metadata.version. The broker wants ' +
-      'a version between 7 and 29, inclusive.',
+    'The cluster uses metadata.version level 30, but the broker supports only levels 7 to 29. ' +
+      'Run a release that supports this level.',
   ],
 ])('the registration with %j is refused', (change, error, message) => {
   const controller = TestController.withBroker();
@@ -92,7 +101,7 @@ test('the registration of a controller with an unknown security protocol is refu
   });
   expect(response).toEqual({
     error: 'INVALID_REGISTRATION',
-    message: 'Unknown security protocol -1 of listener ODD',
+    message: 'Listener ODD has the unknown security protocol -1. Use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.',
   });
   expect(records).toEqual([]);
 });

@@ -34,7 +34,7 @@ test('lists grow and shrink from their default', () => {
   expect(value()).toBe('compact,delete');
   expect(alter(controller, 2, 't', change('retention.ms', APPEND, '1'))).toMatchObject({
     error: 'INVALID_CONFIG',
-    message: "Can't APPEND to key retention.ms because its type is not LIST.",
+    message: 'APPEND works only on lists, and retention.ms is not a list. Use SET.',
   });
 });
 
@@ -60,7 +60,7 @@ test('a resource is changed whole or not at all, and the others in the request d
   const { records, response } = controller.run('incrementalAlterConfigs', { resources, validateOnly: false });
   expect(response.map(({ error, message }) => [error, message])).toEqual([
     ['INVALID_CONFIG', 'bad is bad'],
-    ['UNKNOWN_TOPIC_OR_PARTITION', "The topic 'nowhere' does not exist."],
+    ['UNKNOWN_TOPIC_OR_PARTITION', "There is no topic 'nowhere'. Create it first."],
     ['NONE', null],
   ]);
   expect(records).toEqual([['ConfigRecord', 0, { resourceType: 32, resourceName: 'g', name: 'a', value: '1' }]]);
@@ -71,10 +71,13 @@ test('with ELR the minimum of in-sync replicas stays in one place (KIP-966)', ()
   const name = 'min.insync.replicas';
   expect(alter(controller, 4, '', change(name, DELETE, null))).toMatchObject({
     error: 'INVALID_CONFIG',
-    message: 'Cluster-level min.insync.replicas cannot be removed while ELR is enabled.',
+    message:
+      'With eligible leader replicas (ELR), the cluster-wide min.insync.replicas cannot be deleted. ' +
+      'Set it to another value instead.',
   });
   expect(alter(controller, 4, '1', change(name, SET, '2')).message).toBe(
-    'Broker-level min.insync.replicas cannot be altered while ELR is enabled.',
+    'With eligible leader replicas (ELR), min.insync.replicas cannot be changed for a single broker. ' +
+      'Set the cluster-wide default or a topic config instead.',
   );
   expect(alter(controller, 4, '1', change(name, DELETE, null)).error).toBe('INVALID_CONFIG');
   expect(alter(controller, 4, '', change(name, SET, '2')).records).toEqual([
@@ -90,7 +93,7 @@ test('APPEND makes no value that is longer than the protocol has', () => {
   expect(alter(controller, 2, 't', change('list.key', SET, half)).error).toBe('NONE');
   expect(alter(controller, 2, 't', change('list.key', APPEND, `${half}y`))).toMatchObject({
     error: 'INVALID_CONFIG',
-    message: 'The configuration value cannot be added because it exceeds the maximum value size of 32767 bytes.',
+    message: 'The new value of list.key would be longer than the limit of 32767 bytes.',
   });
 });
 
@@ -101,7 +104,7 @@ test('directories are cordoned from metadata.version 4.3-IV0 on', () => {
   controller.replay([newControlRecord(featureLevelRecord, 0, { name: 'metadata.version', featureLevel: 29 })]);
   expect(alter(controller, 4, '1', cordon)).toMatchObject({
     error: 'INVALID_CONFIG',
-    message: 'The cordoned.log.dirs configuration value cannot be set because it requires metadata.version >= 4.3-IV0',
+    message: 'cordoned.log.dirs needs metadata.version 4.3-IV0 or later. Upgrade metadata.version first.',
   });
 });
 

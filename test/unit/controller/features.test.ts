@@ -35,7 +35,7 @@ test('of several updates all succeed or none', () => {
   );
   expect(response).toEqual({
     error: 'INVALID_UPDATE_VERSION',
-    message: 'Invalid update version 9 for feature share.version. Local controller 1 only supports versions 0-1',
+    message: 'Cannot set share.version to level 9. Controller 1 supports only levels 0 to 1.',
   });
   expect(records).toEqual([]);
 });
@@ -44,7 +44,7 @@ test('a feature that nobody knows cannot be switched off', () => {
   const controller = TestController.withBroker();
   expect(update(controller, { name: 'nonsense', level: 0, upgradeType: 'safe downgrade' }).response).toMatchObject({
     error: 'INVALID_UPDATE_VERSION',
-    message: 'Invalid update version 0 for feature nonsense. Feature nonsense not found.',
+    message: 'Cannot set nonsense to level 0. There is no feature with that name.',
   });
 });
 
@@ -54,7 +54,7 @@ test('a level that some broker does not know is refused', () => {
   const { 'share.version': _, ...withoutShareVersion } = supportedFeatures;
   controller.addBroker(2, { supportedFeatures: withoutShareVersion });
   expect(update(controller, { name: 'share.version', level: 1, upgradeType: 'upgrade' }).response.message).toBe(
-    'Invalid update version 1 for feature share.version. Broker 2 does not support this feature.',
+    'Cannot set share.version to level 1. Broker 2 has no support for it.',
   );
 });
 
@@ -69,7 +69,8 @@ test('a configured controller that has never registered may know less', () => {
   expect(raise()).toEqual({
     error: 'INVALID_UPDATE_VERSION',
     message:
-      'Invalid update version 1 for feature share.version. controller 2 has not registered, and may not support this feature',
+      'Cannot set share.version to level 1. ' +
+      'The levels that controller 2 supports are unknown. Start it so that it registers.',
   });
   const { incarnationId, listeners } = registration();
   controller.run('registerController', {
@@ -95,9 +96,7 @@ test('a controller of the quorum that does not know a level holds it up; one tha
       validateOnly: true,
       kraft: { ...kraft, isMember: () => isMember },
     }).response;
-  expect(raise(true).message).toBe(
-    'Invalid update version 1 for feature share.version. Controller 2 does not support this feature.',
-  );
+  expect(raise(true).message).toBe('Cannot set share.version to level 1. Controller 2 has no support for it.');
   expect(raise(false).error).toBe('NONE');
 });
 
@@ -106,8 +105,8 @@ test('a metadata.version that would lose what is written is refused', () => {
   expect(update(controller, { name: 'metadata.version', level: 29, upgradeType: 'safe downgrade' }).response).toEqual({
     error: 'INVALID_UPDATE_VERSION',
     message:
-      'Unsupported metadata.version downgrade from 30 to 29. Refusing to perform the requested downgrade because it ' +
-      'might delete metadata information.',
+      'Cannot lower metadata.version from level 30 to 29. ' +
+      'The lower level cannot represent all metadata, so some could be lost.',
   });
 });
 
@@ -149,6 +148,6 @@ test('the quorum is raised by records of its own; the controller waits for a rec
   });
   expect(raise(0, 'safe downgrade', true)).toEqual({ response: { error: 'NONE', message: null }, records: [] });
   expect(raise(2, 'upgrade', true).response.message).toBe(
-    'Invalid update version 2 for feature kraft.version. Local controller 1 only supports versions 0-1',
+    'Cannot set kraft.version to level 2. Controller 1 supports only levels 0 to 1.',
   );
 });

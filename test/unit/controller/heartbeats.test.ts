@@ -109,7 +109,7 @@ test('a broker with the directory of another one is refused', () => {
   });
   expect(response).toMatchObject({
     error: 'INVALID_REGISTRATION',
-    message: `Broker 1 is already registered with directory ${DIRECTORY_ID}`,
+    message: `Log directory ${DIRECTORY_ID} belongs to broker 1. Format a separate directory for each broker.`,
   });
 });
 

@@ -210,7 +210,7 @@ test('an unregistered broker is neither in sync nor eligible any more', () => {
   ]);
   expect(controller.run('unregisterBroker', { brokerId: 2 }).response).toEqual({
     error: 'BROKER_ID_NOT_REGISTERED',
-    message: 'Broker ID 2 is not currently registered',
+    message: 'Broker 2 is not registered.',
   });
 });
 

@@ -63,6 +63,6 @@ test('a policy is asked about what a client changes, not about what it leaves ou
 test('a policy cannot change its mind later', () => {
   const policies: Policies = { createTopic: async () => {} };
   expect(TestController.withBroker({ policies }).createTopic('t').response[0]).toMatchObject({
-    errorMessage: 'The policy of this broker is asynchronous; it has to decide at once.',
+    errorMessage: "The broker's policy returned a promise. Policies must be synchronous.",
   });
 });

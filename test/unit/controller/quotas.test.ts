@@ -46,9 +46,9 @@ test('an entity is changed whole or not at all, and the others do not mind', () 
     entry(ip('nowhere'), { connection_creation_rate: 1 }),
   );
   expect(response.map(({ message }) => message)).toEqual([
-    'producer_byte_rate cannot be a fractional value.',
+    'producer_byte_rate must be a whole number.',
     null,
-    'nowhere is not a valid IP or resolvable host.',
+    'Cannot resolve nowhere. Use an IP address or a known host name.',
   ]);
   expect(records).toEqual([
     ['ClientQuotaRecord', 0, { entity: user('good'), key: 'consumer_byte_rate', value: 1, remove: false }],
@@ -62,7 +62,7 @@ test('an entity that is named twice is changed as it was named first, and told a
     entry(user(null), { producer_byte_rate: 5 }),
     entry(user(null), { producer_byte_rate: 6 }),
   );
-  const message = 'Ignoring duplicate entity ClientQuotaEntity(entries={user=null})';
+  const message = 'The request names the entity (user=null), or one of its quotas, more than once.';
   expect(response).toEqual([{ entity: user(null), error: 'INVALID_REQUEST', message }]);
   expect([...controller.machine.quotas.values(user(null))]).toEqual([['producer_byte_rate', 5]]);
 });

@@ -191,16 +191,18 @@ test('the replication factor is kept where the request says so, counted by the t
   const controller = withTopic(1, 2);
   expect(reassign(controller, [1], false).result).toMatchObject({
     error: 'INVALID_REPLICATION_FACTOR',
-    message: 'The replication factor is changed from 2 to 1',
+    message:
+      'The partition has a replication factor of 2, and the request does not allow changing it to 1. ' +
+      'Keep the number of replicas, or allow the change.',
   });
   expect(reassign(controller, [3, 4], false).result.error).toBe('NONE');
   expect(reassign(controller, [2, 4], false).result.error).toBe('NONE');
 });
 
 test.each([
-  [[], 'The manual partition assignment includes an empty replica list.'],
-  [[1, 1], 'The manual partition assignment includes the broker 1 more than once.'],
-  [[9], 'The manual partition assignment includes broker 9, but no such broker is registered.'],
+  [[], 'The replica assignment must give each partition at least one broker.'],
+  [[1, 1], 'The replica assignment repeats broker 1 within one partition.'],
+  [[9], 'The replica assignment names broker 9, which is not registered.'],
 ])('a reassignment to %j is refused', (replicas, message) => {
   expect(reassign(withTopic(1, 2), replicas).result).toMatchObject({ error: 'INVALID_REPLICA_ASSIGNMENT', message });
 });

@@ -6,7 +6,7 @@ function broker(brokerId: number, rack: string | null = null, fenced = false): U
 }
 
 function place(brokers: readonly UsableBroker[], partitionCount: number, replicationFactor: number, start = 1) {
-  const placed = placeReplicas(brokers, { partitionCount, replicationFactor, start });
+  const placed = placeReplicas(brokers, { topicName: 't', partitionCount, replicationFactor, start });
   if ('error' in placed) throw new Error(placed.message ?? placed.error);
   return placed;
 }
@@ -59,10 +59,14 @@ test('a lone broker holds everything', () => {
 });
 
 test.each([
-  [[broker(1)], 0, 'Invalid replication factor 0: the replication factor must be positive.'],
-  [[broker(1, null, true)], 1, 'All brokers are currently fenced, or have all their log directories cordoned.'],
-  [[broker(1)], 2, 'The target replication factor of 2 cannot be reached because only 1 broker(s) are registered'],
+  [[broker(1)], 0, "Topic 't' needs a positive replication factor, not 0."],
+  [
+    [broker(1, null, true)],
+    1,
+    'needs 1 replica of each partition, but every broker is fenced, shutting down or cordoned.',
+  ],
+  [[broker(1)], 2, 'needs 2 replicas of each partition, but only 1 broker can take new replicas.'],
 ])('what cannot be placed is refused: %j, factor %i', (brokers, replicationFactor, message) => {
-  const refused = placeReplicas(brokers, { partitionCount: 1, replicationFactor, start: 0 });
+  const refused = placeReplicas(brokers, { topicName: 't', partitionCount: 1, replicationFactor, start: 0 });
   expect('error' in refused && refused.message).toContain(message);
 });

@@ -97,7 +97,7 @@ test('topics with more records than the metadata log takes at once are refused, 
   };
   const chances = { topicIds: topics.map(() => TOPIC_IDS[0]!), placementStart: 0 };
   const create = () => controller.run('createTopics', { topics, validateOnly: true, chances, mutationQuota: { take } });
-  expect(create).toThrow('Unable to perform excessively large batch operation.');
+  expect(create).toThrow('The request makes too many metadata changes at once. Split it into smaller requests.');
   // Each has a record of its own and one of its partition.
   expect(looks).toBe(5001);
 });
@@ -111,28 +111,40 @@ test.each([
     'INVALID_TOPIC_EXCEPTION',
     "Topic name is invalid: 'ä' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'",
   ],
-  ['here', {}, 'TOPIC_ALREADY_EXISTS', "Topic 'here' already exists."],
-  ['a_b', {}, 'INVALID_TOPIC_EXCEPTION', "Topic 'a_b' collides with existing topic: a.b"],
-  ['t', { numPartitions: 0 }, 'INVALID_PARTITIONS', 'Number of partitions was set to an invalid non-positive value.'],
+  ['here', {}, 'TOPIC_ALREADY_EXISTS', "A topic named 'here' already exists."],
+  [
+    'a_b',
+    {},
+    'INVALID_TOPIC_EXCEPTION',
+    "Topic 'a_b' would share its metric names with the topic 'a.b', because '.' and '_' count as the same " +
+      'character. Choose another name.',
+  ],
+  ['t', { numPartitions: 0 }, 'INVALID_PARTITIONS', 'A topic needs at least one partition.'],
   [
     't',
     { replicationFactor: 0 },
     'INVALID_REPLICATION_FACTOR',
-    'Replication factor must be larger than 0, or -1 to use the default value.',
+    "Use a replication factor above 0, or -1 for the broker's default.",
   ],
   [
     't',
     { replicationFactor: 2 },
     'INVALID_REPLICATION_FACTOR',
-    'Unable to replicate the partition 2 time(s): The target replication factor of 2 cannot be reached because only 1 broker(s) are registered or some brokers have all their log directories cordoned.',
+    "Topic 't' needs 2 replicas of each partition, but only 1 broker can take new replicas. " +
+      'Add brokers (--brokers 2 for a local cluster), lower the replication factor, or check cordoned.log.dirs.',
   ],
   ['t', { configs: [{ name: 'x', value: 'bad' }] }, 'INVALID_CONFIG', 'bad is bad'],
-  ['t', { configs: [{ name: 'x', value: null }] }, 'INVALID_CONFIG', 'Null value not supported for topic configs: x'],
+  [
+    't',
+    { configs: [{ name: 'x', value: null }] },
+    'INVALID_CONFIG',
+    'These topic configs are null: x. Give each a value, or leave it out.',
+  ],
   [
     't',
     { assignments: [{ partitionIndex: 0, brokerIds: [1] }] },
     'INVALID_REQUEST',
-    'A manual partition assignment was specified, but replication factor was not set to -1.',
+    'Pass -1 as the replication factor when the request assigns the replicas itself.',
   ],
 ] as const)('topic %j with %j is refused', (name, topic, error, message) => {
   const controller = TestController.withBroker();
@@ -147,18 +159,19 @@ test.each([
       [0, [1]],
       [0, [1]],
     ],
-    'Found multiple manual partition assignments for partition 0',
+    'The replica assignment lists partition 0 more than once.',
   ],
-  [[[0, []]], 'The manual partition assignment includes an empty replica list.'],
-  [[[0, [1, 1]]], 'The manual partition assignment includes the broker 1 more than once.'],
-  [[[0, [9]]], 'The manual partition assignment includes broker 9, but no such broker is registered.'],
-  [[[1, [1]]], 'partitions should be a consecutive 0-based integer sequence'],
+  [[[0, []]], 'The replica assignment must give each partition at least one broker.'],
+  [[[0, [1, 1]]], 'The replica assignment repeats broker 1 within one partition.'],
+  [[[0, [9]]], 'The replica assignment names broker 9, which is not registered.'],
+  [[[1, [1]]], 'The replica assignment must number its partitions from 0, without gaps.'],
   [
     [
       [0, [1, 2]],
       [1, [1]],
     ],
-    'The manual partition assignment includes a partition with 1 replica(s), but this is not consistent with previous partitions, which have 2 replica(s).',
+    'All partitions of a topic need the same replication factor, but the replica assignment has 1 ' +
+      'where earlier partitions have 2.',
   ],
 ] as [[number, number[]][], string][])('the assignment %j is refused', (partitions, message) => {
   const controller = TestController.withBroker();
@@ -197,10 +210,10 @@ test('partitions are added behind the present ones', () => {
   ]);
   expect(grow(3).response.get('t')).toEqual({
     error: 'INVALID_PARTITIONS',
-    message: 'Topic already has 3 partition(s).',
+    message: 'The partition count is already 3. Request a higher total.',
   });
   expect(grow(2).response.get('t')?.message).toBe(
-    'The topic t currently has 3 partition(s); 2 would not be an increase.',
+    "Cannot reduce the partition count of topic 't' from 3 to 2. Partitions can only be added.",
   );
 });
 
@@ -210,7 +223,8 @@ test('without an unfenced broker there are no topics', () => {
   controller.run('fenceBroker', { brokerId: 1, brokerEpoch });
   expect(refusal(controller.createTopic('t'))).toEqual([
     'INVALID_REPLICATION_FACTOR',
-    'Unable to replicate the partition 1 time(s): All brokers are currently fenced, or have all their log directories cordoned.',
+    "Topic 't' needs 1 replica of each partition, but every broker is fenced, shutting down or cordoned. " +
+      'Start a broker, or check cordoned.log.dirs.',
   ]);
 });
 
@@ -220,8 +234,8 @@ test('a broker that is about to stop gets no replica; one that has stopped may, 
   controller.run('controlledShutdown', { brokerId: 2, brokerEpoch });
   expect(refusal(controller.createTopic('early', { replicationFactor: 2 }))).toEqual([
     'INVALID_REPLICATION_FACTOR',
-    'Unable to replicate the partition 2 time(s): The target replication factor of 2 cannot be reached because only 1 ' +
-      'broker(s) are registered or some brokers have all their log directories cordoned.',
+    "Topic 'early' needs 2 replicas of each partition, but only 1 broker can take new replicas. " +
+      'Add brokers (--brokers 2 for a local cluster), lower the replication factor, or check cordoned.log.dirs.',
   ]);
   controller.run('fenceBroker', { brokerId: 2, brokerEpoch });
   const { records } = controller.createTopic('late', { replicationFactor: 2 });
