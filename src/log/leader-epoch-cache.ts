@@ -1,11 +1,13 @@
 /**
- * Where each leader epoch of a log begins (KIP-101, KIP-279). Entries ascend in epoch and in start offset.
+ * Records the start offset of each leader epoch of a log (KIP-101, KIP-279). Entries ascend in epoch and in offset.
  *
- * An assignment is in the file before the first batch of its epoch is: a follower that asks where an epoch ends must get
- * the same answer after a crash. The file's name is synced with the batches (the log sees to it): what a power loss takes
- * before that, recovery finds in the batches. So it does the content of a log's first entry, which is not even synced, for
- * creating a thousand partitions would wait for the disk a thousand times. Truncations reach the file with the next write,
- * since recovery repeats them.
+ * An entry is written to the checkpoint file before the first batch of its epoch, because a follower that asks for the
+ * end of an epoch must get the same response after a crash. The log syncs the file's directory entry together with the
+ * batches; if a power loss comes first, recovery rebuilds the entries from the batches.
+ *
+ * A log's first entry is not synced when it is written, because creating a thousand partitions would cost a thousand
+ * fsyncs. Recovery rebuilds that entry too. Truncations reach the file only with the next write, because recovery
+ * repeats them.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { FileSystem } from '../io/file-system.ts';
@@ -16,10 +18,10 @@ export class LeaderEpochCache {
   #path: string;
   #entries: EpochEntry[];
   #dirty = false;
-  /** The last entry is in memory only, for it has no record yet. */
+  /** Whether the last entry exists only in memory, because its epoch has no record yet. */
   #begun = false;
 
-  /** `onDisk`: there may be a file to read. */
+  /** `onDisk` says whether a checkpoint file may exist. */
   constructor(fileSystem: FileSystem, path: string, onDisk = true) {
     this.#fileSystem = fileSystem;
     this.#path = path;
@@ -28,7 +30,7 @@ export class LeaderEpochCache {
     for (const entry of readLeaderEpochCheckpoint(fileSystem, path)) this.#assign(entry.epoch, entry.startOffset);
   }
 
-  /** The folder was renamed. */
+  /** Updates the path after the log's folder was renamed. */
   moveTo(path: string): void {
     this.#path = path;
   }
@@ -43,28 +45,28 @@ export class LeaderEpochCache {
   }
 
   /**
-   * An epoch without a record, which `assign` or `writeBegun` puts into the file before its first one. A start drops what
-   * begins at the log end anyhow, and an idle log should not cost a write each time that it gets a leader.
+   * Starts an epoch in memory only. `assign` or `writeBegun` writes it to the file before its first record. Start-up
+   * drops entries that begin at the log end anyway, and an idle log should not cost a write at each leader change.
    */
   begin(epoch: LeaderEpoch, startOffset: Offset): void {
     if (this.#assign(epoch, startOffset)) this.#begun = true;
   }
 
-  /** False when the file has all there is to know of the epochs that have records. */
+  /** Writes the epoch that `begin` started. Returns false if no such write was pending. */
   writeBegun(): boolean {
     if (!this.#begun) return false;
     this.#write(this.#entries.length > 1);
     return true;
   }
 
-  /** For the first record of an epoch. */
+  /** Adds an entry and writes the file. Called for the first record of an epoch. */
   assign(epoch: LeaderEpoch, startOffset: Offset): void {
     const before = [...this.#entries];
     if (!this.#assign(epoch, startOffset)) return;
     try {
       this.#write(this.#entries.length > 1);
     } catch (error) {
-      // Of an epoch that is not in the file nobody may hear.
+      // An epoch that is not in the file must not be visible to callers.
       this.#entries = before;
       throw error;
     }
@@ -85,8 +87,8 @@ export class LeaderEpochCache {
   }
 
   /**
-   * Recovery found a batch of `epoch` at `startOffset`. Entries that say otherwise are of records that were cut: their cut
-   * had not reached the file.
+   * Records that recovery found a batch of `epoch` at `startOffset`. Conflicting entries are dropped: they describe
+   * truncated records, and the truncation had not reached the file.
    */
   learn(epoch: LeaderEpoch, startOffset: Offset): void {
     if (epoch < 0 || this.epochForOffset(startOffset) === epoch) return;
@@ -99,10 +101,10 @@ export class LeaderEpochCache {
     this.#dirty = true;
   }
 
-  /** As OffsetsForLeaderEpoch answers; null where Kafka says undefined. */
+  /** Returns the end offset of an epoch for OffsetsForLeaderEpoch, or null where Kafka returns the undefined offset. */
   endOffsetFor(epoch: LeaderEpoch, logEndOffset: Offset): { leaderEpoch: LeaderEpoch; endOffset: Offset } | null {
     if (epoch === -1) return null;
-    // The epoch that is being written has no end yet but the log's.
+    // The current epoch ends at the log end offset.
     if (epoch === this.latestEpoch) return { leaderEpoch: epoch, endOffset: logEndOffset };
     let floor = -1;
     for (const entry of this.#entries) {
@@ -126,7 +128,7 @@ export class LeaderEpochCache {
     return found;
   }
 
-  /** The log now ends at `endOffset`. */
+  /** Drops the entries that begin at or after the new log end offset. */
   truncateFromEnd(endOffset: Offset): void {
     const before = this.#entries.length;
     while (this.#entries.length > 0 && this.#entries[this.#entries.length - 1]!.startOffset >= endOffset) {
@@ -135,7 +137,7 @@ export class LeaderEpochCache {
     if (this.#entries.length !== before) this.#dirty = true;
   }
 
-  /** The log now starts at `startOffset`: the epoch that covers it begins there. */
+  /** Drops the entries below the new log start offset. The epoch that contains that offset is moved to begin there. */
   truncateFromStart(startOffset: Offset): void {
     let covering = -1;
     while (covering + 1 < this.#entries.length && this.#entries[covering + 1]!.startOffset <= startOffset) covering++;
@@ -152,17 +154,17 @@ export class LeaderEpochCache {
     this.#dirty = true;
   }
 
-  /** `persist` is to write it anew, whatever the entries. */
+  /** Forces the next `persist` to rewrite the file, even if the entries have not changed. */
   fileIsBroken(): void {
     this.#dirty = true;
   }
 
-  /** Would `persist` write? */
+  /** Whether `persist` has anything to write. */
   get isDirty(): boolean {
     return this.#dirty;
   }
 
-  /** What is not in the file yet gets there: truncations at a clean stop, what recovery learned. */
+  /** Writes pending changes to the file: truncations at a clean shutdown, and the entries that recovery found. */
   persist(): void {
     if (this.#dirty) this.#write(true);
   }

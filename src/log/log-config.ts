@@ -1,6 +1,6 @@
 /**
- * What one partition's log obeys: the topic configs that concern storage, already resolved (topic override, then broker
- * default). `config/` fills it; a log takes a new one whole through `PartitionLog.updateConfig`. Defaults live in `config/`.
+ * The storage-related topic configs of one log, already resolved from topic overrides and broker defaults. `config/`
+ * builds this object and holds the defaults. `PartitionLog.updateConfig` replaces it as a whole.
  */
 import type { Long } from '../base/long.ts';
 
@@ -31,11 +31,11 @@ export interface LogConfig {
   readonly cleanupPolicy: { readonly compact: boolean; readonly delete: boolean };
   /** `flush.messages`: an append that leaves this many records unsynced is synced before it counts as written. */
   readonly flushMessages: number;
-  /** `flush.ms`: unsynced records are synced at latest after this time; 0 syncs each write before it counts as written. */
+  /** `flush.ms`: records are synced within this time. With 0, each write is synced before it counts as written. */
   readonly flushMs: number;
-  /** `retention.ms`, -1 for ever */
+  /** `retention.ms`; -1 means no limit. */
   readonly retentionMs: number;
-  /** `retention.bytes`, -1 without limit */
+  /** `retention.bytes`; -1 means no limit. */
   readonly retentionBytes: number;
   /** `file.delete.delay.ms` */
   readonly fileDeleteDelayMs: number;

@@ -10,7 +10,7 @@ import type { OpenFiles } from './segment/open-files.ts';
 import type { SegmentWrites } from './segment/segment-writes.ts';
 import type { StorageError } from './storage-error.ts';
 
-/** What the logs of one directory share, and what they tell it. */
+/** The resources that the logs of one directory share, and the callbacks through which they notify the directory. */
 export interface LogEnvironment {
   readonly fileSystem: FileSystem;
   readonly clock: Clock;
@@ -22,25 +22,33 @@ export interface LogEnvironment {
   readonly tailBudget: TailBudget;
   readonly tailCacheBytesMaxPerLog: number;
   readonly writes: SegmentWrites;
-  /** Runs something when the event loop has handed out what had come in: what all of it appends to a file leaves in one write. */
+  /**
+   * Runs `action` after the I/O callbacks of this event-loop iteration, so that all their appends to a file are
+   * coalesced into one write.
+   */
   endOfTurn(action: () => void): void;
   readonly producerIdExpirationMs: () => number;
   /** The disk failed. The directory goes offline and stops all its logs, the caller included. */
   storageFailed(error: StorageError): void;
-  /** Before that many bytes of records are written. Throws as a full disk does: what is left is for the broker's own files. */
+  /**
+   * Reserves disk space before records are written. Throws ENOSPC if only the space for the broker's own files is left.
+   */
   takeRoom(bytes: number, log: TopicPartition): void;
-  /** The log's writes wait for room on the disk, or go on again (null). */
+  /** Reports that the log's writes are paused for lack of disk space or file descriptors, or (with null) resumed. */
   writesHeld(log: TopicPartition, error: StorageError | null): void;
-  /** Makes the folders of new logs durable: one sync for all that were made since the last. */
+  /** Makes the folders of new logs durable, with one sync for all folders created since the last call. */
   syncFolders(): void;
-  /** A recovery point moved forward: its checkpoint is behind, which is safe. */
+  /** Reports that a recovery point has advanced. Its checkpoint lags until the next write, which is safe. */
   checkpointOutdated(): void;
-  /** Records were deleted: until the checkpoint says so, a crash would bring them back. */
+  /** Reports that records were deleted. A crash would restore them until the log start offset is checkpointed. */
   logStartOffsetAdvanced(log: TopicPartition): void;
-  /** Resolves when no crash brings them back. Never rejects: on a full disk it is later. */
+  /** Checkpoints the log start offsets. Never rejects: on a full disk, the write is retried later. */
   saveLogStartOffsets(): Promise<void>;
-  /** The log was cut, or began anew, at `logEndOffset`: no checkpoint of cleaning may lie beyond. */
+  /** Reports that the log was truncated or reset to `logEndOffset`, so its cleaner checkpoint must not exceed that. */
   logTruncated(log: string, logEndOffset: Offset): void;
-  /** The recovery point is about to move back. Must be on disk before the caller goes on, or a crash would skip recovery. */
+  /**
+   * Writes the checkpoints synchronously. A lowered recovery point must be on disk before the log is truncated, or a
+   * crash would skip recovery of the new records.
+   */
   checkpointNow(): void;
 }

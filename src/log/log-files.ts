@@ -1,4 +1,4 @@
-/** Names of the files and folders of a log directory: Kafka's, to the letter. */
+/** The names of the files and folders in a log directory. They match Kafka's exactly. */
 import type { Offset } from '../base/flavor.ts';
 
 export const LOG_SUFFIX = '.log';
@@ -6,11 +6,11 @@ export const INDEX_SUFFIX = '.index';
 export const TIME_INDEX_SUFFIX = '.timeindex';
 export const TRANSACTION_INDEX_SUFFIX = '.txnindex';
 export const PRODUCER_SNAPSHOT_SUFFIX = '.snapshot';
-/** On its way out; removed at start. */
+/** Marks a file for deletion. Such files are removed at start-up. */
 export const DELETED_SUFFIX = '.deleted';
-/** A cleaner's unfinished output; removed at start. */
+/** Unfinished compaction output, which is removed at start-up. */
 export const CLEANED_SUFFIX = '.cleaned';
-/** A cleaner's finished output; renamed into place at start. */
+/** Finished compaction output, which is renamed into place at start-up. */
 export const SWAP_SUFFIX = '.swap';
 
 export const LEADER_EPOCH_CHECKPOINT = 'leader-epoch-checkpoint';
@@ -30,12 +30,12 @@ export function segmentFileName(baseOffset: Offset, suffix: string): string {
   return String(baseOffset).padStart(20, '0') + suffix;
 }
 
-/** Where a segment's files lie. Their paths are put together when they are needed: ten thousand idle logs keep none. */
+/** The location of a segment's files. Paths are built on demand, so that thousands of idle logs store none. */
 export class SegmentPlace {
-  /** Another one when the folder was renamed. */
+  /** Changes when the log's folder is renamed. */
   directory: string;
   readonly baseOffset: Offset;
-  /** Behind each name: `.cleaned`, while the segment is made; empty for a live one. */
+  /** Appended to each file name: `.cleaned` while compaction writes the segment, and empty for a live segment. */
   readonly #ending: string;
 
   constructor(directory: string, baseOffset: Offset, ending = '') {
@@ -60,7 +60,7 @@ export function isSegmentFile(name: string, suffix: string): boolean {
   return name.endsWith(suffix) && /^\d{1,20}$/.test(name.slice(0, -suffix.length));
 }
 
-/** Whether a folder with these names in it is a partition's, and not just called like one. */
+/** Whether a folder with these file names holds a log, rather than just being named like a partition. */
 export function holdsLog(names: readonly string[]): boolean {
   return names.some((name) => name === PARTITION_METADATA || isSegmentFile(name, LOG_SUFFIX));
 }
@@ -72,8 +72,8 @@ export function partitionDirectoryName(topic: string, partition: number): string
 const RENAMED_DIRECTORY_MAX = 255;
 
 /**
- * `topic-partition.<32 hex digits>-delete`, or `-stray`. Kafka shortens the topic so that the name fits any file system,
- * and takes the folder's own digits to find the log again, so the cut is harmless.
+ * Returns `topic-partition.<32 hex digits>-<suffix>`. As in Kafka, the topic is shortened so that the name fits any
+ * file system. This is harmless, because the hex digits identify the folder.
  */
 export function renamedDirectoryName(
   topic: string,
@@ -89,12 +89,12 @@ export type DirectoryName =
   | { readonly kind: 'partition' | 'delete' | 'stray' | 'future'; readonly topic: string; readonly partition: number }
   | { readonly kind: 'other' };
 
-/** What a folder in a log directory is. Topic names may hold dots, dashes and digits; the last dash ends the topic. */
+/** Parses a folder name. Topic names may contain dots, dashes and digits, so the last dash ends the topic. */
 export function parseDirectoryName(name: string): DirectoryName {
   const renamed = /^(\S+)-(\d+)\.(\S+)-(delete|stray|future)$/.exec(name);
   if (renamed) {
     return {
-      kind: renamed[4] as 'delete' | 'stray' | 'future', // the alternatives of the expression
+      kind: renamed[4] as 'delete' | 'stray' | 'future', // the regular expression allows only these
       topic: renamed[1]!,
       partition: Number(renamed[2]),
     };

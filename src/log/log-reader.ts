@@ -1,4 +1,4 @@
-/** Reads of a log that its tail in memory cannot serve: one positional read of the file per fetch, and searches by timestamp. */
+/** Reads from segment files when the tail cache misses, with one positional read per fetch, and finds timestamps. */
 
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
@@ -15,15 +15,15 @@ export type ReadEnvironment = Pick<LogEnvironment, 'files' | 'clock'>;
 
 export interface FileRead {
   records: Buffer;
-  /** After the last batch of `records`. */
+  /** The offset after the last batch of `records`. */
   nextOffset: Offset;
 }
 
 const EMPTY = Buffer.alloc(0);
 
 /**
- * Whole batches of `segment` from the one that holds `fetchOffset` (or the next one, where offsets are missing) on. Null
- * when the segment has none. Throws what the file system throws, and when the file holds no batches.
+ * Reads whole batches from `segment`, starting with the one that contains `fetchOffset`, or with the next one if that
+ * offset is in a gap. Returns null if there is no such batch. Throws on file system errors and invalid data.
  */
 export async function readSegment(
   { files, clock }: ReadEnvironment,
@@ -37,7 +37,7 @@ export async function readSegment(
   segment.readRun ??= new ReadRun();
   const { readRun } = segment;
   let at = segment.positionBefore(fetchOffset);
-  // What may lie between the indexed batch and the wanted one comes on top.
+  // Read extra bytes to cover the distance from the indexed batch to the requested one.
   let wanted = bytesMax + (fetchOffset === readRun.nextOffset ? 0 : indexIntervalBytes);
   if (wanted < READ_SIZE_MIN) wanted = READ_SIZE_MIN;
   let found = false;
@@ -66,7 +66,7 @@ export async function readSegment(
       continue;
     }
     if (start + size > count) {
-      // The wanted batch is cut by the end of the piece. Is it wanted at all?
+      // The requested batch extends past the chunk. Read again only if the size limit allows returning it.
       if (count < length || (size > bytesMax && !minOneBatch)) return { records: EMPTY, nextOffset: fetchOffset };
       at += start;
       wanted = Math.max(size, Math.min(bytesMax, limit - at));
@@ -82,7 +82,7 @@ export async function readSegment(
   }
 }
 
-/** Nonsense, and records of older formats, are for no consumer: what stands before them is served, then reads fail. */
+/** Corrupt data and old message formats are never served. The batches before them are, and then reads fail. */
 function isBatch(buffer: Buffer, position: number): boolean {
   return (
     batch.sizeInBytes(buffer, position) >= batch.RECORD_BATCH_OVERHEAD &&
@@ -90,7 +90,7 @@ function isBatch(buffer: Buffer, position: number): boolean {
   );
 }
 
-/** So that a caller that asks for little does not pay a read per header. */
+/** A minimum read size keeps a small fetch from costing one read per batch header. */
 const READ_SIZE_MIN = 4096;
 
 function collect(
@@ -121,7 +121,7 @@ export interface FoundRecord {
   readonly leaderEpoch: number;
 }
 
-/** The first record of `segment` at or behind `startOffset` whose timestamp is at least `timestampMs`. */
+/** Returns the first record of `segment` at or after `startOffset` whose timestamp is at least `timestampMs`. */
 export function findTimestamp(
   files: OpenFiles,
   segment: LogSegment,

@@ -1,6 +1,6 @@
 /**
- * Reading one log: from memory where the reader keeps up (log-tail.ts), else from the files (log-reader.ts). A read of the files
- * may be overtaken by what takes bytes away, at either end; it begins again then.
+ * Reads one log, from the tail cache if the reader keeps up (log-tail.ts) and otherwise from the files (log-reader.ts).
+ * A file read restarts if the log is truncated or segments are deleted while it is in flight.
  */
 
 import { errorMessage } from '../base/error-text.ts';
@@ -21,7 +21,7 @@ export class LogReads {
     this.#log = log;
   }
 
-  /** As `PartitionLog.read`. */
+  /** Implements `PartitionLog.read`. */
   read(fetchOffset: Offset, maxBytes: number, options: ReadOptions): LogReadResult | Promise<LogReadResult> {
     const log = this.#log;
     const { tail } = log;
@@ -68,7 +68,7 @@ export class LogReads {
         }
         return { kind: 'records', records: EMPTY, fetchOffset, nextOffset: fetchOffset };
       } catch (error) {
-        // A log that was closed, deleted or cut under the read has no disk to blame.
+        // The error is not a disk failure if the log was closed, deleted or truncated during the read.
         if (log.offline) return this.#check(fetchOffset)!;
         if (truncationsBefore !== log.truncations) continue;
         return { kind: 'failed', error: 'KAFKA_STORAGE_ERROR', message: this.#failed(error, { fetchOffset }) };
@@ -76,17 +76,17 @@ export class LogReads {
     }
   }
 
-  /** As `PartitionLog.offsetForTimestamp`, but from `startOffset` on, and in what is written. */
+  /** Like `PartitionLog.offsetForTimestamp`, but searches only written records at or after `startOffset`. */
   offsetForTimestamp(timestampMs: Long, startOffset: Offset): TimestampOffset | null {
     return this.#search(() => this.#log.segments.findTimestamp(timestampMs, startOffset));
   }
 
-  /** Of all that is appended; -1 where no record has a timestamp. */
+  /** Returns the largest timestamp of all appended records, or -1 if none has a timestamp. */
   maxTimestampMs(): Long {
     return this.#search(() => this.#log.segments.maxTimestampMs);
   }
 
-  /** As `PartitionLog.abortedTransactions`. */
+  /** Implements `PartitionLog.abortedTransactions`. */
   abortedTransactions(fetchOffset: Offset, endOffset: Offset): AbortedTransaction[] {
     return this.#search(() => this.#log.segments.abortedTransactions(fetchOffset, endOffset));
   }
@@ -102,7 +102,7 @@ export class LogReads {
     }
   }
 
-  /** Gives the reason. */
+  /** Logs a failed read, reports a disk error to the log, and returns the error's message. */
   #failed(error: unknown, details: object): string {
     const log = this.#log;
     if (isDiskError(error) || isShortage(error)) log.diskFailed(error);

@@ -1,6 +1,6 @@
 /**
- * What a log is at the moment. The files that change it share it: partition-log.ts (appends, ends), segment-changes.ts (rolls,
- * deletions), truncation.ts, log-cleaning.ts; log-reads.ts reads it.
+ * The mutable state of a log. It is changed by partition-log.ts (appends, closing), segment-changes.ts (rolls,
+ * deletions), truncation.ts and log-cleaning.ts, and read by log-reads.ts.
  */
 import { assert } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
@@ -43,14 +43,14 @@ export class LogState {
   logEndOffset: Offset;
   /** Bytes of all segments. */
   sizeInBytes: number;
-  /** Counts what takes bytes away, at either end: a read from the file that it overtook begins again. */
+  /** Incremented whenever data is removed from the log. A file read restarts if this changes while it is in flight. */
   truncations = 0;
   closed = false;
-  /** Something was missing at the last try, and that is said. */
+  /** Whether a shortage of disk space or file descriptors has been logged since the last successful append. */
   isShort = false;
-  /** Copies to other directories that are under way: the log must stay as it is. */
+  /** The number of moves to other directories in progress. The log is not compacted while there is one. */
   cleaningPauses = 0;
-  /** Ends the cleaning that is under way; what it made is not taken any more. */
+  /** Aborts the running compaction and discards its remaining output. Null if none is running. */
   onAbortCleaning: (() => void) | null = null;
 
   constructor({ topicPartition, directory, config, environment, loaded }: PartitionLogOptions) {
@@ -84,26 +84,26 @@ export class LogState {
   }
 
   /**
-   * A file has been made. With the next sync its name reaches the disk, and the topic id, which nobody syncs as long as there are no records:
-   * without it they would be nobody's.
+   * Called after a file was created, so that the next sync includes the folder and `partition.metadata`. The topic id
+   * is not synced while the log is empty, but records could not be matched to a topic without it.
    */
   fileMade(): void {
     this.writer.addUnsyncedPath(`${this.directory}/${PARTITION_METADATA}`);
     this.writer.addUnsyncedPath(this.directory);
   }
 
-  /** Closed, deleted, or its disk failed. */
+  /** Whether the log is closed or deleted, or its disk has failed. */
   get offline(): boolean {
     return this.closed || this.writer.failure !== null;
   }
 
-  /** Smallest of `highWatermark` and the first offset that is not decided below it. */
+  /** Returns the first offset of a transaction that is undecided at `highWatermark`, or else `highWatermark`. */
   lastStableOffset(highWatermark: Offset): Offset {
     const first = this.producerState.firstUnstableOffset(highWatermark);
     return first === null ? highWatermark : Math.min(highWatermark, Math.max(first, this.logStartOffset));
   }
 
-  /** False when `offset` does not lie ahead. The checkpoint that makes it durable follows soon. */
+  /** Returns false if `offset` is not above the log start offset. The new offset is checkpointed shortly afterwards. */
   advanceLogStartOffset(offset: Offset): boolean {
     assert(offset <= this.logEndOffset, `log start offset ${offset} beyond log end offset ${this.logEndOffset}`);
     if (offset <= this.logStartOffset) return false;
@@ -119,7 +119,10 @@ export class LogState {
     abort?.();
   }
 
-  /** A shortage passes: what was asked for did not happen, and nothing else has changed. Anything else is final. */
+  /**
+   * Handles a disk error. A shortage of space or file descriptors is temporary and fails only the current operation.
+   * Any other error takes the log directory offline.
+   */
   diskFailed(error: unknown): void {
     if (!isShortage(error)) this.writer.fail(error);
     else if (!this.isShort) {

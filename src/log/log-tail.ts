@@ -1,11 +1,11 @@
 /**
- * The most recently appended bytes of a log, in memory: consumers that keep up are served from here without a copy, and
- * the writer takes its buffers from here.
+ * The tail cache holds the most recently appended bytes of a log in memory. Consumers that keep up are served from it
+ * without a copy, and the writer takes its buffers from it.
  *
- * Batches are copied side by side into blocks, so that they do not hold the request they came in, and leave in one piece,
- * both to the file and to a consumer; only those that are larger than a block are kept as they are. A block only grows, and its
- * memory is used again only if nobody has a slice of it: one that was handed out never changes. What is not yet written is never
- * dropped.
+ * Batches are copied contiguously into blocks, so that they do not keep their request buffer alive and can be sent to
+ * the file or a consumer as one buffer. Only batches larger than a block are kept without a copy. A block is
+ * append-only, and its memory is reused only if nobody holds a slice of it, so a returned slice never changes. Bytes
+ * that are not written yet are never evicted.
  *
  *     blocks   [ batch batch batch ....free ] [ large batch ] [ batch ......free ]
  *              ^ startOffset, startPosition                             ^ length
@@ -15,16 +15,16 @@ import type { FilePosition, Offset } from '../base/flavor.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import type { ReadOptions } from './log-types.ts';
 
-/** Up to this size a reader gets a copy: an answer takes it over by copying anyhow, so that a slice would never come back. */
+/** Reads up to this size are copied. The response would copy them anyway, and would never return a lent slice. */
 const COPIED_READ_SIZE_MAX = 2048;
 const BLOCK_SIZE_MIN = 1024;
 const BLOCK_SIZE_MAX = 262_144;
-/** Of the largest size, kept for the next block: what a few logs write between two drops. */
+/** The number of full-size buffers kept for reuse, which covers what a few logs write between two evictions. */
 const SPARE_BLOCKS_MAX = 8;
 
 export interface TailBlock extends Lender {
   readonly tail: LogTail;
-  /** Log end offset before its first batch: offsets missing in front of that batch belong to it. */
+  /** The log end offset before the block's first batch. An offset gap before that batch belongs to this block. */
   readonly startOffset: Offset;
   readonly segmentBaseOffset: Offset;
   /** File position of its first byte. */
@@ -36,13 +36,16 @@ export interface TailBlock extends Lender {
   /** Where the last read stopped; most reads begin there. */
   hintOffset: Offset;
   hintPosition: number;
-  /** Its memory is never written to again: it is somebody else's, or somebody has, or had, a slice that does not come back. */
+  /**
+   * Whether the memory must never be reused, because the cache does not own it or a slice of it will not be returned.
+   */
   isGivenAway: boolean;
 }
 
 /**
- * What all logs of a directory may keep together. The oldest blocks go first, whichever log they are of; a block that its
- * log drops is forgotten here at once, or an idle log's block in front of it would keep it in memory for ever.
+ * The memory limit that the tail caches of a directory share. The oldest block of any log is evicted first. A block
+ * that its log drops is removed from here immediately; otherwise an older block of an idle log would keep it in memory
+ * forever.
  */
 export class TailBudget {
   readonly #bytesMax: number;
@@ -55,7 +58,7 @@ export class TailBudget {
     this.#bytesMax = bytesMax;
   }
 
-  /** Of all blocks that are kept, their free room included. */
+  /** The total size of all cached blocks, including their unused capacity. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -74,14 +77,14 @@ export class TailBudget {
     if (this.#blocks.delete(block)) this.#bytes -= block.buffer.length;
   }
 
-  /** Memory for a block. */
+  /** Returns a buffer for a new block, reusing a spare one if possible. */
   take(size: number): Buffer {
     return (size === BLOCK_SIZE_MAX ? this.#spare.pop() : undefined) ?? Buffer.allocUnsafeSlow(size);
   }
 
   /**
-   * The memory of a block that nobody has seen and that is in the file. Used again, it is no work for the garbage
-   * collector, which counts such memory as its own and would otherwise run for every few dozen megabytes that are produced.
+   * Keeps the buffer of an evicted block, to which no reader has a reference, for reuse. V8 counts buffers as external
+   * memory, so without reuse the garbage collector would run every few dozen megabytes of produced data.
    */
   give(buffer: Buffer): void {
     if (buffer.length === BLOCK_SIZE_MAX && this.#spare.length < SPARE_BLOCKS_MAX) this.#spare.push(buffer);
@@ -90,7 +93,8 @@ export class TailBudget {
   trim(): void {
     if (this.#bytes <= this.#bytesMax) return;
     for (const block of this.#blocks) {
-      // The oldest block of all is the oldest of its log; one that is not in the file yet stays, and all behind it.
+      // The oldest block overall is also the oldest of its log. Eviction stops at the first block that is not written
+      // yet.
       if (!block.tail.dropOldest() || this.#bytes <= this.#bytesMax) return;
     }
   }
@@ -101,7 +105,7 @@ export class LogTail {
   readonly #bytesMax: number;
   #blocks: TailBlock[] = [];
   #bytes = 0;
-  /** Everything below is in the file. */
+  /** All offsets below this one have been written to the file. */
   #writtenEndOffset: Offset;
 
   constructor(budget: TailBudget, bytesMax: number, endOffset: Offset) {
@@ -110,12 +114,12 @@ export class LogTail {
     this.#writtenEndOffset = endOffset;
   }
 
-  /** Offsets from here on are in memory; Infinity when nothing is. */
+  /** The first cached offset, or Infinity if the cache is empty. */
   get startOffset(): Offset {
     return this.#blocks.length === 0 ? Number.POSITIVE_INFINITY : this.#blocks[0]!.startOffset;
   }
 
-  /** `records`: whole batches, appended at `position` of the segment. Gives the block that now ends with them. */
+  /** Caches whole batches that are appended at `position` of the segment. Returns the block that ends with them. */
   append(
     segmentBaseOffset: Offset,
     position: FilePosition,
@@ -144,7 +148,7 @@ export class LogTail {
       buffer = this.#budget.take(size);
       buffer.set(records, 0);
     } else if (records.length < records.buffer.byteLength / 2) {
-      // Of a fetch's answer or a request with other partitions, which may have small batches.
+      // Copy the records, or they would keep a much larger request or fetch response buffer alive.
       buffer = Buffer.from(records);
     }
     const block: TailBlock = {
@@ -167,14 +171,14 @@ export class LogTail {
     return block;
   }
 
-  /** Everything below `endOffset` is in the file now. */
+  /** Records that all offsets below `endOffset` have been written to the file. */
   written(endOffset: Offset): void {
     this.#writtenEndOffset = endOffset;
     while (this.#bytes > this.#bytesMax && this.dropOldest());
     this.#budget.trim();
   }
 
-  /** False when there is none, or it is not written yet. */
+  /** Evicts the oldest block. Returns false if there is none or it is not written yet. */
   dropOldest(): boolean {
     const block = this.#blocks[0];
     if (block === undefined || block.endOffset > this.#writtenEndOffset) return false;
@@ -184,7 +188,9 @@ export class LogTail {
     return true;
   }
 
-  /** Drops what begins below `offset`: it was compacted, and what a reader must know of it may be gone. */
+  /**
+   * Evicts the blocks that begin below `offset` after compaction, which may have removed their transaction metadata.
+   */
   dropBelow(offset: Offset): void {
     while (this.#blocks.length > 0 && this.#blocks[0]!.startOffset < offset && this.dropOldest());
   }
@@ -200,8 +206,8 @@ export class LogTail {
   }
 
   /**
-   * Whole batches from the one that holds `fetchOffset` (>= startOffset) on, as `PartitionLog.read` describes. `result`
-   * gets the offset after the last of them; an empty buffer leaves it alone.
+   * Returns whole batches, starting with the one that contains `fetchOffset` (>= startOffset), as `PartitionLog.read`
+   * describes. Sets `result.nextOffset` to the offset after the last batch, unless the result is empty.
    */
   read(
     fetchOffset: Offset,

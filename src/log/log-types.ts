@@ -1,4 +1,4 @@
-/** What a log is asked and what it answers. */
+/** The argument and result types of PartitionLog. */
 
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
@@ -9,30 +9,30 @@ import type { AppendOrigin } from './log-validator.ts';
 export interface AppendAsLeaderOptions {
   readonly leaderEpoch: LeaderEpoch;
   readonly origin: AppendOrigin;
-  /** Wall clock of the decision; the log's clock when absent. */
+  /** The wall-clock time of the append. Defaults to the log's clock. */
   readonly nowMs?: number;
   /**
-   * What `startTransactionVerification` gave before the coordinator was asked (KIP-890): a transactional batch that would
-   * open a transaction is refused unless it still stands. Absent: no verification is asked for.
+   * The guard that `startTransactionVerification` returned before the coordinator was asked (KIP-890). A batch that
+   * would open a transaction is rejected unless the guard is still valid. Without a guard, nothing is verified.
    */
   readonly transactionGuard?: TransactionGuard;
-  /** Of the transaction that a marker ends; 0 when absent. */
+  /** The version of the transaction that a marker ends. Defaults to 0. */
   readonly transactionVersion?: number;
 }
 
 export type TransactionOptions = Pick<AppendAsLeaderOptions, 'transactionGuard' | 'transactionVersion'>;
 
-/** Stands until its producer's transaction begins or ends here; compared by identity. */
+/** A guard is valid until its producer's transaction begins or ends in this log. Guards are compared by identity. */
 export interface TransactionGuard {
   readonly producerId: number;
 }
 
-/** Whose batch is to be verified. */
+/** The producer whose batch is to be verified. */
 export interface VerifiedProducer {
   readonly producerId: number;
   readonly producerEpoch: ProducerEpoch;
   readonly baseSequence: number;
-  /** Each of its transactions has an epoch of its own (transaction.version 2). */
+  /** Whether the producer's epoch is bumped for each transaction (transaction.version 2). */
   readonly bumpsEpoch: boolean;
 }
 
@@ -51,22 +51,22 @@ export interface Appended {
   /** True where the broker changed the compression. */
   readonly recompressed: boolean;
   /**
-   * Resolves when the bytes survive `kill -9` (and, as `flush.messages` or `flush.ms` demand, power loss); rejects with
-   * StorageError. Appends that go out together share it.
+   * Resolves when the bytes survive `kill -9`, and also a power loss if `flush.messages` or `flush.ms` require it.
+   * Rejects with StorageError. Appends that are coalesced into one write share this promise.
    */
   readonly written: Promise<void>;
 }
 
-/** One of the producer's last five batches came again: the answer is that batch's, nothing was appended. */
+/** The batch repeats one of the producer's last five. Nothing was appended, and the result describes the original. */
 export interface DuplicateAppend {
   readonly kind: 'duplicate';
   readonly firstOffset: Offset;
   readonly lastOffset: Offset;
-  /** The batch's largest timestamp, whatever the timestamp type: Kafka answers so. */
+  /** The batch's largest timestamp regardless of the timestamp type, as in Kafka. */
   readonly logAppendTimeMs: Long;
   readonly logStartOffset: Offset;
   readonly maxTimestampMs: Long;
-  /** As in Appended: the original may still be on its way to the file. */
+  /** As in Appended. The write of the original batch may still be in flight. */
   readonly written: Promise<void>;
 }
 
@@ -77,8 +77,9 @@ export interface FailedAppend {
   readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[];
   readonly logStartOffset: Offset;
   /**
-   * With DUPLICATE_SEQUENCE_NUMBER: the batch came again, was written before the producer's last five, and lies somewhere below
-   * this offset. Producers take the error for an acknowledgement, so it may be told only when all below is acknowledged.
+   * Set with DUPLICATE_SEQUENCE_NUMBER: the batch repeats one that is older than the producer's last five and lies
+   * below this offset. Producers treat this error as an acknowledgement, so it may be returned only once everything
+   * below this offset can be acknowledged.
    */
   readonly duplicateBelow?: Offset;
 }
@@ -87,7 +88,7 @@ export type AppendResult = Appended | DuplicateAppend | FailedAppend;
 
 export interface LogRead {
   readonly kind: 'records';
-  /** Whole batches, the first being the one that contains `fetchOffset` (it may start before it); empty at the end of the log. */
+  /** Whole batches, starting with the one that contains `fetchOffset`. Empty at the end of the log. */
   readonly records: Buffer;
   readonly fetchOffset: Offset;
   /** The offset after the last batch in `records`; `fetchOffset` when empty. */
@@ -105,9 +106,12 @@ export type LogReadResult = LogRead | FailedRead;
 export interface ReadOptions {
   /** The first batch is returned even when it is larger than `maxBytes`. */
   readonly minOneBatch: boolean;
-  /** Exclusive upper bound: high watermark, last stable offset or log end offset. No batch that ends beyond it is returned. */
+  /**
+   * The exclusive upper bound: the high watermark, last stable offset or log end offset. A batch that ends beyond it is
+   * not returned.
+   */
   readonly endOffset: Offset;
-  /** Memory for what is read, by callers of whom somebody gives it back. */
+  /** The pool to read into. Pass it only if the buffer will be returned to the pool. */
   readonly buffers?: BufferPool | undefined;
 }
 
@@ -119,13 +123,13 @@ export interface TimestampOffset {
 }
 
 export interface EpochEndOffset {
-  /** The largest epoch of this log that is not above the requested one; the requested one when it is older than all. */
+  /** The log's largest epoch that is not above the requested one, or the requested epoch if it is older than all. */
   readonly leaderEpoch: LeaderEpoch;
   /** Exclusive. */
   readonly endOffset: Offset;
 }
 
-/** For DescribeProducers. */
+/** A producer as DescribeProducers reports it. */
 export interface ActiveProducer {
   readonly producerId: number;
   readonly producerEpoch: ProducerEpoch;
@@ -137,7 +141,7 @@ export interface ActiveProducer {
   readonly currentTransactionStartOffset: Offset;
 }
 
-/** A whole segment that retention may look at; never the active one. */
+/** An inactive segment that retention may delete. */
 export interface InactiveSegment {
   readonly baseOffset: Offset;
   /** Exclusive: the next segment's base offset. */

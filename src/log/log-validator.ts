@@ -9,24 +9,24 @@ import { RecordWriter } from '../wire/records/record-writer.ts';
 import { batchSizeAt, checkedRecordCount, ensureNoneRemaining, recordBytes } from '../wire/records/records.ts';
 
 /**
- * What a leader checks before it appends a batch, and the offsets and times it puts into it: Kafka's LogValidator and the
- * checks of UnifiedLog before it, for batches of magic 2.
+ * Validates a batch of magic 2 before the leader appends it, and assigns its offsets and timestamps. This corresponds
+ * to Kafka's LogValidator and the checks that UnifiedLog runs before it.
  *
- * The usual batch is patched in place: its records are walked as bytes, base offset and leader epoch are written, both
- * outside the CRC. Attributes and max timestamp are touched only where they differ, at the price of a new CRC. Records are
- * written anew only where the topic wants another compression.
+ * A batch is normally patched in place: its records are scanned as bytes, and the base offset and leader epoch, which
+ * the CRC does not cover, are overwritten. The attributes and the max timestamp are changed only if they differ,
+ * because that requires a new CRC. Records are rewritten only if the topic requires a different compression.
  *
- * Copied from Kafka though odd: the offset deltas of uncompressed records are not looked at (old clients got them wrong),
- * unused attribute bits and bytes after the batch too short for another are accepted.
+ * Three quirks match Kafka: the offset deltas of uncompressed records are not checked (old clients got them wrong),
+ * unused attribute bits are accepted, and so are trailing bytes that are too short to be another batch.
  */
 
-/** Who hands in the records; Kafka's `AppendOrigin`. Decides which checks apply. */
+/** The source of the records, like Kafka's `AppendOrigin`. It determines which checks apply. */
 export type AppendOrigin = 'client' | 'coordinator' | 'raft-leader' | 'replication';
 
 export interface ValidationOptions {
   readonly topic: string;
   readonly partition: number;
-  /** `cleanup.policy` has compact: a record without key is refused. */
+  /** Whether `cleanup.policy` includes `compact`, in which case records without a key are rejected. */
   readonly compactedTopic: boolean;
   /** `compression.type` */
   readonly compressionType: 'producer' | 'uncompressed' | Exclude<CompressionType, 'none'>;
@@ -34,7 +34,7 @@ export interface ValidationOptions {
   readonly timestampType: TimestampType;
   readonly timestampBeforeMaxMs: Long;
   readonly timestampAfterMaxMs: Long;
-  /** Of one batch, before and after recompression. Raft's own batches have no limit. */
+  /** The size limit for one batch, before and after recompression. It does not apply to the raft leader's batches. */
   readonly maxMessageBytes: number;
   readonly partitionLeaderEpoch: number;
   readonly origin: AppendOrigin;
@@ -58,14 +58,14 @@ export interface ValidBatch {
   readonly lastSequence: number;
   readonly transactional: boolean;
   readonly control: boolean;
-  /** As stored. */
+  /** The compression of the stored batch. */
   readonly compressionType: CompressionType;
-  /** The records were written anew, for another compression. */
+  /** Whether the records were rewritten with a different compression. */
   readonly recompressed: boolean;
 }
 
 export interface BatchRecordError {
-  /** Place of the record in the batch. */
+  /** The index of the record in the batch. */
   readonly batchIndex: number;
   readonly message: string;
 }
@@ -73,10 +73,10 @@ export interface BatchRecordError {
 export interface InvalidBatch {
   readonly kind: 'invalid';
   readonly error: ErrorName;
-  /** For the response; null where the official broker sends none. */
+  /** The message for the response, or null where Apache Kafka sends none. */
   readonly message: string | null;
   readonly recordErrors: readonly BatchRecordError[];
-  /** For the broker's own log. */
+  /** The message for the broker's own log. */
   readonly reason: string;
 }
 
@@ -84,13 +84,14 @@ export type ValidationResult = ValidBatch | InvalidBatch;
 
 /** From this version of Produce on, zstd is allowed (KIP-110). */
 const ZSTD_PRODUCE_VERSION_MIN = 7;
-/** A response lists no more; the count in its message is the true one. */
+/** The maximum number of record errors in a response. The count in its message includes all of them. */
 const RECORD_ERRORS_MAX = 10_000;
 const NO_RECORD_ERRORS: readonly BatchRecordError[] = [];
 
 /**
- * What Produce checks before any log is asked: exactly one batch, of magic 2. Null: nothing wrong. A first batch without
- * sense is the only error with a message, as in the official broker, where it fails the whole request.
+ * Checks that the records of a Produce request are exactly one batch of magic 2, before they reach a log. Returns null
+ * if they are. Only a malformed first batch gets an error message, as in Apache Kafka, where it fails the whole
+ * request.
  */
 export function validateProduceRecords(records: Buffer, produceVersion: number): InvalidBatch | null {
   let size: number;
@@ -110,8 +111,8 @@ export function validateProduceRecords(records: Buffer, produceVersion: number):
 }
 
 /**
- * Checks the one batch in `records`, gives its records the offsets from `baseOffset` on, and makes it what is to be
- * stored. `records` may be changed, even where the batch is refused only later, by the producer state.
+ * Validates the single batch in `records`, assigns offsets starting at `baseOffset`, and returns the batch to store.
+ * `records` may be modified even if the producer state later rejects the batch.
  */
 export function validateAndAssignOffsets(
   records: Buffer,
@@ -141,10 +142,10 @@ function validate(records: Buffer, baseOffset: number, nowMs: number, options: V
   }
   const batch = size === records.length ? records : records.subarray(0, size);
   const target = targetCompression(options, source);
-  // A control batch stays as it is; only what comes compressed may be compressed.
+  // An uncompressed control batch is never compressed, whatever the topic's compression type.
   const inPlace = source === target || (source === 'none' && header.isControl(attributes));
 
-  // Most batches come as they are: their records are walked where they lie.
+  // Uncompressed records, the common case, are scanned in place.
   const isPlain = source === 'none';
   const bytes = isPlain ? batch : recordBytes(batch, 0);
   const recordsStart = isPlain ? header.recordsPosition(0) : 0;
@@ -184,7 +185,7 @@ function validate(records: Buffer, baseOffset: number, nowMs: number, options: V
   };
 }
 
-/** In Kafka's order: what the header says, size, CRC, one batch only, then what clients may not do. Throws RecordError. */
+/** Checks in Kafka's order: header fields, size, CRC, a single batch, then client restrictions. Throws RecordError. */
 function validateHeader(records: Buffer, size: number, options: ValidationOptions): InvalidBatch | null {
   const { origin } = options;
   if (header.magic(records, 0) !== header.CURRENT_MAGIC) return invalidRecord('a record batch of magic 0 or 1');
@@ -209,7 +210,8 @@ function validateHeader(records: Buffer, size: number, options: ValidationOption
   if (delta + 1 !== count) return invalidRecord(`last offset delta ${delta}, but ${count} records`);
   if (header.isControl(header.attributes(records, 0))) return invalidRecord('clients may not write control records');
   const producerId = header.producerId(records, 0);
-  // Two such producers would share one state, and the batches of one would be dropped as duplicates of the other's.
+  // Ids outside the safe integer range would share one producer state, and one producer's batches would be dropped as
+  // duplicates of another's.
   if (isSaturated(producerId)) {
     const message = `Producer id ${header.exactProducerId(records, 0)} is out of range. Use an id from InitProducerId.`;
     return invalid('INVALID_RECORD', message, message);
@@ -220,7 +222,7 @@ function validateHeader(records: Buffer, size: number, options: ValidationOption
   return null;
 }
 
-/** Whether anything but a scrap follows the first batch. */
+/** Rejects a second batch after the first. Trailing bytes that are too short to be a batch are allowed. */
 function validateSingleBatch(records: Buffer, size: number): InvalidBatch | null {
   if (size === records.length) return null;
   try {
@@ -235,16 +237,16 @@ function targetCompression(options: ValidationOptions, source: CompressionType):
   return options.compressionType === 'uncompressed' ? 'none' : options.compressionType;
 }
 
-/** The records of one batch: their structure, keys and timestamps. */
+/** Validates the structure, keys and timestamps of the records in one batch. */
 class RecordWalk {
   readonly count: number;
-  /** -1 where no record has one. */
+  /** -1 if no record has a timestamp. */
   maxTimestamp: Long = header.NO_TIMESTAMP;
 
   readonly #batch: Buffer;
   readonly #nowMs: number;
   readonly #options: ValidationOptions;
-  /** Offset deltas must count up from 0. Kafka is as strict only where compression is involved and nothing is rebuilt. */
+  /** Whether offset deltas must count up from 0. Kafka requires this only for compressed batches stored in place. */
   readonly #deltasMatter: boolean;
   /** Whether an error message reports a null key or value as size -1 rather than 0, as Apache Kafka's does. */
   readonly #reportsNullSize: boolean;
@@ -261,7 +263,7 @@ class RecordWalk {
     this.#reportsNullSize = inPlace && header.compressionType(header.attributes(batch, 0)) !== 'none';
   }
 
-  /** Throws RecordError where `bytes` from `start` on are no records; refusals of single records are returned. */
+  /** Returns the errors of individual records. Throws RecordError if `bytes` has malformed records from `start` on. */
   run(bytes: Buffer, start: number): InvalidBatch | null {
     const { compactedTopic, timestampType, timestampBeforeMaxMs, timestampAfterMaxMs } = this.#options;
     const nowMs = this.#nowMs;
@@ -370,7 +372,7 @@ function patch(
 }
 
 interface Rebuild {
-  /** Where the records begin in their bytes. */
+  /** The position of the first record in the uncompressed bytes. */
   readonly recordsStart: number;
   readonly baseOffset: number;
   readonly lastOffset: number;
@@ -379,7 +381,7 @@ interface Rebuild {
   readonly target: CompressionType;
 }
 
-/** The same records, compressed as the topic wants it. Throws RecordError for what the official builder refuses. */
+/** Rewrites the records with the topic's compression. Throws RecordError where Kafka's batch builder would fail. */
 function rebuild(batch: Buffer, bytes: Buffer, to: Rebuild, options: ValidationOptions): Buffer {
   const attributes = header.attributes(batch, 0);
   const transactional = header.isTransactional(attributes);
@@ -430,7 +432,7 @@ function refusedByBuilder(reason: string): RecordError {
   return new RecordError('invalid-record', reason);
 }
 
-/** Kafka's check, overflow included. */
+/** Matches Kafka's check, including its behaviour on int64 overflow. */
 function isOutOfRange(timestamp: Long, nowMs: number, beforeMaxMs: Long, afterMaxMs: Long): boolean {
   const ageMs = subtractLongs(nowMs, timestamp);
   return ageMs > beforeMaxMs || subtractLongs(0, ageMs) > afterMaxMs;
@@ -456,19 +458,19 @@ function invalid(error: ErrorName, message: string | null, reason: string): Inva
   return { kind: 'invalid', error, message, recordErrors: NO_RECORD_ERRORS, reason };
 }
 
-/** Rethrows what is no RecordError. */
+/** Converts a RecordError to a result, and rethrows any other error. */
 function recordErrorResult(error: unknown): InvalidBatch {
   if (!(error instanceof RecordError)) throw error;
   switch (error.kind) {
     case 'corrupt-batch':
       return corrupt(error.message);
     case 'invalid-record':
-    // The official broker says UNKNOWN_SERVER_ERROR, which says nothing; a listed deviation.
+    // Apache Kafka returns the uninformative UNKNOWN_SERVER_ERROR here; see docs/deviations.md.
     case 'broken-compression':
       return invalidRecord(error.message);
     case 'unknown-compression':
       return invalid('UNSUPPORTED_COMPRESSION_TYPE', error.message, error.message);
-    // Java producers answer it by splitting the batch. Also a listed deviation: the official broker has no limit.
+    // Java producers react by splitting the batch. Apache Kafka has no such limit; see docs/deviations.md.
     case 'too-large':
       return invalid('MESSAGE_TOO_LARGE', error.message, error.message);
     default:

@@ -1,16 +1,16 @@
 /**
- * Carries a log's appended bytes to its files, in order, one write at a time: what is appended while a write is under way
- * goes out together with the next one, in one `writev`. Syncs run beside the writes, and all that wait for one share it.
+ * Writes a log's appended bytes to its files in order, one write at a time. Appends that arrive while a write is in
+ * flight are coalesced into the next `writev`. Syncs run concurrently with writes, and waiting callers share one sync.
  *
  *     appended --(write)--> in the file: survives kill -9 --(fsync)--> flushed: survives power loss
  *
- * What counts as written, and so may be replicated, committed and acknowledged, is in the file, and flushed where the flush policy asks
- * for it.
+ * A record counts as written once it is in the file and, if the flush policy requires it, flushed. Only then may it be
+ * replicated, committed and acknowledged.
  *
- * A full disk, or no file handle left, only holds the writes: they stay queued, what takes more is refused, and every half a
- * second the first one is tried again, at the same place. Nothing is taken back: offsets that were given stay given, and a
- * half-written batch is written over. Any other failure is final: everything that waits is rejected, and the owner takes the log directory offline. What a failed
- * write left behind is a torn tail, which the next start cuts.
+ * A lack of disk space or file descriptors only pauses the writes. They stay queued, new appends are rejected, and the
+ * first write is retried every 500 ms at the same position. Nothing is rolled back: assigned offsets stay assigned, and
+ * a partly written batch is overwritten. Any other failure is permanent: all waiting callers are rejected, and the log
+ * directory goes offline. The next start truncates the torn tail that a failed write leaves.
  */
 import type { TimerHandle } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
@@ -23,7 +23,7 @@ import type { LogTail, TailBlock } from './log-tail.ts';
 import type { LogSegment } from './segment/log-segment.ts';
 import { asStorageError, isFailedSync, isShortage, type StorageError } from './storage-error.ts';
 
-/** Whoever sets a longer `flush.ms`, as Kafka's default is, leaves it to the system: no log needs a timer for that. */
+/** A longer `flush.ms`, such as Kafka's default, leaves flushing to the kernel, so the log needs no timer. */
 const FLUSH_MS_MAX = 2 ** 31 - 1;
 
 export interface FlushPolicy {
@@ -31,23 +31,23 @@ export interface FlushPolicy {
   readonly flushMs: number;
 }
 
-/** Of the log that is written; none of it outlives the constructor. */
+/** The writer copies these options in its constructor and does not keep the object. */
 export interface LogWriterOptions {
   readonly topicPartition: TopicPartition;
   readonly environment: LogEnvironment;
-  /** Is told what has reached the file. */
+  /** The tail cache, which is notified when bytes reach the file. */
   readonly tail: LogTail;
   readonly flushPolicy: FlushPolicy;
   readonly writtenEndOffset: Offset;
   readonly flushedEndOffset: Offset;
 }
 
-/** What goes to one segment in one write. */
+/** The appends that are coalesced into one write to one segment. */
 interface WriteGroup {
   readonly segment: LogSegment;
   readonly position: number;
   readonly blocks: TailBlock[];
-  /** Per block, the bytes of it: [start, end). */
+  /** The byte range [start, end) to write from each block. */
   readonly starts: number[];
   readonly ends: number[];
   size: number;
@@ -57,7 +57,7 @@ interface WriteGroup {
   readonly reject: (error: Error) => void;
 }
 
-/** No file handle was left for something that is to be synced. Nothing is lost by it, and all is synced again. */
+/** A sync could not open a file for lack of file descriptors. No data is lost, and the whole sync is retried. */
 class PostponedSync extends Error {}
 
 const orPostponed = (error: unknown): unknown =>
@@ -70,11 +70,14 @@ interface SyncWaiter {
 }
 
 const DONE: Promise<void> = Promise.resolve();
-/** Of writers that never had one: ten thousand idle logs share them. Nothing is ever put in. */
+/** Shared empty sets, which save memory with thousands of idle logs. Nothing is ever added to them. */
 const NO_SEGMENTS: Set<LogSegment> = new Set();
 const NO_PATHS: Set<string> = new Set();
 const HELD_RETRY_MS = 500;
-/** Seldom comes in during one write into the page cache, and hundreds of logs may hold as much. */
+/**
+ * The backlog above which a log is lagging. This much rarely arrives during one write to the page cache, yet it is
+ * small enough for hundreds of logs to buffer.
+ */
 const LAGGING_BYTES = 262_144;
 
 export class LogWriter {
@@ -86,7 +89,7 @@ export class LogWriter {
   #writtenEndOffset: Offset;
   #flushedEndOffset: Offset;
   #queue: WriteGroup[] = [];
-  /** The last group of the queue, which still takes appends. */
+  /** The last group in the queue, which still accepts appends. */
   #open: WriteGroup | null = null;
   #current: WriteGroup | null = null;
   #startScheduled = false;
@@ -97,18 +100,18 @@ export class LogWriter {
   /** Indexes, snapshots and directories that are not synced. */
   #unsyncedPaths = NO_PATHS;
   #syncingPaths = NO_PATHS;
-  /** The log's folder itself is new, and its name not known to be synced. */
+  /** Whether the log's folder is new and its entry in the log directory may not be durable yet. */
   #folderUnsynced = false;
-  /** Not to be written before all earlier ones are synced. */
+  /** A segment that must not be written until all earlier segments are synced. */
   #syncBefore: LogSegment | null = null;
   #syncWaiters: SyncWaiter[] = [];
-  /** Called after the next write, or when it is held. */
+  /** Called when the next write completes or is paused. */
   #writeWaiters: (() => void)[] = [];
   #syncing = false;
   #truncations = 0;
   #flushTimer: TimerHandle | null = null;
   #failure: StorageError | null = null;
-  /** Why writes are held. */
+  /** The reason why writes are paused, or null. */
   #held: StorageError | null = null;
   #retryTimer: TimerHandle | null = null;
 
@@ -122,7 +125,7 @@ export class LogWriter {
     this.#flushedEndOffset = options.flushedEndOffset;
   }
 
-  /** Exclusive: of what is in the file, and synced where the flush policy asks for it. */
+  /** The exclusive end of the records that are in the file and, if the flush policy requires it, synced. */
   get writtenEndOffset(): Offset {
     return this.#writtenEndOffset;
   }
@@ -135,17 +138,17 @@ export class LogWriter {
     return this.#failure;
   }
 
-  /** Why writes wait for room on the disk; null while they do not. */
+  /** The reason why writes are paused for lack of disk space or file descriptors, or null if they are not. */
   get held(): StorageError | null {
     return this.#held;
   }
 
-  /** A write is under way, and much waits in memory behind it: the disk takes less than is appended. */
+  /** Whether a large backlog is queued behind the write in flight, which means that the disk is not keeping up. */
   get isLagging(): boolean {
     return this.#current !== null && (this.#queue.length > 1 || (this.#open?.size ?? 0) > LAGGING_BYTES);
   }
 
-  /** Counts for what is unsynced already, too: from now on it waits no longer than the new `flush.ms`. */
+  /** A new `flush.ms` also applies to records that are already unsynced, counted from this call. */
   set flushPolicy(policy: FlushPolicy) {
     const isOther = policy.flushMs !== this.#flushPolicy.flushMs;
     this.#flushPolicy = policy;
@@ -186,7 +189,7 @@ export class LogWriter {
     return this.#lastWritten;
   }
 
-  /** Resolves when all that is appended so far is in the file, or waits for room. */
+  /** Resolves when everything appended so far is in the file, or when writes are paused. */
   async settled(): Promise<void> {
     const last = this.#queue.at(-1) ?? this.#current;
     const isUnderWay = () => last !== null && (last === this.#current || this.#queue.includes(last));
@@ -208,7 +211,7 @@ export class LogWriter {
       this.#current = group;
       let acquired = false;
       try {
-        // The quorum's own log is among the files that the last room is for.
+        // The metadata log may use the reserved disk space.
         if (this.#topicPartition.topic !== CLUSTER_METADATA_TOPIC)
           this.#environment.takeRoom(group.size, this.#topicPartition);
         if (group.segment === this.#syncBefore) this.#syncEarlier(group.segment);
@@ -242,12 +245,12 @@ export class LogWriter {
     }
   }
 
-  /** Earlier segments are synced before the first bytes of this one, which was begun just now, are written. */
+  /** Ensures that all earlier segments are synced before the first write to the newly rolled `segment`. */
   syncBefore(segment: LogSegment): void {
     this.#syncBefore = segment;
   }
 
-  /** All of them are written. */
+  /** Syncs the segments before `segment`, all of which have been written completely. */
   #syncEarlier(segment: LogSegment): void {
     for (const earlier of [...this.#unsyncedSegments, ...this.#syncingSegments]) {
       if (earlier.baseOffset < segment.baseOffset) this.#syncNow(earlier);
@@ -280,7 +283,7 @@ export class LogWriter {
     this.#environment.writesHeld(this.#topicPartition, this.#held);
   }
 
-  /** Tries what is held again, now. */
+  /** Retries the paused write immediately. */
   retryHeld(): void {
     this.#retryTimer?.cancel();
     this.#retryTimer = null;
@@ -315,17 +318,17 @@ export class LogWriter {
     if (this.#flushTimer !== null || flushMs > FLUSH_MS_MAX) return;
     this.#flushTimer = this.#environment.timer.schedule(Math.max(0, flushMs), () => {
       this.#flushTimer = null;
-      this.sync().catch(() => {}); // `fail` has told the owner.
+      this.sync().catch(() => {}); // `fail` has already reported the error.
     });
   }
 
-  /** To be synced before the log counts as flushed. */
+  /** Adds a file or directory that must be synced before the log counts as flushed. */
   addUnsyncedPath(path: string): void {
     if (this.#unsyncedPaths === NO_PATHS) this.#unsyncedPaths = new Set();
     this.#unsyncedPaths.add(path);
   }
 
-  /** The folder of the log was made just now. */
+  /** Records that the log's folder was just created, so that the next sync makes it durable. */
   folderMade(): void {
     this.#folderUnsynced = true;
   }
@@ -386,7 +389,7 @@ export class LogWriter {
         for (const waiter of waiters) waiter.reject(this.#failure);
         return;
       }
-      // What was cut meanwhile, and what took its place, was not synced.
+      // If the log was truncated during the sync, the records that replaced the truncated ones are not synced.
       if (truncations === this.#truncations) {
         this.#flushedEndOffset = Math.max(this.#flushedEndOffset, endOffset);
         this.#writtenEndOffset = Math.max(this.#writtenEndOffset, endOffset);
@@ -394,7 +397,7 @@ export class LogWriter {
       for (const waiter of waiters) waiter.resolve();
       this.#environment.checkpointOutdated();
     }
-    // In the same turn as the look at the queue: a waiter that comes later starts a new run.
+    // No await separates this from the check of the queue, so a later waiter always starts a new run.
     this.#syncing = false;
   }
 
@@ -404,14 +407,14 @@ export class LogWriter {
     let hasDirectories = false;
     const opened: FileHandle[] = [];
     const acquired: LogSegment[] = [];
-    // All files are opened before one is synced: without handles nothing has happened yet, and it can be done again.
+    // Open all files before syncing any, so that a lack of file descriptors leaves the sync safe to retry.
     try {
       for (const segment of segments) {
         files.acquire(segment.file);
         acquired.push(segment);
       }
       for (const path of paths) {
-        // Deleted meanwhile: nothing to keep.
+        // The file was deleted in the meantime.
         if (!fileSystem.exists(path)) continue;
         if (fileSystem.stat(path).isDirectory) hasDirectories = true;
         else opened.push(files.open(path));
@@ -425,8 +428,9 @@ export class LogWriter {
     }
     for (const handle of opened) syncs.push(handle.sync().finally(() => handle.close()));
     await Promise.all(syncs);
-    // Last: a new segment that is found after a power loss while the one before it is not complete leaves a hole.
-    // In the turn of the look: whoever rolls the log meanwhile gives a new segment a name.
+    // Sync directories last. If a new segment survived a power loss and the previous one were incomplete, the log would
+    // have a hole. No await separates the last check from the directory sync, because a roll in between would create
+    // another segment file.
     try {
       if (hasDirectories) {
         while (this.#hasUnsyncedClosedSegments()) await this.#syncClosedSegments();
@@ -441,7 +445,7 @@ export class LogWriter {
     this.#folderUnsynced = false;
   }
 
-  /** The log may have been rolled while the files were synced, and the directory has the new segment's name already. */
+  /** Syncs segments that were rolled during the current sync, because the directory already lists their successor. */
   async #syncClosedSegments(): Promise<void> {
     const { written, unwritten } = this.#closedSegments();
     if (unwritten) {
@@ -465,7 +469,7 @@ export class LogWriter {
     return unwritten || written.length > 0;
   }
 
-  /** Closed segments that are not synced; `unwritten`: one of them has bytes that are not even in the file. */
+  /** Returns the inactive segments that are not synced. `unwritten` is true if one still has bytes to be written. */
   #closedSegments(): { written: LogSegment[]; unwritten: boolean } {
     const writing = this.#queue.map(({ segment }) => segment);
     if (this.#current !== null) writing.push(this.#current.segment);
@@ -478,9 +482,9 @@ export class LogWriter {
   }
 
   /**
-   * Makes the names in the log's directory durable at once, and before them what the names of later segments need. While
-   * bytes of a closed segment are still on their way it does nothing: then only file systems that keep names in their
-   * order, as all with a journal do, keep the caller's promise.
+   * Syncs the inactive segments and then the log's directory, synchronously. It does nothing while an inactive segment
+   * still has unwritten bytes. In that case the caller's ordering guarantee holds only on file systems that persist
+   * directory operations in order, as all journaling file systems do.
    */
   syncDirectoryNow(directory: string): void {
     for (const segment of this.#syncingSegments) this.addUnsyncedSegment(segment);
@@ -509,7 +513,7 @@ export class LogWriter {
     for (const wake of waiters) wake();
   }
 
-  /** The log's folder has another name: what waits for a sync in it does, too. */
+  /** Updates the paths that are waiting for a sync after the log's folder was renamed. */
   moved(from: string, to: string): void {
     for (const paths of [this.#unsyncedPaths, this.#syncingPaths]) {
       for (const path of [...paths]) {
@@ -520,7 +524,7 @@ export class LogWriter {
     }
   }
 
-  /** The log was cut at `endOffset`; nothing is queued. */
+  /** Records that the log was truncated to `endOffset`. No write may be queued. */
   truncated(endOffset: Offset): void {
     this.#truncations++;
     this.#inFileEndOffset = endOffset;
@@ -528,7 +532,7 @@ export class LogWriter {
     this.#flushedEndOffset = Math.min(this.#flushedEndOffset, endOffset);
   }
 
-  /** The log begins anew at `startOffset`. */
+  /** Records that the log was emptied and restarts at `startOffset`. */
   restarted(startOffset: Offset): void {
     this.#truncations++;
     this.#inFileEndOffset = startOffset;
@@ -536,7 +540,7 @@ export class LogWriter {
     this.#flushedEndOffset = startOffset;
   }
 
-  /** Nothing has changed where `makeDurable` throws. */
+  /** Lowers the flushed end offset and calls `makeDurable`. If that throws, the old offset is restored. */
   lowerFlushedEndOffset(endOffset: Offset, makeDurable: () => void): void {
     const before = this.#flushedEndOffset;
     this.#flushedEndOffset = Math.min(before, endOffset);
@@ -553,7 +557,7 @@ export class LogWriter {
     this.#syncingSegments.delete(segment);
   }
 
-  /** Ends the log's life as a writer: what waits is rejected with `error`, nothing is written any more. */
+  /** Stops the writer permanently and rejects all waiting callers with `error`. */
   stop(error: StorageError): void {
     if (this.#failure !== null) return;
     this.#failure = error;
@@ -593,7 +597,7 @@ function newGroup(segment: LogSegment, position: number): WriteGroup {
     resolve = onDone;
     reject = onFailed;
   });
-  // With acks=0 nobody waits; the owner hears of failures anyhow.
+  // With acks=0 nobody awaits this promise. Failures reach the log directory through `fail`.
   written.catch(() => {});
   return { segment, position, blocks: [], starts: [], ends: [], size: 0, endOffset: 0, written, resolve, reject };
 }

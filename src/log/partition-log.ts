@@ -4,11 +4,11 @@
  *     logStartOffset <= ... <= flushedEndOffset <= writtenEndOffset <= logEndOffset
  *                              (fsynced)           (in the file)       (appended, in memory)
  *
- * An append is decided at once, in the order of the calls: validation, producer state, offsets, epochs, indexes. Only the
- * bytes travel later (log-writer.ts). Readers that keep up are served from memory (log-tail.ts), others by one read of
- * the file (log-reader.ts). Opening and recovering is log-loader.ts.
+ * An append is processed synchronously and in call order: validation, producer state, offsets, epochs and indexes. Only
+ * the write happens later (log-writer.ts). Readers that keep up are served from the tail cache (log-tail.ts), and
+ * others by one file read (log-reader.ts). log-loader.ts opens and recovers the log.
  *
- * An error of the file system is final for the whole log directory: appends and reads answer KAFKA_STORAGE_ERROR.
+ * A file system error takes the whole log directory offline. Appends and reads then return KAFKA_STORAGE_ERROR.
  */
 
 import { assert } from '../base/assert.ts';
@@ -58,10 +58,10 @@ export class PartitionLog {
   readonly topicPartition: TopicPartition;
   readonly topicId: Uuid;
   readonly #state: LogState;
-  /** Made for the first reader: idle logs have none. */
+  /** Created on the first read, so that idle logs do not allocate it. */
   #reads: LogReads | null = null;
   #validationOptions: ValidationOptions | null = null;
-  /** Null when the folder is not as the last clean stop left it; else where the log ended then. */
+  /** The log end offset at the last clean shutdown, or null if loading had to recover or change the folder. */
   readonly #cleanEndOffset: Offset | null;
 
   constructor(options: PartitionLogOptions) {
@@ -98,17 +98,17 @@ export class PartitionLog {
     return this.#state.logEndOffset;
   }
 
-  /** Exclusive end of what has reached the file system: it survives `kill -9`. */
+  /** The exclusive end of the records that have reached the file system and so survive `kill -9`. */
   get writtenEndOffset(): Offset {
     return this.#state.writer.writtenEndOffset;
   }
 
-  /** Appends pile up in memory: who does not wait for `written` otherwise, should now. */
+  /** Whether appends are piling up in memory. Callers that normally skip `written` should await it for backpressure. */
   get isLagging(): boolean {
     return this.#state.writer.isLagging;
   }
 
-  /** Exclusive end of what is synced; the recovery point. */
+  /** The exclusive end of the synced records, which is the recovery point. */
   get flushedEndOffset(): Offset {
     return this.#state.writer.flushedEndOffset;
   }
@@ -118,7 +118,7 @@ export class PartitionLog {
     return this.#state.sizeInBytes;
   }
 
-  /** Closed, deleted, or its disk failed. */
+  /** Whether the log is closed or deleted, or its disk has failed. */
   get offline(): boolean {
     return this.#state.offline;
   }
@@ -128,7 +128,7 @@ export class PartitionLog {
     return this.#state.leaderEpochs.latestEpoch;
   }
 
-  /** At most logStartOffset: records below that are deleted but still in the file. */
+  /** At most logStartOffset. Records between the two offsets are deleted but still in the file. */
   get firstSegmentBaseOffset(): Offset {
     return this.#state.segments.firstBaseOffset;
   }
@@ -140,8 +140,8 @@ export class PartitionLog {
   // ---- appending
 
   /**
-   * One batch (or, for `raft-leader`, batches that have their offsets and epoch already). `records` is patched in place
-   * and must not be changed afterwards.
+   * Appends one batch or, for `raft-leader`, batches that already have their offsets and epoch. `records` is patched in
+   * place, and the caller must not change it afterwards.
    */
   appendAsLeader(records: Buffer, options: AppendAsLeaderOptions): AppendResult {
     if (this.offline) return this.#storageError();
@@ -215,13 +215,13 @@ export class PartitionLog {
   }
 
   /**
-   * Appends ready batches that carry their offsets and epochs: replication and the raft log. They must not overlap the log
-   * (gaps are compaction's and are fine). Batches from the first one of an epoch above `leaderEpoch` on, and a last one
-   * that is cut off, are left out (KIP-595); with nothing left the result is empty: lastOffset < firstOffset.
+   * Appends batches that already carry their offsets and epochs, for replication and the raft log. They must not
+   * overlap the log, but may have gaps from compaction. The append stops at the first batch whose epoch is above
+   * `leaderEpoch` (KIP-595), and ignores an incomplete last batch. If nothing is appended, lastOffset < firstOffset.
    */
   appendAsFollower(records: Buffer, leaderEpoch: LeaderEpoch): AppendResult {
     if (this.offline) return this.#storageError();
-    // The quorum waits for its records to be written, however long it takes.
+    // The metadata log accepts appends while writes are paused, because the quorum waits for them indefinitely.
     if (this.#state.writer.held !== null && this.topicPartition.topic !== CLUSTER_METADATA_TOPIC) {
       return this.#heldBack(this.#state.writer.held);
     }
@@ -262,7 +262,7 @@ export class PartitionLog {
     };
   }
 
-  /** Whole batches that are decided: into the tail, the books and the writer's queue. */
+  /** Adds validated batches to the tail cache, the indexes, the producer state and the writer's queue. */
   #enter(bytes: Buffer, nextOffset: Offset): Promise<void> {
     const segment = this.#state.segments.active;
     if (!segment.hasFile) {
@@ -305,8 +305,9 @@ export class PartitionLog {
   }
 
   /**
-   * An epoch below the last one is right, too: this replica took itself for the leader of an epoch, by metadata that was behind,
-   * and has no record of it. What it began must go, or the log would tell followers that its older records are of that epoch.
+   * Records the epoch of a batch. An epoch below the latest one is valid too: stale metadata made this replica act as
+   * the leader of a later epoch, in which it wrote no records. That entry must be dropped, or the log would report the
+   * wrong epoch to followers.
    */
   #assignEpoch(leaderEpoch: LeaderEpoch, startOffset: Offset): void {
     if (leaderEpoch !== this.#state.leaderEpochs.latestEpoch) this.#state.leaderEpochs.assign(leaderEpoch, startOffset);
@@ -317,33 +318,33 @@ export class PartitionLog {
 
   // ---- segments
 
-  /** Whole segments below the active one, oldest first: what retention chooses from. */
+  /** Returns the inactive segments, oldest first. Retention chooses from these. */
   deletableSegments(): InactiveSegment[] {
     return this.#state.segments.inactive();
   }
 
-  /** Closes the active segment and begins a new one at logEndOffset; no-op when it is empty. */
+  /** Closes the active segment and starts a new one at logEndOffset. Does nothing if the active segment is empty. */
   roll(): void {
     roll(this.#state);
   }
 
   /**
-   * Removes the segments that end at or before `offset` (never the active one), with the producer snapshots below the new
-   * first segment, and moves the log start offset there. Gives the number of segments.
+   * Deletes the inactive segments that end at or before `offset`, together with the producer snapshots below the new
+   * first segment, and advances the log start offset to that segment. Returns the number of deleted segments.
    */
   deleteSegmentsBefore(offset: Offset): number {
     return deleteSegmentsBefore(this.#state, offset);
   }
 
   /**
-   * Removes what retention no longer keeps, as the config is now; where that is everything, the active segment is closed
-   * first. Gives the number of segments.
+   * Deletes the segments that exceed the current retention settings. If all of them do, the log is rolled first.
+   * Returns the number of deleted segments.
    */
   deleteOldSegments(highWatermark: Offset): number {
     return atOnce(this.deleteOldSegmentsInSteps(() => highWatermark));
   }
 
-  /** `deleteOldSegments`, one segment per step. `highWatermark` returns null while nobody serves the log. */
+  /** Like `deleteOldSegments`, one segment per step. `highWatermark` returns null while the log is not being served. */
   deleteOldSegmentsInSteps(highWatermark: () => Offset | null): Steps<number> {
     return deleteOldSegments(this.#state, highWatermark);
   }
@@ -354,17 +355,17 @@ export class PartitionLog {
     return this.#state.onAbortCleaning !== null;
   }
 
-  /** What a cleaning would find. `checkpointOffset`: where the last one ended; null before the first. */
+  /** Returns the range that can be compacted. `checkpointOffset` is where the last compaction ended, or null. */
   cleanablePart(checkpointOffset: Offset | null, highWatermark: Offset): CleanablePart | null {
     return cleanablePart(this.#state, checkpointOffset, highWatermark);
   }
 
-  /** Those below `firstUncleanableOffset`, as a cleaning must know them. */
+  /** Describes the segments below `firstUncleanableOffset` for a compaction job. */
   compactionSegments(firstUncleanableOffset: Offset): CompactionSegment[] {
     return compactionSegments(this.#state, firstUncleanableOffset);
   }
 
-  /** Where each active producer's state is found when the log is loaded: compaction keeps these batches. */
+  /** Locates the last batch of each active producer. Compaction keeps these, so that loading can rebuild the state. */
   lastOfProducers(): LastOfProducer[] {
     const found: LastOfProducer[] = [];
     for (const { producerId, producerEpoch, lastDataOffset } of this.#state.producerState.producers()) {
@@ -373,13 +374,15 @@ export class PartitionLog {
     return found;
   }
 
-  /** `abort` is called when the log is cut, deleted or closed, or is no longer to be compacted. */
+  /**
+   * Registers a compaction. `abort` is called if the log is truncated, deleted or closed, or loses its compact policy.
+   */
   beginCleaning(abort: () => void): void {
     assert(this.#state.onAbortCleaning === null, 'only one compaction may run on a log at a time');
     this.#state.onAbortCleaning = abort;
   }
 
-  /** Ends a cleaning that is under way; none begins until as many `resumeCleaning`. */
+  /** Aborts a running compaction. No new one starts until each call has been matched by `resumeCleaning`. */
   pauseCleaning(): void {
     this.#state.cleaningPauses++;
     this.#state.abortCleaning();
@@ -393,7 +396,7 @@ export class PartitionLog {
     this.#state.onAbortCleaning = null;
   }
 
-  /** Takes over what a cleaning made of some closed segments. The cleaning has not been aborted. */
+  /** Replaces a group of inactive segments with their compacted segment. The compaction must not have been aborted. */
   replaceSegments(group: CleanedGroup): void {
     replaceSegments(this.#state, group);
   }
@@ -401,16 +404,16 @@ export class PartitionLog {
   // ---- reading
 
   /**
-   * `maxBytes` counts whole batches. Synchronous from the in-memory tail, otherwise a promise, which never rejects.
-   * `fetchOffset` outside [logStartOffset, logEndOffset] fails.
+   * Reads whole batches up to `maxBytes`. A read from the tail cache returns synchronously; any other returns a promise
+   * that never rejects. The read fails if `fetchOffset` is outside [logStartOffset, logEndOffset].
    */
   read(fetchOffset: Offset, maxBytes: number, options: ReadOptions): LogReadResult | Promise<LogReadResult> {
     return this.#reader().read(fetchOffset, maxBytes, options);
   }
 
   /**
-   * The first record (by offset) whose timestamp is at least `timestampMs`; null when there is none. Rejects with StorageError.
-   * `turns`: of whoever asks many logs at once.
+   * Returns the first record whose timestamp is at least `timestampMs`, or null if there is none. Rejects with
+   * StorageError. A caller that searches many logs at once passes its time-slicing budget.
    */
   async offsetForTimestamp(timestampMs: Long, turns?: Turns): Promise<TimestampOffset | null> {
     return this.#search(turns, () => this.#reader().offsetForTimestamp(timestampMs, this.logStartOffset));
@@ -418,12 +421,14 @@ export class PartitionLog {
 
   /** The first record with the largest timestamp; null when there is none. Otherwise as `offsetForTimestamp`. */
   async maxTimestampOffset(turns?: Turns): Promise<TimestampOffset | null> {
-    // Looked up before the wait: what is appended meanwhile may not be in the file behind it.
+    // Read the timestamp before waiting, because records appended during the wait may not be in the file afterwards.
     const timestampMs = this.#reader().maxTimestampMs();
     return this.#search(turns, () => (timestampMs < 0 ? null : this.#reader().offsetForTimestamp(timestampMs, 0)));
   }
 
-  /** The search follows the check of the budget directly: otherwise many searches would all pass it before the first one runs. */
+  /**
+   * The search directly follows the budget check. Otherwise many searches would pass the check before any of them ran.
+   */
   async #search(turns: Turns | undefined, find: () => TimestampOffset | null): Promise<TimestampOffset | null> {
     await this.#state.writer.settled();
     if (turns?.isSpent()) await turns.nextTurn();
@@ -437,7 +442,7 @@ export class PartitionLog {
 
   // ---- epochs
 
-  /** KIP-101/279; null where Kafka answers undefined: no epoch at or above the requested one is known. */
+  /** Returns the end offset of an epoch (KIP-101, KIP-279), or null if no epoch at or above it is known. */
   endOffsetForEpoch(leaderEpoch: LeaderEpoch): EpochEndOffset | null {
     return this.#state.leaderEpochs.endOffsetFor(leaderEpoch, this.#state.logEndOffset);
   }
@@ -452,21 +457,21 @@ export class PartitionLog {
     return this.#state.leaderEpochs.entries();
   }
 
-  /** A new leader's first act, so that its epoch has a start offset even before its first record. */
+  /** Called by a new leader, so that its epoch has a start offset even before its first record. */
   assignEpochStartOffset(leaderEpoch: LeaderEpoch, startOffset: Offset): void {
     if (this.offline) return;
     try {
       if (leaderEpoch > this.latestEpoch) this.#state.leaderEpochs.begin(leaderEpoch, startOffset);
     } catch (error) {
-      this.#state.diskFailed(error); // Assigned with the first append, then.
+      this.#state.diskFailed(error); // The first append assigns the epoch instead.
     }
   }
 
   // ---- producers and transactions
 
   /**
-   * Smallest of `highWatermark` and the first offset of a transaction that is open or whose marker is not yet below it.
-   * High watermarks must not fall from call to call.
+   * Returns the first offset of a transaction that is open or whose marker is not below `highWatermark`, but at most
+   * `highWatermark`. The high watermark must not decrease between calls.
    */
   lastStableOffset(highWatermark: Offset): Offset {
     return this.#state.lastStableOffset(highWatermark);
@@ -477,21 +482,21 @@ export class PartitionLog {
     return this.#reader().abortedTransactions(fetchOffset, endOffset);
   }
 
-  /** Of exactly this epoch; what the verification of KIP-890 asks. */
+  /** Whether the producer has an open transaction with exactly this epoch, as KIP-890 verification requires. */
   hasOngoingTransaction(producerId: number, producerEpoch: ProducerEpoch): boolean {
     const entry = this.#state.producerState.producer(producerId);
     return entry !== undefined && entry.producerEpoch === producerEpoch && entry.currentTransactionFirstOffset >= 0;
   }
 
   /**
-   * Before the coordinator is asked whether a batch belongs to an open transaction; what it gives goes into the append.
-   * Null: the transaction is open here, which was verified when it began.
+   * Called before asking the coordinator whether a batch belongs to an open transaction. The caller passes the returned
+   * guard to the append. Returns null if the transaction is already open in this log, and so already verified.
    */
   startTransactionVerification(producer: VerifiedProducer): TransactionGuard | null {
     return this.#state.producerState.startVerification(producer, this.#state.environment.clock.nowMs());
   }
 
-  /** Forgets those that were silent for `producer.id.expiration.ms`. */
+  /** Removes the producers that have been idle for `producer.id.expiration.ms`. */
   removeExpiredProducers(): void {
     this.#state.producerState.removeExpired(this.#state.environment.clock.nowMs());
   }
@@ -514,9 +519,9 @@ export class PartitionLog {
   // ---- truncation
 
   /**
-   * Removes everything from `offset` on, together with the front of a batch that holds it. At the log end only an epoch
-   * goes that began there and has no record: it would contradict the leader for ever. Nothing may be appended until it is
-   * done. Rejects with StorageError.
+   * Removes all records from `offset` on, including the whole batch that contains it. At the log end offset, it only
+   * drops an empty epoch that starts there, which would otherwise conflict with the leader forever. The caller must not
+   * append until it completes. Rejects with StorageError.
    */
   truncateTo(offset: Offset): Promise<void> {
     return truncateTo(this.#state, offset);
@@ -528,8 +533,9 @@ export class PartitionLog {
   }
 
   /**
-   * DeleteRecords, a snapshot of the raft log, or the leader's start offset on a follower; at most logEndOffset. False when
-   * `offset` does not lie ahead. The checkpoint that makes it durable follows soon.
+   * Advances the log start offset, at most to logEndOffset, for DeleteRecords, a raft snapshot or a follower that
+   * adopts the leader's start offset. Returns false if `offset` is not higher. The new offset is checkpointed shortly
+   * afterwards.
    */
   advanceLogStartOffset(offset: Offset): boolean {
     return this.#state.advanceLogStartOffset(offset);
@@ -550,14 +556,14 @@ export class PartitionLog {
     return this.#state.environment.saveLogStartOffsets();
   }
 
-  // ---- ends
+  // ---- flushing and closing
 
   /** Resolves when everything appended so far counts as written. Rejects with StorageError. */
   written(): Promise<void> {
     return this.#state.writer.drained();
   }
 
-  /** Resolves when all that is appended so far is in the file, or waits for room. */
+  /** Resolves when everything appended so far is in the file, or when writes are paused. */
   settled(): Promise<void> {
     return this.#state.writer.settled();
   }
@@ -568,7 +574,10 @@ export class PartitionLog {
     await this.#state.writer.sync();
   }
 
-  /** Syncs everything, indexes and producers included: the next start need not recover. Rejects with StorageError. */
+  /**
+   * Syncs everything, including indexes and producer state, so the next start skips recovery. Rejects with
+   * StorageError.
+   */
   async close(): Promise<void> {
     if (this.#state.closed) return;
     this.#state.abortCleaning();
@@ -577,12 +586,13 @@ export class PartitionLog {
       this.#state.segments.closeFiles();
       return;
     }
-    // A write that is under way may yet find the disk full.
+    // A write in flight may still run into a full disk.
     await this.#state.writer.settled();
     if (this.#state.writer.held !== null) {
       this.#state.writer.retryHeld();
       await this.#state.writer.settled();
-      // Still no room: what waits was never acknowledged. The start after this one recovers.
+      // If the disk is still full, drop the queued appends, which were never acknowledged. The next start runs
+      // recovery.
       if (this.#state.writer.held !== null) this.#state.writer.fail(this.#state.writer.held);
     }
     await this.#state.writer.drained();
@@ -599,7 +609,7 @@ export class PartitionLog {
       }
       this.#state.leaderEpochs.persist();
       takeProducerSnapshot(this.#state);
-      // The names of new indexes, too: the next start takes an absent transaction index for one without entries.
+      // Sync the directory too, because the next start treats a missing transaction index as an empty one.
       this.#state.writer.addUnsyncedPath(this.#state.directory);
     } catch (error) {
       this.#state.writer.fail(error);
@@ -611,10 +621,10 @@ export class PartitionLog {
     this.#state.tail.clear();
   }
 
-  /** Nothing to write and nothing to sync: the disk has it all, or there never was a record. */
+  /** Whether closing has nothing to write or sync, because everything is on disk or the log never had a record. */
   #isAsFound(): boolean {
     if (this.#state.leaderEpochs.isDirty) return false;
-    // A folder without records may be lost with a power failure: the next start makes it again.
+    // A power loss may remove a folder without records. The next start creates it again.
     if (!this.#state.segments.active.hasFile) return true;
     return (
       this.#cleanEndOffset === this.#state.logEndOffset &&
@@ -625,7 +635,7 @@ export class PartitionLog {
     );
   }
 
-  /** The directory failed or the log goes away: what waits is rejected. Called by the log directory. */
+  /** Rejects all waiting callers. Called by the log directory when it fails or the log is deleted. */
   stop(error: StorageError): void {
     this.#state.abortCleaning();
     this.#state.writer.stop(error);
@@ -634,12 +644,12 @@ export class PartitionLog {
     this.#state.tail.clear();
   }
 
-  /** Before the folder is renamed: Windows renames none with an open file in it. Nothing may be under way. */
+  /** Closes the files before the folder is renamed, which Windows requires. No I/O may be in flight. */
   closeFiles(): void {
     this.#state.segments.closeFiles();
   }
 
-  /** The folder has a new name. Called by the log directory. */
+  /** Called by the log directory after it has renamed the folder. */
   moveTo(directory: string): void {
     this.#state.writer.moved(this.#state.directory, directory);
     this.#state.directory = directory;
@@ -647,7 +657,7 @@ export class PartitionLog {
     this.#state.leaderEpochs.moveTo(`${directory}/${LEADER_EPOCH_CHECKPOINT}`);
   }
 
-  /** A new log's folder and its first files reach the disk with the first sync. Called by the log directory. */
+  /** Called by the log directory for a new log, so that the first sync includes the folder and its first files. */
   created(): void {
     this.#state.fileMade();
     this.#state.writer.folderMade();

@@ -1,4 +1,4 @@
-/** Checks batches that carry their offsets and epochs already: what a follower fetched, what the raft leader made. */
+/** Validates batches that already carry their offsets and epochs: those fetched by a follower or built by raft. */
 
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
@@ -23,9 +23,14 @@ export interface BadBatches {
 }
 
 /**
- * Left out: a last batch that is cut off; everything from the first batch on whose epoch is above `leaderEpoch`: it
- * comes from a leader that the caller does not know yet; and what lies too far behind the first batch for one segment, which
- * compaction may bring about: it comes again, alone. A raft leader must have stamped `leaderEpoch` on each.
+ * Returns the prefix of `records` that can be appended. The prefix ends before:
+ *
+ * - an incomplete last batch;
+ * - the first batch whose epoch is above `leaderEpoch`, which comes from a leader that the caller does not know yet;
+ * - a batch whose offsets are too far from the first batch to fit into the same segment. Compaction can cause this,
+ *   and the next fetch returns that batch again.
+ *
+ * Batches from the raft leader must all carry `leaderEpoch`.
  */
 export function checkReadyBatches(
   records: Buffer,
@@ -36,7 +41,7 @@ export function checkReadyBatches(
   let end = 0;
   let nextOffset = logEndOffset;
   let firstOffset: Offset = logEndOffset;
-  /** Where a segment would begin for them. */
+  /** The base offset that a new segment for these batches would have. */
   let segmentStart: Offset = logEndOffset;
   let recordCount = 0;
   let maxTimestampMs: Long = -1;

@@ -10,19 +10,19 @@ export function asStorageError(cause: unknown): StorageError {
   return cause instanceof StorageError ? cause : new StorageError(errorMessage(cause), { cause });
 }
 
-/** What went wrong below: the error itself where nobody wrapped it. */
+/** Returns the underlying cause of a StorageError, or the error itself if it is not wrapped. */
 export function causeOf(error: unknown): unknown {
   return error instanceof StorageError ? (error.cause ?? error) : error;
 }
 
-/** Said by the operating system, not about what stands in a file. */
+/** Whether the error comes from a system call, as opposed to invalid file content. */
 export function isDiskError(error: unknown): boolean {
   return error instanceof Error && 'syscall' in error;
 }
 
 /**
- * The disk is full, or the process has no file handle left: nothing is broken, and it may pass. What failed is done again later;
- * the directory stays online.
+ * Whether the disk is full or the process is out of file descriptors. Such a shortage may be temporary, so the
+ * operation is retried later and the directory stays online.
  */
 export function isShortage(error: unknown): boolean {
   const code = codeOf(error);
@@ -36,17 +36,17 @@ export function isHandleShortage(error: unknown): boolean {
 
 const codeOf = (error: unknown) => (error instanceof Error && 'code' in error ? error.code : undefined);
 
-/** What was asked for did not happen, for want of room or of a file handle, and can be asked for again: nothing has changed. */
+/** Whether an operation failed for lack of disk space or file descriptors, changed nothing, and can be retried. */
 export function isPostponed(error: unknown): boolean {
   return error instanceof StorageError && isShortage(error.cause);
 }
 
-/** Never to be tried again: it would not fail twice, whatever was lost. */
+/** A failed fsync must never be retried, because the retry can succeed even though data was lost. */
 export function isFailedSync(error: unknown): boolean {
   return error instanceof Error && 'syscall' in error && error.syscall === 'fsync';
 }
 
-/** A checkpoint, snapshot or metadata file whose content cannot be. */
+/** A checkpoint, snapshot or metadata file has invalid content. */
 export class CorruptFileError extends Error {
   override name = 'CorruptFileError';
 }
@@ -56,7 +56,7 @@ export class CorruptIndexError extends Error {
   override name = 'CorruptIndexError';
 }
 
-/** A log has what this release does not read. Nothing is wrong with it, so nothing of it is touched. */
+/** A log contains a format that this release cannot read. The log is not corrupt, so it is left untouched. */
 export class UnsupportedFormatError extends Error {
   override name = 'UnsupportedFormatError';
 }

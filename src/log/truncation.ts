@@ -1,9 +1,9 @@
 /**
- * Cutting a log: where a follower had something else than its leader, or begins anew behind it. The recovery point goes back
- * before anything is cut, and what was cut is gone from the disk before anything takes its place.
+ * Truncates a follower's log where it diverges from the leader's, or resets it to a new start offset. The recovery
+ * point is lowered before any data is removed, and the removal is durable before new records replace the old ones.
  *
- * Where room or a file handle is missing nothing is cut: the call rejects (`isPostponed`), and can be made again. Only the quorum's log
- * waits until it can be cut.
+ * If disk space or file descriptors are short, nothing is truncated: the call rejects (`isPostponed`) and can be
+ * retried. Only the metadata log waits until the truncation succeeds.
  */
 import { assert } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
@@ -19,9 +19,9 @@ import { asStorageError, StorageError } from './storage-error.ts';
 const RETRY_MS = 500;
 
 /**
- * Removes everything from `offset` on, together with the front of a batch that holds it. At the log end only an epoch
- * goes that began there and has no record: it would contradict the leader for ever. Nothing may be appended until it is
- * done. Rejects with StorageError.
+ * Removes all records from `offset` on, including the whole batch that contains it. At the log end offset, it only
+ * drops an empty epoch that starts there, which would otherwise conflict with the leader forever. The caller must not
+ * append until it completes. Rejects with StorageError.
  */
 export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
   assert(offset >= 0, `cannot truncate to negative offset ${offset}`);
@@ -58,7 +58,7 @@ export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
     });
     log.writer.truncated(nextOffset);
   });
-  // What was cut must not come back after a power loss, behind records that took its place.
+  // Sync, so that a power loss cannot restore truncated records after the records that replace them.
   await log.writer.sync();
 }
 
@@ -84,7 +84,8 @@ function startAnew(log: LogState, offset: Offset): void {
   beginSegment(log, offset, log.environment.clock.nowMs());
   ended(log, offset);
   log.writer.restarted(offset);
-  // A log start offset that is lower than the log's beginning may stay for a while, a higher one would hide what is appended.
+  // A checkpointed log start offset that is too low is harmless for a while, but one that is too high would hide new
+  // records after a crash.
   if (isLower) log.environment.checkpointNow();
   else log.environment.logStartOffsetAdvanced(log.topicPartition);
 }
@@ -100,13 +101,13 @@ function ended(log: LogState, logEndOffset: Offset): void {
   log.environment.logTruncated(log.name, logEndOffset);
 }
 
-/** A recovery point beyond the cut would make the next crash skip what is appended after it. */
+/** A recovery point above the truncation offset would make crash recovery skip the records that are appended next. */
 function lowerRecoveryPoint(log: LogState, offset: Offset): void {
   if (log.writer.flushedEndOffset <= offset) return;
   log.writer.lowerFlushedEndOffset(offset, () => log.environment.checkpointNow());
 }
 
-/** Room for the file of the segment that is to be the first. The next start would remove one of this name. */
+/** Checks that there is space for a new segment file. If a crash leaves the probe file, the next start removes it. */
 function tryNewSegment(log: LogState, offset: Offset): void {
   const { fileSystem } = log.environment;
   const path = `${log.directory}/${segmentFileName(offset, LOG_SUFFIX)}${DELETED_SUFFIX}`;
@@ -117,7 +118,7 @@ function tryNewSegment(log: LogState, offset: Offset): void {
   }
 }
 
-/** One for the file that is cut, and one for all that is read and synced meanwhile, one after the other. */
+/** Checks that two file descriptors are available: one for the truncated file, and one for other reads and syncs. */
 function tryHandles(log: LogState, segment: LogSegment): void {
   const { files, fileSystem } = log.environment;
   files.acquire(segment.file);
@@ -132,7 +133,10 @@ function assertOnline(log: LogState): void {
   if (log.offline) throw log.writer.failure ?? new StorageError(`${log.name} is closed`);
 }
 
-/** `prepare` does what may be refused. What it found is still there for `act`, which has the same turn. */
+/**
+ * Runs `prepare`, which may fail on a shortage, and then `act`. No await separates them, so the resources that
+ * `prepare` checked are still available.
+ */
 async function change(log: LogState, prepare: () => void, act: () => void): Promise<void> {
   for (;;) {
     assertOnline(log);
@@ -149,7 +153,7 @@ async function change(log: LogState, prepare: () => void, act: () => void): Prom
   }
 }
 
-/** Null: it is done. */
+/** Returns null if `prepare` succeeded, or the error if it failed on a shortage. */
 function attempt(log: LogState, prepare: () => void): StorageError | null {
   try {
     prepare();

@@ -1,4 +1,6 @@
-/** Runs each compaction in a worker thread of its own, which ends with it: the event loop is never held, and idle costs nothing. */
+/**
+ * Runs each compaction in its own worker thread, so the event loop is never blocked and an idle cleaner costs nothing.
+ */
 
 import type { CompactionJob, CompactionResult, CompactionStep } from '../log/cleaner/compaction.ts';
 import type { CompactionRunner, RunningCompaction, RunOptions } from '../log/cleaner/log-cleaner.ts';
@@ -7,7 +9,9 @@ import { workerOptions } from './worker-options.ts';
 
 export interface CompactionOrder {
   readonly job: CompactionJob;
-  /** One float64: bytes per second. Shared, for the thread hears of nothing while it works. */
+  /**
+   * One float64 with the I/O limit in bytes per second. It is shared memory, because a busy thread reads no messages.
+   */
   readonly limit: SharedArrayBuffer;
 }
 
@@ -16,7 +20,7 @@ export type CompactionNews =
   | { readonly kind: 'done'; readonly result: CompactionResult }
   | { readonly kind: 'failed'; readonly error: ThrownInThread };
 
-/** Node's code for a thread that did not begin: no file handle was left for it. */
+/** Node's error code for a worker that could not start, which happens when file descriptors run out. */
 const NOT_STARTED = 'ERR_WORKER_INIT_FAILED';
 
 export class CompactionThread implements CompactionRunner {
@@ -30,7 +34,7 @@ export class CompactionThread implements CompactionRunner {
     const done = new Promise<CompactionResult | null>((resolve, reject) => {
       let result: CompactionResult | null = null;
       let failure: Error | null = null;
-      // The worker is ours: it says nothing else.
+      // The message type is safe to assume, because compaction-worker.ts sends nothing else.
       worker.on('message', (news: CompactionNews) => {
         if (aborted) return;
         if (news.kind === 'cleaned') onGroup(news.group);
@@ -38,11 +42,11 @@ export class CompactionThread implements CompactionRunner {
         else failure = errorOf(news.error);
       });
       worker.on('error', (error: unknown) => {
-        // Of the thread, not of the disk: it must not take the directory offline.
+        // This is a failure of the thread, not of the disk, so it must not take the directory offline.
         const { code, ...thrown } = thrownInThread(error);
         failure = errorOf({ ...thrown, syscall: null, code: code === NOT_STARTED ? 'EMFILE' : code });
       });
-      // Only now nothing is written any more.
+      // Settle only on exit, when the thread can no longer write.
       worker.on('exit', () => {
         if (aborted) resolve(null);
         else if (failure !== null) reject(failure);

@@ -1,4 +1,4 @@
-/** The thread of one compaction: `compaction-thread.ts` starts it. Open files are closed by Node when it is terminated. */
+/** The worker thread for one compaction, started by compaction-thread.ts. Node closes its files if it is terminated. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { systemClock } from '../base/system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
@@ -15,7 +15,7 @@ function tell(news: CompactionNews): void {
 
 function run({ job, limit }: CompactionOrder): void {
   const bytesPerSecond = new Float64Array(limit);
-  /** When what has been read and written so far is allowed to be. */
+  /** The time at which the I/O done so far is within the rate limit. */
   let dueMs = systemClock.monotonicMs();
   const walk = compact(new NodeFileSystem(), job);
   for (let step = walk.next(); ; step = walk.next()) {
@@ -27,10 +27,10 @@ function run({ job, limit }: CompactionOrder): void {
       tell(step.value);
       continue;
     }
-    // What was not used while there was no limit, or a high one, is no credit.
+    // Cap the unused allowance, so that a period with a high limit or none does not permit a burst later.
     const beforeMs = Math.max(dueMs, systemClock.monotonicMs() - SLEEP_MS_MAX);
     for (;;) {
-      // The limit may become another one meanwhile.
+      // Recompute the deadline each time, because the limit may change during the wait.
       dueMs = beforeMs + (step.value.bytes / bytesPerSecond[0]!) * 1000;
       const waitMs = dueMs - systemClock.monotonicMs();
       if (waitMs <= 0) break;

@@ -1,6 +1,6 @@
 /**
- * Worker threads that recover logs. Each is started with its first job, takes one after the other, and is ended with the opening of
- * its log directory: a start without anything to recover costs nothing.
+ * Worker threads that recover logs. Each starts with its first job, runs one job at a time, and ends once its log
+ * directory is open. A start with nothing to recover creates no thread.
  */
 
 import type { Worker } from 'node:worker_threads';
@@ -20,10 +20,10 @@ export type RecoveryNews =
   | { readonly kind: 'failed'; readonly error: ThrownInThread };
 
 const LOG_BYTES_MIN = 1_048_576;
-/** Walking this much takes about as long as it takes a thread to start. */
+/** Scanning this many bytes takes about as long as starting a thread. */
 const BYTES_MIN = 16 * 1_048_576;
 
-/** `count`: threads at once in one log directory. */
+/** `count` returns the number of concurrent threads per log directory. */
 export function recoveryThreads(count: () => number): RecoveryThreads {
   const newThread = (logger: Logger) => new WorkerRecovery(logger);
   return { count, logBytesMin: LOG_BYTES_MIN, bytesMin: BYTES_MIN, newThread };
@@ -37,10 +37,10 @@ interface Order {
 
 class WorkerRecovery implements RecoveryThread {
   readonly #logger: Logger;
-  /** Null before the first job, and when it has ended. */
+  /** Null before the first job and after the thread has exited. */
   #worker: Worker | null = null;
   #order: Order | null = null;
-  /** Why it is ending. */
+  /** The error that is making the thread exit. */
   #failure: Error | null = null;
 
   constructor(logger: Logger) {
@@ -63,13 +63,13 @@ class WorkerRecovery implements RecoveryThread {
     this.#failure = null;
     const threads = process.getBuiltinModule('node:worker_threads');
     const worker = new threads.Worker(new URL('./recovery-worker.js', import.meta.url), workerOptions());
-    // The worker is ours: it says nothing else.
+    // The message type is safe to assume, because recovery-worker.ts sends nothing else.
     worker.on('message', (news: RecoveryNews) => this.#heard(news, worker));
     worker.on('error', (error: unknown) => {
-      // Of the thread, not of the disk: it must not take the directory offline.
+      // This is a failure of the thread, not of the disk, so it must not take the directory offline.
       this.#failure = new Error(errorMessage(error));
     });
-    // Only now nothing is written any more.
+    // Reject only on exit, when the thread can no longer write.
     worker.on('exit', () => {
       this.#worker = null;
       this.#takeOrder()?.reject(this.#failure ?? new Error('the recovery thread ended early'));
@@ -89,7 +89,7 @@ class WorkerRecovery implements RecoveryThread {
         this.#takeOrder()?.resolve(news.recovered);
         return;
       case 'failed':
-        // It may have left files open.
+        // Terminate the thread, because the failed job may have left files open.
         this.#failure = errorOf(news.error);
         void worker.terminate();
         return;

@@ -17,7 +17,7 @@ const teller =
   (message: string, fields?: object): void =>
     tell({ kind: 'log', level, message, fields });
 
-/** Its lines are written where the others are. */
+/** Forwards log lines to the main thread's logger. */
 const logger: Logger = {
   trace() {},
   debug: teller('debug'),

@@ -1,4 +1,4 @@
-/** An error loses its class and its properties on the way from a worker thread: this is what of it counts. */
+/** Serializes errors from worker threads, because an error loses its class and properties when posted as a message. */
 
 import { errorMessage } from '../base/error-text.ts';
 import { UnsupportedFormatError } from '../log/storage-error.ts';
@@ -6,7 +6,7 @@ import { UnsupportedFormatError } from '../log/storage-error.ts';
 export interface ThrownInThread {
   readonly message: string;
   readonly isUnsupportedFormat: boolean;
-  /** These say that the disk failed, or that there was no room, and how. */
+  /** `code` and `syscall` identify a disk failure or a shortage of space or file descriptors. */
   readonly code: string | null;
   readonly syscall: string | null;
 }

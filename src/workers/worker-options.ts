@@ -1,7 +1,7 @@
 /**
- * By default a worker thread inherits the Node.js options of its process, which belong to the host program when the broker is
- * embedded. Some of them break a thread: `--input-type` forbids loading a file, and a preloaded script runs a second time. The
- * broker's threads therefore get only the options that locate packages or restrict the process.
+ * By default a worker thread inherits the Node.js options of its process, which belong to the host program when the
+ * broker is embedded. Some of them break a thread: `--input-type` forbids loading a file, and a preloaded script runs a
+ * second time. The broker's threads therefore get only the options that locate packages or restrict the process.
  */
 import type { WorkerOptions } from 'node:worker_threads';
 

@@ -1,10 +1,10 @@
 /**
- * What one batch is after cleaning: the same bytes, the same batch with fewer records, a batch without records, or
- * nothing. Offsets never change: a batch keeps its base and last offset, its producer, epoch and sequence.
+ * Compacts one batch. The result is the same bytes, the same batch with fewer records, an empty batch, or nothing.
+ * Offsets never change: a batch keeps its base offset, last offset, producer id, epoch and sequence.
  *
- * The delete horizon (KIP-534): when a cleaning first meets a tombstone, or a marker whose transaction has no records any
- * more, it writes into the batch from when on these may go; only a later cleaning after that time removes them, so that
- * every consumer that is not slower than `delete.retention.ms` has seen them.
+ * The first compaction that sees a tombstone, or a marker whose transaction has no records left, writes a delete
+ * horizon into the batch (KIP-534). Only a compaction after that time removes them, so every consumer that lags by no
+ * more than `delete.retention.ms` sees them.
  */
 import { addLongs, type Long, subtractLongs } from '../../base/long.ts';
 import * as batch from '../../wire/records/record-batch.ts';
@@ -13,18 +13,18 @@ import { RecordWriter } from '../../wire/records/record-writer.ts';
 import { checkedRecordCount, ensureNoneRemaining, ensureValidBatch, recordBytes } from '../../wire/records/records.ts';
 
 export interface BatchRule {
-  /** No record stays. */
+  /** Whether all records of the batch are removed. */
   readonly discardRecords: boolean;
-  /** When no record stays: the batch does, as an empty one, for what its header says. */
+  /** Whether the batch is kept as an empty batch if no record remains, because its header is still needed. */
   readonly keepEmpty: boolean;
-  /** A marker whose transaction has no batches any more. */
+  /** Whether the batch is a transaction marker whose transaction has no batches left. */
   readonly markerMayGo: boolean;
 }
 
 export interface RecordRule {
   readonly nowMs: number;
   readonly deleteRetentionMs: Long;
-  /** Of a data batch: is this the record to keep for its key? Tombstones are judged here. */
+  /** Returns whether a record of a data batch is the latest for its key. `compactBatch` handles tombstone expiry. */
   readonly isLatest: (
     records: Buffer,
     cursor: RecordCursor,
@@ -34,7 +34,10 @@ export interface RecordRule {
 
 const EMPTY = Buffer.alloc(0);
 
-/** The bytes that stay of the batch at `position`: a view where it stays as it is, empty where it goes. Throws RecordError. */
+/**
+ * Returns what remains of the batch at `position`: a view of `buffer` if it is unchanged, and an empty buffer if it is
+ * removed. Throws RecordError.
+ */
 export function compactBatch(buffer: Buffer, position: number, batchRule: BatchRule, rule: RecordRule): Buffer {
   const attributes = batch.attributes(buffer, position);
   const deleteHorizonMs = batch.deleteHorizonMs(buffer, position);
@@ -79,7 +82,7 @@ function newDeleteHorizon({ nowMs, deleteRetentionMs }: RecordRule): Long | null
   return horizonMs < 0 ? null : horizonMs;
 }
 
-/** Only the records that are `kept`, byte for byte but for their timestamps, which are relative to another base. */
+/** Builds a batch of the `kept` records. They are copied unchanged, except that their timestamps get a new base. */
 function rebuilt(
   buffer: Buffer,
   position: number,

@@ -1,11 +1,11 @@
 /**
- * Which part of a log compaction may look at, and whether it is time:
+ * Finds the range of a log that may be compacted, and decides whether compaction is due:
  *
- *     | clean                 | dirty, cleanable            | not yet: undecided, too young, active
+ *     | clean                 | dirty, cleanable            | uncleanable: open transactions, too recent, active
  *     logStartOffset          firstDirtyOffset              firstUncleanableOffset (a segment begins there)
  *
- * A log is due when the dirty part is more than `min.cleanable.dirty.ratio` of clean and dirty together, or holds a record
- * that has waited longer than `max.compaction.lag.ms`.
+ * Compaction is due when the dirty part exceeds `min.cleanable.dirty.ratio` of the clean and dirty parts together, or
+ * contains a record that is older than `max.compaction.lag.ms`.
  */
 import type { Offset } from '../../base/flavor.ts';
 import type { LogConfig } from '../log-config.ts';
@@ -14,7 +14,7 @@ import type { LogSegments } from '../segment/log-segments.ts';
 export interface CleanablePart {
   readonly firstDirtyOffset: Offset;
   readonly firstUncleanableOffset: Offset;
-  /** The checkpoint cannot be of this log as it is now. */
+  /** Whether the cleaner checkpoint lies outside the log's current offset range. */
   readonly checkpointIsWrong: boolean;
   /** 0 to 1. */
   readonly dirtyRatio: number;
@@ -66,7 +66,7 @@ export function cleanablePart(input: {
   return { firstDirtyOffset, firstUncleanableOffset, checkpointIsWrong, dirtyRatio, isDue };
 }
 
-/** Most topics have no such limit: their files need not be asked. */
+/** Most topics set no `max.compaction.lag.ms`, and this check avoids reading timestamps from their segment files. */
 function untilIsPast({ config, nowMs }: { readonly config: LogConfig; readonly nowMs: number }): boolean {
   return config.maxCompactionLagMs < nowMs;
 }

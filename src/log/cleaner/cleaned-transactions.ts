@@ -1,9 +1,9 @@
 /**
- * What a cleaning knows of transactions while it walks a log from front to back: whose batches were aborted, and whether a
- * marker still has batches in front of it. A marker may go only when none is left: without it the aborted records of a
- * transaction would count as committed, or hold back the last stable offset for ever.
+ * Tracks transactions while compaction scans a log in offset order: which batches were aborted, and whether a marker
+ * still has batches before it. A marker may be removed only when none is left. Otherwise aborted records would count as
+ * committed, or would hold back the last stable offset forever.
  *
- *     aborted transaction:  waiting --(first batch or marker at or behind its first offset)--> ongoing --(marker)--> gone
+ *     an abort:  waiting --(first batch or marker at or after its first offset)--> ongoing --(marker)--> gone
  */
 import type { Offset } from '../../base/flavor.ts';
 import { readEndTransactionMarker } from '../../wire/records/control-batch.ts';
@@ -13,25 +13,31 @@ import type { AbortedTransaction } from '../segment/transaction-index.ts';
 
 interface OngoingAbort {
   readonly transaction: AbortedTransaction;
-  /** A batch of it, perhaps an empty one, was met. */
+  /** Whether the scan has seen a batch of this transaction, even an empty one. */
   hasBatches: boolean;
 }
 
 export class CleanedTransactions {
-  /** By first offset, ascending. */
+  /** The aborted transactions, in ascending order of first offset. */
   readonly #waiting: readonly AbortedTransaction[];
   #next = 0;
   readonly #aborted = new Map<number, OngoingAbort>();
   readonly #committed = new Set<number>();
   readonly #onAbortKept: (transaction: AbortedTransaction) => void;
 
-  /** `aborted`: all that overlap what is walked. `onAbortKept` hears of those that the new transaction index needs. */
+  /**
+   * `aborted` lists all aborted transactions that overlap the scanned range. `onAbortKept` is called for each one that
+   * belongs in the new transaction index.
+   */
   constructor(aborted: readonly AbortedTransaction[], onAbortKept: (transaction: AbortedTransaction) => void) {
     this.#waiting = [...aborted].sort((one, other) => one.firstOffset - other.firstOffset);
     this.#onAbortKept = onAbortKept;
   }
 
-  /** For each batch in order. True: it belongs to an aborted transaction, or is a marker that nothing needs any more. */
+  /**
+   * Must be called for each batch in order. Returns true if the batch belongs to an aborted transaction or is a marker
+   * that is not needed any more.
+   */
   mayDiscard(buffer: Buffer, position: number): boolean {
     this.#begin(batch.lastOffset(buffer, position));
     const attributes = batch.attributes(buffer, position);
@@ -48,7 +54,7 @@ export class CleanedTransactions {
   }
 
   #mayDiscardMarker(buffer: Buffer, position: number, producerId: number): boolean {
-    // An empty one was cleaned before.
+    // An earlier compaction already removed the marker's record.
     if (batch.recordCount(buffer, position) === 0) return true;
     const record = readRecords(buffer.subarray(position, position + batch.sizeInBytes(buffer, position)))[0];
     const marker = record === undefined ? null : readEndTransactionMarker(record);

@@ -1,13 +1,14 @@
 /**
- * Compaction of one log (Kafka's Cleaner), as a synchronous walk over files: a worker thread runs it on the real disk, and
- * ephemeral brokers and tests run it in line. It reads segments that no longer change and writes new ones beside them:
+ * Compacts one log, like Kafka's Cleaner, in a synchronous generator. A worker thread runs it on a real disk; ephemeral
+ * brokers and tests run it inline. It reads inactive segments and writes new ones next to them:
  *
- *     1. the dirty part is read: key -> last offset, as far as the map holds (it ends where the map is full)
- *     2. segments from the first on, up to that end, in groups that fit one segment: what is the last of its key, or
- *        behind the end, goes to `<base offset>.log.cleaned` and its indexes, which are synced
- *     3. the log swaps each group in when it hears of it (segment-swap.ts); nothing here touches a live file
+ *     1. It reads the dirty part into a map from key to last offset, and stops early if the map fills up.
+ *     2. It groups the segments up to that point so that each group fits into one segment. Records that are the latest
+ *        for their key, or lie after that point, are copied to `<base offset>.log.cleaned` and its indexes and synced.
+ *     3. The log swaps in each finished group (segment-swap.ts). This file never modifies a live segment.
  *
- * Offsets are stable. The walk gives steps: after each piece of I/O (the runner may stop, wait or go on) and per group.
+ * Offsets do not change. The generator yields after each chunk of I/O, so that the runner can abort or throttle it, and
+ * after each group.
  */
 
 import type { Offset } from '../../base/flavor.ts';
@@ -34,23 +35,23 @@ export interface CompactionSegment {
   readonly timeIndexSize: number;
 }
 
-/** Where an active producer's state is in the log: the batch, or the marker, with it must stay. */
+/** Locates the last batch or marker of an active producer. Compaction keeps it to preserve the producer's state. */
 export interface LastOfProducer {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** -1: no data batch of this epoch is known. */
+  /** -1 if no data batch of this epoch is known. */
   readonly lastDataOffset: Offset;
 }
 
-/** Plain data: it travels to the worker. */
+/** A job contains only plain data, because it is sent to a worker thread. */
 export interface CompactionJob {
   readonly directory: string;
-  /** All that begin below `firstUncleanableOffset`, in order; none is active. */
+  /** All segments that begin below `firstUncleanableOffset`, in order. None of them is active. */
   readonly segments: readonly CompactionSegment[];
   readonly firstDirtyOffset: Offset;
-  /** A segment's base offset; exclusive end of what may be cleaned. */
+  /** The exclusive end of the range that may be compacted. It is always a segment's base offset. */
   readonly firstUncleanableOffset: Offset;
-  /** All that overlap the segments. */
+  /** All aborted transactions that overlap the segments. */
   readonly abortedTransactions: readonly AbortedTransaction[];
   readonly producers: readonly LastOfProducer[];
   readonly segmentBytes: number;
@@ -62,7 +63,7 @@ export interface CompactionJob {
   readonly dedupeBufferSize: number;
   /** `log.cleaner.io.buffer.load.factor` */
   readonly dedupeBufferLoadFactor: number;
-  /** Bytes read between two steps, about. */
+  /** The approximate number of bytes to read between two yields. */
   readonly ioStepSize: number;
   /** 16 random bytes. */
   readonly hashKey: Uint8Array;
@@ -79,7 +80,7 @@ export type CompactionStep =
   | { readonly kind: 'cleaned'; readonly group: CleanedGroup };
 
 export interface CompactionResult {
-  /** The next cleaning's first dirty offset. */
+  /** The first dirty offset for the next compaction. */
   readonly endOffset: Offset;
   readonly bytesRead: number;
   readonly bytesWritten: number;
@@ -88,7 +89,7 @@ export interface CompactionResult {
 
 export type Compaction = Generator<CompactionStep, CompactionResult, void>;
 
-/** Throws what the file system throws, and RecordError or CorruptFileError where a segment holds no good batches. */
+/** Throws file system errors, and RecordError or CorruptFileError if a segment contains invalid batches. */
 export function compact(fileSystem: FileSystem, job: CompactionJob): Compaction {
   return new CompactionRun(fileSystem, job).run();
 }
@@ -99,7 +100,7 @@ class CompactionRun {
   readonly #files: OpenFiles;
   readonly #room: DiskRoom;
   readonly #map: KeyOffsetMap;
-  /** Inclusive; keys up to here are in the map. */
+  /** The last offset (inclusive) whose key has been put into the map. */
   #latestOffset: Offset = -1;
   readonly #producers: ReadonlyMap<number, LastOfProducer>;
   #bytesRead = 0;
@@ -110,7 +111,7 @@ class CompactionRun {
     this.#job = job;
     this.#files = new OpenFiles(fileSystem, 4);
     this.#room = new DiskRoom(() => fileSystem.volumeSize(job.directory), COMPACTIONS_LEAVE);
-    // No more slots than there can be keys: most logs need a small part of the buffer.
+    // Allocate no more slots than there can be keys, because most logs need only a small part of the buffer.
     const keysMax = job.firstUncleanableOffset - job.firstDirtyOffset;
     const slotsNeeded = Math.ceil(keysMax / job.dedupeBufferLoadFactor) + 2;
     this.#map = new KeyOffsetMap(Math.max(4, Math.min(slotsIn(job.dedupeBufferSize), slotsNeeded)), job.hashKey);
@@ -171,7 +172,7 @@ class CompactionRun {
     }
   }
 
-  /** True: the map is full. */
+  /** Adds the keys of a segment to the map. Returns true if the map is full. */
   *#readKeysOf(
     segment: CompactionSegment,
     transactions: CleanedTransactions,
@@ -199,7 +200,7 @@ class CompactionRun {
     return full;
   }
 
-  /** False: the map is full before the end of the batch. */
+  /** Adds the keys of a batch to the map. Returns false if the map fills up before the end of the batch. */
   #putKeys(buffer: Buffer, position: number, sizeMax: number): boolean {
     const count = batch.recordCount(buffer, position);
     if (count === 0) return true;
@@ -261,7 +262,7 @@ class CompactionRun {
       discardRecords: mayDiscard && (!isControl || horizonPassed),
       keepEmpty:
         this.#isLastOfProducer(buffer, position, isControl) ||
-        // Without it the log would seem to end earlier, should all behind it be lost.
+        // Keep the last batch of the range, or the log would seem to end earlier if all later segments were lost.
         batch.nextOffset(buffer, position) === this.#job.firstUncleanableOffset,
       markerMayGo: mayDiscard && isControl,
     };
@@ -287,7 +288,7 @@ class CompactionRun {
     this.#bytesWritten += size;
   }
 
-  /** Everything of the new segment is on disk before anybody may put it in another's place. */
+  /** Syncs the new segment and its indexes, which must be durable before they replace the old segments. */
   #finish(target: LogSegment): void {
     target.becomeInactive();
     const handle = this.#files.acquire(target.file);
@@ -296,7 +297,7 @@ class CompactionRun {
     for (const path of target.persistIndexes()) this.#files.sync(path);
   }
 
-  /** Each batch of a segment; gives the bytes walked, a step at a time. `visit` false ends it. */
+  /** Calls `visit` for each batch of a segment until it returns false. Yields the size of each chunk that it read. */
   *#walk(
     segment: CompactionSegment,
     visit: (buffer: Buffer, position: number) => boolean,
@@ -317,7 +318,7 @@ class CompactionRun {
           return;
         }
         if (end === from) {
-          // A batch that is larger than the step, or none at all.
+          // Either the next batch is larger than the chunk, or there is no valid batch here.
           if (to === segment.sizeInBytes) throw new CorruptFileError(`${path}: no record batch at position ${from}`);
           stepSize *= 2;
           continue;
@@ -333,7 +334,7 @@ class CompactionRun {
   }
 }
 
-/** Neighbours that fit one segment together: in bytes, in the sizes of their indexes and in the span of their offsets. */
+/** Groups adjacent segments whose total size, index sizes and offset range fit into one segment. */
 export function groupSegments(
   segments: readonly CompactionSegment[],
   limits: Pick<CompactionJob, 'segmentBytes' | 'segmentIndexBytes' | 'firstUncleanableOffset'>,

@@ -1,4 +1,4 @@
-/** Runs compactions in the event loop, a piece of I/O at a time: for disks in memory, and on virtual time. */
+/** Runs compactions on the event loop, one chunk of I/O at a time. In-memory disks and simulated time use it. */
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import { asError } from '../../base/error-text.ts';
 import type { FileSystem } from '../../io/file-system.ts';
@@ -51,7 +51,7 @@ export class InlineCompaction implements CompactionRunner {
         aborted = true;
         timer?.cancel();
         try {
-          // Its files are closed.
+          // Throwing into the generator makes it close its files.
           walk.throw(new Error('aborted'));
         } catch {
           resolve(null);

@@ -1,11 +1,11 @@
 /**
- * Key -> its last offset, for compaction, in a fixed amount of memory: 24 bytes a key. Not the key is kept but a hash of
- * 128 bits, so two keys are taken for one with a chance that nobody lives to see. The hash is keyed (two HalfSipHash-1-3 of
- * 64 bits), because who writes keys must not be able to choose two that collide and so make one of them vanish.
+ * Maps each key to its last offset for compaction, using a fixed 24 bytes per key. The map stores a 128-bit hash
+ * instead of the key, so the probability of a collision is negligible. The hash is keyed (two 64-bit HalfSipHash-1-3
+ * values), so that a producer cannot choose two colliding keys and make compaction drop one of them.
  *
  *     slot     hash 4 x int32 | offset + 1 as low and high int32 (0, 0: the slot is free)      linear probing
  *
- * One array, so that a look-up mostly costs one miss of the processor's cache.
+ * All slots are in one array, so that a lookup usually costs a single CPU cache miss.
  */
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -37,13 +37,13 @@ export class KeyOffsetMap {
     this.#hashKey = new Int32Array(new Uint8Array(hashKey).buffer);
   }
 
-  /** Offsets come in ascending order, or what was there is kept. There must be room. */
+  /** Stores the offset of a key, unless the map already has a higher one. The map must not be full. */
   put(buffer: Buffer, start: number, size: number, offset: Offset): void {
     const slots = this.#slots;
     const at = this.#find(buffer, start, size);
     const known = this.#offsetAt(at);
     if (known < 0) {
-      // One slot stays free: a search ends there.
+      // One slot always stays free, so that linear probing terminates.
       assert(this.size + 1 < this.slotCount, 'the offset map is full');
       slots.set(this.#hash, at);
       this.size++;
@@ -53,7 +53,7 @@ export class KeyOffsetMap {
     slots[at + HIGH] = Math.floor((offset + 1) / TWO_TO_32);
   }
 
-  /** -1: not there. */
+  /** Returns the last offset of a key, or -1 if the key is not in the map. */
   get(buffer: Buffer, start: number, size: number): Offset {
     return this.#offsetAt(this.#find(buffer, start, size));
   }
@@ -62,7 +62,7 @@ export class KeyOffsetMap {
     return this.#slots[at + HIGH]! * TWO_TO_32 + (this.#slots[at + LOW]! >>> 0) - 1;
   }
 
-  /** Where the key's slot begins, or the free one that it would get. */
+  /** Returns the array index of the key's slot, or of the free slot that the key would get. */
   #find(buffer: Buffer, start: number, size: number): number {
     const hash = this.#hash;
     const key = this.#hashKey;
@@ -82,8 +82,9 @@ export class KeyOffsetMap {
 }
 
 /**
- * HalfSipHash, the variant of 64 bits, with two keys side by side: its steps wait for each other, so the second one costs little.
- * `out` gets both halves of the first and then of the second. Source: the SipHash paper's 32-bit relative, as Linux has it.
+ * Computes the 64-bit variant of HalfSipHash under two keys at once. The operations of one hash depend on each other,
+ * so interleaving a second one costs little. `out` receives both halves of the first hash, then both of the second.
+ * HalfSipHash is the relative of SipHash with 32-bit words that Linux uses.
  */
 function hashTwice(buffer: Buffer, start: number, size: number, key: Int32Array, out: Int32Array): void {
   const key0 = key[0]!;
@@ -99,7 +100,8 @@ function hashTwice(buffer: Buffer, start: number, size: number, key: Int32Array,
   let w2 = key2 ^ 0x6c796765;
   let w3 = key3 ^ 0x74656462;
   const wordCount = (size >>> 2) + 1;
-  // One round for each word, the last one with the size and the rest, then three, out, three, out.
+  // Run one round per word; the last word holds the size and the remaining bytes. Then run three finalization rounds
+  // before each half of the output.
   for (let i = 0; i < wordCount + 6; i++) {
     let word = 0;
     if (i < wordCount) {

@@ -1,13 +1,14 @@
 /**
- * Compacts the logs of one directory, one after the other, the one with the largest dirty part first (Kafka's LogCleaner).
+ * Compacts the logs of one directory one at a time, highest dirty ratio first, like Kafka's LogCleaner.
  *
- *     waiting --(log.cleaner.backoff.ms)--> looking --(a log is due)--> cleaning --> looking
- *                                                   --(none is)-------> waiting
- *     a log under cleaning is cut, deleted, closed, no longer compacted: the cleaning is aborted, its files go
- *     a log whose records cannot be read: not looked at until its config changes ("uncleanable"), the others go on
+ *     waiting --(log.cleaner.backoff.ms)--> checking --(a log is due)--> cleaning --> checking
+ *                                                    --(none is due)---> waiting
  *
- * `cleaner-offset-checkpoint` says how far each log is clean. It lags behind the log and never runs ahead of it: what is
- * cleaned twice is the same. The work itself is a runner's: a thread, or the event loop in small pieces.
+ * If a log is truncated, deleted or closed, or loses its compact policy, its compaction is aborted and the output is
+ * removed. A log whose records cannot be read is marked uncleanable and skipped until its config changes.
+ *
+ * `cleaner-offset-checkpoint` records how far each log is clean. It may lag behind the log, because compacting a range
+ * twice is harmless, but it is never ahead. A runner does the work, in a thread or in small steps on the event loop.
  */
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
@@ -30,16 +31,16 @@ export interface CompactionRunner {
 }
 
 export interface RunOptions {
-  /** Read and written together. */
+  /** The limit for reads and writes combined. */
   readonly bytesPerSecond: number;
-  /** A group is complete on disk; its old segments are still in place. Never called after `abort`. */
+  /** Called when a group's new segment is on disk, with the old segments still in place. Never called after `abort`. */
   readonly onGroup: (group: CleanedGroup) => void;
 }
 
 export interface RunningCompaction {
-  /** Null: aborted. Only then nothing touches the directory any more. */
+  /** Resolves to null if the compaction was aborted. The runner may use the directory until this promise settles. */
   readonly done: Promise<CompactionResult | null>;
-  /** From now on; also for one that waits because of the limit before. */
+  /** Changes the I/O limit immediately, even if the compaction is currently throttled by the old limit. */
   limit(bytesPerSecond: number): void;
   abort(): void;
 }
@@ -58,12 +59,12 @@ export interface CleanerSettings {
 }
 
 export interface CleanerOptions {
-  /** As they are now. */
+  /** Returns the current settings. */
   readonly settings: () => CleanerSettings;
   readonly runner: CompactionRunner;
-  /** Of the partition that the log belongs to; null while nobody serves it. */
+  /** Returns the high watermark of the log's partition, or null while the partition is not being served. */
   readonly highWatermark: (log: PartitionLog) => Offset | null;
-  /** The budget of long work, for the retention of compacted logs. */
+  /** The time-slicing budget for applying retention to compacted logs. */
   readonly turns: Turns;
 }
 
@@ -88,9 +89,12 @@ interface DueLog {
 export class LogCleaner {
   readonly #directory: CleanerDirectory;
   readonly #options: CleanerOptions;
-  /** By `topic-partition`; first dirty offsets. */
+  /** The first dirty offset of each log, by `topic-partition`. */
   readonly #checkpoints: Map<string, Offset>;
-  /** With the config that each had then: who changes it may have seen to the damage. */
+  /**
+   * Uncleanable logs, with their config at the time of the failure. A config change triggers a retry, because the
+   * operator may have repaired the log.
+   */
   readonly #uncleanable = new WeakMap<PartitionLog, LogConfig>();
   #timer: TimerHandle | null = null;
   #running: { readonly compaction: RunningCompaction; readonly log: PartitionLog } | null = null;
@@ -109,14 +113,14 @@ export class LogCleaner {
     this.#wait(this.#options.settings().backoffMs);
   }
 
-  /** What has been done since the start; the damaged logs that are left alone. */
+  /** Counters since the start, and the current number of uncleanable logs. */
   get figures(): { readonly cleanings: number; readonly bytesFreed: number; readonly uncleanable: number } {
     let uncleanable = 0;
     for (const log of this.#directory.logs()) if (this.#isUncleanable(log)) uncleanable++;
     return { cleanings: this.#cleanings, bytesFreed: this.#bytesFreed, uncleanable };
   }
 
-  /** The limit of I/O counts at once, and the back-off begins anew. The rest is for the next cleaning. */
+  /** Applies the new I/O limit immediately and restarts the backoff. Other settings apply from the next compaction. */
   settingsChanged(): void {
     const { bytesPerSecond, backoffMs } = this.#options.settings();
     this.#running?.compaction.limit(bytesPerSecond);
@@ -125,13 +129,13 @@ export class LogCleaner {
     this.#wait(backoffMs);
   }
 
-  /** Nothing is cleaned any more. */
+  /** Aborts the running compaction, waits for it to end, and starts no more. */
   async stop(): Promise<void> {
     this.abandon();
     await this.#round;
   }
 
-  /** As `stop`, without waiting for a runner to notice. */
+  /** Like `stop`, but does not wait for the runner to end. */
   abandon(): void {
     this.#stopped = true;
     this.#timer?.cancel();
@@ -139,7 +143,7 @@ export class LogCleaner {
     this.#running?.compaction.abort();
   }
 
-  /** A log of this name that comes later is another one. */
+  /** Drops the checkpoint of a deleted log, so that a later log with the same name does not inherit it. */
   logDeleted(name: string): void {
     if (this.#checkpoints.delete(name)) this.#writeCheckpoints();
   }
@@ -154,7 +158,7 @@ export class LogCleaner {
     return this.#checkpoints.get(name) ?? null;
   }
 
-  /** False when it is not on disk. */
+  /** Returns false if the checkpoint could not be written to disk. */
   setCheckpoint(name: string, offset: Offset): boolean {
     this.#checkpoints.set(name, offset);
     const written = this.#writeCheckpoints();
@@ -174,8 +178,8 @@ export class LogCleaner {
   }
 
   /**
-   * Looks for the log that most needs it, and cleans it. False when there is nothing to do at once: none is due, or the one that is
-   * would only come to nothing again. Rejects when the disk fails.
+   * Compacts the log with the highest dirty ratio. Returns false if the cleaner should back off, because no log is due
+   * or an immediate retry would fail again. Rejects if the disk fails.
    */
   async cleanOne(): Promise<boolean> {
     const retention = inTurns(this.#deleteOldSegments(), this.#options.turns, () => !this.#stopped);
@@ -186,7 +190,8 @@ export class LogCleaner {
     const { path, random, clock } = this.#directory;
     const { topic, partition } = due.log.topicPartition;
     const name = partitionDirectoryName(topic, partition);
-    // That it is compacted must be known before the first segment is another one: recovery takes a gap for lost records else.
+    // The checkpoint must mark the log as compacted before any segment is replaced. Otherwise recovery would mistake an
+    // offset gap for lost records.
     if (!this.#checkpoints.has(name) && !this.setCheckpoint(name, due.part.firstDirtyOffset)) return false;
     const { directory } = due.log;
     const startMs = clock.monotonicMs();
@@ -260,7 +265,7 @@ export class LogCleaner {
     return this.#uncleanable.get(log) === log.config;
   }
 
-  /** True: the log is given up, and another one's turn has come. False: it is tried again, later. */
+  /** Returns true if the log is now uncleanable and the next log can start, or false if it should be retried later. */
   #cleaningFailed(log: PartitionLog, name: string, error: unknown): boolean {
     if (isShortage(error)) {
       this.#directory.logger.warn('compaction postponed: no disk space or file descriptors left', { log: name, error });
@@ -276,7 +281,10 @@ export class LogCleaner {
     return true;
   }
 
-  /** What an ended cleaning left, or one before it for want of a file handle; its log may be elsewhere by now. */
+  /**
+   * Removes leftover `.cleaned` files, including those that an earlier attempt could not remove for lack of file
+   * descriptors. Does nothing if the log has moved to another folder.
+   */
   #removeCleaned(log: PartitionLog, directory: string): void {
     const { fileSystem } = this.#directory;
     if (log.directory !== directory || !fileSystem.exists(directory)) return;
@@ -295,7 +303,7 @@ export class LogCleaner {
       return readOffsetCheckpoint(fileSystem, `${path}/${CLEANER_OFFSET_CHECKPOINT}`);
     } catch (error) {
       if (!(error instanceof CorruptFileError)) throw error;
-      // Worth another cleaning from the start.
+      // Without the checkpoint, the logs are simply compacted from the start again.
       logger.warn('ignoring a corrupt checkpoint file', { reason: error.message });
       return new Map();
     }
@@ -307,7 +315,7 @@ export class LogCleaner {
       writeOffsetCheckpoint(fileSystem, `${path}/${CLEANER_OFFSET_CHECKPOINT}`, this.#checkpoints);
       return true;
     } catch (error) {
-      // Late is harmless: what is cleaned twice is the same.
+      // A stale checkpoint is harmless, because compacting a range twice gives the same result.
       if (!isShortage(error)) this.#directory.storageFailed(error);
       return false;
     }

@@ -1,4 +1,4 @@
-/** The log's side of a cleaning: what there is to clean, and the swap of what the cleaner made. */
+/** The log's side of compaction: finding the range to compact, and swapping in the compacted segments. */
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../log-files.ts';
@@ -8,7 +8,7 @@ import { type CleanablePart, cleanablePart as findCleanablePart } from './cleana
 import type { CleanedGroup, CompactionSegment } from './compaction.ts';
 import { PostponedSwap, swapCleanedSegment } from './segment-swap.ts';
 
-/** What a cleaning would find. `checkpointOffset`: where the last one ended; null before the first. */
+/** Returns the range that can be compacted. `checkpointOffset` is where the last compaction ended, or null. */
 export function cleanablePart(
   log: LogState,
   checkpointOffset: Offset | null,
@@ -31,7 +31,7 @@ export function cleanablePart(
   }
 }
 
-/** Those below `firstUncleanableOffset`, as a cleaning must know them. */
+/** Describes the segments below `firstUncleanableOffset` for a compaction job. */
 export function compactionSegments(log: LogState, firstUncleanableOffset: Offset): CompactionSegment[] {
   return log.segments
     .all()
@@ -44,7 +44,7 @@ export function compactionSegments(log: LogState, firstUncleanableOffset: Offset
     }));
 }
 
-/** Takes over what a cleaning made of some closed segments. The cleaning has not been aborted. */
+/** Replaces a group of inactive segments with their compacted segment. The compaction must not have been aborted. */
 export function replaceSegments(log: LogState, group: CleanedGroup): void {
   if (log.offline) return;
   const { fileSystem, files, pendingRemovals } = log.environment;
@@ -72,7 +72,7 @@ export function replaceSegments(log: LogState, group: CleanedGroup): void {
     for (const old of replaced) log.writer.forgetSegment(old);
     log.segments.replace(replaced, segment);
     log.writer.addUnsyncedPath(log.directory);
-    // What was read before the swap is not mixed with the transaction index of after it.
+    // Restart reads in flight, so that records from before the swap are not combined with the new transaction index.
     log.truncations++;
     log.tail.dropBelow(endOffset ?? log.segments.active.baseOffset);
     log.sizeInBytes = log.segments.sizeInBytes;
@@ -89,7 +89,7 @@ export function replaceSegments(log: LogState, group: CleanedGroup): void {
       return;
     }
     log.diskFailed(error.cause);
-    // What is made of later segments goes with this one.
+    // Abort the whole compaction, which also discards the output for later segments.
     log.abortCleaning();
   }
 }

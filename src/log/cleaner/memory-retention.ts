@@ -1,6 +1,7 @@
 /**
- * Frees the memory of an ephemeral broker's logs without waiting for the retention check: what exceeds `retention.bytes`
- * as a log grows, and what DeleteRecords has deleted. Time retention keeps its schedule (retention-checks.ts).
+ * Frees the memory of an ephemeral broker's logs without waiting for the retention check. It deletes what exceeds
+ * `retention.bytes` as a log grows, and what DeleteRecords has deleted. Time-based retention keeps its schedule
+ * (retention-checks.ts).
  *
  * Memory is freed by whole segments, so segments are rolled long before `segment.bytes`. Logs that are only compacted
  * are rolled early only when memory is tight, because that also compacts them earlier than on disk.
@@ -14,7 +15,7 @@ const SEGMENT_BYTES_MIN = 1024 * 1024;
 const SEGMENT_BYTES_MAX = 8 * 1024 * 1024;
 /** Lets the write complete and the high watermark follow it, and coalesces the checks of a busy log. */
 const CHECK_DELAY_MS = 5;
-/** For a log whose excess is not committed yet. */
+/** The delay before another check of a log whose excess records are not committed yet. */
 const RETRY_DELAY_MS = 100;
 
 export interface MemoryRetentionOptions {

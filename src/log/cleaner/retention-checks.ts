@@ -1,6 +1,6 @@
 /**
- * Looks through all logs of a directory now and then, by one timer each: for old segments (what is old is retention.ts), and for
- * producers that have been silent for so long that they are forgotten.
+ * Runs two periodic checks over all logs of a directory, each on one timer. One deletes old segments (retention.ts
+ * decides which), and the other expires idle producers.
  */
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -16,9 +16,9 @@ export interface RetentionOptions {
   readonly initialDelayMs: number;
   /** `producer.id.expiration.check.interval.ms` */
   readonly producerExpirationCheckIntervalMs: number;
-  /** Of the partition that the log belongs to; null while nobody serves it. */
+  /** Returns the high watermark of the log's partition, or null while the partition is not being served. */
   readonly highWatermark: (log: PartitionLog) => Offset | null;
-  /** The budget of long work: neither ten thousand logs nor ten thousand segments of one may block requests. */
+  /** The time-slicing budget, which keeps thousands of logs or segments from blocking requests. */
   readonly turns: Turns;
 }
 
@@ -26,7 +26,7 @@ interface RetentionRoundsOptions extends RetentionOptions {
   readonly timer: Timer;
   readonly logger: Logger;
   readonly logs: () => Iterable<PartitionLog>;
-  /** False for logs that another one looks after. */
+  /** Returns false for compacted logs, whose retention is applied by the cleaner. */
   readonly isOurs: (log: PartitionLog) => boolean;
 }
 
@@ -103,7 +103,7 @@ class Rounds {
 
   #schedule(delayMs: number): void {
     this.#timer = this.#options.timer.schedule(delayMs, () => {
-      // A disk that fails in a visit ends the rounds.
+      // A disk failure during a visit stops the periodic checks.
       void inTurns(this.#pass(), this.#options.turns, () => !this.#stopped);
     });
   }

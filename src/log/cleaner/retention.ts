@@ -1,16 +1,16 @@
 /**
- * Which of a log's oldest segments may go: those wholly below the log start offset, and, where the topic's policy has
- * `delete`, those that make it larger than `retention.bytes` or are older than `retention.ms`.
+ * Decides which of a log's oldest segments can be deleted: those entirely below the log start offset and, if the
+ * cleanup policy includes `delete`, those that exceed `retention.bytes` or `retention.ms`.
  *
- * Segments go whole, oldest first, and only below the high watermark: what is not committed cannot be old. The active
- * segment counts, too, unless it is empty; the caller begins a new one before it goes.
+ * Only whole segments below the high watermark are deleted, oldest first, so uncommitted records never expire. A
+ * non-empty active segment can be deleted too; the caller rolls a new one first.
  */
 import type { Offset } from '../../base/flavor.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 
 export interface RetentionInput {
-  /** All of the log; the last is active. */
+  /** All segments of the log. The last one is active. */
   readonly segments: readonly LogSegment[];
   readonly config: Pick<LogConfig, 'cleanupPolicy' | 'retentionMs' | 'retentionBytes'>;
   readonly logStartOffset: Offset;
@@ -19,7 +19,7 @@ export interface RetentionInput {
   readonly nowMs: number;
 }
 
-/** How many segments, counted from the oldest. */
+/** Returns the number of segments that can be deleted, counted from the oldest. */
 export function deletableSegmentCount(input: RetentionInput): number {
   const { segments, config, logStartOffset, logEndOffset, highWatermark, nowMs } = input;
   let committed = 0;

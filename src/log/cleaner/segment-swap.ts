@@ -1,13 +1,13 @@
 /**
- * Puts a cleaned segment in the place of those that it replaces, so that a crash at any moment leaves either all of the old
- * ones or what recovery makes the new one of (log-loader.ts):
+ * Replaces old segments with their compacted segment. After a crash at any point, recovery (log-loader.ts) ends up with
+ * either all the old segments or the new one:
  *
- *     x.log.cleaned                    written and synced; a crash: it is removed, the old segments are whole
- *     x.log.swap                       renamed, the directory synced; a crash: the swap is finished
- *     old.log.deleted ...              the old segments make way
- *     x.log                            in its place
+ *     x.log.cleaned          written and synced. After a crash it is removed, and the old segments are intact.
+ *     x.log.swap             renamed, and the directory synced. After a crash, recovery completes the swap.
+ *     old.log.deleted ...    the old segments are renamed for deletion.
+ *     x.log                  the new segment is in place.
  *
- * The log file is the last to become `.swap`, and the last to lose it: without it the indexes say nothing.
+ * In both renames the log file goes last, because the index files are meaningless without it.
  */
 import type { FileSystem } from '../../io/file-system.ts';
 import {
@@ -24,10 +24,10 @@ import { isFailedSync, isShortage } from '../storage-error.ts';
 
 const LOG_FILE_LAST = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX, LOG_SUFFIX] as const;
 
-/** Nothing has changed: the old segments are in place. */
+/** The swap was rolled back and can be retried. The old segments are still in place. */
 export class PostponedSwap extends Error {}
 
-/** Gives the paths of the old files, which are `.deleted` now. */
+/** Returns the paths of the old files, which have been renamed to `.deleted`. */
 export function swapCleanedSegment(options: {
   readonly fileSystem: FileSystem;
   readonly directory: string;

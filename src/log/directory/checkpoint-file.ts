@@ -1,6 +1,7 @@
 /**
- * Kafka's checkpoint files: text lines of version (0), number of entries, then one entry a line with fields parted by
- * single spaces. `leader-epoch-checkpoint` has `epoch startOffset`; the offset checkpoints `topic partition offset`.
+ * Reads and writes Kafka's checkpoint files. They are text: a line with the version (0), a line with the number of
+ * entries, then one entry per line with fields separated by single spaces. An entry is `epoch startOffset` in
+ * `leader-epoch-checkpoint` and `topic partition offset` in the offset checkpoints.
  */
 import type { Offset } from '../../base/flavor.ts';
 import { atomicWriteFile, ReplacedFile, replaceFileSynced, replaceFileUnsynced } from '../../io/atomic-write.ts';
@@ -12,12 +13,12 @@ function render(lines: readonly string[]): string {
   return `0\n${lines.length}\n${body}`;
 }
 
-/** The fields of each entry; empty when the file is absent or empty (a crash of Kafka may leave it so). */
+/** Returns the fields of each entry. A missing or empty file, which a Kafka crash can leave, has no entries. */
 function readLines(fileSystem: FileSystem, path: string, fieldCount: number): string[][] {
   if (!fileSystem.exists(path)) return [];
   const text = fileSystem.readFile(path).toString('utf8');
   if (text === '') return [];
-  // The last number may be a part of itself.
+  // Without the final newline, the last number may have lost digits.
   if (!text.endsWith('\n')) throw new CorruptFileError(`${path}: the last line is incomplete`);
   const lines = text.split('\n');
   lines.pop();
@@ -37,7 +38,7 @@ function readLines(fileSystem: FileSystem, path: string, fieldCount: number): st
   return entries;
 }
 
-/** Keys are `topic-partition`, as the folders are named. */
+/** The keys of the result are `topic-partition`, like the folder names. */
 export function readOffsetCheckpoint(fileSystem: FileSystem, path: string): Map<string, Offset> {
   const offsets = new Map<string, Offset>();
   for (const [topic, partition, offset] of readLines(fileSystem, path, 3)) {
@@ -63,11 +64,11 @@ function renderOffsets(offsets: ReadonlyMap<string, Offset>): string {
   return render(lines);
 }
 
-/** One offset checkpoint that is kept up to date: what its file says, and what it is about to say. */
+/** One offset checkpoint file, with the offsets that it holds and those of a write in flight. */
 export class OffsetCheckpoint {
   readonly #file: ReplacedFile;
   #offsets: ReadonlyMap<string, Offset>;
-  /** Begun, and not known to have ended well: the file says this, or still `offsets`. */
+  /** The offsets of a write that is not known to have succeeded. The file holds either these or `#offsets`. */
   #underWay: ReadonlyMap<string, Offset> | null = null;
 
   constructor(fileSystem: FileSystem, path: string, offsets: ReadonlyMap<string, Offset>) {
@@ -75,22 +76,22 @@ export class OffsetCheckpoint {
     this.#offsets = offsets;
   }
 
-  /** What the file says of `key`, as far as is known. */
+  /** Returns the offset for `key` from the last successful write. */
   get(key: string): Offset | undefined {
     return this.#offsets.get(key);
   }
 
-  /** What the file says, or is about to. */
+  /** Returns the `wanted` entries of the write in flight, or of the file if there is none. */
   latest(wanted: (key: string) => boolean): Map<string, Offset> {
     return new Map([...(this.#underWay ?? this.#offsets)].filter(([key]) => wanted(key)));
   }
 
-  /** Whether the file may say something of `key`. */
+  /** Whether the file may contain an entry for `key`. */
   mayHave(key: string): boolean {
     return this.#offsets.has(key) || this.#underWay?.has(key) === true;
   }
 
-  /** Beside other work; a younger write may take its place. */
+  /** Writes the file asynchronously. A later write may supersede this one. */
   async write(offsets: ReadonlyMap<string, Offset>): Promise<void> {
     if (this.holds(offsets)) return;
     this.#underWay = offsets;
@@ -101,7 +102,7 @@ export class OffsetCheckpoint {
     if (this.#underWay === offsets) this.#underWay = null;
   }
 
-  /** The file says it when this returns. */
+  /** Writes the file synchronously. */
   writeNow(offsets: ReadonlyMap<string, Offset>): void {
     if (this.holds(offsets)) return;
     this.#underWay = offsets;
@@ -110,12 +111,12 @@ export class OffsetCheckpoint {
     this.#underWay = null;
   }
 
-  /** Ends what is under way, now. */
+  /** Completes the write in flight synchronously. */
   settle(): void {
     if (this.#underWay !== null) this.writeNow(this.#underWay);
   }
 
-  /** What is under way does not reach the file any more, unless it is settled. */
+  /** Cancels the write in flight. Its offsets reach the file only if `settle` is called. */
   cancel(): void {
     this.#file.cancel();
   }

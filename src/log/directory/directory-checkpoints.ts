@@ -1,7 +1,7 @@
 /**
- * The offset checkpoints of a log directory: recovery points and log start offsets, written some time after they changed, and
- * high watermarks, whose owner says when. They may lag behind the logs but never run ahead of them. What is written now and then
- * waits for the disk beside other work: while much is written, a sync takes a tenth of a second and more.
+ * The offset checkpoints of a log directory. Recovery points and log start offsets are written some time after they
+ * change, and high watermarks whenever the caller asks. A checkpoint may lag behind the logs but is never ahead of
+ * them. Periodic writes are asynchronous, because an fsync can take 100 ms or more under heavy write load.
  */
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -24,7 +24,7 @@ export interface DirectoryCheckpointsOptions {
   readonly logger: Logger;
   /** `log.flush.offset.checkpoint.interval.ms` */
   readonly recoveryPointCheckpointIntervalMs: number;
-  /** What the checkpoints are about, by `topic-partition`. */
+  /** Returns the logs to checkpoint, each with its `topic-partition` name. */
   readonly logs: () => Iterable<readonly [name: string, log: CheckpointedLog]>;
   readonly onFailure: (error: unknown) => void;
 }
@@ -48,23 +48,25 @@ interface CurrentOffsets {
 const LOG_START_RETRY_MS = 1000;
 
 export class DirectoryCheckpoints {
-  /** As the last run left them. */
+  /** The high watermarks that were read at start-up. */
   readonly highWatermarks: ReadonlyMap<string, Offset>;
   readonly #options: DirectoryCheckpointsOptions;
-  /** The cleaner's own file, as the last run left it. */
+  /** The content of `cleaner-offset-checkpoint` at start-up. */
   readonly #cleaned: ReadonlyMap<string, Offset>;
   readonly #recoveryPoints: OffsetCheckpoint;
   readonly #logStartOffsets: OffsetCheckpoint;
   readonly #highWatermarks: OffsetCheckpoint;
   #timer: TimerHandle | null = null;
   #dueMs = 0;
-  /** The last asynchronous write that was requested. They run one at a time, because a write cancels the one before it. */
+  /**
+   * The last asynchronous write that was requested. Writes run one at a time, because each cancels the previous one.
+   */
   #lastSave: Promise<void> = Promise.resolve();
   /** The write that has not started yet, which new callers share. */
   #queuedSave: Promise<void> | null = null;
   /** A shortage has been logged, and no checkpoint has succeeded since. */
   #isShort = false;
-  /** Until the logs are there, the files know more than we do and stay as they are. */
+  /** False until the logs are loaded. Until then no file is written, because its entries would be lost. */
   #begun = false;
   #ended = false;
 
@@ -77,35 +79,35 @@ export class DirectoryCheckpoints {
     this.#cleaned = this.#read(CLEANER_OFFSET_CHECKPOINT);
   }
 
-  /** 0 where the file does not say. */
+  /** Returns 0 if the checkpoint has no entry for the log. */
   recoveryPoint(name: string): Offset {
     return this.#recoveryPoints.get(name) ?? 0;
   }
 
-  /** 0 where the file does not say. */
+  /** Returns 0 if the checkpoint has no entry for the log. */
   logStartOffset(name: string): Offset {
     return this.#logStartOffsets.get(name) ?? 0;
   }
 
-  /** A log of that name was compacted, whatever its topic's policy is now. */
+  /** Whether the log has ever been compacted, regardless of its topic's current cleanup policy. */
   wasCleaned(name: string): boolean {
     return this.#cleaned.has(name);
   }
 
   /**
-   * A log of that name is about to be made, in this directory or another one: what the files may still say is of a deleted log, with
-   * other records. Throws.
+   * Removes the entries for `name` before a log of that name is created, in this or another directory. Such entries
+   * belong to a deleted log that had different records. Throws if a write fails.
    */
   forget(name: string): void {
     if (!this.#begun || this.#ended) return;
     if (this.#recoveryPoints.mayHave(name) || this.#logStartOffsets.mayHave(name)) this.write();
     if (!this.#highWatermarks.mayHave(name)) return;
-    // All that are gone, at once: there may be thousands that are made anew.
+    // Drop the entries of all deleted logs in one write, because thousands of them may be about to be recreated.
     const present = new Map(this.#options.logs());
     this.#highWatermarks.writeNow(this.#highWatermarks.latest((other) => other !== name && present.has(other)));
   }
 
-  /** All logs are loaded. */
+  /** Starts checkpointing. Called once all logs are loaded. */
   begin(): void {
     this.#begun = true;
     this.checkpoint();
@@ -115,7 +117,7 @@ export class DirectoryCheckpoints {
     return this.#begun;
   }
 
-  /** Nothing is written any more, but by `writeLast`. */
+  /** Stops checkpointing. Only `writeLast` writes after this. */
   end(): void {
     this.#ended = true;
     for (const each of [this.#recoveryPoints, this.#logStartOffsets, this.#highWatermarks]) each.cancel();
@@ -123,7 +125,10 @@ export class DirectoryCheckpoints {
     this.#timer = null;
   }
 
-  /** As `forget`; what goes wrong is told to the owner, unless it passes. */
+  /**
+   * Like `forget`, but does not throw. A shortage of disk space or file descriptors is retried, and other errors go to
+   * `onFailure`.
+   */
   tryToForget(name: string): void {
     try {
       this.forget(name);
@@ -138,7 +143,10 @@ export class DirectoryCheckpoints {
     this.#highWatermarks.write(highWatermarks).catch((error: unknown) => this.#failed(error));
   }
 
-  /** Recovery points and log start offsets, now; what goes wrong is told to the owner, unless it passes. */
+  /**
+   * Writes the recovery points and log start offsets synchronously. A shortage of disk space or file descriptors is
+   * retried, and other errors go to `onFailure`.
+   */
   checkpoint(): void {
     if (this.#ended) return;
     try {
@@ -151,7 +159,7 @@ export class DirectoryCheckpoints {
   #failed(error: unknown): void {
     if (this.#ended) return;
     if (isShortage(error)) {
-      // A checkpoint that could not be written for want of room is only late, which it may be.
+      // A shortage only delays the checkpoint, and checkpoints are allowed to lag.
       const { logger, path, recoveryPointCheckpointIntervalMs } = this.#options;
       if (!this.#isShort)
         logger.warn('checkpoint postponed: no disk space or file descriptors left', { directory: path, error });
@@ -162,7 +170,7 @@ export class DirectoryCheckpoints {
     }
   }
 
-  /** `checkpoint`, at the latest after this time, and beside other work. */
+  /** Schedules an asynchronous checkpoint to start within `delayMs`. */
   later(delayMs: number): void {
     if (this.#ended) return;
     const dueMs = this.#options.clock.monotonicMs() + delayMs;
@@ -177,7 +185,9 @@ export class DirectoryCheckpoints {
     });
   }
 
-  /** Writes the current offsets of the logs. Never rejects: on a full disk it resolves, and the write is retried later. */
+  /**
+   * Writes the current offsets of the logs. Never rejects: on a full disk it resolves, and the write is retried later.
+   */
   save(): Promise<void> {
     if (this.#queuedSave !== null) return this.#queuedSave;
     this.#lastSave = this.#lastSave.then(() => {
@@ -188,7 +198,7 @@ export class DirectoryCheckpoints {
     return this.#lastSave;
   }
 
-  /** As `checkpoint`, but throws. */
+  /** Like `checkpoint`, but throws if a write fails. */
   write(): void {
     if (!this.#begun) return;
     const current = this.#current();
@@ -197,7 +207,7 @@ export class DirectoryCheckpoints {
     this.#confirmLogStartOffsets(current);
   }
 
-  /** The logs are closed: all that there is to say. Throws. */
+  /** Writes the final checkpoints after the logs have been closed. Throws if a write fails. */
   writeLast(): void {
     this.#highWatermarks.settle();
     this.write();
@@ -244,7 +254,7 @@ export class DirectoryCheckpoints {
     return new OffsetCheckpoint(this.#options.fileSystem, `${this.#options.path}/${name}`, offsets);
   }
 
-  /** A checkpoint that cannot be read is worth a full recovery, not a refusal to start. */
+  /** A corrupt checkpoint is treated as empty, so it causes a full recovery instead of preventing the start. */
   #read(name: string): ReadonlyMap<string, Offset> {
     try {
       return readOffsetCheckpoint(this.#options.fileSystem, `${this.#options.path}/${name}`);

@@ -1,4 +1,4 @@
-/** The small files beside and inside the logs: `meta.properties`, `partition.metadata`, the clean-shutdown marker. */
+/** Reads and writes `meta.properties`, `partition.metadata` and the clean-shutdown marker. */
 import type { Uuid } from '../../base/uuid.ts';
 import { isUuid } from '../../base/uuid.ts';
 import { atomicWriteFile } from '../../io/atomic-write.ts';
@@ -50,7 +50,7 @@ export function writeMetaProperties(fileSystem: FileSystem, directory: string, p
   atomicWriteFile(fileSystem, `${directory}/${META_PROPERTIES}`, `${lines.join('\n')}\n`);
 }
 
-/** Java's properties format as far as these values need it: comments, `=` or `:`, surrounding blanks, backslash escapes. */
+/** Parses the subset of Java's properties format that is needed: comments, `=` or `:`, whitespace and escapes. */
 function parseProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
   for (const line of text.split(/\r?\n/)) {
@@ -63,8 +63,8 @@ function parseProperties(text: string): Map<string, string> {
 const PARTITION_METADATA_START = 'version: 0\ntopic_id: ';
 
 /**
- * The topic id of a partition's folder; null when the file is absent (Kafka before 2.8), or as a power loss leaves that of a
- * new log: empty, its front only, or with zeros in it.
+ * Returns the topic id of a partition folder. Returns null if the file is missing (Kafka before 2.8) or was torn by a
+ * power loss just after the log was created, which leaves it empty, incomplete or with zero bytes in it.
  */
 export function readPartitionMetadata(fileSystem: FileSystem, directory: string): Uuid | null {
   const path = `${directory}/${PARTITION_METADATA}`;
@@ -81,14 +81,15 @@ export function readPartitionMetadata(fileSystem: FileSystem, directory: string)
 }
 
 /**
- * For a folder without one. Neither synced nor renamed into place: that comes with the log's first sync, a log without synced
- * records has nothing to lose, and a torn file is known for what it is.
+ * Creates `partition.metadata` in a folder that has none. The write is neither synced nor atomic. This is safe because
+ * the log's first sync includes the file, a log without synced records has nothing to lose, and the reader detects a
+ * torn file.
  */
 export function writePartitionMetadata(fileSystem: FileSystem, directory: string, topicId: Uuid): void {
   fileSystem.writeFile(`${directory}/${PARTITION_METADATA}`, `version: 0\ntopic_id: ${topicId}`);
 }
 
-/** The broker epoch of the run that stopped cleanly, -1 when the marker names none; null when there is no marker. */
+/** Returns the broker epoch of the last clean shutdown, -1 if the marker has no epoch, or null if it is missing. */
 export function readCleanShutdownMarker(fileSystem: FileSystem, directory: string): number | null {
   const path = `${directory}/${CLEAN_SHUTDOWN_MARKER}`;
   if (!fileSystem.exists(path)) return null;
@@ -100,7 +101,7 @@ export function writeCleanShutdownMarker(fileSystem: FileSystem, directory: stri
   atomicWriteFile(fileSystem, `${directory}/${CLEAN_SHUTDOWN_MARKER}`, `{"version":0,"brokerEpoch":${brokerEpoch}}`);
 }
 
-/** Gone for good before anything else in the folder changes: a marker that outlives a crash would hide the crash. */
+/** Removes the marker durably. This must precede all other changes, or a surviving marker would hide a crash. */
 export function removeCleanShutdownMarker(fileSystem: FileSystem, directory: string): void {
   fileSystem.remove(`${directory}/${CLEAN_SHUTDOWN_MARKER}`);
   fileSystem.syncDirectory(directory);

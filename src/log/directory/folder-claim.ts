@@ -1,4 +1,4 @@
-/** A new log never moves into a folder that belongs to something else. */
+/** Prevents a new log from being created in a folder that belongs to something else. */
 import type { Uuid } from '../../base/uuid.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import { holdsLog } from '../log-files.ts';
@@ -15,7 +15,7 @@ export function ignoresCase(fileSystem: FileSystem, directory: string): boolean 
   return fileSystem.exists(`${directory}/${META_PROPERTIES.toUpperCase()}`);
 }
 
-/** Throws FolderTakenError unless the folder `name` is absent, or can hold a log of this topic. Returns whether it exists. */
+/** Returns whether the folder `name` exists. Throws FolderTakenError if it exists but cannot hold this topic's log. */
 export function checkFolder(fileSystem: FileSystem, directory: string, name: string, topicId: Uuid): boolean {
   const path = `${directory}/${name}`;
   if (!fileSystem.exists(path)) return false;

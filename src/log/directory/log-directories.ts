@@ -1,13 +1,13 @@
 /**
- * Kafka's `LogManager`: all entries of `log.dirs` together. Which directory holds which log, where new ones go, and what is
- * left when a disk fails.
+ * Manages all entries of `log.dirs`, like Kafka's `LogManager`: it finds the directory of a log, places new logs, and
+ * handles disk failures.
  *
- *     a directory:  live --its disk fails--> offline, until the broker starts again
- *     a log:        in one live directory; for a while also, as a copy that catches up (`…-future`), in another one
+ *     a directory:  live --(its disk fails)--> offline, until the broker restarts
+ *     a log:        is in one live directory; during a move it also has a future log (`…-future`) in another one
  *
- * A directory that cannot even be opened at start is offline from the start; the others serve. Two logs of one partition in
- * two directories are what a crash leaves between the two renames that end a move: the one in the directory that the
- * cluster's metadata names is right, since the metadata changed before either was renamed.
+ * A directory that cannot be opened at start-up is offline, and the others keep serving. A crash between the two
+ * renames that complete a move leaves a partition with logs in two directories. The log in the directory that the
+ * cluster metadata names is the valid one, because the metadata changes before either rename.
  */
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -29,9 +29,9 @@ import {
 } from './log-directory.ts';
 
 export interface LogDirectoriesOptions extends Omit<LogDirectoryOptions, 'path' | 'onOffline'> {
-  /** `log.dirs`, each once. */
+  /** The entries of `log.dirs`, without duplicates. */
   readonly paths: readonly string[];
-  /** A directory failed, at start or later; its logs answer KAFKA_STORAGE_ERROR. Called once for each. */
+  /** Called once for each directory that fails, at start-up or later. Its logs return KAFKA_STORAGE_ERROR. */
   readonly onOffline: (failed: OfflineDirectory) => void;
 }
 
@@ -42,27 +42,30 @@ export interface OfflineDirectory {
   readonly error: Error;
 }
 
-/** What the cluster knows of a log that was found. */
+/** What the cluster metadata says about a log that was found on disk. */
 export interface WantedLog {
   readonly config: LogConfig;
-  /** Where the metadata has this broker's replica. */
+  /** The directory to which the metadata assigns this broker's replica. */
   readonly directoryId: Uuid;
 }
 
 export interface PlacedLogOptions extends CreateLogOptions {
-  /** Where the metadata has this broker's replica; ZERO_UUID where it does not say, ONE_UUID where it is for the broker to choose. */
+  /**
+   * The directory to which the metadata assigns this broker's replica. ZERO_UUID means that the metadata does not say,
+   * and ONE_UUID that the broker chooses.
+   */
   readonly directoryId: Uuid;
 }
 
-/** KIP-858: it is for the broker to choose. */
+/** The directory id that lets the broker choose the directory (KIP-858). */
 const UNASSIGNED: Uuid = ONE_UUID;
-/** Migrating and lost are the others. */
+/** The reserved ids MIGRATING, UNASSIGNED and LOST. */
 const RESERVED_DIRECTORY_IDS: readonly Uuid[] = [ZERO_UUID, UNASSIGNED, 'AAAAAAAAAAAAAAAAAAAAAg'];
 const PREFERENCES_MAX = 10_000;
 const LOGS_PER_STEP = 1000;
 const DEDUPE_BUFFER_SIZE_MIN = 1024 * 1024;
 
-/** Two directories hold a log of the same partition, and nothing says which one is right. */
+/** Two directories hold a log of the same partition, and the broker cannot determine which one is valid. */
 export class DuplicateLogError extends Error {
   override name = 'DuplicateLogError';
 }
@@ -70,10 +73,10 @@ export class DuplicateLogError extends Error {
 export class LogDirectories {
   readonly paths: readonly string[];
   readonly #options: LogDirectoriesOptions;
-  /** In the order of `log.dirs`; those that could be opened. */
+  /** The directories that could be opened, in the order of `log.dirs`. */
   readonly #directories: LogDirectory[] = [];
   readonly #offlinePaths = new Set<string>();
-  /** Where AlterReplicaLogDirs wants logs that are not here yet, by `topic-partition`. */
+  /** The directories that AlterReplicaLogDirs requested for logs that do not exist yet, by `topic-partition`. */
   readonly #preferredPaths = new Map<string, string>();
   #cordonedPaths: ReadonlySet<string> = new Set();
 
@@ -99,7 +102,7 @@ export class LogDirectories {
 
   #open(path: string): void {
     const { tailCacheBytesMax, tailCacheBytesMaxPerLog, openFilesMax, paths } = this.#options;
-    // What one node may use is shared out; a directory that is idle leaves its part unused.
+    // The node's limits are split evenly among the directories, so an idle directory leaves its share unused.
     const share = (amount: number): number => Math.max(1, Math.floor(amount / paths.length));
     try {
       const directory = LogDirectory.open({
@@ -126,7 +129,7 @@ export class LogDirectories {
     this.#options.onOffline(failed);
   }
 
-  /** Those that work, in the order of `log.dirs`. */
+  /** The online directories, in the order of `log.dirs`. */
   get live(): readonly LogDirectory[] {
     return this.#directories.filter(({ offline }) => !offline);
   }
@@ -139,7 +142,7 @@ export class LogDirectories {
     return this.#cordonedPaths.has(path);
   }
 
-  /** `cordoned.log.dirs`: no new replica is placed there. True when these are others than before. */
+  /** Sets `cordoned.log.dirs`, the directories that get no new replicas. Returns true if the set changed. */
   cordon(paths: readonly string[]): boolean {
     const before = this.#cordonedPaths;
     this.#cordonedPaths = new Set(paths);
@@ -151,14 +154,14 @@ export class LogDirectories {
     return this.live.filter(({ path }) => this.isCordoned(path)).map(({ directoryId }) => directoryId);
   }
 
-  /** Undefined when it is offline or no entry of `log.dirs`. */
+  /** Returns undefined if the directory is offline or not listed in `log.dirs`. */
   directory(path: string): LogDirectory | undefined {
     return this.live.find((directory) => directory.path === path);
   }
 
   /**
-   * The broker epoch of the last stop when it was clean in every directory, -1 where the markers hold none or not the same,
-   * or a directory is away; null after a crash.
+   * The broker epoch of the last shutdown if it was clean in every directory, or null after a crash. It is -1 if the
+   * markers have no epoch or disagree, or if a directory is offline.
    */
   get cleanShutdownBrokerEpoch(): number | null {
     const epochs = new Set(this.live.map(({ cleanShutdownBrokerEpoch }) => cleanShutdownBrokerEpoch));
@@ -166,14 +169,14 @@ export class LogDirectories {
     return epochs.has(null) ? null : -1;
   }
 
-  /** Opens all logs of all directories, side by side. `wantedOf` gives null for a log that is no replica of this broker. */
+  /** Opens the logs of all directories concurrently. `wantedOf` returns null for a log not assigned to this broker. */
   async loadLogs(wantedOf: (log: FoundLog) => WantedLog | null): Promise<void> {
     await Promise.all(
       this.live.map(async (directory) => {
         try {
           await directory.loadLogs((found) => wantedOf(found)?.config ?? null);
         } catch (error) {
-          // A disk that fails now is as good as one that failed before.
+          // A directory that fails during loading is treated like one that could not be opened.
           if (!directory.offline) throw error;
         }
       }),
@@ -196,7 +199,8 @@ export class LogDirectories {
         owners.set(name, directory);
         if (other === undefined) continue;
         const assigned = assignedOf(log);
-        // No log is copied to where it is: what lies beside a copy an earlier move has left.
+        // A log is never copied into its own directory, so a log next to a future log is left over from an earlier
+        // move.
         const isLeft = (each: LogDirectory) => each.futureLog(topic, partition) !== undefined;
         const isOtherKept = isLeft(directory) === isLeft(other) ? other.directoryId === assigned : isLeft(directory);
         const [kept, dropped] = isOtherKept ? [other, directory] : [directory, other];
@@ -217,15 +221,16 @@ export class LogDirectories {
   }
 
   /**
-   * A copy that the last run left. Where the metadata has the replica in its directory already, and no log with more in it
-   * is elsewhere, it is the log. Else the move goes on when the partition is served.
+   * Handles a future log that was found at start-up. It becomes the current log if the metadata already assigns the
+   * replica to its directory and the current log is not ahead of it. Otherwise the move resumes when the partition is
+   * served.
    */
   #settleFuture(directory: LogDirectory, future: PartitionLog, assigned: Uuid): void {
     const { topic, partition } = future.topicPartition;
     const name = partitionDirectoryName(topic, partition);
     const others = this.live.filter((other) => other !== directory && other.futureLog(topic, partition) !== undefined);
     if (others.length > 0 || directory.log(topic, partition) !== undefined) {
-      // Two copies on their way, or one to where the log is: none is more than a copy.
+      // There is a second future log, or the current log is in the same directory. This copy is safe to delete.
       directory.deleteFutureLog(topic, partition);
       return;
     }
@@ -244,7 +249,7 @@ export class LogDirectories {
     before?.deleteLog(topic, partition);
   }
 
-  /** What the cleaners have done since the start. */
+  /** The counters of all cleaners since the start. */
   get cleaning(): LogDirectory['cleaning'] {
     const sum = { cleanings: 0, bytesFreed: 0, uncleanable: 0 };
     for (const { cleaning } of this.#directories) {
@@ -276,8 +281,8 @@ export class LogDirectories {
   }
 
   /**
-   * The id of the directory with the log, where the metadata has it elsewhere (`assigned`); null where that is right, or will
-   * be when the copy there has caught up.
+   * Returns the id of the directory that holds the log if it differs from the `assigned` one in the metadata. Returns
+   * null if they match, or will match once the future log in the assigned directory has caught up.
    */
   misplacedIn(topic: string, partition: number, assigned: Uuid): Uuid | null {
     const actual = this.directoryIdOf(topic, partition);
@@ -285,7 +290,7 @@ export class LogDirectories {
     return this.future(topic, partition)?.directory.directoryId === assigned ? null : actual;
   }
 
-  /** The copy that is to replace the log, with its directory. */
+  /** Returns the future log that will replace the partition's log, and its directory. */
   future(
     topic: string,
     partition: number,
@@ -303,9 +308,9 @@ export class LogDirectories {
   }
 
   /**
-   * In the directory that AlterReplicaLogDirs asked for, else in the one that the metadata names, else in the one with the
-   * fewest logs. A copy that was on its way to another directory is the log now: what it was copied from is gone.
-   * Throws StorageError when the disk refuses, and when the log may lie in a directory that is offline.
+   * Creates a log in the directory that AlterReplicaLogDirs requested, else in the one that the metadata names, else in
+   * the one with the fewest logs. An existing future log becomes the current log instead, because its source is gone.
+   * Throws StorageError on a disk error, or if the log may already exist in an offline directory.
    */
   createLog(options: PlacedLogOptions): PartitionLog {
     const { topic, partition, directoryId } = options;
@@ -337,15 +342,15 @@ export class LogDirectories {
     const live = this.live;
     if (live.length === 0) throw new StorageError('every log directory is offline');
     const open = live.filter(({ path }) => !this.isCordoned(path));
-    // The controller places nothing on a broker that is cordoned as a whole; what it placed before must still lie somewhere.
+    // The controller assigns no replicas to a fully cordoned broker, but earlier assignments still need a directory.
     if (open.length === 0) return live[0]!;
     return open.reduce((least, directory) => (directory.logCount < least.logCount ? directory : least));
   }
 
-  /** For a log that is not here yet: it will be created there. */
+  /** Records the directory in which a log that does not exist yet should be created. */
   prefer(topic: string, partition: number, path: string): void {
     const [oldest] = this.#preferredPaths.keys();
-    // Most of what is asked for comes to be; what does not must not pile up.
+    // Most of these logs are created soon. The limit keeps entries for the others from accumulating.
     if (oldest !== undefined && this.#preferredPaths.size >= PREFERENCES_MAX) this.#preferredPaths.delete(oldest);
     this.#preferredPaths.set(partitionDirectoryName(topic, partition), path);
   }
@@ -360,8 +365,9 @@ export class LogDirectories {
   }
 
   /**
-   * As the last run left it; 0 where no file says. A log that was just moved may be known in its former directory alone; what that
-   * says of one that has been checkpointed since is late, or of another topic of the same name, from before the directory failed.
+   * Returns the high watermark that was checkpointed before this start, or 0 if there is none. A log that was just
+   * moved may have an entry only in its former directory. The log's own directory takes precedence, because an entry
+   * elsewhere is stale or belongs to an earlier topic of the same name.
    */
   checkpointedHighWatermark(topic: string, partition: number): Offset {
     const own = this.#holder(topic, partition)?.checkpointedHighWatermark(topic, partition);
@@ -390,8 +396,8 @@ export class LogDirectories {
   }
 
   /**
-   * Decides once for a Produce request, before anything is appended, whether there is room for it. Returns the reason for each
-   * batch that is refused, or null if none is. Free disk space is checked only for idempotent producers.
+   * Decides once per Produce request, before anything is appended, whether there is space for it. Returns the reason
+   * for each batch that is rejected, or null if none is. Free disk space is checked only for idempotent producers.
    */
   admit(batches: readonly IncomingBatch[], isIdempotent: boolean): (string | null)[] | null {
     const { memoryLimit } = this.#options;
@@ -411,7 +417,7 @@ export class LogDirectories {
       : holders.map((holder) => reasons.get(holder) ?? null);
   }
 
-  /** Each directory has a cleaner; the buffer for keys is shared out among them. */
+  /** Starts one cleaner per directory. The dedupe buffer and the I/O limit are split among them. */
   startCleaner(options: CleanerOptions): void {
     const count = this.live.length;
     assert(count > 0, 'at least one log directory must be online');
@@ -435,18 +441,18 @@ export class LogDirectories {
     await Promise.all(this.#directories.map((directory) => directory.close(options)));
   }
 
-  /** As `kill -9` would. */
+  /** Stops all directories without syncing, as `kill -9` would. */
   abandon(): void {
     for (const directory of this.#directories) directory.abandon();
   }
 
-  /** `abandon`, and resolves when no thread writes any more. */
+  /** Like `abandon`, but resolves once all writes in flight have ended. */
   async kill(): Promise<void> {
     await Promise.all(this.#directories.map((directory) => directory.kill()));
   }
 }
 
-/** Of two logs of one replica: the one that heard of the later leader has all that counts, else the longer one. */
+/** Compares two logs of one replica by their latest leader epoch, and then by their log end offset. */
 function isBehind(log: PartitionLog, other: PartitionLog): boolean {
   if (log.latestEpoch !== other.latestEpoch) return log.latestEpoch < other.latestEpoch;
   return log.logEndOffset < other.logEndOffset;

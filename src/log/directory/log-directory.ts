@@ -1,14 +1,14 @@
 /**
- * One entry of `log.dirs`: locks it, opens and recovers its logs, makes and deletes logs, and keeps the checkpoints. What
- * joins several of them is log-directories.ts.
+ * One entry of `log.dirs`. It locks the directory, opens and recovers its logs, creates and deletes logs, and maintains
+ * the checkpoints. log-directories.ts combines several directories.
  *
  *     open -> loadLogs -> (createLog, deleteLog, checkpoints) -> close
- *                    any failure of the disk -> offline; only close is left
+ *                    any disk failure -> offline; only close is allowed
  *
- * The clean-shutdown marker is read by `open`, removed by `loadLogs`, before any log is touched, and written last by `close`: a
- * crash at any moment in between is seen as one, and a start that comes to nothing changes nothing. Checkpoints may lag behind the
- * logs but never run ahead of them. Idle logs cost no timer: one of the directory's looks for old segments, the others run only
- * while something waits for them.
+ * `open` reads the clean-shutdown marker, `loadLogs` removes it before touching any log, and `close` writes it last. A
+ * crash in between is therefore always detected, and a start that fails before `loadLogs` changes nothing. Checkpoints
+ * may lag behind the logs but are never ahead of them. Idle logs need no timers: retention uses one timer for the whole
+ * directory, and other timers run only while work is pending.
  */
 import { assert } from '../../base/assert.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -77,23 +77,26 @@ export interface LogDirectoryOptions extends SegmentWritesOptions {
   readonly producerIdExpirationMs: () => number;
   /** `log.flush.offset.checkpoint.interval.ms`; nothing is written while nothing changes. */
   readonly recoveryPointCheckpointIntervalMs: number;
-  /** `log.flush.start.offset.checkpoint.interval.ms`, when it is shorter than what DeleteRecords can wait for. */
+  /** `log.flush.start.offset.checkpoint.interval.ms`. It applies only if it is below LOG_START_CHECKPOINT_DELAY_MS. */
   readonly logStartOffsetCheckpointIntervalMs?: number;
-  /** Most bytes that all logs of this directory together keep in memory for tail reads. */
+  /** The maximum size of the tail caches of all logs in this directory together. */
   readonly tailCacheBytesMax: number;
-  /** Most bytes that one log keeps for tail reads. */
+  /** The maximum size of one log's tail cache. */
   readonly tailCacheBytesMaxPerLog: number;
-  /** Most files that stay open without being in use. */
+  /** The maximum number of idle files that stay open. */
   readonly openFilesMax: number;
-  /** When writes begin, see LogEnvironment; behind the appends of one callback when absent. */
+  /** Schedules the start of queued writes; see LogEnvironment. The default is a microtask. */
   readonly endOfTurn?: (action: () => void) => void;
-  /** Walks over what a crash left go to these; into the event loop when absent. */
+  /** The threads that recover logs after a crash. Without them, recovery runs on the event loop. */
   readonly recovery?: RecoveryThreads;
-  /** Of an ephemeral broker, which also frees deleted data at once. */
+  /** Set for an ephemeral broker, which also frees deleted data immediately. */
   readonly memoryLimit?: MemoryLimit | undefined;
-  /** A read or write failed: every log of this directory now answers KAFKA_STORAGE_ERROR. Called once. */
+  /** Called once if a read or write fails. All logs of this directory return KAFKA_STORAGE_ERROR from then on. */
   readonly onOffline?: (error: Error) => void;
-  /** The disk is full, or no file handle is left: what was appended to the log waits, and cannot be acknowledged for now. */
+  /**
+   * Called when a log's writes are paused for lack of disk space or file descriptors. Its pending appends cannot be
+   * acknowledged until the writes resume.
+   */
   readonly onWritesHeld?: (log: PartitionLog) => void;
 }
 
@@ -104,19 +107,22 @@ export interface CreateLogOptions {
   readonly config: LogConfig;
 }
 
-/** Of a log that `loadLogs` found. */
+/** Identifies a log that `loadLogs` found on disk. */
 export interface FoundLog {
   readonly topic: string;
   readonly partition: number;
-  /** A copy that was on its way into this directory when the last run ended. */
+  /** Whether this is a future log, left by an unfinished move into this directory. */
   readonly isFuture: boolean;
-  /** ZERO_UUID where the folder does not say. */
+  /** ZERO_UUID if the folder has no valid `partition.metadata`. */
   readonly topicId: Uuid;
 }
 
-/** Logs that are synced at once after recovery. */
+/** The number of logs that are synced concurrently after recovery. */
 const CONCURRENT_FLUSHES = 8;
-/** DeleteRecords should not come undone by a crash a minute later; a checkpoint's two syncs should not follow each one. */
+/**
+ * Short enough that a crash rarely undoes a deletion of records, and long enough to coalesce the checkpoints of several
+ * deletions, each of which costs two fsyncs.
+ */
 const LOG_START_CHECKPOINT_DELAY_MS = 100;
 
 export class LogDirectory {
@@ -130,13 +136,13 @@ export class LogDirectory {
   readonly #logs = new Map<string, PartitionLog>();
   /** Copies that are to replace a log of another directory (`….<uuid>-future`), by `topic-partition`. */
   readonly #futureLogs = new Map<string, PartitionLog>();
-  /** Logs with a successor in another directory, until `discard`. */
+  /** Logs that have been replaced by a log in another directory and are waiting for `discard`. */
   readonly #releasedLogs = new Map<string, PartitionLog>();
   /** From `meta.properties`. */
   #directoryId: Uuid = ZERO_UUID;
   #metadataLog: PartitionLog | null = null;
   readonly #room = new DiskRoom(() => this.volumeSize(), APPENDS_LEAVE);
-  /** Folders of logs that were made, and how many of them are known to be on disk. */
+  /** The number of log folders created, and how many of them are known to be durable. */
   #foldersMade = 0;
   #foldersSynced = 0;
   readonly #admission: AppendAdmission;
@@ -144,7 +150,7 @@ export class LogDirectory {
   readonly #heldLogs = new Map<string, string>();
   readonly #checkpoints: DirectoryCheckpoints;
   readonly #pendingRemovals: PendingRemovals;
-  /** From the start of `loadLogs` on. */
+  /** Null until `loadLogs` is called. */
   #opening: LogsOpening | null = null;
   #retention: RetentionRounds | null = null;
   #memoryRetention: MemoryRetention | null = null;
@@ -160,7 +166,7 @@ export class LogDirectory {
     this.#options = options;
     this.#lock = lock;
     this.#cleanShutdownBrokerEpoch = readCleanShutdownMarker(fileSystem, path);
-    // The checkpoints that are read now hold from now on, also when their last rename was not synced.
+    // The broker relies on the checkpoints that it reads next, so their last rename must be durable even after a crash.
     if (this.#cleanShutdownBrokerEpoch === null) fileSystem.syncDirectory(path);
     this.#checkpoints = new DirectoryCheckpoints({
       ...options,
@@ -226,12 +232,12 @@ export class LogDirectory {
     }
   }
 
-  /** The disk, for all that lies in this directory: where handles run out, one of an idle log is given up. */
+  /** The file system for everything in this directory. It closes an idle log's file if file descriptors run out. */
   get fileSystem(): FileSystem {
     return this.#options.fileSystem;
   }
 
-  /** The broker epoch of the last stop when it was clean, -1 where the marker holds none; null after a crash. */
+  /** The broker epoch of the last clean shutdown, -1 if the marker has no epoch, or null after a crash. */
   get cleanShutdownBrokerEpoch(): number | null {
     return this.#cleanShutdownBrokerEpoch;
   }
@@ -240,7 +246,7 @@ export class LogDirectory {
     return this.#failure !== null;
   }
 
-  /** What the cleaner has done since the start. */
+  /** The cleaner's counters since the start. */
   get cleaning(): LogCleaner['figures'] {
     return this.#cleaner?.figures ?? { cleanings: 0, bytesFreed: 0, uncleanable: 0 };
   }
@@ -250,35 +256,38 @@ export class LogDirectory {
     return this.#directoryId;
   }
 
-  /** The directory's own id, once its `meta.properties` are read or written. */
+  /** Sets the directory's id, once its `meta.properties` has been read or written. */
   identify(directoryId: Uuid): void {
     this.#directoryId = directoryId;
   }
 
-  /** Something that is not the logs' own found the disk failing. */
+  /** Takes the directory offline because code outside the logs ran into a disk failure. */
   fail(cause: unknown): void {
     this.#goOffline(cause);
   }
 
-  /** As the last run left it; undefined where the file does not say. */
+  /** Returns the high watermark that was checkpointed before this start, or undefined if there is none. */
   checkpointedHighWatermark(topic: string, partition: number): Offset | undefined {
     return this.#checkpoints.highWatermarks.get(partitionDirectoryName(topic, partition));
   }
 
-  /** Another directory gets a log of that name. Where that cannot be written, the checkpoints only stay as they are. */
+  /**
+   * Drops stale checkpoint entries when a log of this name is created in another directory. Never throws: if the write
+   * fails, the entries remain.
+   */
   madeElsewhere(topic: string, partition: number): void {
     if (this.#failure === null) this.#checkpoints.tryToForget(partitionDirectoryName(topic, partition));
   }
 
-  /** Files that are open at the moment. */
+  /** The number of files that are currently open. */
   get openFileCount(): number {
     return this.#files.openCount;
   }
 
   /**
-   * Opens (and, after a crash, recovers and syncs) every partition's log but `__cluster_metadata`, and schedules pending
-   * deletions. `configOf` gives null for a log that the cluster no longer knows: its folder is renamed to `…-stray`.
-   * Rejects when the disk fails; the directory is offline then.
+   * Opens every log except `__cluster_metadata`, recovers and syncs it after a crash, and schedules pending deletions.
+   * `configOf` returns null for a log that is not in the cluster metadata, and its folder is renamed to `…-stray`. If
+   * the disk fails, this takes the directory offline and rejects.
    */
   async loadLogs(configOf: (log: FoundLog) => LogConfig | null): Promise<PartitionLog[]> {
     try {
@@ -288,7 +297,8 @@ export class LogDirectory {
       const find = (name: string) => this.#findLog(name, configOf);
       this.#opening = new LogsOpening({ path: this.path, clock, timer, logger, names, find, recovery });
       await this.#opening.run();
-      // What recovery accepted must not vanish after a consumer has read it (KAFKA-10101), nor what was cut come back.
+      // Sync the recovered logs, so that a power loss can neither remove records that a consumer has read (KAFKA-10101)
+      // nor restore truncated ones.
       const afterCrash = this.#cleanShutdownBrokerEpoch === null;
       const unsynced = [...this.#everyLog()].filter((log) => afterCrash || log.flushedEndOffset < log.logEndOffset);
       for (let i = 0; i < unsynced.length; i += CONCURRENT_FLUSHES) {
@@ -309,7 +319,7 @@ export class LogDirectory {
     const directory = `${this.path}/${name}`;
     if (!fileSystem.stat(directory).isDirectory) return null;
     if (parsed.kind === 'delete') {
-      // Its delay began in the last run.
+      // Its deletion delay started before the restart, so it is removed right away.
       this.#pendingRemovals.removeDirectoryLater(directory, 0);
       return null;
     }
@@ -318,7 +328,7 @@ export class LogDirectory {
     const topicId = readPartitionMetadata(fileSystem, directory) ?? ZERO_UUID;
     const config = configOf({ topic, partition, topicId, isFuture });
     if (config === null) {
-      // Somebody's `app-2`, where a directory is shared with other things.
+      // Leave unrelated folders with names such as `app-2` alone, because the directory may be shared.
       if (!holdsLog(fileSystem.list(directory))) return null;
       const strayName = renamedDirectoryName(topic, partition, random.bytes(16).toString('hex'), 'stray');
       logger.warn('marked a log as stray: it is not in the cluster metadata', {
@@ -344,7 +354,10 @@ export class LogDirectory {
     };
   }
 
-  /** `__cluster_metadata-0`, created when absent, always recovered and synced; belongs to the quorum, not to `logs()`. */
+  /**
+   * Opens or creates `__cluster_metadata-0`, and always recovers and syncs it. The quorum owns this log, so `logs()`
+   * does not include it.
+   */
   async openMetadataLog(config: LogConfig): Promise<PartitionLog> {
     const name = partitionDirectoryName(CLUSTER_METADATA_TOPIC, 0);
     const directory = `${this.path}/${name}`;
@@ -412,7 +425,7 @@ export class LogDirectory {
     return this.#futureLogs.values();
   }
 
-  /** Of the volume; null when the disk does not say, and the directory is offline then. */
+  /** Returns the size of the volume. If the query fails, this takes the directory offline and returns null. */
   volumeSize(): VolumeSize | null {
     if (this.#failure !== null) return null;
     try {
@@ -434,7 +447,7 @@ export class LogDirectory {
     return this.#admission.admit(bytes);
   }
 
-  /** Logs of either kind, by which a new one's directory is chosen. */
+  /** The number of current and future logs, which decides where a new log is placed. */
   get logCount(): number {
     return this.#logs.size + this.#futureLogs.size;
   }
@@ -445,16 +458,16 @@ export class LogDirectory {
     yield* this.#releasedLogs.values();
   }
 
-  /** Throws when the log exists already, StorageError when the disk refuses. */
+  /** Throws if the log already exists, and throws StorageError on a disk error. */
   createLog(options: CreateLogOptions): PartitionLog {
     const name = partitionDirectoryName(options.topic, options.partition);
-    // A topic of that name was deleted while its log was on the way to a directory that failed.
+    // An earlier topic of this name was deleted while its log was being moved to a directory that failed.
     const released = this.#releasedLogs.get(name);
     if (released !== undefined) this.discard(released);
     return this.#create(options, this.#logs, name);
   }
 
-  /** An empty copy, which takes the place of another directory's log when it has caught up. */
+  /** Creates an empty future log, which replaces a log in another directory once it has caught up. */
   createFutureLog(options: CreateLogOptions): PartitionLog {
     const { topic, partition } = options;
     const unique = this.#options.random.bytes(16).toString('hex');
@@ -468,7 +481,7 @@ export class LogDirectory {
     const directory = `${this.path}/${folder}`;
     let existed = true;
     try {
-      // A future log gets that name when it has caught up.
+      // Check the final name, which a future log also takes once it has caught up.
       const hasFinalName = checkFolder(this.#options.fileSystem, this.path, name, options.topicId);
       existed = hasFinalName && folder === name;
       this.#checkpoints.forget(name);
@@ -502,7 +515,10 @@ export class LogDirectory {
     }
   }
 
-  /** Renames the folder to `….<uuid>-delete` at once; its files go after `file.delete.delay.ms`. False when there is no such log. */
+  /**
+   * Renames the folder to `….<uuid>-delete` immediately, and removes its files after `file.delete.delay.ms`. Returns
+   * false if there is no such log.
+   */
   deleteLog(topic: string, partition: number): boolean {
     const log = this.releaseLog(topic, partition);
     if (log !== undefined) this.discard(log);
@@ -518,7 +534,7 @@ export class LogDirectory {
     return true;
   }
 
-  /** Takes a log out of the books: another directory has its successor. `discard` is to follow. */
+  /** Unregisters a log that is deleted or replaced by one in another directory. The caller must then call `discard`. */
   releaseLog(topic: string, partition: number): PartitionLog | undefined {
     const name = partitionDirectoryName(topic, partition);
     const log = this.#logs.get(name);
@@ -530,20 +546,20 @@ export class LogDirectory {
     return log;
   }
 
-  /** Ends a log that is in the books no more, and schedules the removal of its folder. */
+  /** Stops a log that has been unregistered, and schedules the removal of its folder. */
   discard(log: PartitionLog): void {
     const { topic, partition } = log.topicPartition;
     const { fileSystem, random } = this.#options;
     const name = partitionDirectoryName(topic, partition);
     if (this.#releasedLogs.get(name) === log) this.#releasedLogs.delete(name);
-    // Open files are closed first: Windows renames no folder with an open file in it.
+    // Close the files first, because Windows cannot rename a folder that contains an open file.
     log.stop(new StorageError(`${name} was deleted`));
     if (this.#failure !== null) return;
     const directory = `${this.path}/${renamedDirectoryName(topic, partition, random.bytes(16).toString('hex'), 'delete')}`;
     try {
       fileSystem.rename(log.directory, directory);
     } catch (error) {
-      // A full disk may have no room for another name, and this is how it gets some.
+      // A rename can fail on a full disk. Delete the folder immediately instead, which also frees space.
       if (isShortage(error)) this.#removeNow(log.directory);
       else this.#goOffline(error);
       return;
@@ -553,7 +569,7 @@ export class LogDirectory {
     this.#environment.checkpointOutdated();
   }
 
-  /** The future log counts as the log from now on; `renameToCurrent` makes it so on disk, once all of it is there. */
+  /** Makes the future log the current log in memory. `renameToCurrent` does so on disk once all its data is there. */
   adoptFutureLog(topic: string, partition: number): PartitionLog {
     const name = partitionDirectoryName(topic, partition);
     const log = this.#futureLogs.get(name);
@@ -566,7 +582,7 @@ export class LogDirectory {
     return log;
   }
 
-  /** Gives an adopted log its folder's final name. */
+  /** Renames the folder of an adopted future log to its final name. */
   renameToCurrent(log: PartitionLog): void {
     const { topic, partition } = log.topicPartition;
     if (this.#failure !== null) throw this.#failure;
@@ -583,26 +599,28 @@ export class LogDirectory {
     try {
       this.#syncFolders();
     } catch (error) {
-      // With the log's next sync, then: a power loss before that leaves a copy that the metadata names.
+      // After a shortage, the log's next sync makes the rename durable. A power loss before that leaves a future log in
+      // the directory that the metadata names, which the next start adopts.
       if (!isShortage(error) || isFailedSync(error)) throw this.#goOffline(error);
     }
   }
 
-  /** Where the cleaning of a log ended; null when it was never cleaned. */
+  /** Returns the offset at which the log's last compaction ended, or null if it was never compacted. */
   cleanerCheckpoint(topic: string, partition: number): Offset | null {
     return this.#cleaner?.checkpointOf(partitionDirectoryName(topic, partition)) ?? null;
   }
 
-  /** A log that came from another directory is as clean as it was there. */
+  /** Carries over the cleaner checkpoint of a log that was moved here from another directory. */
   setCleanerCheckpoint(topic: string, partition: number, offset: Offset): void {
     this.#cleaner?.setCheckpoint(partitionDirectoryName(topic, partition), offset);
   }
 
-  /** From now on old segments are looked for, all logs' by one timer; until `close`. */
+  /** Starts the periodic retention checks, which use one timer for all logs and run until `close`. */
   startRetention(options: RetentionOptions): void {
     assert(this.#retention === null, 'retention must be started only once');
     const { logger, timer } = this.#options;
-    // What is compacted the cleaner looks after, between two cleanings; with `log.cleaner.enable=false` nobody, as in Kafka.
+    // The cleaner applies retention to compacted logs between compactions. With `log.cleaner.enable=false` they get no
+    // retention, as in Kafka.
     const isOurs = (log: PartitionLog) => !log.config.cleanupPolicy.compact;
     this.#retention = new RetentionRounds({ ...options, timer, logger, isOurs, logs: () => this.#logs.values() });
     this.#retention.start();
@@ -611,7 +629,7 @@ export class LogDirectory {
     this.#memoryRetention = new MemoryRetention({ ...options, timer, isTight: () => memoryLimit.isTight });
   }
 
-  /** Has an ephemeral broker free what the log no longer keeps. */
+  /** On an ephemeral broker, frees the segments that the log does not need to retain. */
   checkMemoryRetention({ topic, partition }: TopicPartition): void {
     const log = this.#memoryRetention === null ? undefined : this.log(topic, partition);
     if (log !== undefined) this.#memoryRetention?.check(log);
@@ -624,7 +642,7 @@ export class LogDirectory {
     this.#pendingRemovals.cancel();
   }
 
-  /** From now on compacted topics are compacted; until `close`. */
+  /** Starts the log cleaner, which runs until `close`. */
   startCleaner(options: CleanerOptions): void {
     assert(this.#cleaner === null, 'the cleaner must be started only once');
     this.#cleaner = new LogCleaner(
@@ -648,7 +666,7 @@ export class LogDirectory {
     if (this.#failure === null) this.#checkpoints.writeHighWatermarks(highWatermarks);
   }
 
-  /** Recovery points and log start offsets, now. */
+  /** Checkpoints the recovery points and log start offsets synchronously. */
   checkpoint(): void {
     if (this.#failure === null) this.#checkpoints.checkpoint();
   }
@@ -689,8 +707,8 @@ export class LogDirectory {
   }
 
   /**
-   * Syncs and closes every log (the metadata log, too), writes the checkpoints and the clean-shutdown marker, releases the
-   * lock. Without the marker when the disk failed; the next start recovers then.
+   * Syncs and closes every log, including the metadata log, writes the checkpoints and the clean-shutdown marker, and
+   * releases the lock. If the disk has failed, the marker is not written, so the next start runs recovery.
    */
   async close(options: { readonly brokerEpoch: number }): Promise<void> {
     if (this.#closed) return;
@@ -712,13 +730,13 @@ export class LogDirectory {
     } catch (error) {
       this.#goOffline(error);
     } finally {
-      // Of a directory that has failed, nobody waited for them.
+      // If the directory has failed, the logs did not wait for their writes in flight.
       await this.#environment.writes.ended();
       this.#lock.release();
     }
   }
 
-  /** For tests and embedded brokers: stops as `kill -9` would, but gives back files, timers and the lock. */
+  /** Stops as `kill -9` would, but releases files, timers and the lock. Tests and embedded brokers use it. */
   abandon(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -731,7 +749,10 @@ export class LogDirectory {
     this.#lock.release();
   }
 
-  /** `abandon`, and resolves when no thread writes any more: they do not die with it, and would write into the logs of the next start. */
+  /**
+   * Like `abandon`, but resolves once the writes in the thread pool have ended. Unlike after a real kill, those writes
+   * continue, and they could otherwise modify the logs after the next start.
+   */
   kill(): Promise<void> {
     this.abandon();
     return this.#environment.writes.ended();

@@ -1,9 +1,9 @@
 /**
  * The limit on what an ephemeral broker stores.
  *
- * At the limit, whole Produce requests are refused before anything is appended. Nothing else is: a request that was admitted
- * is stored whole, followers copy what their leaders admitted, and the metadata log and the coordinators' topics go on, so
- * that groups can still consume and records can be deleted.
+ * At the limit, whole Produce requests are rejected before anything is appended. All other writes continue: an admitted
+ * request is stored in full, followers replicate what their leaders admitted, and the metadata log and the internal
+ * topics stay writable, so that groups can still consume and records can be deleted.
  */
 import type { Logger } from '../../base/logger.ts';
 
@@ -27,7 +27,7 @@ export class MemoryLimit {
       'records, set retention.bytes, raise ottla.ephemeral.max.bytes, or keep the data on disk.';
   }
 
-  /** Why producers are refused now; null while they are not. */
+  /** Returns the reason why Produce requests are currently rejected, or null if they are accepted. */
   refusal(): string | null {
     const { limitBytes, usedBytes, logger } = this.#options;
     const isReached = usedBytes() >= limitBytes;

@@ -1,6 +1,6 @@
 /**
- * Files and folders that are deleted already (renamed to `….deleted`, `…-delete`) and leave the disk after
- * `file.delete.delay.ms`. What is still pending at a stop, or at a crash, goes with the next start: the names say so.
+ * Removes files and folders that are marked for deletion (`….deleted`, `…-delete`) after `file.delete.delay.ms`.
+ * Whatever is still pending at a shutdown or crash is recognised by its name and removed at the next start.
  */
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -20,7 +20,7 @@ export class PendingRemovals {
   readonly #logger: Logger;
   readonly #skipsDelay: boolean;
   readonly #timers = new Set<TimerHandle>();
-  /** One after the other: large files take seconds, and the threads that remove them also read, write and sync. */
+  /** Removals run one at a time, because a large file takes seconds and the same threads also read, write and sync. */
   #lastRemoval: Promise<void> = Promise.resolve();
   #cancelled = false;
 
@@ -35,7 +35,7 @@ export class PendingRemovals {
     if (paths.length > 0) this.#later(delayMs, () => this.#removeFiles(paths));
   }
 
-  /** Of a log: there are only files in it. */
+  /** Removes a log's folder after the delay. The folder must contain only files. */
   removeDirectoryLater(path: string, delayMs: number): void {
     this.#later(delayMs, async () => {
       try {
@@ -47,7 +47,7 @@ export class PendingRemovals {
     });
   }
 
-  /** Nothing is removed any more by this run. */
+  /** Cancels all pending removals and ignores later ones. */
   cancel(): void {
     this.#cancelled = true;
     for (const timer of this.#timers) timer.cancel();
@@ -56,7 +56,7 @@ export class PendingRemovals {
 
   /** `remove` never rejects. */
   #later(delayMs: number, remove: () => Promise<void>): void {
-    // Retention that was interrupted by a stop hands in its files afterwards.
+    // A retention pass that was interrupted by a shutdown still submits its files afterwards.
     if (this.#cancelled) return;
     const handle = this.#timer.schedule(this.#skipsDelay ? 0 : delayMs, () => {
       this.#timers.delete(handle);
@@ -73,7 +73,7 @@ export class PendingRemovals {
   }
 
   #failed(path: string, error: unknown): void {
-    // It is out of the way already; the next start tries again.
+    // The file has already been renamed, so it does no harm. The next start tries again.
     this.#logger.warn('could not remove a file that is marked for deletion', { path, reason: String(error) });
   }
 }

@@ -1,21 +1,26 @@
 /**
- * The last room on the disk of a log directory belongs to the broker's own files: without a few blocks for its state a quorum elects
- * nobody, no checkpoint is written, and a broker can neither stop cleanly nor start again. So copies between directories end
- * at a hundredth of the disk, appends, which should go on behind that, at half of it, and compactions, which make room, at a quarter.
+ * Reserves the last free space on a log directory's disk for the broker's own files. Without a few free blocks, the
+ * quorum cannot elect a leader, no checkpoint can be written, and the broker can neither shut down cleanly nor restart.
+ *
+ * Moves between directories stop when 1% of the disk is left. Appends take priority and stop at half of that reserve.
+ * Compactions free space, so they stop only at a quarter of it.
  */
 import type { VolumeSize } from '../../io/file-system.ts';
 
 const RESERVE_BYTES_MIN = 512 * 1024;
 const RESERVE_BYTES_MAX = 64 * 1024 * 1024;
-/** Others write to the disk, too: it is looked at again before a sixteenth of its room is taken, or this. */
+/**
+ * Other programs write to the disk too, so the free space is measured again after this fraction of it has been used, or
+ * after UNCHECKED_BYTES_MAX if that is less.
+ */
 const UNSEEN_PART = 1 / 16;
 const UNSEEN_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Parts of what copies leave. */
+/** The fractions of `copyReserve` that appends and compactions leave free. */
 export const APPENDS_LEAVE = 1 / 2;
 export const COMPACTIONS_LEAVE = 1 / 4;
 
-/** Copies that are made of logs leave that much. */
+/** Returns the number of bytes that moves between log directories leave free. */
 export function copyReserve({ totalBytes }: Pick<VolumeSize, 'totalBytes'>): number {
   return Math.min(RESERVE_BYTES_MAX, Math.max(RESERVE_BYTES_MIN, totalBytes / 100));
 }
@@ -23,16 +28,19 @@ export function copyReserve({ totalBytes }: Pick<VolumeSize, 'totalBytes'>): num
 export class DiskRoom {
   readonly #volumeSize: () => VolumeSize | null;
   readonly #leave: number;
-  /** May be taken without another look at the disk. */
+  /** The number of bytes that may be written before the free space is measured again. */
   #seenBytes = 0;
 
-  /** `volumeSize` gives null when the disk does not say. */
+  /** `volumeSize` returns null if the size is not available. */
   constructor(volumeSize: () => VolumeSize | null, leave: number) {
     this.#volumeSize = volumeSize;
     this.#leave = leave;
   }
 
-  /** Before records are written; `bytesUnderWay` were taken before, and are not on the disk yet. Throws as a full disk does. */
+  /**
+   * Reserves space before records are written, and throws ENOSPC if there is not enough. `bytesUnderWay` counts earlier
+   * writes that have not reached the disk yet.
+   */
   take(bytes: number, bytesUnderWay = 0): void {
     this.#seenBytes -= bytes;
     if (this.#seenBytes < 0) this.#look(bytes + bytesUnderWay);

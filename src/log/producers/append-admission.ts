@@ -1,20 +1,27 @@
 /**
  * Rejects the requests of idempotent producers before anything is appended to a log whose disk is nearly full.
  *
- * A batch that is appended and then finds the disk full fails with KAFKA_STORAGE_ERROR, yet is written when space returns. kafkajs
- * reuses the sequence of a failed batch, so its next batch would be acknowledged as a duplicate and lost. These producers are
- * therefore stopped a little earlier than the writes are (reserved-space.ts), while nothing of their batch has been kept.
+ * A batch that is appended and then finds the disk full fails with KAFKA_STORAGE_ERROR, yet is written when space
+ * returns. kafkajs reuses the sequence of a failed batch, so its next batch would be acknowledged as a duplicate and
+ * lost. These producers are therefore stopped a little earlier than the writes are (reserved-space.ts), while nothing
+ * of their batch has been kept.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { VolumeSize } from '../../io/file-system.ts';
 import { copyReserve } from '../directory/reserved-space.ts';
 
-/** The part of `copyReserve` that stays free. What exceeds `APPENDS_LEAVE` is for batches that were admitted and are still queued. */
+/**
+ * The fraction of `copyReserve` that stays free. The margin over `APPENDS_LEAVE` is for admitted batches that are still
+ * queued.
+ */
 const ADMISSION_LEAVES = 3 / 4;
 /** Other programs fill the disk too, so a measurement expires by time. */
 const MEASUREMENT_MS = 100;
-/** Small requests may fit while large ones do not, which must not flood the log. */
+/**
+ * The time without rejections before recovery is logged. Small requests may fit while large ones do not, which would
+ * otherwise flood the log.
+ */
 const RECOVERED_MS = 1000;
 
 export interface IncomingBatch {

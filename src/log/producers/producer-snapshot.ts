@@ -1,7 +1,7 @@
 /**
- * `<offset>.snapshot`: the producers of a log as they were when it ended at `offset`. Layout: int16 version (1), uint32
- * CRC-32C of everything behind it, array of entries (wire/schema/producer-snapshot.ts). Of the five batches of a producer
- * only the last is kept.
+ * `<offset>.snapshot` holds the producer state of a log as of `offset`. The layout is an int16 version (1), a uint32
+ * CRC-32C of the remaining bytes, and an array of entries (wire/schema/producer-snapshot.ts). Only the last of each
+ * producer's five batches is stored.
  */
 
 import { errorMessage } from '../../base/error-text.ts';
@@ -39,19 +39,22 @@ export function encodeProducerSnapshot(producers: Iterable<ProducerEntry>): Buff
 }
 
 const RECENT_INTERVAL_BYTES = 16_777_216;
-/** Of the interval, for each producer: the more there are, the longer a snapshot takes. */
+/** Each producer lengthens the interval by this much, because more producers make a snapshot slower. */
 const INTERVAL_BYTES_PER_PRODUCER = 4096;
-/** The last one may lie behind the cut. */
+/** Two snapshots are kept, because the latest one may lie after the truncation point. */
 const RECENT_COUNT = 2;
 
 /**
- * To be called before batches of `sizeInBytes` are added to a log that ends at `offset`. Where a log is cut, its producers are found from the
- * last snapshot on, and the event loop waits for that: so there are some within a segment. They need no files, for which it would have to
- * wait on a busy disk: after a crash the segment is walked anyhow, and that takes them anew.
+ * Takes an in-memory producer snapshot at intervals. Call it before appending `sizeInBytes` to a log that ends at
+ * `offset`.
+ *
+ * Truncation rebuilds the producer state from the last snapshot while blocking the event loop, so snapshots within a
+ * segment shorten that pause. They are not written to files, which could block on a busy disk. After a crash, recovery
+ * scans the segment anyway and takes them again.
  */
 export function keepRecentSnapshot(state: ProducerState, offset: Offset, sizeInBytes: number): void {
   if (state.bytesSinceSnapshot >= RECENT_INTERVAL_BYTES + state.producerCount * INTERVAL_BYTES_PER_PRODUCER) {
-    // A copy, which holds on to none of Buffer's shared memory.
+    // Copy the bytes, so that the snapshot does not keep Buffer's shared pool alive.
     const bytes = new Uint8Array(encodeProducerSnapshot(state.producers()));
     state.recentSnapshots = [...state.recentSnapshots, { offset, bytes }].slice(-RECENT_COUNT);
     state.bytesSinceSnapshot = 0;

@@ -1,13 +1,13 @@
 /**
- * What a log knows of its idempotent and transactional producers (KIP-98): the last five batches of each, by which
- * duplicates and gaps are found, how far back it has their sequences without a gap, and the transactions that are open.
+ * Tracks the idempotent and transactional producers of a log (KIP-98): the last five batches of each, which detect
+ * duplicates and gaps, the length of its gapless run of sequences, and the open transactions.
  *
- * `check` reads and `update` changes; `update` is used alike for live appends, for recovery and for replication, so the
- * state after a restart is the state before it. A transaction goes
+ * `check` only reads the state and `update` changes it. Live appends, recovery and replication all use `update`, so a
+ * restart reproduces the same state. A transaction moves through these states:
  *
  *     (first transactional batch) -> ongoing -> (marker) -> unreplicated -> (high watermark passes the marker) -> gone
  *
- * and while it is in one of the two it holds back the last stable offset.
+ * While it is ongoing or unreplicated, it holds back the last stable offset.
  */
 
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../../base/flavor.ts';
@@ -20,11 +20,11 @@ import { readRecords } from '../../wire/records/records.ts';
 import type { AppendAsLeaderOptions, TransactionGuard, VerifiedProducer } from '../log-types.ts';
 import type { AbortedTransaction } from '../segment/transaction-index.ts';
 
-/** Clients keep at most five requests in flight to one broker. What comes again from further back: see `hasEarlier`. */
+/** Clients keep at most five requests in flight per broker. `hasEarlier` handles retries of older batches. */
 const BATCHES_RETAINED = 5;
 const NO_EPOCH = -1;
 const NO_SEQUENCE = -1;
-/** Behind the last one 0 comes again. */
+/** Sequence numbers wrap around to 0 at this value. */
 const SEQUENCE_COUNT = 0x8000_0000;
 
 export interface ProducerBatch {
@@ -37,7 +37,7 @@ export interface ProducerBatch {
 
 export class ProducerEntry {
   readonly producerId: number;
-  /** -1: this log has no data of the producer any more, any sequence may follow. */
+  /** -1 if the log has no data from this producer any more, in which case any sequence is accepted. */
   producerEpoch: ProducerEpoch = NO_EPOCH;
   coordinatorEpoch = -1;
   lastTimestampMs: Long = -1;
@@ -46,13 +46,13 @@ export class ProducerEntry {
   /** Oldest first, at most five. */
   readonly batches: ProducerBatch[] = [];
   /**
-   * That many sequences, up to the last one, came into this log without a gap. Half of all at most: what is further back in the
-   * circle is yet to come.
+   * The number of consecutive sequences, ending at the last one, that this log has received. It is capped at half the
+   * sequence space, because sequences wrap around and anything further back counts as a future sequence.
    */
   gaplessCount = 0;
-  /** That many of them under one leader, of `leaderEpoch`. */
+  /** The number of most recent sequences that were appended in `leaderEpoch`. */
   leaderCount = 0;
-  /** Of the last batch; -1 when it is from a snapshot, which does not tell. */
+  /** The leader epoch of the last batch, or -1 if the entry comes from a snapshot, which does not store it. */
   leaderEpoch: LeaderEpoch = -1;
 
   constructor(producerId: number) {
@@ -94,7 +94,7 @@ export class ProducerEntry {
     if (this.batches.length < BATCHES_RETAINED) {
       this.batches.push({ lastSequence, lastOffset, offsetDelta, timestampMs });
     } else {
-      // The oldest one's object is used again: this runs once per appended batch.
+      // Reuse the oldest object to avoid an allocation, because this runs for every appended batch.
       const reused = this.batches.shift()!;
       reused.lastSequence = lastSequence;
       reused.lastOffset = lastOffset;
@@ -120,10 +120,12 @@ export class ProducerEntry {
   }
 
   /**
-   * Whether a batch was certainly written, before those that are remembered, and under an earlier leader. Honest producers ask:
-   * when a partition moves, they send new batches to the new leader while the old one still owes them the answers to earlier
-   * ones, and then send those again. To the leader of all of them no honest one does.
-   * A log that began to hear of the producer behind the batch cannot tell, and must not say so: it may be the one that is missing.
+   * Whether a batch was certainly written under an earlier leader, before the five retained batches. Correct producers
+   * can cause this: after a leader change they send new batches to the new leader while earlier requests to the old one
+   * are still in flight, and then retry those. They never retry such an old batch to the leader that appended it.
+   *
+   * If the log's knowledge of the producer starts after the batch, this returns false, because the batch may really be
+   * missing.
    */
   hasEarlier(producerEpoch: ProducerEpoch, baseSequence: number, lastSequence: number): boolean {
     if (producerEpoch !== this.producerEpoch || this.batches.length === 0) return false;
@@ -142,11 +144,11 @@ function sequencesFrom(earlier: number, later: number): number {
 interface Transaction {
   readonly producerId: number;
   readonly firstOffset: Offset;
-  /** Of the marker; -1 while the transaction is open. */
+  /** The offset of the marker, or -1 while the transaction is open. */
   lastOffset: Offset;
 }
 
-/** All that batches tell, as plain data: for another thread. */
+/** The complete producer state as plain data, which can be sent to another thread. */
 export interface ProducerStateContent {
   readonly producers: readonly Pick<
     ProducerEntry,
@@ -168,7 +170,7 @@ export interface ProducerStateContent {
   readonly bytesSinceSnapshot: number;
 }
 
-/** What `<offset>.snapshot` would hold, in memory. */
+/** An in-memory snapshot in the format of `<offset>.snapshot`. */
 export interface RecentSnapshot {
   readonly offset: Offset;
   readonly bytes: Uint8Array;
@@ -189,7 +191,7 @@ type CheckOptions = Pick<AppendAsLeaderOptions, 'origin' | 'transactionGuard' | 
 export type ProducerCheck =
   | { readonly kind: 'accepted' }
   | { readonly kind: 'duplicate'; readonly batch: ProducerBatch }
-  /** Of a batch that lies somewhere below `endOffset`. */
+  /** The batch repeats an older one that lies somewhere below `endOffset`. */
   | { readonly kind: 'earlierDuplicate'; readonly endOffset: Offset }
   | { readonly kind: 'refused'; readonly error: ErrorName; readonly message: string };
 
@@ -200,21 +202,21 @@ export class ProducerState {
   readonly #topicPartition: TopicPartition;
   /** `producer.id.expiration.ms` */
   readonly #expirationMs: () => number;
-  /** Null until the first one, and so are the verifications: most logs of ten thousand have neither. */
+  /** Allocated on first use, like `#verifications`, because most of a broker's thousands of logs need neither. */
   #producers: Map<number, ProducerEntry> | null = null;
-  /** By first offset, ascending. */
+  /** The open transactions, in ascending order of first offset. */
   #ongoing: Transaction[] = [];
-  /** Decided, but the marker is not known to be below the high watermark. In the order of their markers. */
+  /** Completed transactions whose marker is not known to be below the high watermark, in marker order. */
   #unreplicated: Transaction[] = [];
-  /** Producers about whose transaction the coordinator is being asked (KIP-890). Not recovered: producers ask again. */
+  /** Transactions being verified with the coordinator (KIP-890). They are not recovered, because producers retry. */
   #verifications: Map<number, Verification> | null = null;
   /** The state reflects the log up to here, exclusive. */
   mapEndOffset: Offset = 0;
-  /** A snapshot file holds the state as it was here. */
+  /** The offset of the latest snapshot file. */
   snapshotOffset: Offset = 0;
-  /** Ascending; see `keepRecentSnapshot`. */
+  /** In-memory snapshots in ascending order of offset; see `keepRecentSnapshot`. */
   recentSnapshots = NO_SNAPSHOTS;
-  /** Of batches, since the last of them or the last roll. */
+  /** The number of bytes appended since the last in-memory snapshot or segment roll. */
   bytesSinceSnapshot = 0;
 
   constructor(topicPartition: TopicPartition, expirationMs: () => number) {
@@ -261,11 +263,11 @@ export class ProducerState {
     };
   }
 
-  /** A snapshot has less: of each producer one batch, and no transaction whose marker waits for the high watermark. */
+  /** Restores the result of `content`. Unlike a snapshot, it has all retained batches and unreplicated transactions. */
   restore(content: ProducerStateContent): void {
     this.clear(content.mapEndOffset);
     for (const producer of content.producers) Object.assign(this.#entry(producer.producerId), producer);
-    // There may be millions: more than a call takes arguments.
+    // Do not use `push(...)` here: there may be millions of transactions, more than a call accepts as arguments.
     this.#ongoing = [...content.ongoing];
     this.#unreplicated = [...content.unreplicated];
     this.snapshotOffset = content.snapshotOffset;
@@ -273,7 +275,7 @@ export class ProducerState {
     this.bytesSinceSnapshot = content.bytesSinceSnapshot;
   }
 
-  /** An entry of a snapshot. Expired ones stay out. */
+  /** Adds an entry from a snapshot, unless it has expired. */
   load(entry: ProducerEntry, nowMs: number): void {
     if (this.#isExpired(entry, nowMs)) return;
     this.#producers ??= new Map();
@@ -287,7 +289,7 @@ export class ProducerState {
     }
   }
 
-  /** May the batch at `position` be appended at the offsets it has? */
+  /** Checks whether the batch at `position`, whose offsets are already assigned, may be appended. */
   check(buffer: Buffer, position: number, options: CheckOptions): ProducerCheck {
     const producerId = batch.producerId(buffer, position);
     if (producerId < 0) return ACCEPTED;
@@ -303,7 +305,7 @@ export class ProducerState {
     const producerEpoch = batch.producerEpoch(buffer, position);
     const checksEpoch = origin !== 'replication' && origin !== 'raft-leader';
     if (entry === undefined) {
-      // A producer that is not known counts as one of epoch -1.
+      // An unknown producer is treated as having epoch -1.
       if (checksEpoch && producerEpoch < NO_PRODUCER_EPOCH) return this.#oldEpoch(buffer, position, NO_PRODUCER_EPOCH);
       // It may start at any sequence (KIP-360): its state may have expired, or the topic may have been created again.
       return ACCEPTED;
@@ -311,7 +313,7 @@ export class ProducerState {
     const attributes = batch.attributes(buffer, position);
     const control = batch.isControl(attributes);
     const baseSequence = batch.baseSequence(buffer, position);
-    // The next in sequence is no duplicate, and with hundreds of producers their earlier batches are not in the processor's caches.
+    // The next sequence cannot be a duplicate. Skipping the search avoids CPU cache misses with hundreds of producers.
     if (origin === 'client' && !control && baseSequence !== entry.lastSequence + 1) {
       const lastSequence = batch.lastSequence(buffer, position);
       const found = entry.findDuplicate(producerEpoch, baseSequence, lastSequence);
@@ -341,7 +343,7 @@ export class ProducerState {
     return ACCEPTED;
   }
 
-  /** A batch that opens a transaction must have been verified since the last one ended, lest it hang for ever. */
+  /** A batch that opens a transaction must have been verified since the last one ended, or it could hang forever. */
   #checkVerified(producerId: number, buffer: Buffer, position: number, guard: TransactionGuard): ProducerCheck {
     if (!batch.isTransactional(batch.attributes(buffer, position))) return ACCEPTED;
     const entry = this.#producers?.get(producerId);
@@ -355,7 +357,8 @@ export class ProducerState {
       };
     }
     const baseSequence = batch.baseSequence(buffer, position);
-    // Where each transaction has an epoch of its own, its sequences begin with 0. That batch may have been refused before the partition was here.
+    // If each transaction has its own epoch, its sequences start at 0. The first batch may have been rejected before
+    // this broker had the partition, so the lowest sequence seen is not enough.
     const isNew = verification.bumpsEpoch && (entry === undefined || entry.batches.length === 0);
     const lowestSequence = isNew ? 0 : verification.lowestSequence;
     if (baseSequence <= lowestSequence) return ACCEPTED;
@@ -369,7 +372,7 @@ export class ProducerState {
     };
   }
 
-  /** Null: the producer's transaction is open here already, nothing is to be verified. */
+  /** Returns null if the producer's transaction is already open in this log and needs no verification. */
   startVerification(producer: VerifiedProducer, nowMs: number): TransactionGuard | null {
     const { producerId, producerEpoch, baseSequence, bumpsEpoch } = producer;
     const entry = this.#producers?.get(producerId);
@@ -378,7 +381,7 @@ export class ProducerState {
     }
     const known = this.#verifications?.get(producerId);
     if (known !== undefined && known.producerEpoch >= producerEpoch) {
-      // Several requests may be on their way; the first in sequence must be appended first.
+      // Several requests may be in flight, and the one with the lowest sequence must be appended first.
       if (known.producerEpoch === producerEpoch) {
         known.lowestSequence = Math.min(known.lowestSequence, baseSequence);
         known.startedMs = nowMs;
@@ -415,7 +418,7 @@ export class ProducerState {
     position: number,
   ): ProducerCheck | null {
     const baseSequence = batch.baseSequence(buffer, position);
-    // No data of the producer is left (deleted or never there): it goes on wherever it is.
+    // The log has no data from this producer, so it may continue at any sequence.
     if (entry.producerEpoch === NO_EPOCH) return null;
     if (producerEpoch !== entry.producerEpoch) {
       if (baseSequence === 0) return null;
@@ -474,7 +477,7 @@ export class ProducerState {
     };
   }
 
-  /** Takes in a batch that is in the log. Gives the entry for the transaction index when it ends a transaction by aborting it. */
+  /** Applies a batch that is in the log. Returns the transaction index entry if the batch is an abort marker. */
   update(buffer: Buffer, position: number): AbortedTransaction | null {
     this.mapEndOffset = batch.nextOffset(buffer, position);
     const producerId = batch.producerId(buffer, position);
@@ -501,11 +504,11 @@ export class ProducerState {
 
   #updateFromMarker(producerId: number, buffer: Buffer, position: number): AbortedTransaction | null {
     const marker = readMarker(buffer, position);
-    // Compaction took the whole transaction and left an empty batch.
+    // Compaction removed the whole transaction and left an empty batch.
     if (marker === null) return null;
     const producerEpoch = batch.producerEpoch(buffer, position);
     const verification = this.#verifications?.get(producerId);
-    // The marker of the transaction before has the epoch of the one that is about to begin.
+    // With epoch bumps, the previous transaction's marker carries the epoch of the transaction that is about to begin.
     const isOfNext = verification?.bumpsEpoch === true && producerEpoch <= verification.producerEpoch;
     if (!isOfNext) this.#verifications?.delete(producerId);
     const entry = this.#entry(producerId);
@@ -514,7 +517,7 @@ export class ProducerState {
     entry.coordinatorEpoch = marker.coordinatorEpoch;
     entry.lastTimestampMs = marker.timestampMs;
     entry.currentTransactionFirstOffset = -1;
-    // A marker without data before it decides nothing: neither index nor last stable offset care.
+    // A marker without preceding data affects neither the transaction index nor the last stable offset.
     if (firstOffset < 0) return null;
     const lastOffset = batch.baseOffset(buffer, position);
     const lastStableOffset = this.#firstOngoingOfOthers(producerId) ?? lastOffset + 1;
@@ -550,13 +553,13 @@ export class ProducerState {
     return null;
   }
 
-  /** The first offset of a transaction that is open, or whose marker is not below `highWatermark`; null when there is none. */
+  /** Returns the first offset of any transaction that is open or whose marker is not below `highWatermark`, or null. */
   firstUnstableOffset(highWatermark: Offset): Offset | null {
     let replicated = 0;
     while (replicated < this.#unreplicated.length && this.#unreplicated[replicated]!.lastOffset < highWatermark) {
       replicated++;
     }
-    // All at once: there are as many as the log has transactions when it was recovered.
+    // Remove them in one splice, because after recovery the list can hold every transaction of the log.
     if (replicated > 0) this.#unreplicated.splice(0, replicated);
     let first: Offset | null = this.#ongoing.length === 0 ? null : this.#ongoing[0]!.firstOffset;
     for (let i = 0; i < this.#unreplicated.length; i++) {
@@ -589,7 +592,9 @@ export class ProducerState {
   }
 }
 
-/** The one record of an end-transaction batch. Null when compaction emptied the batch, or it is another control batch. */
+/**
+ * Reads the marker of a control batch. Returns null if compaction emptied the batch or it is not a transaction marker.
+ */
 function readMarker(
   buffer: Buffer,
   position: number,

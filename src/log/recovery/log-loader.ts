@@ -1,15 +1,16 @@
 /**
- * Opens the folder of one log: finishes what a crash interrupted, recovers what may be torn, and gives the log's state.
+ * Opens the folder of one log: completes operations that a crash interrupted, recovers segments that may be torn, and
+ * returns the log's state.
  *
- * - After a clean stop the indexes and the producer snapshot are trusted; only the end of the last segment is read.
- * - Otherwise every segment from the recovery point on (at least the last) is walked: CRC, offsets and magic of each batch.
- *   The log ends before the first bad one; later segments go. Indexes, transaction indexes, epochs and producers of these
- *   segments are built anew, for nothing but the batches can be trusted.
+ * - After a clean shutdown, the indexes and the producer snapshot are trusted. Only the end of the log is read.
+ * - Otherwise every segment from the recovery point on, and at least the last one, is scanned to check the CRC, offsets
+ *   and magic of each batch. The log is truncated at the first invalid batch. The indexes, leader epochs and producer
+ *   state of these segments are rebuilt, because only the batches can be trusted.
  *
- * Recovery goes in steps, for a log of many gigabytes must hold up neither the node nor other directories.
+ * Recovery runs in steps, so that a log of many gigabytes blocks neither the node nor other directories.
  *
- * The loader writes (renames, cuts, removes) but does not sync: the caller syncs what was recovered before it is served.
- * The clean-shutdown marker is gone by now.
+ * The loader renames, truncates and removes files, but the caller must sync the recovered log before serving it. The
+ * clean-shutdown marker has already been removed when the loader runs.
  */
 import type { FilePosition, Offset } from '../../base/flavor.ts';
 import type { Random } from '../../base/random.ts';
@@ -49,7 +50,7 @@ import { isBehindWideGap, LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log
 import { CorruptFileError, CorruptIndexError, UnsupportedFormatError } from '../storage-error.ts';
 import { isOldRecord } from './old-format.ts';
 
-/** The folder of a log and what is known of it beside: plain data, which may go to another thread. */
+/** A log's folder, config and checkpointed offsets, as plain data that can be sent to another thread. */
 export interface LogFolder {
   readonly topicPartition: TopicPartition;
   readonly directory: string;
@@ -60,7 +61,7 @@ export interface LogFolder {
   readonly recoveryPointCheckpoint: Offset;
   /** 0 where there is none. */
   readonly highWatermarkCheckpoint: Offset;
-  /** It is compacted, or was once: between its segments offsets may be missing. */
+  /** Whether the log is or ever was compacted, in which case offsets may be missing between its segments. */
   readonly maybeCompacted: boolean;
 }
 
@@ -71,7 +72,7 @@ export type LoaderEnvironment = Pick<
 
 export interface LogLoaderOptions extends LogFolder {
   readonly environment: LoaderEnvironment;
-  /** What log-recovery.ts knows of the producers beyond what it left in the folder. */
+  /** The producer state from a recovery thread (log-recovery.ts), which has more detail than the snapshot files. */
   readonly recoveredProducers?: ProducerStateContent;
 }
 
@@ -88,35 +89,35 @@ export interface LoadedLog {
   readonly unsyncedPaths: readonly string[];
 }
 
-/** How far the recovery of a log has come. */
+/** The progress of one log's recovery. */
 export interface RecoveryProgress {
   readonly log: string;
   readonly segmentsDone: number;
   readonly segments: number;
-  /** Of the segment that is being walked. */
+  /** The number of bytes scanned in the current segment. */
   readonly bytesDone: number;
-  /** Of all that is to be walked. */
+  /** The total number of bytes to scan. */
   readonly bytes: number;
 }
 
-/** Bytes that are walked in one step. */
+/** The number of bytes scanned in one step. */
 const STEP_BYTES = 16_777_216;
 const NO_BYTES = Buffer.alloc(0);
 
-/** In one go. Throws UnsupportedFormatError. */
+/** Loads a log without yielding. Throws UnsupportedFormatError. */
 export function loadLog(options: LogLoaderOptions): LoadedLog {
   return atOnce(loadLogInSteps(options));
 }
 
 /**
- * Between two steps nobody else may touch the folder. The first step comes before the walk, if there is one: whoever stops
- * there has changed nothing that the next one to open the folder would not find out again.
+ * Loads a log in steps, between which nothing else may touch the folder. If a recovery scan is needed, the generator
+ * yields once before it. A caller may stop there, and the next load reaches the same conclusions.
  */
 export function loadLogInSteps(options: LogLoaderOptions): Generator<RecoveryProgress, LoadedLog, undefined> {
   return new LogLoader(options).load();
 }
 
-/** `segment.jitter.ms` spreads the rolls of segments that were made together. */
+/** `segment.jitter.ms` spreads out the rolls of segments that were created at the same time. */
 export function rollJitterMs(config: LogConfig, random: Random): number {
   const bound = Math.min(config.segmentJitterMs, config.segmentMs, 0x7fff_ffff);
   return bound <= 0 ? 0 : random.nextInt(bound);
@@ -128,13 +129,13 @@ class LogLoader {
   readonly #unsyncedPaths: string[] = [];
   readonly #producerState: ProducerState;
   readonly #leaderEpochs: LeaderEpochCache;
-  /** What the folder holds; read once, for most folders are as the last run left them. */
+  /** The file names in the folder. They are usually listed only once, because most folders need no cleanup. */
   #names: ReadonlySet<string>;
-  /** Producer snapshots that are there, by offset. */
+  /** The offsets of the producer snapshot files. */
   #snapshots: Offset[] = [];
   #segments: LogSegment[] = [];
   #epochsLost = false;
-  /** What is walked is read into it. */
+  /** The read buffer for the recovery scan. */
   #scratch: Buffer = NO_BYTES;
 
   constructor(options: LogLoaderOptions) {
@@ -145,7 +146,10 @@ class LogLoader {
     this.#leaderEpochs = this.#readLeaderEpochs();
   }
 
-  /** The first entry of a log is not synced (leader-epoch-cache.ts): a power loss may tear it. The batches know it, too. */
+  /**
+   * A log's first epoch entry is not synced (leader-epoch-cache.ts), so a power loss may tear the file. The entries are
+   * then rebuilt from the batches.
+   */
   #readLeaderEpochs(): LeaderEpochCache {
     const { directory } = this.#options;
     const { fileSystem, logger } = this.#options.environment;
@@ -154,7 +158,7 @@ class LogLoader {
       return new LeaderEpochCache(fileSystem, path, this.#names.has(LEADER_EPOCH_CHECKPOINT));
     } catch (error) {
       if (!(error instanceof CorruptFileError)) throw error;
-      // It stays until it is written anew: a crash before that must not leave a log that seems to have had none.
+      // Keep the corrupt file until it is rewritten. Otherwise a crash would leave a log that seems to have no epochs.
       logger.warn('rebuilding a corrupt leader epoch checkpoint', { reason: error.message });
       this.#epochsLost = true;
       const epochs = new LeaderEpochCache(fileSystem, path, false);
@@ -168,7 +172,8 @@ class LogLoader {
     this.#removeLeftovers();
     this.#snapshots = snapshotOffsetsAmong(this.#names);
     const broken = this.#openSegments();
-    // Within a segment formats go with the years; but a later one may be older where a server was told to go back.
+    // Formats usually only get newer, so a segment's first record is checked. Every segment needs the check, because a
+    // broker may have been configured back to an older format.
     for (const segment of this.#segments) this.#refuseOldFormat(segment, 0, segment.size);
     let recoverFrom = cleanShutdown ? this.#segments.length : this.#floorIndex(recoveryPointCheckpoint);
     if (broken !== null) recoverFrom = Math.min(recoverFrom, broken);
@@ -176,7 +181,7 @@ class LogLoader {
     let logEndOffset: Offset | null = null;
     if (recoverFrom >= this.#segments.length && this.#segments.length > 0) {
       logEndOffset = this.#segments[this.#segments.length - 1]!.readNextOffset();
-      // The marker says clean, the file says torn: someone else wrote here. Trust nothing in this segment.
+      // The file is torn despite a clean shutdown, so another program has modified it. Recover the whole segment.
       if (logEndOffset === null) recoverFrom = this.#segments.length - 1;
     }
     const recovered = recoverFrom < this.#segments.length;
@@ -191,17 +196,18 @@ class LogLoader {
       this.#unsyncedSegments.length = 0;
       this.#leaderEpochs.clear();
     }
-    // With nothing but its id in the folder it never had a record, and the first one syncs the id.
+    // A folder that holds only `partition.metadata` never had a record. The first record's sync includes that file.
     const hasIdAlone = this.#names.size === 1 && this.#names.has(PARTITION_METADATA);
     const isNew = hasIdAlone && logStartOffsetCheckpoint === 0;
     const isUnwritten = this.#segments.length === 0;
     if (isUnwritten) {
-      // A new log's file is made with its first record. Where the log begins is known by the file's name, unless it is 0.
+      // A new log's segment file is created with its first record. If the log starts above 0, the file is created now,
+      // because its name records the start offset.
       this.#addSegment(logStartOffsetCheckpoint, null, logStartOffsetCheckpoint === 0);
       logEndOffset = logStartOffsetCheckpoint;
       this.#removeSnapshots(() => true);
     }
-    // Whatever the last run wrote here, renamed or removed, this one goes by it: a later power loss must not undo it.
+    // The broker now relies on whatever was written, renamed or removed before the crash, so all of it must be synced.
     if (recovered || (isUnwritten && !isNew && !cleanShutdown)) {
       const { directory } = this.#options;
       for (const name of [LEADER_EPOCH_CHECKPOINT, PARTITION_METADATA])
@@ -214,7 +220,7 @@ class LogLoader {
     this.#leaderEpochs.truncateFromStart(logStartOffset);
     if (recovered) this.#leaderEpochs.persist();
     this.#removeStraySnapshots(end);
-    // Apache Kafka takes a snapshot of what it recovered, and leaves out what has expired when it reads that.
+    // Apache Kafka snapshots the recovered state and drops expired producers when it reads it back. This matches that.
     if (recovered) this.#producerState.removeExpired(this.#options.nowMs);
     else if (recoveredProducers !== undefined) this.#producerState.restore(recoveredProducers);
     else {
@@ -232,7 +238,7 @@ class LogLoader {
     };
   }
 
-  /** Removes what was on its way out and finishes a cleaner's swap. */
+  /** Removes files that are marked for deletion or incomplete, and completes an interrupted compaction swap. */
   #removeLeftovers(): void {
     const { directory } = this.#options;
     const { fileSystem } = this.#options.environment;
@@ -241,7 +247,7 @@ class LogLoader {
     let firstCleanedOffset = Number.POSITIVE_INFINITY;
     let changed = false;
     for (const name of this.#names) {
-      // `….checkpoint.deleted` are snapshots of the metadata log; they are the quorum's.
+      // `….checkpoint.deleted` files are metadata snapshots, which the quorum manages.
       if (name.endsWith(DELETED_SUFFIX) && !name.includes('.checkpoint')) {
         fileSystem.remove(`${directory}/${name}`);
         changed = true;
@@ -252,7 +258,7 @@ class LogLoader {
         swaps.push(name);
       }
     }
-    // A split that was interrupted: swap files from the first unfinished output on are not complete as a set.
+    // After an interrupted segment split, the swap files from the first `.cleaned` offset on are an incomplete set.
     const finished = swaps.filter((name) => (offsetOfFileName(name) ?? 0) < firstCleanedOffset);
     for (const name of swaps) if (!finished.includes(name)) fileSystem.remove(`${directory}/${name}`);
     for (const name of cleaned) fileSystem.remove(`${directory}/${name}`);
@@ -271,7 +277,7 @@ class LogLoader {
     this.#unsyncedPaths.push(directory);
   }
 
-  /** The segments that the `.swap` segments replace: those whose base offset lies in the range that these cover. */
+  /** Removes the segments whose base offset lies in the range that the `.swap` segments cover. */
   #removeReplacedSegments(swaps: readonly string[]): void {
     const { directory } = this.#options;
     const { fileSystem } = this.#options.environment;
@@ -281,7 +287,7 @@ class LogLoader {
       if (!isSegmentFile(name.slice(0, -SWAP_SUFFIX.length), LOG_SUFFIX)) continue;
       const path = `${directory}/${name}`;
       first = Math.min(first, offsetOfFileName(name)!);
-      // Its own place is its own, also when nothing is left in it.
+      // A swap segment always replaces the segment with its own base offset, even if it is empty.
       end = Math.max(end, offsetOfFileName(name)! + 1);
       const handle = fileSystem.open(path, 'read');
       try {
@@ -294,14 +300,14 @@ class LogLoader {
       }
     }
     for (const name of fileSystem.list(directory)) {
-      // Only the segments' own files: the producers' snapshots stay (Kafka once lost hours by dropping them).
+      // Remove only segment files. The producer snapshots must stay, or their state is lost (apache/kafka#10388).
       if (!SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix))) continue;
       const offset = offsetOfFileName(name)!;
       if (offset >= first && offset < end) fileSystem.remove(`${directory}/${name}`);
     }
   }
 
-  /** Gives the index of the first segment that must be recovered although it is below the recovery point, or null. */
+  /** Returns the index of the first segment that needs recovery even if it is below the recovery point, or null. */
   #openSegments(): number | null {
     const { directory } = this.#options;
     const { fileSystem, logger } = this.#options.environment;
@@ -315,8 +321,8 @@ class LogLoader {
         const complete =
           names.has(segmentFileName(offset, INDEX_SUFFIX)) && names.has(segmentFileName(offset, TIME_INDEX_SUFFIX));
         if (!complete) {
-          // After a kill this is the rule: indexes of the active segment are written when it is closed. The transaction
-          // index may be missing as well, which nobody would notice.
+          // This is normal after a kill, because the active segment's indexes are written only when it is closed. The
+          // transaction index may be missing too, which could not be detected, so the segment is recovered.
           logger.debug('rebuilding a missing index', { directory, segment: name });
           broken ??= this.#segments.length - 1;
         }
@@ -362,14 +368,14 @@ class LogLoader {
     return segment;
   }
 
-  /** Index of the segment that holds `offset`, the first one when it lies before all. */
+  /** Returns the index of the segment that contains `offset`, or 0 if the offset is below all segments. */
   #floorIndex(offset: Offset): number {
     let index = 0;
     while (index + 1 < this.#segments.length && this.#segments[index + 1]!.baseOffset <= offset) index++;
     return index;
   }
 
-  /** Walks the segments from index `from` on; gives the log end offset. */
+  /** Recovers the segments from index `from` on, and returns the log end offset. */
   *#recover(from: number): Generator<RecoveryProgress, Offset, undefined> {
     const { directory, topicPartition, logStartOffsetCheckpoint } = this.#options;
     const { fileSystem, logger } = this.#options.environment;
@@ -380,7 +386,7 @@ class LogLoader {
     for (let index = from; index < this.#segments.length; index++) bytes += this.#segments[index]!.size;
     yield { log, segmentsDone: 0, segments, bytesDone: 0, bytes };
     this.#scratch = Buffer.allocUnsafe(Math.min(PIECE_SIZE, bytes));
-    // From here on the batches tell who produced; a later snapshot could describe some that do not survive.
+    // From this offset on, the producer state comes from the batches. A later snapshot could describe lost batches.
     rebuildProducerState(
       this.#producerState,
       this.#segments.slice(0, from),
@@ -408,7 +414,8 @@ class LogLoader {
           removedBytes: isMisplaced ? 0 : sizeBefore - segment.size,
           removedSegments: later.length,
         });
-        // The later segments first and from the end: whatever a crash leaves has no hole, and the next start does it again.
+        // Remove the later segments first, newest to oldest, so that a crash leaves no hole and the next start can
+        // resume.
         for (const lost of later.reverse()) lost.remove();
         if (later.length > 0) fileSystem.syncDirectory(directory);
         if (!isMisplaced) this.#truncateFile(segment);
@@ -417,7 +424,7 @@ class LogLoader {
       } else if (later.length > 0) {
         segment.becomeInactive();
         this.#unsyncedPaths.push(...segment.persistIndexes());
-        // So that the next start need not walk this segment again for the producers' sake.
+        // Write a snapshot, so that the next start does not scan this segment again for the producer state.
         const snapshot = `${directory}/${segmentFileName(nextOffset, PRODUCER_SNAPSHOT_SUFFIX)}`;
         fileSystem.writeFile(snapshot, encodeProducerSnapshot(this.#producerState.producers()));
         this.#unsyncedPaths.push(snapshot);
@@ -429,10 +436,12 @@ class LogLoader {
   }
 
   /**
-   * Records between the segments' ends may be missing because they were compacted. But where nothing is known to be synced,
-   * a power loss may have kept a new segment's name and bytes and not the last bytes of the segment before it. Compaction may
-   * leave nothing of a closed segment, but keeps the last batch before the active one: a gap with no record behind it is always
-   * such a case. A gap that no segment can span never is: what stands before it was synced first (segment-changes.ts).
+   * Whether the offset gap before a segment means that records were lost. Compaction leaves legitimate gaps. Above the
+   * recovery point, however, a power loss may have kept a new segment and lost the end of the previous one.
+   *
+   * Compaction may empty an inactive segment but keeps the last batch before the active one, so a gap with no record
+   * after it is always a loss. A gap too wide for one segment never is, because the data before it was synced first
+   * (segment-changes.ts).
    */
   #isBehindHole(index: number, nextOffset: Offset): boolean {
     const { recoveryPointCheckpoint, maybeCompacted } = this.#options;
@@ -492,12 +501,14 @@ class LogLoader {
     return nextOffset;
   }
 
-  /** A segment may have millions of transactions, and nearly all of them hold back no last stable offset any more. */
+  /**
+   * Frees memory: a segment may have millions of transactions, and almost none still affects the last stable offset.
+   */
   #forgetDecidedTransactions(): void {
     this.#producerState.firstUnstableOffset(this.#options.highWatermarkCheckpoint);
   }
 
-  /** Cutting them off, as what makes no sense, would destroy records that Apache Kafka still serves. */
+  /** Throws on records of magic 0 or 1. Truncating them as corrupt would destroy data that Apache Kafka can serve. */
   #refuseOldFormat(segment: LogSegment, position: FilePosition, end: FilePosition): void {
     if (end === 0) return;
     const { directory } = this.#options;
@@ -534,7 +545,7 @@ class LogLoader {
     this.#snapshots = this.#snapshots.filter((offset) => !condition(offset));
   }
 
-  /** Beside the segments' own, only the latest snapshot is of use; what is beyond the log end is of none. */
+  /** Keeps the snapshots at segment base offsets and the latest one within the log, and removes all others. */
   #removeStraySnapshots(logEndOffset: Offset): void {
     const latest = Math.max(-1, ...this.#snapshots.filter((offset) => offset <= logEndOffset));
     const kept = new Set(this.#segments.map((segment) => segment.baseOffset));
@@ -547,7 +558,7 @@ export function snapshotOffsets(fileSystem: FileSystem, directory: string): Offs
   return snapshotOffsetsAmong(fileSystem.list(directory));
 }
 
-/** `names` ascend. */
+/** `names` must be sorted. */
 function snapshotOffsetsAmong(names: Iterable<string>): Offset[] {
   const offsets: Offset[] = [];
   for (const name of names) {
@@ -556,7 +567,10 @@ function snapshotOffsetsAmong(names: Iterable<string>): Offset[] {
   return offsets;
 }
 
-/** Fills `state` for a log that ends at `endOffset`: from the latest good snapshot, its own or a file, then from the batches behind it. */
+/**
+ * Rebuilds `state` for a log that ends at `endOffset`. It loads the latest valid snapshot, from memory or from a file,
+ * and replays the batches after it.
+ */
 export function rebuildProducerState(
   state: ProducerState,
   segments: readonly LogSegment[],

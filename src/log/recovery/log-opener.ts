@@ -1,12 +1,13 @@
 /**
- * Opens the logs of one directory at start. What is nearly free is done in the event loop, which it gives way to; the walk
- * over a log that a crash left goes to a thread where there are threads, as many at once as they are to be.
+ * Opens the logs of one directory at start-up. Cheap work is time-sliced on the event loop. Large recovery scans run in
+ * worker threads if they are available, up to the configured number at once.
  *
- *     folder --(no log)-----------------------------------------> next
- *            --(little to walk, or no threads)--> opened in line -> next
- *            --(much to walk)--> recovered by a thread, then opened -> next
- *                                  a thread that fails: recovered in line after all
- *     the disk fails, or the directory is closed: nothing more is opened, threads are ended
+ *     folder --(not a log)--------------------------------------------> next
+ *            --(little to scan, or no threads)--> opened inline ------> next
+ *            --(much to scan)--> recovered in a thread, then opened --> next
+ *
+ * If a thread fails, its log is recovered inline. If the disk fails or the directory is closed, no more logs are opened
+ * and the threads are terminated.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
@@ -27,15 +28,15 @@ export interface LogsOpeningOptions {
   readonly clock: Clock;
   readonly timer: Timer;
   readonly logger: Logger;
-  /** Of what is in the directory. */
+  /** The names of the directory's entries. */
   readonly names: readonly string[];
-  /** Null for what is no log, or none to be opened. */
+  /** Returns null for an entry that is not a log or should not be opened. */
   readonly find: (name: string) => FoundFolder | null;
-  /** Absent: all is done in the event loop. */
+  /** If undefined, all recovery runs on the event loop. */
   readonly recovery: RecoveryThreads | undefined;
 }
 
-/** Opening logs gives way to the rest of the node, other directories among it, this often; and tells how far it is that often. */
+/** The intervals at which opening yields to the event loop and logs its progress. */
 const TURN_MS = 25;
 const REPORT_MS = 10_000;
 
@@ -45,13 +46,13 @@ export class LogsOpening {
   #turnMs: number;
   #reportMs: number;
   #foldersDone = 0;
-  /** Of logs that are large enough for a thread. */
+  /** The total bytes to scan in the logs that are large enough for a thread. */
   #bytesFound = 0;
-  /** By threads. */
+  /** The number of logs and bytes that threads have recovered. */
   #logsRecovered = 0;
   #bytesRecovered = 0;
   #stopped = false;
-  /** What ended it early; the first of several. */
+  /** The first error that stopped the opening. */
   #failure: { readonly error: unknown } | null = null;
   #ended: Promise<unknown> = Promise.resolve();
 
@@ -61,7 +62,7 @@ export class LogsOpening {
     this.#reportMs = this.#turnMs;
   }
 
-  /** Rejects with what the loader throws, and with StorageError when it is stopped. No thread is left then. */
+  /** Rejects with the loader's error, or with StorageError if it is stopped. All threads have ended when it settles. */
   async run(): Promise<void> {
     const { recovery, names, path, logger } = this.#options;
     const queue = names.values();
@@ -75,13 +76,13 @@ export class LogsOpening {
     }
   }
 
-  /** Resolves when nothing is done in the directory any more. */
+  /** Stops opening logs, and resolves when all work in the directory has ended. */
   async stop(): Promise<void> {
     this.abandon();
     await this.#ended;
   }
 
-  /** As `stop`, without waiting for it. */
+  /** Like `stop`, but does not wait. */
   abandon(): void {
     this.#stopped = true;
     for (const thread of this.#threads) void thread.end();
@@ -121,7 +122,7 @@ export class LogsOpening {
     await this.#open({ ...folder, options: { ...options, ...known } }, null);
   }
 
-  /** Of a log; asked once for each that is to be walked. */
+  /** Decides whether a log with `bytes` to scan is recovered in a thread. Call it only once per log. */
   #isForThread(bytes: number): boolean {
     const { recovery } = this.#options;
     if (recovery === undefined || bytes < recovery.logBytesMin) return false;
@@ -129,7 +130,7 @@ export class LogsOpening {
     return this.#bytesFound >= recovery.bytesMin;
   }
 
-  /** Null when the thread could not do it, which says nothing about the log. */
+  /** Returns null if the thread failed for a reason that is unrelated to the log. */
   async #recover(options: LogLoaderOptions, thread: RecoveryThread, bytes: number): Promise<RecoveredLog | null> {
     const { environment, ...folder } = options;
     const job = { ...folder, producerIdExpirationMs: environment.producerIdExpirationMs() };
@@ -166,7 +167,7 @@ export class LogsOpening {
     this.#report(progress, nowMs);
     if (nowMs - this.#turnMs < TURN_MS) return;
     await sleep(timer, 0);
-    // Another one may have the directory by now.
+    // The directory may have been closed in the meantime, and another broker may have locked it.
     this.#assertGoesOn();
     this.#turnMs = clock.monotonicMs();
   }
@@ -176,15 +177,15 @@ export class LogsOpening {
   }
 }
 
-/** A step before the walk, between its pieces, and once behind each log (null). */
+/** Yields before the recovery scan and between its chunks, and yields null once the log is open. */
 function* openInSteps({ options, opened }: FoundFolder): Generator<RecoveryProgress | null, void, undefined> {
   opened(yield* loadLogInSteps(options));
   yield null;
 }
 
 /**
- * The same would come of it here. But for want of room or of file handles: a thread needs more of both, and what cannot be
- * written or opened can wait. A sync that failed cannot.
+ * Whether an error from a recovery thread would also occur inline. A shortage of disk space or file descriptors might
+ * not, because a thread needs more of both and inline recovery can postpone its writes. A failed fsync is always final.
  */
 function isAboutTheLog(error: unknown): boolean {
   if (error instanceof UnsupportedFormatError) return true;

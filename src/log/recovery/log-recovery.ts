@@ -1,11 +1,12 @@
 /**
- * The recovery of one log as a work of its own, beside the event loop: log-loader.ts walks it, and what that gives is left in the
- * folder as a clean stop would leave it, and synced, so that the log can then be opened without a walk. What no file holds goes
- * back with the result.
+ * Recovers one log off the event loop. log-loader.ts scans the log, and this file then writes and syncs the folder as a
+ * clean shutdown would, so that the log can be opened without another scan. State that no file holds is returned in the
+ * result.
  *
- * Like a compaction it is a synchronous generator over a file system: a thread runs it (workers/recovery-worker.ts), tests run it
- * in line. A crash at any moment leaves what a crash of the walk itself leaves: the checkpointed recovery point, which
- * alone says what need not be walked, is the log directory's and moves only when all of this is over.
+ * Like compaction, it is a synchronous generator over a file system. A worker thread runs it
+ * (workers/recovery-worker.ts), and tests run it inline. A crash at any point is as safe as a crash during the scan:
+ * only the checkpointed recovery point lets a start skip segments, and the log directory advances it only after all of
+ * this has finished.
  */
 import type { Logger } from '../../base/logger.ts';
 import type { FileSystem } from '../../io/file-system.ts';
@@ -22,29 +23,29 @@ export interface RecoveredLog {
   readonly producers: ProducerStateContent;
 }
 
-/** What recovers logs beside the event loop. */
+/** Creates the threads that recover logs off the event loop. */
 export interface RecoveryThreads {
-  /** How many at once in one log directory: `num.recovery.threads.per.data.dir`, as it is now. */
+  /** Returns the current `num.recovery.threads.per.data.dir`, the number of threads per log directory. */
   readonly count: () => number;
-  /** Of a log: a walk over less is done sooner than told. */
+  /** A log with fewer bytes to scan is recovered inline, which is faster than handing it to a thread. */
   readonly logBytesMin: number;
-  /** Of such logs of a directory, one after the other: with less, no thread is worth its start. */
+  /** Threads are used only once such logs in a directory add up to this size, which justifies the start-up cost. */
   readonly bytesMin: number;
-  /** It costs nothing before its first job. */
+  /** Creates a thread lazily: it starts with its first job. */
   newThread(logger: Logger): RecoveryThread;
 }
 
 export interface RecoveryThread {
   /**
-   * One at a time. Rejects with UnsupportedFormatError and with errors of the disk as the loader throws them, with any other
-   * error when the thread itself fails; nothing is done in the folder any more then.
+   * Runs one job at a time. Rejects with the loader's UnsupportedFormatError or disk error, or with any other error if
+   * the thread itself fails. After a rejection, the thread does not touch the folder again.
    */
   recover(job: RecoveryJob, onProgress: (progress: RecoveryProgress) => void): Promise<RecoveredLog>;
-  /** What is under way rejects. Resolves when nothing is done in the folder any more. */
+  /** Terminates the thread and rejects its running job. Resolves once the thread has stopped using the folder. */
   end(): Promise<void>;
 }
 
-/** The segments are walked one after the other. */
+/** Two files are enough, because the segments are scanned one at a time. */
 const OPEN_FILES_MAX = 2;
 
 export function* recoverLog(
@@ -69,7 +70,7 @@ export function* recoverLog(
   return { producers: loaded.producerState.content() };
 }
 
-/** Gives the paths of those that are not synced. */
+/** Writes the index files, and returns the paths that still need a sync. */
 function writeIndexes({ segments }: LoadedLog): string[] {
   const paths: string[] = [];
   for (const [index, segment] of segments.entries()) {
@@ -98,6 +99,6 @@ function sync(fileSystem: FileSystem, files: OpenFiles, loaded: LoadedLog, index
     }
     files.sync(path);
   }
-  // Last, as the log's writer does it: names that are found after a power loss are those of complete files.
+  // Sync directories last, as LogWriter does, so that every file that survives a power loss is complete.
   for (const path of directories) fileSystem.syncDirectory(path);
 }

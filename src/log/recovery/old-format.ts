@@ -1,6 +1,6 @@
 /**
- * Records of magic 0 and 1, which brokers before 0.11 wrote, and later ones where they were told to. Apache Kafka 4.3.1 still
- * reads them; Ottla does not. To recovery they would look like a torn tail, so they are told apart from one here.
+ * Detects records of magic 0 and 1, which brokers wrote before Kafka 0.11, and later if configured to. Apache Kafka
+ * 4.3.1 still reads them, but Ottla does not. Without this check, recovery would mistake them for a torn tail.
  *
  *     int64 offset · int32 size of what follows · uint32 CRC-32 of what follows it · int8 magic · int8 attributes · …
  */
@@ -13,7 +13,7 @@ const MAGIC_POSITION = 16;
 /** CRC, magic, attributes, and the sizes of key and value. */
 const SIZE_MIN = 14;
 
-/** Is what begins at `position`, in a file that ends at `end`, a whole record of magic 0 or 1? */
+/** Whether a complete record of magic 0 or 1 starts at `position` in a file that ends at `end`. */
 export function isOldRecord(handle: FileHandle, position: FilePosition, end: FilePosition): boolean {
   if (position + CRC_POSITION + SIZE_MIN > end) return false;
   const head = Buffer.alloc(MAGIC_POSITION + 1);

@@ -1,4 +1,4 @@
-/** Walks the batches of a segment file, for recovery, replay and searches: sequential reads of large pieces, no copy per batch. */
+/** Scans the batches of a segment file for recovery, replay and searches. It reads large chunks and copies no batch. */
 import type { FilePosition } from '../../base/flavor.ts';
 import type { FileHandle } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
@@ -7,10 +7,10 @@ export const PIECE_SIZE = 1_048_576;
 const FIRST_PIECE_SIZE = 16_384;
 
 /**
- * Calls `visit` for each batch between `from` and `to`, with the whole batch in `buffer`; `visit` stops the walk by
- * answering false. Gives the position at which the walk ended: `to`, the batch that `visit` refused, or the first bytes
- * that are no batch of magic 2 (too short, nonsense length). With `scratch`, pieces that fit are read into it, one over the other:
- * what `visit` saw of a batch is gone behind it.
+ * Calls `visit` for each batch between `from` and `to`, with the whole batch in `buffer`, until `visit` returns false.
+ * Returns the position at which the scan stopped: `to`, the batch for which `visit` returned false, or the first bytes
+ * that are not a complete batch of magic 2. Chunks that fit are read into `scratch` if it is given, and `visit` must
+ * then not keep references to the buffer.
  */
 export function scanBatches(
   handle: FileHandle,
@@ -36,7 +36,7 @@ export function scanBatches(
     if (available < needed) {
       const size = Math.min(Math.max(needed, nextSize), to - at);
       nextSize = PIECE_SIZE;
-      // Without one to be used again, a piece of its own each time: slices of the last one may still be in use.
+      // Without `scratch`, each chunk gets a new buffer, because slices of the previous one may still be in use.
       const fits = scratch !== undefined && size <= scratch.length;
       const piece = fits ? scratch.subarray(0, size) : Buffer.allocUnsafe(size);
       const count = handle.readSync(piece, 0, size, at);

@@ -1,9 +1,9 @@
 /**
- * What the three indexes of a segment share: fixed-size entries, kept in memory and written out when the segment becomes
- * inactive, at a clean stop and after recovery.
+ * The base class of a segment's three indexes. Their fixed-size entries are kept in memory and written out when the
+ * segment becomes inactive, at a clean shutdown and after recovery.
  *
- * Between those moments the file on disk may lag behind: the active segment is always recovered after a crash, and that
- * rebuilds its indexes. Until somebody asks, the entries of an opened log stay on disk.
+ * In between, the file may be stale. That is safe because the active segment is always recovered after a crash, which
+ * rebuilds its indexes. The entries of an existing index are loaded on first use.
  */
 import type { FileSystem } from '../../io/file-system.ts';
 import type { SegmentPlace } from '../log-files.ts';
@@ -17,20 +17,20 @@ export abstract class IndexFile {
   readonly #fileSystem: FileSystem;
   readonly #suffix: string;
   readonly #entrySize: number;
-  /** Null while only the file has them. */
+  /** Null while the entries are not loaded from the file. */
   #entries: Buffer | null;
   #count = 0;
-  /** Entries that the file has, too; fewer than `#count` after appends, -1 when the file must be rewritten. */
+  /** The number of entries that are also in the file, or -1 if the file must be rewritten. */
   #persistedCount = 0;
 
-  /** `onDisk`: there may be a file to load; false for a new segment. */
+  /** `onDisk` says whether an index file may exist. It is false for a new segment. */
   constructor(fileSystem: FileSystem, place: SegmentPlace, suffix: string, entrySize: number, onDisk: boolean) {
     this.place = place;
     this.#fileSystem = fileSystem;
     this.#suffix = suffix;
     this.#entrySize = entrySize;
     this.#entries = onDisk ? null : NO_ENTRIES;
-    // Kafka's index files exist from the segment's first moment; ours at latest when persisted.
+    // Kafka creates index files together with the segment. Ottla creates them when they are first persisted.
     if (!onDisk) this.#persistedCount = -1;
   }
 
@@ -47,18 +47,18 @@ export abstract class IndexFile {
     return this.entryCount * this.#entrySize;
   }
 
-  /** Bytes of the file, which may lag behind; nothing is loaded for it. */
+  /** Returns the size of the file, which may be stale, without loading the entries. */
   fileSize(): number {
     const { path } = this;
     return this.#fileSystem.exists(path) ? this.#fileSystem.stat(path).size : 0;
   }
 
-  /** Throws CorruptIndexError when the bytes cannot be this index. */
+  /** Throws CorruptIndexError if the entries are invalid. */
   protected abstract check(entries: Buffer, count: number): void;
 
   /**
-   * How many of the last entries are padding: a Kafka that was killed leaves the preallocated rest of a file as zeros.
-   * Whether an entry of zeros can be real is the index's own affair.
+   * Whether an entry is padding. A killed Kafka broker leaves the preallocated rest of an index file filled with zeros.
+   * A subclass overrides this if an all-zero entry can be valid.
    */
   protected isPadding(entries: Buffer, index: number): boolean {
     const start = index * this.#entrySize;
@@ -66,7 +66,7 @@ export abstract class IndexFile {
     return true;
   }
 
-  /** The entries, first read from the file when necessary; longer than the count says. */
+  /** Returns the entry buffer, loading it from the file if necessary. It may be longer than the entries in use. */
   protected loaded(): Buffer {
     if (this.#entries !== null) return this.#entries;
     const { path } = this;
@@ -83,7 +83,9 @@ export abstract class IndexFile {
     return bytes;
   }
 
-  /** The last entry of a file whose entries are not loaded, nor are they for this. Null where it takes them all to know. */
+  /**
+   * Reads only the last entry of the file. Returns null if the index is already loaded or needs a full load to tell.
+   */
   protected lastOfFile(): Buffer | null {
     const size = this.#entries === null ? this.fileSize() : 0;
     if (size === 0 || size % this.#entrySize !== 0) return null;
@@ -97,7 +99,7 @@ export abstract class IndexFile {
     return entry.some((byte) => byte !== 0) ? entry : null;
   }
 
-  /** Room for one more entry; gives the position to write it at, which the caller does at once. */
+  /** Adds space for one entry and returns its position. The caller must write the entry immediately. */
   protected extend(): number {
     let entries = this.loaded();
     const position = this.#count * this.#entrySize;
@@ -125,8 +127,8 @@ export abstract class IndexFile {
   }
 
   /**
-   * Makes the file equal to memory; not synced. False when it is so already. `evenWhenEmpty`: an empty index has a file,
-   * too (all but the transaction index).
+   * Writes the entries to the file without syncing it. Returns false if the file is already up to date. `evenWhenEmpty`
+   * creates the file even for an empty index, which applies to all but the transaction index.
    */
   persist(evenWhenEmpty: boolean): boolean {
     if (this.#entries === null || this.#persistedCount === this.#count) return false;
@@ -145,12 +147,12 @@ export abstract class IndexFile {
     return true;
   }
 
-  /** The file has not all of it. */
+  /** Whether there are changes that are not in the file yet. */
   get isUnwritten(): boolean {
     return this.#entries !== null && this.#persistedCount !== this.#count;
   }
 
-  /** Drops the entries from memory where the file has them all. */
+  /** Drops the entries from memory if the file is up to date. */
   unload(): void {
     if (this.#entries !== null && this.#persistedCount === this.#count) this.#entries = null;
   }

@@ -1,8 +1,9 @@
 /**
- * One stretch of a log: `<base offset>.log` with its indexes. It keeps the books (sizes, indexes, largest timestamp);
- * the bytes go through the log's writer.
+ * One segment of a log: `<base offset>.log` and its indexes. This class tracks the sizes, the indexes and the largest
+ * timestamp, while LogWriter writes the bytes.
  *
- * Only the last segment of a log is active, that is, grows. `size` counts appended bytes, `writtenSize` those in the file.
+ * Only the last segment of a log is active and grows. `size` counts the appended bytes, and `writtenSize` those that
+ * are in the file.
  */
 
 import type { FilePosition, Offset } from '../../base/flavor.ts';
@@ -19,13 +20,16 @@ import type { ReadRun } from './sequential-reads.ts';
 import { TimeIndex } from './time-index.ts';
 import { TransactionIndex } from './transaction-index.ts';
 
-/** An index entry has an offset as an int32 behind the segment's base offset. */
+/** Index entries store offsets as an int32 relative to the segment's base offset. */
 export const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
 
-/** Earlier releases wrote this into the time index for every larger timestamp, so an index that ends with it is rebuilt. */
+/**
+ * Earlier releases wrote this value to the time index in place of any larger timestamp, so an index that ends with it
+ * is rebuilt.
+ */
 const SATURATED_TIMESTAMP = Number.MAX_SAFE_INTEGER;
 
-/** A batch that ends at `lastOffset` is in no segment that begins at `logEndOffset`: it begins one itself, behind the gap. */
+/** Whether `lastOffset` is too far from `logEndOffset` for a relative offset, so a segment must start after the gap. */
 export function isBehindWideGap(logEndOffset: Offset, lastOffset: Offset): boolean {
   return lastOffset - logEndOffset > RELATIVE_OFFSET_MAX;
 }
@@ -35,11 +39,11 @@ export interface LogSegmentOptions {
   readonly files: OpenFiles;
   readonly directory: string;
   readonly baseOffset: Offset;
-  /** Behind the names of the files: `.cleaned`, while it is made; empty for a live one. */
+  /** Appended to each file name: `.cleaned` while compaction writes the segment, and empty for a live segment. */
   readonly suffix?: string;
-  /** Bytes in the file; null makes a new one. */
+  /** The size of the existing file, or null to create a new segment. */
   readonly existingSize: number | null;
-  /** A new one whose files are not there, nor are they made before `makeFile`. */
+  /** For a new segment that has no files on disk, delays creating the log file until `makeFile` is called. */
   readonly isDeferred?: boolean;
   readonly nowMs: number;
   readonly rollJitterMs: number;
@@ -53,7 +57,10 @@ export class LogSegment {
   readonly transactionIndex: TransactionIndex;
   size: number;
   writtenSize: number;
-  /** Null before the first read from the file, and again when the file was cut: reads that were under way then know another one. */
+  /**
+   * The state of sequential reads; null before the first file read. Truncation resets it, so that reads in flight
+   * update only the discarded object.
+   */
   readRun: ReadRun | null = null;
   readonly #place: SegmentPlace;
   readonly #fileSystem: FileSystem;
@@ -62,11 +69,11 @@ export class LogSegment {
   #hasFile: boolean;
   readonly #rollJitterMs: number;
   #bytesSinceLastIndexEntry = 0;
-  /** Null until the time index is asked. */
+  /** Null until it is loaded from the time index. */
   #maxTimestampMs: Long | null = null;
   /** Last offset of the batch with that timestamp. */
   #offsetOfMaxTimestamp: Offset = -1;
-  /** Largest timestamp of the first batch, which `segment.ms` counts from; null until the file is asked. */
+  /** The largest timestamp of the first batch, from which `segment.ms` counts. Null until it is read from the file. */
   #firstTimestampMs: Long | null = null;
 
   constructor(options: LogSegmentOptions) {
@@ -88,7 +95,7 @@ export class LogSegment {
     this.#hasFile = onDisk;
     if (!onDisk) {
       if (options.isDeferred !== true) {
-        // Nothing of an earlier segment of this name may shine through.
+        // Remove any files left by an earlier segment with the same base offset.
         for (const suffix of SEGMENT_SUFFIXES) fileSystem.remove(place.path(suffix));
         this.makeFile();
       }
@@ -97,7 +104,7 @@ export class LogSegment {
     }
   }
 
-  /** False until the first record where the segment is that of a new log: most logs of ten thousand have none. */
+  /** False for a new log until its first record, which saves creating files for thousands of empty logs. */
   get hasFile(): boolean {
     return this.#hasFile;
   }
@@ -113,7 +120,7 @@ export class LogSegment {
   }
 
   #loadMaxTimestamp(): Long {
-    // A search by time looks at every segment, and to load and check an index takes milliseconds.
+    // Try the last entry first: a timestamp search visits every segment, and loading a whole index takes milliseconds.
     const last = this.timeIndex.peekLast();
     if (last !== null && last.timestampMs !== SATURATED_TIMESTAMP) {
       this.#offsetOfMaxTimestamp = last.offset;
@@ -123,7 +130,7 @@ export class LogSegment {
     if (this.timeIndex.lastTimestampMs() === SATURATED_TIMESTAMP) this.rebuildIndexes(DEFAULT_INDEX_INTERVAL_BYTES);
     const timestampMs = this.timeIndex.lastTimestampMs();
     this.#offsetOfMaxTimestamp = this.timeIndex.lastOffset();
-    // An idle log keeps no index in memory for its age.
+    // Unload the indexes, so that checking the age of an idle log does not keep them in memory.
     this.unloadIndexes();
     return timestampMs;
   }
@@ -140,7 +147,7 @@ export class LogSegment {
       : Number.POSITIVE_INFINITY;
   }
 
-  /** Of all records; where none has a timestamp, when the file was last written. */
+  /** The largest record timestamp, or the file's modification time if no record has a timestamp. */
   get largestTimestampMs(): number {
     return this.maxTimestampMs >= 0 ? clampLong(this.maxTimestampMs) : this.modifiedMs;
   }
@@ -149,7 +156,7 @@ export class LogSegment {
     return this.#hasFile ? this.#fileSystem.stat(this.file.path).modifiedMs : this.#createdMs;
   }
 
-  /** Must a new segment begin before an append of this size, largest timestamp and last offset? */
+  /** Whether the log must roll before an append with this size, largest timestamp and last offset. */
   shouldRoll(config: LogConfig, sizeInBytes: number, maxTimestampMs: Long, lastOffset: Offset, nowMs: number): boolean {
     if (lastOffset - this.baseOffset > RELATIVE_OFFSET_MAX) return true;
     if (this.size === 0) return false;
@@ -161,7 +168,7 @@ export class LogSegment {
     );
   }
 
-  /** `max.compaction.lag.ms` is kept only if segments are closed in time: the active one is not compacted. */
+  /** The active segment is never compacted, so `max.compaction.lag.ms` can be met only if segments roll in time. */
   #segmentMs(config: LogConfig): number {
     return config.cleanupPolicy.compact && config.maxCompactionLagMs > 0
       ? Math.min(config.maxCompactionLagMs, config.segmentMs)
@@ -186,16 +193,16 @@ export class LogSegment {
     this.#firstTimestampMs = batch.maxTimestamp(header, 0);
   }
 
-  /** Before an append: what it needs of the indexes' files is in memory then, and nothing fails behind the first change. */
+  /** Loads the indexes before an append, so that the append cannot fail on I/O after it has started changing state. */
   loadIndexes(): void {
-    // First: with the largest timestamp the indexes may leave memory.
+    // This comes first, because loading the largest timestamp may unload the indexes.
     void this.maxTimestampMs;
     void this.offsetIndex.entryCount;
     void this.timeIndex.entryCount;
     void this.transactionIndex.entryCount;
   }
 
-  /** Enters one whole batch, the next one in the file, into the books. */
+  /** Updates the size, indexes and timestamps for the next batch in the file. */
   enter(buffer: Buffer, position: number, indexIntervalBytes: number): void {
     const sizeInBytes = batch.sizeInBytes(buffer, position);
     const timestampMs = batch.maxTimestamp(buffer, position);
@@ -214,12 +221,12 @@ export class LogSegment {
     this.size += sizeInBytes;
   }
 
-  /** No more appends: the time index gets its last entry. */
+  /** Adds the final time index entry once the segment stops accepting appends. */
   becomeInactive(): void {
     this.timeIndex.maybeAppend(this.maxTimestampMs, this.offsetOfMaxTimestamp);
   }
 
-  /** Brings the indexes' files up to date; gives the paths of those that changed and are not synced. */
+  /** Writes the index files, and returns the paths of those that changed and need a sync. */
   persistIndexes(): string[] {
     const changed: string[] = [];
     if (this.offsetIndex.persist(true)) changed.push(this.offsetIndex.path);
@@ -228,7 +235,7 @@ export class LogSegment {
     return changed;
   }
 
-  /** Would `persistIndexes` write? */
+  /** Whether `persistIndexes` has anything to write. */
   get hasUnwrittenIndexes(): boolean {
     return this.offsetIndex.isUnwritten || this.timeIndex.isUnwritten || this.transactionIndex.isUnwritten;
   }
@@ -239,7 +246,7 @@ export class LogSegment {
     this.transactionIndex.unload();
   }
 
-  /** Loads the indexes and sees that they fit the file; an index that is missing or does not fit is built anew. */
+  /** Loads the offset and time indexes, checks them against the log file, and rebuilds them if they are invalid. */
   checkedIndexes(): void {
     try {
       const position = this.offsetIndex.lastPosition();
@@ -255,7 +262,9 @@ export class LogSegment {
     }
   }
 
-  /** Offset and time index from the batches. The transaction index is left alone: it needs the producers' state. */
+  /**
+   * Rebuilds the offset and time indexes from the batches. It skips the transaction index, which needs producer state.
+   */
   rebuildIndexes(indexIntervalBytes: number): void {
     const end = this.size;
     this.startOver();
@@ -272,7 +281,7 @@ export class LogSegment {
     this.becomeInactive();
   }
 
-  /** Empties offset and time index and the other books, so that every batch can be entered again. */
+  /** Resets the size, the timestamps and the offset and time indexes, so that every batch can be added again. */
   startOver(): void {
     this.offsetIndex.reset();
     this.timeIndex.reset();
@@ -283,16 +292,16 @@ export class LogSegment {
     this.#firstTimestampMs = null;
   }
 
-  /** Where to begin looking for `offset`: the start of some batch at or before it. */
+  /** Returns the position from which to scan for `offset`: the start of a batch at or before it. */
   positionBefore(offset: Offset): FilePosition {
-    // Who reads a log from one segment to the next needs no index, and none is loaded for it.
+    // A reader that continues from the previous segment starts at position 0, so no index is loaded for it.
     if (offset <= this.baseOffset) return 0;
     if (offset === this.readRun?.nextOffset) return this.readRun.endPosition;
     this.checkedIndexes();
     return this.offsetIndex.lookup(offset);
   }
 
-  /** Null when there is none that is whole and sound. */
+  /** Returns null if the first batch is missing, incomplete or fails its CRC check. */
   lastOffsetOfFirstBatch(): Offset | null {
     let lastOffset: Offset | null = null;
     const handle = this.#files.acquire(this.file);
@@ -309,7 +318,7 @@ export class LogSegment {
     return lastOffset;
   }
 
-  /** The next offset after the last whole batch in the file; the base offset when there is none. Null when the file is torn. */
+  /** Returns the offset after the last batch in the file, the base offset if it is empty, or null if it is torn. */
   readNextOffset(): Offset | null {
     this.checkedIndexes();
     if (this.writtenSize === 0) return this.offsetIndex.entryCount === 0 ? this.baseOffset : null;
@@ -326,9 +335,12 @@ export class LogSegment {
     }
   }
 
-  /** Cuts the batch that holds `offset` and all that follows; gives the next offset. All appended bytes must be written. */
+  /**
+   * Removes the batch that contains `offset` and all later ones, and returns the next offset. All appended bytes must
+   * have been written.
+   */
   truncateTo(offset: Offset, nowMs: number): Offset {
-    // This repairs a saturated time index, which the largest timestamp is taken from below.
+    // This rebuilds a time index that ends with SATURATED_TIMESTAMP, before the code below reads its last entry.
     void this.maxTimestampMs;
     this.checkedIndexes();
     let nextOffset = this.baseOffset;
@@ -348,7 +360,7 @@ export class LogSegment {
       handle.truncate(cut);
       maxTimestampMs = this.timeIndex.lastTimestampMs();
       offsetOfMaxTimestamp = this.timeIndex.lastOffset();
-      // Both indexes grow together: up to the last entry of one, the last of the other has the largest.
+      // Both indexes grow together, so the last time index entry covers all batches up to the last offset index entry.
       scanBatches(handle, this.offsetIndex.lastPosition(), cut, (buffer, position) => {
         const timestampMs = batch.maxTimestamp(buffer, position);
         if (timestampMs > maxTimestampMs) {
@@ -373,7 +385,7 @@ export class LogSegment {
     return nextOffset;
   }
 
-  /** The folder was renamed. */
+  /** Updates the paths after the log's folder was renamed. */
   moveTo(directory: string): void {
     this.#place.directory = directory;
   }
@@ -382,13 +394,13 @@ export class LogSegment {
     this.#files.close(this.file);
   }
 
-  /** The four files get the suffix `.deleted`; gives their new paths. Reads that are under way go on. */
+  /** Adds the suffix `.deleted` to the segment's files and returns their new paths. Reads in flight continue. */
   renameToDeleted(): string[] {
     this.closeFile();
     this.file.removed = true;
     const renamed: string[] = [];
-    // The log file first: a crash in between leaves indexes without one, which the next start removes. A log file without
-    // its transaction index would show aborted records.
+    // Rename the log file first. A crash then leaves only orphaned indexes, which the next start removes, whereas a log
+    // file without its transaction index would expose aborted records.
     const { path } = this.file;
     for (const from of [path, this.offsetIndex.path, this.timeIndex.path, this.transactionIndex.path]) {
       if (!this.#fileSystem.exists(from)) continue;
@@ -399,7 +411,7 @@ export class LogSegment {
     return renamed;
   }
 
-  /** The four files, gone at once. */
+  /** Removes the segment's four files immediately. */
   remove(): void {
     this.closeFile();
     this.file.removed = true;
@@ -410,5 +422,5 @@ export class LogSegment {
   }
 }
 
-/** For an index that turns out broken while it is used; any density is right. */
+/** The interval for rebuilding an index that is found to be corrupt while in use. Any interval gives a valid index. */
 const DEFAULT_INDEX_INTERVAL_BYTES = 4096;

@@ -1,4 +1,4 @@
-/** The segments of one log in the order of their offsets; at least one, of which the last is active. */
+/** The segments of one log in offset order. There is always at least one, and the last one is active. */
 
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -43,29 +43,29 @@ export class LogSegments {
     this.#segments.push(segment);
   }
 
-  /** Takes out a segment without records, behind which another one has begun. */
+  /** Removes an empty segment from the list after a newer one has been added. */
   takeEmpty(segment: LogSegment): LogSegment {
     assert(segment.size === 0 && segment !== this.active, 'the segment must be empty and inactive');
     this.#segments = this.#segments.filter((other) => other !== segment);
     return segment;
   }
 
-  /** Takes all segments out; another is added at once. */
+  /** Removes all segments from the list. The caller must add a new one immediately. */
   takeAll(): LogSegment[] {
     return this.#segments.splice(0);
   }
 
-  /** Takes out the segments that begin at or after `offset`; never the first. */
+  /** Removes the segments that begin at or after `offset` from the list, except the first segment. */
   takeFrom(offset: Offset): LogSegment[] {
     return this.#segments.splice(this.#floorIndex(offset - 1) + 1);
   }
 
-  /** Takes out the `count` oldest; the active one stays. */
+  /** Removes the `count` oldest segments from the list, except the active one. */
   takeOldest(count: number): LogSegment[] {
     return this.#segments.splice(0, Math.min(count, this.#segments.length - 1));
   }
 
-  /** Puts one segment in the place of neighbours, of which none is active. */
+  /** Replaces adjacent inactive segments with a single segment. */
   replace(replaced: readonly LogSegment[], by: LogSegment): void {
     const index = this.#segments.indexOf(replaced[0]!);
     assert(
@@ -75,7 +75,7 @@ export class LogSegments {
     this.#segments.splice(index, replaced.length, by);
   }
 
-  /** Takes out the segments that end at or before `offset`; never the active one. */
+  /** Removes the segments that end at or before `offset` from the list, except the active one. */
   takeBefore(offset: Offset): LogSegment[] {
     let count = 0;
     while (count + 1 < this.#segments.length && this.#segments[count + 1]!.baseOffset <= offset) count++;
@@ -97,7 +97,7 @@ export class LogSegments {
     return found;
   }
 
-  /** Closed segments from the one that holds `offset` on. */
+  /** Returns the inactive segments, starting with the one that contains `offset`. */
   closedFrom(offset: Offset): readonly LogSegment[] {
     return this.#segments.slice(this.#floorIndex(offset), -1);
   }
@@ -114,14 +114,14 @@ export class LogSegments {
     return low;
   }
 
-  /** As `readSegment`; where compaction left a gap at the end of a segment, the next one has the answer. */
+  /** Like `readSegment`, but continues with the next segment if compaction left a gap at the end of one. */
   async read(
     fetchOffset: Offset,
     bytesMax: number,
     options: ReadOptions,
     indexIntervalBytes: number,
   ): Promise<FileRead | null> {
-    // A list of now: what is removed under the read fails there, and the log begins again.
+    // Use a copy of the list. If a segment is removed during the read, the read fails and LogReads restarts it.
     const segments = this.#segments.slice(this.#floorIndex(fetchOffset));
     for (const segment of segments) {
       const found = await readSegment(this.#environment, segment, fetchOffset, bytesMax, options, indexIntervalBytes);
@@ -130,7 +130,7 @@ export class LogSegments {
     return null;
   }
 
-  /** The first record at or behind `startOffset` whose timestamp is at least `timestampMs`. */
+  /** Returns the first record at or after `startOffset` whose timestamp is at least `timestampMs`. */
   findTimestamp(timestampMs: Long, startOffset: Offset): TimestampOffset | null {
     for (const segment of this.#segments) {
       if (segment.maxTimestampMs < timestampMs) continue;
@@ -140,14 +140,17 @@ export class LogSegments {
     return null;
   }
 
-  /** Of all records; -1 where none has a timestamp. */
+  /** The largest timestamp of all records, or -1 if none has a timestamp. */
   get maxTimestampMs(): Long {
     let largest: Long = -1;
     for (const { maxTimestampMs } of this.#segments) if (maxTimestampMs > largest) largest = maxTimestampMs;
     return largest;
   }
 
-  /** Those that overlap [fetchOffset, endOffset), by first offset: markers ascend by their ends, clients read by beginnings. */
+  /**
+   * Returns the aborted transactions that overlap [fetchOffset, endOffset). The indexes are ordered by last offset, so
+   * the result is sorted by first offset, which is how clients process it.
+   */
   abortedTransactions(fetchOffset: Offset, endOffset: Offset): AbortedTransaction[] {
     const found: AbortedTransaction[] = [];
     for (let index = this.#floorIndex(fetchOffset); index < this.#segments.length; index++) {

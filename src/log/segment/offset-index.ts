@@ -1,6 +1,6 @@
 /**
- * `.index`: sparse map from offset to file position. An entry is int32 offset (relative to the segment's base offset) of
- * the last record of a batch, int32 position of that batch; both ascend.
+ * `.index` is a sparse map from offset to file position. An entry holds a batch's last offset, as an int32 relative to
+ * the segment's base offset, and the batch's position as an int32. Both values ascend.
  */
 import type { FilePosition, Offset } from '../../base/flavor.ts';
 import type { FileSystem } from '../../io/file-system.ts';
@@ -21,7 +21,7 @@ export class OffsetIndex extends IndexFile {
     for (let i = 0; i < count; i++) {
       const nextOffset = entries.readInt32BE(i * ENTRY_SIZE);
       const nextPosition = entries.readInt32BE(i * ENTRY_SIZE + 4);
-      // A single entry at the base offset is right: a compacted segment may begin so.
+      // A single entry at the base offset is valid, because a compacted segment can start that way.
       if (nextOffset <= offset || nextPosition <= position) {
         throw new CorruptIndexError(`${this.path}: entry ${i} is out of order`);
       }

@@ -1,6 +1,6 @@
 /**
- * Files that are open, at most `openMax` of them while not in use: ten thousand idle partitions hold none. A file is
- * named by a LogFile, opened when first used, and closed again when others need the place.
+ * A cache of open segment files. At most `openMax` idle files stay open, so thousands of idle partitions need no file
+ * descriptors. A LogFile is opened on first use and closed when it is evicted.
  */
 import type { FileHandle, FileSystem } from '../../io/file-system.ts';
 import { LOG_SUFFIX, type SegmentPlace } from '../log-files.ts';
@@ -8,13 +8,13 @@ import { isFailedSync, isHandleShortage } from '../storage-error.ts';
 
 export class LogFile {
   handle: FileHandle | null = null;
-  /** Reads, writes and syncs under way: while there is one, the file stays open. */
+  /** The number of reads, writes and syncs in flight. The file stays open while there is one. */
   users = 0;
-  /** Used since the last look for a file to close. */
+  /** Whether the file was used since the last eviction scan. */
   recentlyUsed = false;
-  /** Close as soon as the last user is gone. */
+  /** Whether to close the file as soon as its last user releases it. */
   closing = false;
-  /** Deleted: it must not be opened again, which would make it anew. */
+  /** Whether the file was deleted. Opening it again would recreate it. */
   removed = false;
   readonly #place: SegmentPlace;
 
@@ -28,7 +28,7 @@ export class LogFile {
 }
 
 export class OpenFiles {
-  /** The disk. Where handles run out, an idle one is given up for whatever needs one there. */
+  /** A file system that closes an idle file and retries when an operation runs out of file descriptors. */
   readonly fileSystem: FileSystem;
   readonly #openMax: number;
   readonly #open = new Set<LogFile>();
@@ -42,7 +42,7 @@ export class OpenFiles {
     return this.#open.size;
   }
 
-  /** Every `acquire` has one `release`. */
+  /** Each `acquire` must be matched by one `release`. */
   acquire(file: LogFile): FileHandle {
     let handle = file.handle;
     if (handle === null) {
@@ -57,12 +57,12 @@ export class OpenFiles {
     return handle;
   }
 
-  /** A file that is not kept open. */
+  /** Opens a file outside the cache. The caller must close it. */
   open(path: string): FileHandle {
     return this.fileSystem.open(path, 'write');
   }
 
-  /** Of a file that is not kept open: now, in this turn. */
+  /** Opens, syncs and closes a file synchronously, outside the cache. */
   sync(path: string): void {
     const handle = this.open(path);
     try {
@@ -77,7 +77,7 @@ export class OpenFiles {
     if (file.closing && file.users === 0) this.close(file);
   }
 
-  /** Now, or when its last user is gone. */
+  /** Closes the file immediately, or after its last user has released it. */
   close(file: LogFile): void {
     if (file.users > 0) {
       file.closing = true;
@@ -90,7 +90,7 @@ export class OpenFiles {
     this.#open.delete(file);
   }
 
-  /** The oldest one that was not used lately; a used one gets a second chance and goes to the end. */
+  /** Evicts one idle file using the second-chance algorithm. Returns false if no file can be closed. */
   #closeOne(except: LogFile | null): boolean {
     for (let looks = 2 * this.#open.size; looks > 0; looks--) {
       const candidate = this.#open.values().next().value;
@@ -107,7 +107,7 @@ export class OpenFiles {
   }
 }
 
-/** `fileSystem`, where what fails for want of a handle is done again once `giveOneUp` has closed one. */
+/** Wraps `fileSystem` so that an operation that runs out of file descriptors is retried after closing one file. */
 function withHandles(fileSystem: FileSystem, giveOneUp: () => boolean): FileSystem {
   const insist = <Result>(act: () => Result): Result => {
     try {

@@ -1,4 +1,4 @@
-/** Segments come and go: rolls at the end of a log, removals at either end, and their producer snapshots. Retention is segment-deletion.ts. */
+/** Rolls and removes the segments of a log, with their producer snapshots. Retention is in segment-deletion.ts. */
 
 import type { Offset } from '../../base/flavor.ts';
 import type { Long } from '../../base/long.ts';
@@ -20,15 +20,15 @@ export function rollIfNeeded(
     keepRecentSnapshot(log.producerState, log.logEndOffset, sizeInBytes);
     return;
   }
-  // A follower may get records behind a gap. The segment begins before it, so that recovery does not miss any between two
-  // segments, unless the gap is too wide for relative offsets.
+  // A follower may receive records after an offset gap. The new segment starts before the gap, so that recovery does
+  // not mistake it for lost records, unless the gap is too wide for relative offsets.
   const isTooWide = isBehindWideGap(log.logEndOffset, lastOffset);
   rollTo(log, isTooWide ? firstOffset : log.logEndOffset, nowMs);
-  // Recovery trusts such a gap: what is behind it must not be kept where what stands before it was lost.
+  // Recovery trusts such a wide gap, so the data before it must be durable before any data after it is written.
   if (isTooWide) log.writer.syncBefore(log.segments.active);
 }
 
-/** Closes the active segment and begins a new one at logEndOffset; no-op when it is empty. */
+/** Closes the active segment and starts a new one at logEndOffset. Does nothing if the active segment is empty. */
 export function roll(log: LogState): void {
   if (log.offline || log.segments.active.size === 0) return;
   try {
@@ -40,12 +40,12 @@ export function roll(log: LogState): void {
 
 function rollTo(log: LogState, baseOffset: Offset, nowMs: number): void {
   const previous = log.segments.active;
-  // Whatever fails up to here can be done again: the log still ends with the segment that it has.
+  // This block is safe to retry if it fails, because the active segment has not changed yet.
   if (previous.size > 0) {
     previous.becomeInactive();
     for (const path of previous.persistIndexes()) {
-      // Before the next segment has a name: a start behind it would take lost entries for none, and show what was aborted. The other
-      // indexes tell that something is missing.
+      // Sync the transaction index before the next segment is created. After a crash, lost entries would go unnoticed
+      // and expose aborted records. Missing data in the other indexes is detected.
       if (path === previous.transactionIndex.path) log.environment.files.sync(path);
       else log.writer.addUnsyncedPath(path);
     }
@@ -55,7 +55,7 @@ function rollTo(log: LogState, baseOffset: Offset, nowMs: number): void {
   beginSegment(log, baseOffset, nowMs);
   if (previous.size > 0) previous.unloadIndexes();
   else removeSegments(log, [log.segments.takeEmpty(previous)]);
-  // Behind the writes that are queued; its failure reaches the owner through the writer.
+  // Sync after the queued writes. The writer reports a failure to the log directory.
   if (previous.size > 0) {
     log.writer
       .drained()
@@ -79,13 +79,13 @@ export function beginSegment(log: LogState, baseOffset: Offset, nowMs: number): 
   log.fileMade();
 }
 
-/** The newest first: a crash in between leaves a log that ends earlier, not one with a hole. */
+/** Removes segments newest first, so that a crash leaves a shorter log rather than one with a hole. */
 export function removeSegments(log: LogState, segments: readonly LogSegment[]): void {
   for (const segment of [...segments].reverse()) {
     log.writer.forgetSegment(segment);
     segment.remove();
   }
-  // Before anything before them is cut: after a power loss they must not come back behind the cut.
+  // Sync before any earlier segment is truncated, so that a power loss cannot restore the removed segments after it.
   if (segments.length > 0) log.writer.syncDirectoryNow(log.directory);
 }
 
@@ -96,7 +96,7 @@ export function removeSnapshots(log: LogState, condition: (offset: Offset) => bo
   }
 }
 
-/** `<logEndOffset>.snapshot`; synced with the next sync. */
+/** Writes `<logEndOffset>.snapshot`, which the next sync makes durable. */
 export function takeProducerSnapshot(log: LogState): void {
   if (log.producerState.mapEndOffset <= log.producerState.snapshotOffset) return;
   const path = `${log.directory}/${segmentFileName(log.logEndOffset, PRODUCER_SNAPSHOT_SUFFIX)}`;
@@ -106,8 +106,8 @@ export function takeProducerSnapshot(log: LogState): void {
 }
 
 /**
- * Removes the segments that end at or before `offset` (never the active one), with the producer snapshots below the new
- * first segment, and moves the log start offset there. Gives the number of segments.
+ * Deletes the inactive segments that end at or before `offset`, together with the producer snapshots below the new
+ * first segment, and advances the log start offset to that segment. Returns the number of deleted segments.
  */
 export function deleteSegmentsBefore(log: LogState, offset: Offset): number {
   if (log.offline) return 0;
@@ -120,7 +120,7 @@ function deleteSegments(log: LogState, segments: readonly LogSegment[]): number 
   log.truncations++;
   log.sizeInBytes = log.segments.sizeInBytes;
   const first = log.segments.firstBaseOffset;
-  // First the promise, then the files: a reader must not look for what is about to go.
+  // Advance the log start offset first, so that no reader tries to read the files that are being deleted.
   log.advanceLogStartOffset(first);
   const { fileSystem, pendingRemovals } = log.environment;
   const paths: string[] = [];

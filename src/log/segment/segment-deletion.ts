@@ -1,8 +1,10 @@
 /**
- * Retention of one log, in steps (base/steps.ts): thousands of segments take seconds to rename.
+ * Applies retention to one log in time-sliced steps (base/steps.ts), because renaming thousands of segments takes
+ * seconds.
  *
- * The log start offset moves first, past everything that is to go. Then the segments below it are removed one per step, oldest first.
- * Between two steps the log is in the same state as after DeleteRecords, so anything may happen to it, and no step relies on an earlier one.
+ * The log start offset first advances past everything to be deleted. The segments below it are then removed one per
+ * step, oldest first. Between steps the log is in the same state as after DeleteRecords, so any other operation may
+ * run, and no step relies on an earlier one.
  */
 import type { Offset } from '../../base/flavor.ts';
 import type { Steps } from '../../base/steps.ts';
@@ -12,12 +14,14 @@ import type { LogState } from '../log-state.ts';
 import { snapshotOffsets } from '../recovery/log-loader.ts';
 import { roll } from './segment-changes.ts';
 
-/** Listing a folder cannot be divided. In a larger log, snapshots that belong to no segment stay until the next start removes them. */
+/**
+ * Listing a folder cannot be time-sliced, so a log with more segments keeps orphaned snapshots until the next start.
+ */
 const LISTED_SEGMENTS_MAX = 1000;
 
 /**
- * Removes what retention no longer keeps; where that is everything, the active segment is closed first. Returns the number of segments.
- * `highWatermark` returns null while nobody serves the log.
+ * Deletes the segments that exceed the retention settings. If all of them do, the log is rolled first. Returns the
+ * number of deleted segments. `highWatermark` returns null while the log is not being served.
  */
 export function* deleteOldSegments(log: LogState, highWatermark: () => Offset | null): Steps<number> {
   const paths: string[] = [];
@@ -28,11 +32,12 @@ export function* deleteOldSegments(log: LogState, highWatermark: () => Offset | 
     if (log.offline || committed === null) return 0;
     const endOffset = endOfDeletable(log, committed);
     if (endOffset === null) return 0;
-    // First the promise, then the files: a reader must not look for what is about to go.
+    // Advance the log start offset first, so that no reader tries to read the files that are being deleted.
     log.advanceLogStartOffset(endOffset);
     let restartedAt: Offset | null = null;
     while (hasSegmentBelow(log, endOffset)) {
-      // Reads in flight may be below the log start offset and must restart. Doing that in each step would starve the reads above it.
+      // Reads in flight may be below the log start offset and must restart. Restarting them in every step would starve
+      // the reads above it.
       if (restartedAt !== log.logStartOffset) log.truncations++;
       restartedAt = log.logStartOffset;
       count++;
@@ -72,7 +77,7 @@ function endOfDeletable(log: LogState, highWatermark: Offset): Offset | null {
     config: log.config,
     logStartOffset: log.logStartOffset,
     logEndOffset: log.logEndOffset,
-    // A quorum commits by its majority, maybe before the write here has ended.
+    // A quorum commits by majority, so the high watermark may be ahead of the local write.
     highWatermark: Math.min(highWatermark, log.writer.writtenEndOffset),
     nowMs: log.environment.clock.nowMs(),
   });
@@ -85,7 +90,7 @@ function endOfDeletable(log: LogState, highWatermark: Offset): Offset | null {
 function hasSegmentBelow(log: LogState, endOffset: Offset): boolean {
   const next = log.segments.all()[1];
   if (log.offline || next === undefined) return false;
-  // A truncation may have moved the other two back since `endOffset` was chosen.
+  // A truncation may have lowered the log start offset and the written end offset since `endOffset` was chosen.
   return next.baseOffset <= Math.min(endOffset, log.logStartOffset, log.writer.writtenEndOffset);
 }
 

@@ -1,21 +1,27 @@
 /**
- * Who writes to the segments of a directory: the event loop, or a thread. A small write into the page cache is over before a thread would
- * have heard of it, so the loop does it. Not while the disk has a backlog, though: any write may wait for a tenth of a second and more then,
- * and heartbeats, elections and readers would wait with it.
+ * Decides whether a segment write runs on the event loop or in the thread pool. A small write to the page cache is
+ * faster than the handoff to a thread, so it runs synchronously. The exception is when the disk has a backlog: any
+ * write may then block for 100 ms or more, which would delay heartbeats, elections and reads.
  */
 import type { FilePosition } from '../../base/flavor.ts';
 import type { FileHandle } from '../../io/file-system.ts';
 
 export interface SegmentWritesOptions {
-  /** Larger writes are a thread's in any case; 262144 when absent. */
+  /** Larger writes always go to the thread pool. Defaults to 262144. */
   readonly synchronousWriteBytesMax?: number;
-  /** Asked before each small write; no when absent. */
+  /** Called before each small write. By default the disk is assumed to have no backlog. */
   readonly hasDiskBacklog?: (() => boolean) | undefined;
 }
 
-/** Two producers of 16 KiB batches with five requests each under way: a quarter of a millisecond, and what a hop to the pool and back costs. */
+/**
+ * This covers two producers with five 16 KiB batches in flight each. Writing it takes about 0.25 ms, the same as a
+ * round trip to the thread pool.
+ */
 const DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX = 262_144;
-/** Each keeps its file open, and one request may be for thousands of partitions. Beyond so many, small ones are the loop's again. */
+/**
+ * Each write in flight keeps its file open, and one request may cover thousands of partitions. Above this many, small
+ * writes run on the event loop again.
+ */
 const UNDER_WAY_MAX = 256;
 
 export class SegmentWrites {
@@ -29,12 +35,15 @@ export class SegmentWrites {
     this.#hasDiskBacklog = options.hasDiskBacklog ?? (() => false);
   }
 
-  /** The disk may not have counted them yet. */
+  /** The size of the writes in flight, which the disk's free space may not reflect yet. */
   get bytesUnderWay(): number {
     return this.#bytesUnderWay;
   }
 
-  /** `size`: of all buffers. Null: it is written. Throws, or rejects, with the file system's error. */
+  /**
+   * Writes `buffers`, whose total length is `size`. Returns null if the write completed synchronously. Throws or
+   * rejects with the file system's error.
+   */
   write(handle: FileHandle, buffers: readonly Buffer[], size: number, position: FilePosition): Promise<void> | null {
     if (size <= this.#synchronousBytesMax && (this.#underWay.size >= UNDER_WAY_MAX || !this.#hasDiskBacklog())) {
       handle.writevSync(buffers, position);
@@ -51,7 +60,7 @@ export class SegmentWrites {
     return written;
   }
 
-  /** Resolves when the writes that threads have now are over, well or not. */
+  /** Resolves when all writes that are currently in the thread pool have succeeded or failed. */
   async ended(): Promise<void> {
     await Promise.allSettled(this.#underWay);
   }

@@ -1,37 +1,42 @@
 /**
- * Reads of one file that each begin where the one before has stopped: those of a consumer that catches up. The next one needs no index.
+ * Tracks a run of sequential reads of one file, as made by a consumer that is catching up. Each read starts where the
+ * previous one ended, so it needs no index lookup.
  *
- * Nor does it need a thread where the file is in the page cache: the way to the pool and back takes as long as the read. Node cannot ask
- * what is in that cache, so a run goes by its own pace. It begins in the pool, moves into the event loop when it has been as fast as memory
- * for a while, and goes back after a slow read until it has made up for that one. The price: where the cache ends within a file, the loop waits
- * for the disk. After one long wait it leaves that file to the pool for good.
+ * It also needs no thread if the data is in the page cache, because a round trip to the thread pool takes as long as
+ * the read. Node cannot query the page cache, so the run measures its own speed. It starts in the pool and moves to the
+ * event loop after reading at memory speed for a while. After a slow read it returns to the pool until it has made up
+ * the delay. The cost is that the event loop blocks on the disk where the cached part of a file ends. After one long
+ * stall, the file is always read in the pool.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { FilePosition, Offset } from '../../base/flavor.ts';
 import type { FileHandle } from '../../io/file-system.ts';
 
-/** The pace to be kept. Memory is several times as fast, and a disk that keeps it holds nobody up. */
+/** The target speed. The page cache is several times faster, and a disk this fast does not block the loop for long. */
 const BYTES_PER_MS = 1_048_576;
-/** How far behind that pace a run may be, and stay in the loop: a thread loses as much whenever the system runs another. */
+/** How far a run may lag behind the target speed and stay on the event loop. One preemption can cost this much. */
 const BEHIND_MS_MAX = 4;
-/** Where a run begins: it has four megabytes to show at least. */
+/** The initial lag, which makes a run read at least 4 MiB quickly before it moves to the event loop. */
 const BEHIND_MS_AT_FIRST = 2 * BEHIND_MS_MAX;
-/** After a longer pause the cache may hold other things, and the run begins anew. */
+/** After a longer pause the run starts over, because the page cache may have changed. */
 const PAUSE_MS_MAX = 1000;
-/** A read in the loop that took as long is the last one there. */
+/** After a read blocks the event loop for this long, all further reads of the file use the thread pool. */
 const STALL_MS = 25;
 /** Larger reads take long enough to be worth a thread. */
 const SIZE_IN_LOOP_MAX = 2 * 1_048_576;
 
 export class ReadRun {
-  /** This and the next: where the last read stopped. */
+  /** The offset and file position at which the last read stopped. */
   nextOffset: Offset = -1;
   endPosition: FilePosition = -1;
   #behindMs = BEHIND_MS_AT_FIRST;
   #lastReadMs = 0;
   #hasStalled = false;
 
-  /** Fills `target` from `position` on, as far as the file goes; gives the number of bytes. Rejects with the file system's error. */
+  /**
+   * Fills `target` from `position`, up to the end of the file, and returns the number of bytes read. Rejects with the
+   * file system's error.
+   */
   async read(handle: FileHandle, target: Buffer, position: FilePosition, clock: Clock): Promise<number> {
     const startMs = clock.monotonicMs();
     if (position !== this.endPosition || startMs - this.#lastReadMs > PAUSE_MS_MAX) this.#behindMs = BEHIND_MS_AT_FIRST;

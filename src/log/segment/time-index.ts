@@ -1,7 +1,7 @@
 /**
- * `.timeindex`: sparse map from timestamp to offset. An entry is int64 timestamp, int32 offset relative to the segment's
- * base offset; it says that no record up to this offset is younger than the timestamp. Timestamps ascend strictly. The
- * last entry of an inactive segment holds the segment's largest timestamp.
+ * `.timeindex` is a sparse map from timestamp to offset. An entry holds an int64 timestamp and an int32 offset relative
+ * to the segment's base offset, and means that no record up to that offset has a later timestamp. Timestamps ascend
+ * strictly. The last entry of an inactive segment holds the segment's largest timestamp.
  */
 
 import type { Offset } from '../../base/flavor.ts';
@@ -19,7 +19,7 @@ export class TimeIndex extends IndexFile {
     super(fileSystem, place, TIME_INDEX_SUFFIX, ENTRY_SIZE, onDisk);
   }
 
-  /** Timestamp 0 of the segment's first record is an entry of zeros, and it can only be the single one. */
+  /** An all-zero entry (timestamp 0 at the base offset) is valid only if it is the only entry in the file. */
   protected override isPadding(entries: Buffer, index: number): boolean {
     return entries.length > ENTRY_SIZE && super.isPadding(entries, index);
   }
@@ -52,7 +52,7 @@ export class TimeIndex extends IndexFile {
     entries.writeInt32BE(offset - this.place.baseOffset, at + 8);
   }
 
-  /** The last entry, where the end of the file is enough to know it; else null. */
+  /** Returns the last entry without loading the index, or null if that is not possible. */
   peekLast(): { timestampMs: Long; offset: Offset } | null {
     const entry = this.lastOfFile();
     if (entry === null) return null;
@@ -83,7 +83,7 @@ export class TimeIndex extends IndexFile {
     };
   }
 
-  /** An offset that no record at or above `timestampMs` precedes: the last entry's below it, or the base offset. */
+  /** Returns the offset from which to scan for `timestampMs`: that of the last entry below it, or the base offset. */
   lookup(timestampMs: Long): Offset {
     const entries = this.loaded();
     let low = -1;

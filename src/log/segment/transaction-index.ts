@@ -1,7 +1,7 @@
 /**
- * `.txnindex`: the aborted transactions whose marker is in the segment. An entry is int16 version (0), int64 producer id,
- * first offset, last offset (the marker's) and last stable offset at the time; last offsets ascend. The file exists only
- * where there is an entry.
+ * `.txnindex` lists the aborted transactions whose marker is in the segment. An entry holds an int16 version (0) and
+ * four int64 values: the producer id, the first offset, the last offset (the marker's) and the last stable offset at
+ * that time. Last offsets ascend. The file exists only if there is an entry.
  */
 import type { Offset } from '../../base/flavor.ts';
 import type { FileSystem } from '../../io/file-system.ts';
@@ -26,7 +26,7 @@ export class TransactionIndex extends IndexFile {
     super(fileSystem, place, TRANSACTION_INDEX_SUFFIX, ENTRY_SIZE, onDisk);
   }
 
-  /** The file is never preallocated: zeros would be a broken entry. */
+  /** This file is never preallocated, so an all-zero entry is corruption rather than padding. */
   protected override isPadding(): boolean {
     return false;
   }
@@ -65,11 +65,11 @@ export class TransactionIndex extends IndexFile {
   }
 
   /**
-   * Adds to `found` what overlaps [fetchOffset, endOffset). True when no later segment can have more: an entry whose last
-   * stable offset is at or beyond the end closes the search.
+   * Adds the transactions that overlap [fetchOffset, endOffset) to `found`. Returns true if later segments need not be
+   * searched, which is the case once an entry's last stable offset reaches `endOffset`.
    */
   collect(fetchOffset: Offset, endOffset: Offset, found: AbortedTransaction[]): boolean {
-    // Those before were decided below `fetchOffset`, and so were all that they could close the search for.
+    // Earlier entries ended below `fetchOffset`, so they can neither overlap the range nor end the search.
     for (let i = this.#firstFrom(fetchOffset); i < this.entryCount; i++) {
       const entry = this.entry(i);
       if (entry.firstOffset < endOffset) found.push(entry);
@@ -78,7 +78,7 @@ export class TransactionIndex extends IndexFile {
     return false;
   }
 
-  /** The first entry whose marker is at `offset` or behind it. */
+  /** Returns the index of the first entry whose marker is at or after `offset`. */
   #firstFrom(offset: Offset): number {
     const entries = this.loaded();
     let low = 0;
