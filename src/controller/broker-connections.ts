@@ -1,9 +1,11 @@
 /**
- * Which broker incarnations have an open connection to this controller's listener. The kernel closes the connections of a process that
- * ends, so an open one shows that the broker may be alive, whatever its advertised port does. Two kinds of connection count:
+ * Tracks which broker incarnations have an open connection to this controller's listener. The kernel closes a process's
+ * connections when it exits, so an open connection shows that the broker may be alive, whether or not its advertised
+ * port responds. Two kinds of connection count:
  *
- * - `heartbeat`: a BrokerHeartbeat request has arrived on it. Every broker, Apache Kafka's too, has one to the active controller.
- * - `presence`: an Ottla broker keeps one to every voter (broker-presence.ts), and names itself in the client id.
+ * - `heartbeat`: a BrokerHeartbeat request has arrived on it. Every broker, including an Apache Kafka broker, has one
+ *   to the active controller.
+ * - `presence`: an Ottla broker keeps one to every voter (peers/broker-presence.ts), and names itself in the client id.
  */
 
 import { decodeFrom } from '../wire/codec.ts';
@@ -24,9 +26,9 @@ export function presenceClientId({ brokerId, brokerEpoch }: BrokerOfEpoch): stri
 }
 
 export class BrokerConnections {
-  /** By the object that identifies the connection. */
+  /** The open connections, keyed by the object that identifies each. */
   readonly #open = new Map<object, BrokerConnection>();
-  /** Requests that arrived whole are still dispatched after their connection has closed. */
+  /** Closed connections are remembered because complete requests are still dispatched after the close. */
   readonly #closed = new WeakSet<object>();
   readonly #closeListeners: ((connection: BrokerConnection) => void)[] = [];
 

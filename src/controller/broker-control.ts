@@ -26,13 +26,13 @@ import type { FeatureControl } from './feature-control.ts';
 export interface BrokerRegistration {
   readonly brokerId: number;
   readonly clusterId: string;
-  /** A new one for each start of the broker. */
+  /** Changes every time the broker starts. */
   readonly incarnationId: Uuid;
   readonly listeners: readonly ListenerImage[];
   readonly supportedFeatures: Readonly<Record<string, SupportedVersions>>;
   readonly rack: string | null;
   readonly logDirs: readonly Uuid[];
-  /** The epoch that the last clean shutdown left behind; -1 after a crash, or when there was none. */
+  /** The broker epoch saved by the last clean shutdown, or -1 after a crash or on the first start. */
   readonly previousBrokerEpoch: number;
 }
 
@@ -43,12 +43,15 @@ export interface ControllerRegistration {
   readonly supportedFeatures: Readonly<Record<string, SupportedVersions>>;
 }
 
-/** A broker cannot have these: they have meanings of their own (KIP-858). */
+/** Directory ids with a special meaning, which a broker cannot register (KIP-858). */
 const reservedDirectories: readonly Uuid[] = [UNASSIGNED_DIRECTORY, LOST_DIRECTORY, MIGRATING_DIRECTORY];
 
 const SECURITY_PROTOCOL_COUNT = 4;
 
-/** Apache Kafka does not look, and its controllers and brokers fail when they read the record. */
+/**
+ * Rejects a listener with an unknown security protocol. Apache Kafka does not check this, and its controllers and
+ * brokers fail when they replay such a record.
+ */
 export function listenerProblem({
   listeners,
 }: {
@@ -69,7 +72,7 @@ export class BrokerControl {
   readonly #features: FeatureControl;
   readonly #brokers: TimelineMap<number, BrokerImage>;
   readonly #controllers: TimelineMap<number, ControllerImage>;
-  /** Where in the log each broker's registration is: it may serve once it has seen it. */
+  /** The metadata log offset of each broker's registration. A broker may serve once it has replayed that offset. */
   readonly #registrationOffsets: TimelineMap<number, Offset>;
 
   constructor(options: {
@@ -104,13 +107,13 @@ export class BrokerControl {
     return this.#brokers.values();
   }
 
-  /** May lead partitions and join in-sync replicas. */
+  /** Whether the broker may lead partitions and join an ISR. */
   isActive(brokerId: number): boolean {
     const broker = this.#brokers.get(brokerId);
     return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
   }
 
-  /** Every request of a broker carries its epoch, so that an earlier run of it cannot speak for the present one. */
+  /** Checks the broker epoch of a request, so that an earlier incarnation cannot act for the current one. */
   epochProblem(brokerId: number, brokerEpoch: number): ControlFailure | null {
     const broker = this.#brokers.get(brokerId);
     if (broker === undefined) {
@@ -123,20 +126,20 @@ export class BrokerControl {
     return failure('STALE_BROKER_EPOCH', message);
   }
 
-  /** Where a new replica on this broker lies, as far as the controller can tell: a broker with several decides itself. */
+  /** The directory to record for a new replica on this broker. A broker with several directories chooses one itself. */
   defaultDirectory(brokerId: number): Uuid {
     const logDirs = this.#brokers.get(brokerId)?.logDirs;
-    // A broker of before metadata.version 3.7-IV2 registers none.
+    // Before metadata.version 3.7-IV2, brokers register no directories.
     if (logDirs?.length === 0) return MIGRATING_DIRECTORY;
     return logDirs?.length === 1 ? logDirs[0]! : UNASSIGNED_DIRECTORY;
   }
 
-  /** New replicas may go there. */
+  /** Whether the broker has a log directory that accepts new replicas. */
   hasUncordonedDirectory({ logDirs, cordonedLogDirs }: BrokerImage): boolean {
     return logDirs.length === 0 || logDirs.some((directoryId) => cordonedLogDirs?.includes(directoryId) !== true);
   }
 
-  /** `hasValidSession`: the run of this broker that is registered now was heard of lately. */
+  /** `hasValidSession` is true if the session of the currently registered incarnation has not expired. */
   registrationProblem(registration: BrokerRegistration, hasValidSession: boolean): ControlFailure | null {
     if (registration.clusterId !== this.#clusterId) {
       const message =
@@ -193,7 +196,7 @@ export class BrokerControl {
     return null;
   }
 
-  /** A restart gets `newBrokerEpoch`; the same incarnation that registers again keeps its epoch and its state. */
+  /** A new incarnation gets `newBrokerEpoch`. An incarnation that registers again keeps its epoch and its state. */
   registerRecord(registration: BrokerRegistration, newBrokerEpoch: number): ControlRecord {
     const { metadataVersion } = this.#features;
     const existing = this.#brokers.get(registration.brokerId);
@@ -233,7 +236,10 @@ export class BrokerControl {
     return this.#changeRecord(broker, 1, { inControlledShutdown: controlledShutdownChange.inControlledShutdown });
   }
 
-  /** What a broker's first heartbeat makes known; null when nothing is new. */
+  /**
+   * Records the cordoned directories that a broker reports, starting with its first heartbeat. Returns null if they
+   * have not changed.
+   */
   cordonedLogDirsRecord(broker: BrokerImage, cordonedLogDirs: readonly Uuid[]): ControlRecord | null {
     if (!allows.cordonedLogDirs(this.#features.metadataVersion)) return null;
     const known = broker.cordonedLogDirs;

@@ -1,20 +1,26 @@
 /**
- * Who has been heard of lately. This is not in the metadata log: a new active controller gives every broker a full session,
- * because it cannot know when its predecessor last heard of it.
+ * Tracks the heartbeat session of each broker. Sessions are not in the metadata log, so a newly active controller gives
+ * every broker a full session: it cannot know when the previous controller last received a heartbeat.
  */
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { BrokerImage } from '../metadata/metadata-image.ts';
 
 interface Session {
   readonly brokerEpoch: BrokerEpoch;
-  /** False: since this controller leads, nothing has come from the broker. */
+  /** False until the broker contacts this controller after the sessions were restarted. */
   wasHeard: boolean;
   contactMs: number;
-  /** Heartbeats; they wait while a large change is published, and the broker sends no other meanwhile. */
+  /**
+   * The number of heartbeats that await a response. A response is delayed while a large change is published, and the
+   * broker sends no other heartbeat meanwhile.
+   */
   unanswered: number;
-  /** Of the broker's image, inclusive; -1 before it said so. */
+  /** The last metadata offset that the broker has applied, or -1 until it reports one. */
   metadataOffset: Offset;
-  /** Where others must have read to, so that they know its partitions have moved; null unless it shuts down. */
+  /**
+   * The metadata offset that other brokers must reach to know that this broker's partitions have new leaders. Null
+   * unless the broker is in controlled shutdown.
+   */
   shutdownOffset: Offset | null;
 }
 
@@ -27,7 +33,7 @@ export class BrokerSessions {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** As if each had just been heard of: this controller has become active, or has itself been away. */
+  /** Gives every unfenced broker a full session. Called when this controller becomes active or was itself paused. */
   restart(brokers: Iterable<BrokerImage>, nowMs: number): void {
     const known = new Set<number>();
     for (const { brokerId, brokerEpoch, fenced } of brokers) {
@@ -61,7 +67,10 @@ export class BrokerSessions {
     return session;
   }
 
-  /** The session lasts until the heartbeat is answered, and begins anew then: when the result is called. */
+  /**
+   * Keeps the session alive while a heartbeat is being handled. Call the returned function when the response is ready,
+   * which restarts the session timeout.
+   */
   heartbeat(
     broker: { readonly brokerId: number; readonly brokerEpoch: BrokerEpoch },
     nowMs: number,
@@ -79,7 +88,7 @@ export class BrokerSessions {
     this.#sessions.delete(brokerId);
   }
 
-  /** This run of the broker is over; a later one has a session of its own. */
+  /** Ends the session of this incarnation only. A later incarnation of the broker keeps its session. */
   endRun({ brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: BrokerEpoch }): void {
     if (this.#sessions.get(brokerId)?.brokerEpoch === brokerEpoch) this.#sessions.delete(brokerId);
   }
@@ -94,13 +103,13 @@ export class BrokerSessions {
     return this.#sessions.get(brokerId)?.wasHeard === true;
   }
 
-  /** The partitions of a broker that shuts down have been moved by records up to `offset`. The first call counts. */
+  /** Notes that the records up to `offset` move leadership away from a stopping broker. Only the first call counts. */
   shutsDown(brokerId: number, offset: Offset): void {
     const session = this.#sessions.get(brokerId);
     if (session !== undefined) session.shutdownOffset ??= offset;
   }
 
-  /** Whether every active broker knows that the partitions of this one have moved. */
+  /** Whether every other active broker has replayed the records that moved leadership away from this one. */
   othersKnowOfShutdown(brokerId: number, isActive: (brokerId: number) => boolean): boolean {
     const offset = this.#sessions.get(brokerId)?.shutdownOffset ?? null;
     if (offset === null) return false;

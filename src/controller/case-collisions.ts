@@ -1,6 +1,6 @@
 /**
- * Partition folders are named after their topic, so on a case-insensitive file system, the default on macOS and Windows,
- * topics whose names differ only in case cannot both exist.
+ * Partition folders are named after their topic, so on a case-insensitive file system, the default on macOS and
+ * Windows, topics whose names differ only in case cannot both exist.
  */
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import { CLUSTER_METADATA_TOPIC, isInternalTopic } from '../base/topic-name.ts';

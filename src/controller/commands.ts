@@ -1,4 +1,7 @@
-/** What the active controller can be told to do, and what it answers. Time, new ids and chance come with the command. */
+/**
+ * The commands that the active controller handles, and their responses. The time, new ids and random numbers are passed
+ * in with the command, which keeps the state machine deterministic.
+ */
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { Steps } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -35,7 +38,7 @@ export interface BrokerOfEpoch {
   readonly brokerEpoch: BrokerEpoch;
 }
 
-/** Each kind of command with its parameters and its answer. */
+/** Each kind of command with its parameters and its response. */
 export interface CommandTable {
   createTopics: {
     readonly command: CreateTopicsCommand;
@@ -65,7 +68,7 @@ export interface CommandTable {
     };
     readonly response: readonly AlterConfigsResult[];
   };
-  /** `unknownHosts`: names of ip entities that stand for no address. */
+  /** `unknownHosts` holds the names of ip entities that do not resolve to an address. */
   alterClientQuotas: {
     readonly command: {
       readonly entries: readonly ClientQuotaAlteration[];
@@ -79,12 +82,12 @@ export interface CommandTable {
     readonly response: ReadonlyMap<string, ControlFailure>;
   };
   allocateProducerIds: { readonly command: BrokerOfEpoch; readonly response: ProducerIdBlock | ControlFailure };
-  /** `newBrokerEpoch`: the offset that the next record gets. */
+  /** `newBrokerEpoch` is the offset of the next record in the metadata log. */
   registerBroker: {
     readonly command: {
       readonly registration: BrokerRegistration;
       readonly newBrokerEpoch: BrokerEpoch;
-      /** The previous run of this broker was heard of within its session. */
+      /** Whether the session of the broker's previous incarnation is still valid. */
       readonly hasValidSession: boolean;
     };
     readonly response: { readonly brokerEpoch: BrokerEpoch } | ControlFailure;
@@ -93,24 +96,24 @@ export interface CommandTable {
     readonly command: { readonly registration: ControllerRegistration };
     readonly response: ControlFailure;
   };
-  /** The broker is ready: it may lead. */
+  /** Unfences a broker that is ready, which allows it to lead partitions. */
   unfenceBroker: {
     readonly command: BrokerOfEpoch & { readonly cordonedLogDirs: readonly Uuid[] };
     readonly response: ControlFailure;
   };
-  /** The broker wants to stop: its partitions go to others, or stay without a leader. */
+  /** Begins a controlled shutdown. The broker's partitions get other leaders where possible, or else none. */
   controlledShutdown: { readonly command: BrokerOfEpoch; readonly response: ControlFailure };
   fenceBroker: { readonly command: BrokerOfEpoch; readonly response: ControlFailure };
   brokerHeartbeat: {
     readonly command: BrokerOfEpoch & {
-      /** Of the broker's image, inclusive. */
+      /** The last metadata offset that the broker has applied. */
       readonly currentMetadataOffset: Offset;
       readonly wantFence: boolean;
       readonly wantShutDown: boolean;
       readonly offlineLogDirs: readonly Uuid[];
-      /** Null: not told. */
+      /** Null if the heartbeat does not report them. */
       readonly cordonedLogDirs: readonly Uuid[] | null;
-      /** Every other active broker knows that this one's partitions have moved. */
+      /** Whether every other active broker knows that this broker's partitions have new leaders. */
       readonly othersKnowOfShutdown: boolean;
     };
     readonly response: BrokerHeartbeatReply | ControlFailure;
@@ -123,12 +126,12 @@ export interface CommandTable {
   electLeaders: {
     readonly command: {
       readonly election: ElectionKind;
-      /** Null: every partition. */
+      /** Null selects every partition. */
       readonly topicPartitions: ElectLeadersRequest['topicPartitions'];
     };
     readonly response: readonly ElectionResults[];
   };
-  /** True: there may be more to do. */
+  /** The response is true if more elections may be needed. */
   balanceLeaders: { readonly command: object; readonly response: boolean };
   electUncleanLeaders: { readonly command: object; readonly response: boolean };
   writeNoOp: { readonly command: object; readonly response: false };

@@ -13,11 +13,11 @@ import { refusal } from './policy-refusal.ts';
 
 export const MIN_INSYNC_REPLICAS = 'min.insync.replicas';
 const CORDONED_LOG_DIRS = 'cordoned.log.dirs';
-/** What a string of the protocol may have. */
+/** The maximum length of a string in the Kafka protocol. */
 const VALUE_BYTES_MAX = 2 ** 15 - 1;
 const UNCLEAN_LEADER_ELECTION = 'unclean.leader.election.enable';
 
-/** Numbers of IncrementalAlterConfigs. */
+/** The operation codes of IncrementalAlterConfigs. */
 export const configOperation = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
 
 export interface ConfigChange {
@@ -39,7 +39,7 @@ export interface ConfigControlOptions {
   readonly rules: ConfigRules;
   readonly policies: Policies;
   readonly settings: () => ControllerSettings;
-  /** Whether a resource that is to be changed is there; null when it is. */
+  /** Returns an error if the resource does not exist, or null if it does. */
   readonly missing: (resource: ConfigResource) => ControlFailure | null;
 }
 
@@ -54,7 +54,7 @@ const NO_CONFIGS: ReadonlyMap<string, string> = new Map();
 
 export class ConfigControl {
   readonly #options: ConfigControlOptions;
-  /** Keys are `resourceKey`; the maps in it are never changed in place. */
+  /** Keyed by `resourceKey`. The inner maps are never modified in place. */
   readonly #configs: TimelineMap<string, ReadonlyMap<string, string>>;
 
   constructor(options: ConfigControlOptions) {
@@ -66,7 +66,10 @@ export class ConfigControl {
     return this.#configs.get(resourceKey(resourceType, resourceName)) ?? NO_CONFIGS;
   }
 
-  /** What counts for a topic: its own config, this node's, the cluster's, the static one; never more than its replicas. */
+  /**
+   * The topic's effective `min.insync.replicas`, capped at its replica count. The order of precedence is the topic
+   * config, this node's dynamic config, the cluster-wide default and the static config.
+   */
   minInsyncReplicas(topicName: string, replicaCount: number): number {
     const text = this.#effectiveText(topicName, MIN_INSYNC_REPLICAS);
     const configured = text === undefined ? this.#options.settings().minInsyncReplicas : Number(text);
@@ -86,7 +89,7 @@ export class ConfigControl {
     );
   }
 
-  /** One resource is changed whole or not at all. `isNew`: the resource is being created by the same records. */
+  /** Applies all changes to one resource, or none. `isNew` is true if the same batch creates the resource. */
   incrementalAlter(
     resource: ConfigResource,
     changes: readonly ConfigChange[],
@@ -99,8 +102,8 @@ export class ConfigControl {
     for (const change of changes) {
       const value = this.#newValue(kind, current, change);
       if (typeof value === 'object' && value !== null) return value;
-      // A broker's config is written even when it stays the same: the record makes the broker load it again, which is
-      // how passwords and key stores are refreshed (KAFKA-14136).
+      // A broker config is written even if its value is unchanged. The record makes the broker reload it, which is how
+      // passwords and key stores are refreshed (KAFKA-14136).
       if (value !== (current.get(change.name) ?? null) || kind === 'broker') altered.set(change.name, value);
     }
     const target = new Map(current);
@@ -111,7 +114,7 @@ export class ConfigControl {
     return this.#judge(resource, kind, { altered, target, current, isNew, asked: altered });
   }
 
-  /** AlterConfigs: `configs` become all there is. */
+  /** Handles AlterConfigs, in which `configs` replaces all dynamic configs of the resource. */
   replaceAll(
     resource: ConfigResource,
     configs: readonly { readonly name: string; readonly value: string | null }[],
@@ -125,7 +128,7 @@ export class ConfigControl {
       if (value !== (current.get(name) ?? null) || kind === 'broker') altered.set(name, value);
       if (value !== null) target.set(name, value);
     }
-    // What is left out is taken back, which a policy is not asked about (KAFKA-14195).
+    // Omitted configs are deleted. The policy does not see these implicit deletions (KAFKA-14195).
     const asked = new Map(altered);
     for (const name of current.keys()) if (!configs.some((config) => config.name === name)) altered.set(name, null);
     return this.#judge(resource, kind, { altered, target, current, isNew: false, asked });
@@ -185,7 +188,7 @@ export class ConfigControl {
     const records = [...change.altered].map(([name, value]) =>
       newControlRecord(configRecord, 0, { ...resource, name, value }),
     );
-    // Eligible leader replicas were counted against the old minimum (KIP-966).
+    // The ELR was computed with the old min.insync.replicas, so it must be cleared (KIP-966).
     if (change.altered.has(MIN_INSYNC_REPLICAS) && this.#options.features.eligibleLeaderReplicasEnabled) {
       const topicName = kind === 'topic' ? resource.resourceName : '';
       records.push(newControlRecord(clearElrRecord, 0, { topicName }));
@@ -212,7 +215,7 @@ export class ConfigControl {
     for (const [name, value] of altered) {
       if (resource.resourceType === configResourceType.broker) {
         const isMinimum = name === MIN_INSYNC_REPLICAS && features.eligibleLeaderReplicasEnabled;
-        // The cluster-wide minimum must always be there, and a single broker must not have its own (KIP-966).
+        // With ELR, min.insync.replicas must be set for the cluster and must not be set per broker (KIP-966).
         if (isMinimum && resource.resourceName !== CLUSTER_DEFAULT) {
           return invalid(
             'With eligible leader replicas (ELR), min.insync.replicas cannot be changed for a single broker. ' +
@@ -230,7 +233,7 @@ export class ConfigControl {
           return invalid(`${name} needs metadata.version ${needed} or later. Upgrade metadata.version first.`);
         }
       }
-      // A request has no longer one, but APPEND can make one.
+      // A request cannot carry a value this long, but APPEND can build one.
       if (value !== null && Buffer.byteLength(value) > VALUE_BYTES_MAX) {
         return invalid(`The new value of ${name} would be longer than the limit of ${VALUE_BYTES_MAX} bytes.`);
       }
@@ -238,7 +241,10 @@ export class ConfigControl {
     return null;
   }
 
-  /** With ELR the minimum must be the same for every controller and every broker: it moves into the log (KIP-966). */
+  /**
+   * Returns the records that make `min.insync.replicas` a cluster-wide config in the metadata log. ELR requires every
+   * controller and broker to use the same value (KIP-966).
+   */
   eligibleLeaderReplicasRecords(): ControlRecord[] {
     const records: ControlRecord[] = [];
     const set = (resourceName: string, value: string | null): void => {
@@ -265,7 +271,7 @@ export class ConfigControl {
     else this.#configs.set(key, configs);
   }
 
-  /** The topic is gone, and its configs with it. */
+  /** Deletes the configs of a deleted topic. */
   replayTopicRemoved(topicName: string): void {
     this.#configs.delete(resourceKey(configResourceType.topic, topicName));
   }
@@ -275,13 +281,13 @@ function unknownResourceType({ resourceType }: ConfigResource): ControlFailure {
   return failure('INVALID_REQUEST', `Resource type ${resourceType} has no configs that can be changed.`);
 }
 
-/** Each once, unless it is there already. */
+/** Appends each given element that is not in the list yet, once. */
 function appended(elements: readonly string[], given: readonly string[]): string[] {
   const present = new Set(elements);
   return [...elements, ...new Set(given.filter((element) => !present.has(element)))];
 }
 
-/** Each takes one away, the first of equal ones. */
+/** Removes the first remaining occurrence of each given element. */
 function subtracted(elements: readonly string[], given: readonly string[]): string[] {
   const left = new Map<string, number>();
   for (const element of given) left.set(element, (left.get(element) ?? 0) + 1);

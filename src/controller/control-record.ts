@@ -1,11 +1,11 @@
-/** Records on their way into the metadata log. */
+/** Metadata records that the controller is about to append, and the results of its commands. */
 import type { ErrorName } from '../wire/errors.ts';
 import { decodeMetadataRecord, encodeMetadataRecord, type MetadataRecord } from '../wire/record-framing.ts';
 import type { InputOf, MessageSchema } from '../wire/schema.ts';
 
 /**
- * `record` is what `bytes` decode to, so that replaying a record that was just made and replaying it from the log after
- * a restart are the same thing.
+ * `record` is decoded from `bytes`, so replaying a new record has exactly the same effect as replaying it from the log
+ * after a restart.
  */
 export interface ControlRecord {
   readonly bytes: Buffer;
@@ -20,7 +20,7 @@ export function newControlRecord<S extends MessageSchema>(
   return controlRecordOf(encodeMetadataRecord(schema, version, value));
 }
 
-/** A record that exists as bytes already, as in a bootstrap file. */
+/** Wraps a record that is already encoded, such as one from a bootstrap file. */
 export function controlRecordOf(bytes: Buffer): ControlRecord {
   return { bytes, record: decodeMetadataRecord(bytes) };
 }
@@ -29,8 +29,8 @@ export interface ControlResult<Response> {
   readonly records: readonly ControlRecord[];
   readonly response: Response;
   /**
-   * `atomic`: all records become one batch, as what a user asked for must happen whole or not at all. `batches`: a
-   * long list may be cut, and each part stands for itself.
+   * `atomic` appends all records as one batch, because a user's operation must succeed or fail as a whole. `batches`
+   * allows a long list to be split into batches that are each valid on their own.
    */
   readonly append: 'atomic' | 'batches';
 }
@@ -46,14 +46,14 @@ export function failure(error: ErrorName, message: string | null): ControlFailur
   return { error, message };
 }
 
-/** Kafka's limits: records that one user operation may make, and records of one batch. */
+/** Apache Kafka's limits on the number of records in one user operation and in one batch. */
 export const RECORDS_PER_USER_OPERATION_MAX = 10_000;
 export const RECORDS_PER_BATCH_MAX = 10_000;
 
 export const OPERATION_TOO_LARGE =
   'The request makes too many metadata changes at once. Split it into smaller requests.';
 
-/** Answered with POLICY_VIOLATION, as Kafka does. */
+/** Reported to the client as POLICY_VIOLATION, as in Apache Kafka. */
 export class OperationTooLargeError extends Error {
   override name = 'OperationTooLargeError';
   constructor() {
@@ -61,7 +61,10 @@ export class OperationTooLargeError extends Error {
   }
 }
 
-/** To those of a user operation. Throws at once where they are too many: nothing else is decided while the rest is looked at. */
+/**
+ * Adds to the records of a user operation. Throws as soon as there are too many, because processing the rest of the
+ * request would block all other commands.
+ */
 export function addRecords(records: ControlRecord[], more: readonly ControlRecord[]): void {
   if (records.length + more.length > RECORDS_PER_USER_OPERATION_MAX) throw new OperationTooLargeError();
   records.push(...more);

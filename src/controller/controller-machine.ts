@@ -1,8 +1,9 @@
 /**
- * The controller's state machine: `handle` reads the state and says which records a command makes; `replay` of a record is
- * the only thing that changes the state. One file per subject holds both halves; this file knows who owns what.
+ * The controller's state machine. `handle` reads the state and returns the records that a command produces, and only
+ * `replay` changes the state. Each subject has one file with both halves, and this file routes commands and records to
+ * them.
  *
- * The state is kept in timeline maps: records are replayed before they are committed, and taken back when they cannot be.
+ * The state is kept in timeline maps, so records are replayed before they are committed and reverted if they cannot be.
  *
  *     committed        appended (snapshot after each batch)        next
  *     ----|------------------|------------------|-------------------->
@@ -117,22 +118,22 @@ export class ControllerMachine {
     this.scramCredentials = new ScramControl({ registry, features });
   }
 
-  /** Remembers the state as what it is at `endOffset` (exclusive), to come back to. */
+  /** Saves the current state as the state at `endOffset` (exclusive), so that `revertTo` can restore it. */
   takeSnapshot(endOffset: Offset): void {
     this.#registry.take(endOffset);
   }
 
-  /** Goes back to the state at `endOffset`. A snapshot was taken of each state since then that records were replayed on. */
+  /** Restores the state at `endOffset`. A snapshot must have been taken before each replay since that offset. */
   revertTo(endOffset: Offset): void {
     const snapshot = this.#registry.oldestFrom(endOffset);
-    // Without one nothing was replayed since.
+    // If there is no such snapshot, nothing has been replayed since that offset.
     if (snapshot !== null) this.#registry.revertTo(snapshot);
     if (this.#transactionStartOffset !== null && this.#transactionStartOffset >= endOffset) {
       this.#transactionStartOffset = null;
     }
   }
 
-  /** What is below is committed and never taken back, unless an open transaction is aborted. */
+  /** Drops the snapshots below a committed offset, except those needed to abort an open metadata transaction. */
   forgetBelow(endOffset: Offset): void {
     this.#registry.deleteBelow(Math.min(endOffset, this.#transactionStartOffset ?? endOffset));
   }
@@ -142,7 +143,7 @@ export class ControllerMachine {
   }
 
   steps<K extends CommandKind>(command: CommandOf<K>): Steps<ControlResult<ResponseOf<K>>> {
-    // The switch below answers each kind with the response of that kind, which the compiler cannot follow.
+    // `#steps` returns the response type that matches each kind of command, which the compiler cannot infer.
     return this.#steps(command as ControllerCommand) as Steps<ControlResult<ResponseOf<K>>>;
   }
 
@@ -207,13 +208,13 @@ export class ControllerMachine {
     }
   }
 
-  /** What a broker asks is done only for its present run. */
+  /** Returns an error result unless the request comes from the broker's current incarnation. */
   #refusal({ brokerId, brokerEpoch }: BrokerOfEpoch): ControlResult<ControlFailure> | null {
     const problem = this.brokers.epochProblem(brokerId, brokerEpoch);
     return problem === null ? null : { records: [], response: problem, append: 'batches' };
   }
 
-  /** A user's wish is one batch, and a batch has its limit. */
+  /** Throws if a user operation has more records than fit in its single batch. */
   #limited<R>(result: ControlResult<R>): ControlResult<R> {
     if (result.records.length > RECORDS_PER_USER_OPERATION_MAX) throw new OperationTooLargeError();
     return result;
@@ -259,8 +260,9 @@ export class ControllerMachine {
     const existing = this.brokers.broker(brokerId);
     const records: ControlRecord[] = [];
     if (existing?.incarnationId !== registration.incarnationId) {
-      // What the previous run left in sync is not so any more; whether it may still lead depends on how that run ended. One that was
-      // unregistered meanwhile may still be eligible somewhere, and nobody knows how it ended.
+      // The previous incarnation leaves every ISR. It stays eligible to lead only if it shut down cleanly. A broker
+      // that was unregistered may still be in an ELR, and its shutdown counts as unclean because nothing is known about
+      // it.
       const clean = existing?.brokerEpoch === registration.previousBrokerEpoch;
       const unclean = !clean && allows.eligibleLeaderReplicas(this.features.metadataVersion);
       const left = unclean ? this.partitions.brokerReturnsUnclean(brokerId) : this.partitions.brokerLeaves(brokerId);
@@ -317,9 +319,9 @@ export class ControllerMachine {
   }
 
   /**
-   * Where a broker goes with a heartbeat:
+   * Handles a heartbeat, which moves a broker through these states:
    *
-   *     fenced --caught up--> unfenced --wants to stop--> in controlled shutdown --nothing left to lead--> fenced, may stop
+   *     fenced --caught up--> unfenced --wants to stop--> in controlled shutdown --leads nothing--> fenced, may stop
    */
   *#brokerHeartbeat(command: CommandOf<'brokerHeartbeat'>): Steps<ControlResult<ResponseOf<'brokerHeartbeat'>>> {
     const broker = this.brokers.broker(command.brokerId)!;
@@ -381,7 +383,7 @@ export class ControllerMachine {
       this.brokers.brokers(),
       ({ brokerId, supportedFeatures }): FeatureNode => ({ title: `Broker ${brokerId}`, supportedFeatures }),
     );
-    // A controller that has left stays registered.
+    // A controller that has left the quorum stays registered, so filter by membership.
     const controllers = Array.from(this.brokers.controllers())
       .filter(({ controllerId }) => controllerId !== this.#nodeId && kraft.isMember(controllerId))
       .map(({ controllerId, supportedFeatures }) => ({ title: `Controller ${controllerId}`, supportedFeatures }));
@@ -399,8 +401,8 @@ export class ControllerMachine {
   }
 
   /**
-   * What a controller that becomes active writes first: into an empty log the bootstrap records; after a predecessor that
-   * died in the middle of a transaction, its end.
+   * Returns the records that a newly active controller writes first. These abort a metadata transaction that the
+   * previous controller left open, and bootstrap the log if it is empty.
    */
   activationRecords(bootstrapRecords: readonly Buffer[]): ControlRecord[] {
     const start = this.#transactionStartOffset;
@@ -418,7 +420,7 @@ export class ControllerMachine {
     if (inTransaction) records.push(newControlRecord(beginTransactionRecord, 0, { name: 'Bootstrap records' }));
     records.push(...bootstrap);
     if ((levels.get(ELIGIBLE_LEADER_REPLICAS_VERSION) ?? 0) >= 1) {
-      // With ELR the minimum must be the same for every controller, so it moves from their files into the log.
+      // ELR requires the same min.insync.replicas on every controller, so the static value is copied into the log.
       const value = String(this.#settings().minInsyncReplicas);
       const resource = { resourceType: configResourceType.broker, resourceName: CLUSTER_DEFAULT };
       records.push(newControlRecord(configRecord, 0, { ...resource, name: MIN_INSYNC_REPLICAS, value }));
@@ -491,7 +493,7 @@ export class ControllerMachine {
       case 'RemoveUserScramCredentialRecord':
         this.scramCredentials.replayRemoval(record.value);
         return;
-      // Subjects that no command here changes yet; the image keeps them.
+      // No command reads or changes this state yet. The metadata image keeps it.
       case 'AccessControlEntryRecord':
       case 'RemoveAccessControlEntryRecord':
       case 'DelegationTokenRecord':
@@ -506,7 +508,7 @@ export class ControllerMachine {
   }
 }
 
-/** What is only validated has the same answer, and its limit, too. */
+/** Drops the records of a validate-only command, which gets the same response and size limit as a real one. */
 function validated<R>(
   result: ControlResult<R>,
   { validateOnly }: { readonly validateOnly: boolean },

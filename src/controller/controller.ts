@@ -1,16 +1,16 @@
 /**
- * The controller as the rest of the node sees it: commands whose promise resolves when their records are committed *and*
- * the image with them has been published, so that the caller sees the effect of its own command.
+ * The controller's interface to the rest of the node. A command's promise resolves when its records are committed and
+ * the metadata image that contains them is published, so the caller sees the effect of its own command.
  *
  *     standby  --activate(leaderEpoch)-->  active  --deactivate-->  standby
  *
- * Standby: committed batches come in by `replayCommitted`. Active: a command is handled, its records are replayed and
- * appended in one go, with nothing awaited in between; commands therefore see each other's effect before it is committed,
- * and many may wait for one fsync. When the log refuses an append, the state goes back to the last batch that it took.
+ * A standby controller receives committed batches through `replayCommitted`. The active controller handles a command,
+ * replays its records and appends them without awaiting in between. Commands therefore see each other's effects before
+ * the commit, and many can share one fsync. If the log rejects an append, the state reverts to the last accepted batch.
  *
- * A command that makes thousands of records is handled in turns of the event loop; others wait until it is appended, so that the
- * state stays what it was when it began. What must be one batch is put together in turns and appended whole, or when another
- * controller has become active meanwhile, not at all; what may be several has a turn for each.
+ * A command that produces thousands of records is time-sliced. Other commands wait until it is appended, so the state
+ * does not change under it. An atomic batch is built over several event-loop iterations and then appended whole, or not
+ * at all if another controller has become active. A result that may be split takes one iteration per batch.
  */
 import { assert } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
@@ -55,7 +55,7 @@ export interface ControllerOptions {
   readonly clusterId: string;
   readonly log: MetadataLog;
   readonly clock: Clock;
-  /** For commands that make thousands of records. */
+  /** The time budget for commands that produce thousands of records. */
   readonly turns: Turns;
   readonly random: Random;
   readonly logger: Logger;
@@ -66,19 +66,19 @@ export interface ControllerOptions {
   readonly rules: ConfigRules;
   readonly policies: Policies;
   readonly settings: () => ControllerSettings;
-  /** What goes into an empty log first: encoded metadata records of `bootstrap.checkpoint`. */
+  /** The encoded records of `bootstrap.checkpoint`, which are written first to an empty log. */
   readonly bootstrapRecords: readonly Buffer[];
 }
 
-/** Commands that make no more are appended in the turn in which they were handled. */
+/** A command with at most this many records is appended in the event-loop iteration that handled it. */
 const RECORDS_PER_TURN_MAX = 1000;
-/** Of what the broker itself does. */
+/** The mutation quota for changes that the broker makes on its own behalf. */
 const noQuota: MutationQuota = { take: () => true };
 
-/** What a command does besides, with nothing in between. */
+/** Hooks that run synchronously around the append of a command's records. */
 interface AroundAppend<Response> {
   readonly before?: (response: Response) => void;
-  /** Its records are in the log, and replayed. */
+  /** Runs after the records have been appended and replayed. */
   readonly after?: () => void;
 }
 
@@ -92,13 +92,13 @@ export class Controller {
   readonly #options: ControllerOptions;
   readonly #sessions: BrokerSessions;
   #machine: ControllerMachine;
-  /** Null: standby. */
+  /** Null while this controller is a standby. */
   #leaderEpoch: LeaderEpoch | null = null;
-  /** Inclusive; what the image shows. */
+  /** The last offset in the published metadata image. */
   #publishedOffset: Offset = -1;
   /** In order of `lastOffset`. */
   #waiting: Waiting[] = [];
-  /** Resolves when the command that is handled in turns is appended or has failed; null: none is handled. */
+  /** Resolves when the current time-sliced command is appended or fails. Null if there is no such command. */
   #handling: Promise<void> | null = null;
 
   constructor(options: ControllerOptions) {
@@ -111,19 +111,22 @@ export class Controller {
     return this.#leaderEpoch !== null;
   }
 
-  /** For tests and for status pages; read only. */
+  /** Read-only access for tests and status pages. */
   get machine(): ControllerMachine {
     return this.#machine;
   }
 
-  // ---- the quorum's side
+  // ---- called by the metadata quorum
 
-  /** What this controller, which is the active one, has appended up to `lastOffset` is committed. */
+  /** Notes that the records which this active controller appended are committed up to `lastOffset`. */
   committed(lastOffset: Offset): void {
     this.#machine.forgetBelow(lastOffset + 1);
   }
 
-  /** A committed batch of another leader, or of the log at start. It is not activated before the promise resolves. */
+  /**
+   * Replays a committed batch that another leader wrote or that was read at startup. The controller must not be
+   * activated until the promise resolves.
+   */
   async replayCommitted(batch: CommittedBatch): Promise<void> {
     const { turns } = this.#options;
     let offset = batch.baseOffset;
@@ -136,7 +139,7 @@ export class Controller {
     this.#machine.forgetBelow(batch.lastOffset + 1);
   }
 
-  /** The same for a snapshot, which replaces all that was replayed before. */
+  /** Replaces the state with a snapshot. The controller must not be activated until the promise resolves. */
   async loadSnapshot(snapshot: MetadataSnapshot): Promise<void> {
     const { turns } = this.#options;
     this.#machine = this.#newMachine();
@@ -147,7 +150,10 @@ export class Controller {
     }
   }
 
-  /** This node leads the quorum, and everything committed before has been replayed. Resolves when the log is usable. */
+  /**
+   * Called when this node leads the quorum and has replayed all committed records. Resolves when the activation records
+   * are published.
+   */
   async activate(leaderEpoch: LeaderEpoch): Promise<void> {
     assert(!this.active, 'activated twice');
     this.#leaderEpoch = leaderEpoch;
@@ -161,8 +167,8 @@ export class Controller {
   }
 
   /**
-   * Another node leads, or none: what is not committed may never be, and what is comes once more. `replayedEndOffset`: the end
-   * of what `replayCommitted` was given.
+   * Called when this node loses the leadership. Reverts the state to `replayedEndOffset`, the end of the last batch
+   * given to `replayCommitted`. Later records may never be committed, and those that are will be delivered again.
    */
   deactivate(replayedEndOffset: Offset): void {
     if (!this.active) return;
@@ -173,7 +179,7 @@ export class Controller {
     for (const { reject } of waiting) reject(notController());
   }
 
-  /** The image up to `lastOffset` is published and its listeners have run. */
+  /** Called when the image up to `lastOffset` has been published and its listeners have run. */
   published(lastOffset: Offset): void {
     this.#publishedOffset = lastOffset;
     let count = 0;
@@ -194,7 +200,7 @@ export class Controller {
     return this.#run({ kind: 'createTopics', topics, validateOnly, chances, mutationQuota });
   }
 
-  /** One result per topic id; NONE where the topic is deleted. */
+  /** Returns one result per topic id, which is NONE if the topic was deleted. */
   async deleteTopics(command: {
     readonly topicIds: readonly Uuid[];
     readonly mutationQuota?: MutationQuota;
@@ -257,7 +263,7 @@ export class Controller {
   }
 
   /**
-   * `replaces`: the caller knows that the previous run of this broker is over, as when it is of the same process.
+   * Set `replaces` if the previous incarnation is known to have stopped, for example because it ran in this process.
    * Otherwise its session must have ended.
    */
   async registerBroker(
@@ -277,8 +283,11 @@ export class Controller {
   }
 
   /**
-   * Whatever its session says, as when all nodes were stopped or killed at once. It left its epoch behind when it stopped cleanly; and a
-   * run locks its directories, so that the next one has them only when it is gone, or as copies: those are refused while it is heard of.
+   * Whether the previous incarnation has stopped although its session is valid, as after all nodes were stopped or
+   * killed together. There are two kinds of evidence. A clean shutdown saves the broker epoch, which the new
+   * incarnation presents. Also, a broker locks its log directories, so a new incarnation has the same ones only if the
+   * old one is gone or they were copied. To guard against copies, this counts only if the old incarnation has not been
+   * in contact.
    */
   #isPreviousRunOver({ brokerId, previousBrokerEpoch, logDirs }: BrokerRegistration): boolean {
     const previous = this.#machine.brokers.broker(brokerId);
@@ -293,7 +302,7 @@ export class Controller {
     return this.#run({ kind: 'registerController', registration });
   }
 
-  /** The broker is ready; it becomes leader of what it can lead. */
+  /** Unfences a broker that is ready, and elects it for the leaderless partitions that it can lead. */
   async unfenceBroker(broker: BrokerOfEpoch & { readonly cordonedLogDirs: readonly Uuid[] }): Promise<ControlFailure> {
     return this.#run({ kind: 'unfenceBroker', ...broker });
   }
@@ -307,7 +316,7 @@ export class Controller {
     return this.#run({ kind: 'fenceBroker', ...broker });
   }
 
-  /** Keeps the broker's session, and takes it where it wants to go. */
+  /** Renews the broker's session and makes the state transition that the heartbeat requests. */
   async brokerHeartbeat(
     heartbeat: Omit<CommandTable['brokerHeartbeat']['command'], 'othersKnowOfShutdown'>,
   ): Promise<BrokerHeartbeatReply | ControlFailure> {
@@ -331,7 +340,7 @@ export class Controller {
         },
       },
     ).finally(() => answered?.(this.#nowMs()));
-    // Its next run need not wait until this one's session has passed.
+    // End the session so that the broker's next incarnation can register without waiting for it to expire.
     if ('shouldShutDown' in reply && reply.shouldShutDown) this.#sessions.endRun({ brokerId, brokerEpoch });
     return reply;
   }
@@ -376,20 +385,23 @@ export class Controller {
     const { kraft } = this.#options.log;
     const kraftUpdate = request.updates.find(({ name }) => name === KRAFT_VERSION);
     const before = ({ error }: ControlFailure): void => {
-      // The command's own records follow: when they are committed, so is this.
+      // The command's own records follow this control record, so their commit implies that it is committed too.
       if (error === 'NONE' && !request.validateOnly && kraftUpdate !== undefined) kraft.raise(kraftUpdate.level);
     };
     return this.#run({ kind: 'updateFeatures', ...request, kraft }, { before });
   }
 
-  // ---- what time brings; `ControllerDuties` calls
+  // ---- called by the periodic tasks
 
-  /** This process was itself away for a while, or has just become active: nobody can be blamed for silence. */
+  /**
+   * Restarts every broker's session timeout. Called when this controller becomes active or its process was paused,
+   * because missed heartbeats are then not the brokers' fault.
+   */
   restartSessions(): void {
     this.#sessions.restart(this.#machine.brokers.brokers(), this.#nowMs());
   }
 
-  /** Fences one broker that was not heard of within its session. True: there may be more to do. */
+  /** Fences one broker whose session has expired. Returns true if there may be more. */
   async fenceStaleBroker(): Promise<boolean> {
     const nowMs = this.#nowMs();
     for (const broker of this.#machine.brokers.brokers()) {
@@ -403,7 +415,10 @@ export class Controller {
     return false;
   }
 
-  /** Its process is over: there is nobody whose session could be waited for. Should it be heard of again, it is unfenced. */
+  /**
+   * Fences a broker whose process has exited, without waiting for its session to expire. If the broker sends another
+   * heartbeat after all, it is unfenced.
+   */
   async brokerIsDown({ brokerId, brokerEpoch }: BrokerOfEpoch): Promise<void> {
     const broker = this.#machine.brokers.broker(brokerId);
     if (!this.active || broker?.brokerEpoch !== brokerEpoch || broker.fenced) return;
@@ -412,17 +427,17 @@ export class Controller {
     await this.#run({ kind: 'fenceBroker', brokerId, brokerEpoch });
   }
 
-  /** True: there may be more to do. */
+  /** Runs one pass of preferred leader elections. Returns true if more may be needed. */
   async balanceLeaders(): Promise<boolean> {
     return this.#run({ kind: 'balanceLeaders' });
   }
 
-  /** True: there may be more to do. */
+  /** Runs one pass of unclean leader elections. Returns true if more may be needed. */
   async electUncleanLeaders(): Promise<boolean> {
     return this.#run({ kind: 'electUncleanLeaders' });
   }
 
-  /** One at a time: while it is not committed there is no use in another. */
+  /** Appends a NoOpRecord. Callers wait for the result, because a second one is useless until the first commits. */
   async writeNoOp(): Promise<false> {
     return this.#run({ kind: 'writeNoOp' });
   }
@@ -448,7 +463,7 @@ export class Controller {
     if (!this.active) throw notController();
     const leaderEpoch = this.#leaderEpoch;
     const steps = this.#commandSteps(this.#machine.steps(typeof command === 'function' ? command() : command), around);
-    // What it has read so far may be taken back with the leadership.
+    // The state that the command has read so far may be reverted when the leadership changes.
     const isWanted = (): boolean => this.active && this.#leaderEpoch === leaderEpoch;
     const handled = inTurns(steps, this.#options.turns, isWanted);
     const appended = handled instanceof Promise ? await this.#alone(handled) : handled;
@@ -457,7 +472,7 @@ export class Controller {
     return appended.response;
   }
 
-  /** No other command is looked at until this one is appended, or has failed. */
+  /** Blocks other commands until this one is appended or fails. */
   async #alone<T>(handled: Promise<T>): Promise<T> {
     let release!: () => void;
     this.#handling = new Promise((resolve) => {
@@ -489,7 +504,7 @@ export class Controller {
     return { response, ...(yield* steps) };
   }
 
-  /** Replays and appends. `published` resolves when all of it is. */
+  /** Replays and appends the records. `published` resolves when the image contains all of them. */
   *#appendSteps<R>(
     { records, append, response }: ControlResult<R>,
     { before, after }: AroundAppend<R>,
@@ -507,7 +522,7 @@ export class Controller {
       if (start < records.length) yield;
     } while (start < records.length);
     after?.();
-    // Also without records: the answer rests on what earlier commands may not have committed yet.
+    // Wait even if there are no records, because the response may depend on uncommitted records of earlier commands.
     return { published: this.#untilPublished(log.endOffset - 1) };
   }
 
@@ -521,8 +536,8 @@ export class Controller {
       for (const [index, { record }] of records.entries()) this.#machine.replay(record, baseOffset + index);
       const appended = log.append(prepared, leaderEpoch);
       assert(appended.baseOffset === baseOffset, `appended at ${appended.baseOffset}, replayed at ${baseOffset}`);
-      // The quorum deactivates this controller when an append is lost; commands then fail through #waiting.
-      // That is routine when a leader stops or is replaced. A failure of the quorum itself is logged where it is detected.
+      // The quorum deactivates this controller when an append is lost, and commands then fail through #waiting. That is
+      // routine when a leader stops or is replaced. A failure of the quorum itself is logged where it is detected.
       appended.committed.catch((error: unknown) => {
         this.#options.logger.debug('records were not committed', { baseOffset, error: String(error) });
       });

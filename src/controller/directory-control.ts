@@ -1,4 +1,4 @@
-/** Which directory of its broker a replica lies in, and directories that fail (KIP-858). */
+/** Tracks the log directory of each replica, and handles directory failures (KIP-858). */
 import type { Steps } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import { isOnlineDirectory, UNASSIGNED_DIRECTORY } from '../metadata/directory-id.ts';
@@ -31,7 +31,7 @@ export class DirectoryControl {
     this.#partitions = options.partitions;
   }
 
-  /** The broker and its epoch have been checked. */
+  /** Handles AssignReplicasToDirs. The caller has checked the broker epoch. */
   assign(brokerId: number, directories: readonly RequestedDirectory[]): ControlResult<readonly ResponseDirectory[]> {
     const records: ControlRecord[] = [];
     const response = directories.map(({ id, topics }) => ({
@@ -57,7 +57,8 @@ export class DirectoryControl {
     if (!partition.replicas.includes(brokerId)) return 'NOT_LEADER_OR_FOLLOWER';
     const logDirs = this.#brokers.broker(brokerId)?.logDirs ?? [];
     const before = partition.directories[partition.replicas.indexOf(brokerId)] ?? UNASSIGNED_DIRECTORY;
-    // Where it lay is gone, a disk that broke and was taken out of log.dirs: it was begun anew, and must not lead without its records.
+    // If the old directory is gone, for example a failed disk removed from log.dirs, the replica was recreated empty.
+    // It must not be elected without its records.
     const isAnew = before !== directoryId && !isOnlineDirectory(before, logDirs);
     const record = this.#partitions.change(topic, partitionId, {
       directory: { brokerId, directoryId },
@@ -71,7 +72,7 @@ export class DirectoryControl {
     return 'NONE';
   }
 
-  /** `directories`: what the broker's heartbeat says has failed. */
+  /** Handles the `directories` that a broker's heartbeat reports as failed. */
   *directoriesOffline(brokerId: number, directories: readonly Uuid[]): Steps<ControlRecord[]> {
     const broker = this.#brokers.broker(brokerId);
     const failed = broker?.logDirs.filter((directory) => directories.includes(directory)) ?? [];

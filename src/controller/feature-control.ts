@@ -27,21 +27,21 @@ export interface FeatureUpdate {
   readonly upgradeType: UpgradeType;
 }
 
-/** A node whose software has a say in what may be finalised. */
+/** A node whose supported versions limit which feature levels can be finalised. */
 export interface FeatureNode {
-  /** 'Broker 1' */
+  /** The node's name in error messages, such as 'Broker 1'. */
   readonly title: string;
   readonly supportedFeatures: ReadonlyMap<string, SupportedVersions>;
 }
 
-/** What decides about an update beside the levels of now. */
+/** The cluster state, other than the current feature levels, that an update is validated against. */
 export interface FeatureSurroundings {
   readonly nodeId: number;
   readonly kraft: Omit<KraftVersion, 'raise'>;
   readonly brokers: readonly FeatureNode[];
-  /** Without the one that decides. */
+  /** The controllers other than this one. */
   readonly controllers: readonly FeatureNode[];
-  /** A controller that has never said what it supports, and should have; null: there is none. */
+  /** The id of a voter that should have registered its supported features but has not, or null. */
   readonly silentController: number | null;
 }
 
@@ -52,7 +52,7 @@ export class FeatureControl {
     this.#levels = new TimelineMap(registry);
   }
 
-  /** 0 where the feature is not finalised. */
+  /** Returns 0 if the feature is not finalised. */
   level(name: string, epoch?: number): number {
     return this.#levels.get(name, epoch) ?? 0;
   }
@@ -69,12 +69,12 @@ export class FeatureControl {
     return this.#levels.get(METADATA_VERSION) ?? METADATA_VERSION_MIN;
   }
 
-  /** KIP-966. */
+  /** Whether eligible leader replicas (KIP-966) are enabled. */
   get eligibleLeaderReplicasEnabled(): boolean {
     return allows.eligibleLeaderReplicas(this.metadataVersion) && this.level(ELIGIBLE_LEADER_REPLICAS_VERSION) >= 1;
   }
 
-  /** The records of all updates, or the first that is refused. */
+  /** Returns the records for all updates, or the error of the first invalid one. */
   update(updates: readonly FeatureUpdate[], surroundings: FeatureSurroundings): ControlFailure | ControlRecord[] {
     const proposed = new Map(this.#levels.entries());
     for (const { name, level } of updates) proposed.set(name, level);
@@ -83,7 +83,8 @@ export class FeatureControl {
       const problem = this.#problem(update, proposed, surroundings);
       if (problem !== null) return problem;
       const { name, level: featureLevel, upgradeType } = update;
-      // The level of the quorum is no metadata record; with this one, as with Kafka's, the answer waits for it to be committed.
+      // kraft.version is stored in a control record, not a metadata record. As in Apache Kafka, a NoOpRecord makes the
+      // response wait until that control record is committed.
       if (name !== KRAFT_VERSION) records.push(newControlRecord(featureLevelRecord, 0, { name, featureLevel }));
       else if (upgradeType === 'upgrade') records.push(newControlRecord(noOpRecord, 0, {}));
     }
@@ -114,7 +115,7 @@ export class FeatureControl {
       const problem = surroundings.kraft.problem(level);
       return problem === null ? null : failure('INVALID_UPDATE_VERSION', problem);
     }
-    // Level 0 is within the bounds of what nobody supports.
+    // An unknown feature passes the range check above at level 0.
     if (!localFeatures.has(name)) return invalid('There is no feature with that name.');
     const dependency = featureDependencies.find((row) => row.name === name && row.level <= level);
     if (dependency === undefined || (proposed.get(dependency.needs.name) ?? 0) >= dependency.needs.level) return null;

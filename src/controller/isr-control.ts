@@ -1,4 +1,4 @@
-/** AlterPartition: what a leader says about who is in sync (KIP-497, KIP-841, KIP-903). */
+/** Handles AlterPartition, with which a partition leader changes its ISR (KIP-497, KIP-841, KIP-903). */
 import type { Steps } from '../base/steps.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { NO_LEADER, type PartitionImage } from '../metadata/metadata-image.ts';
@@ -22,7 +22,7 @@ type ResponsePartition = ResponseTopic['partitions'][number];
 
 interface MemberOfIsr {
   readonly brokerId: number;
-  /** -1: not told. */
+  /** -1 if the request does not include it. */
   readonly brokerEpoch: number;
 }
 
@@ -41,7 +41,7 @@ export class IsrControl {
     this.#partitions = options.partitions;
   }
 
-  /** The broker and its epoch have been checked. */
+  /** The caller has checked the broker epoch. */
   *alterPartitions(
     brokerId: number,
     topics: readonly RequestedTopic[],
@@ -88,7 +88,7 @@ export class IsrControl {
       records.push(record);
       const change = record.record.value;
       current = changedPartition(partition, change);
-      // The change completed a reassignment that the leader is no part of: it is done, and somebody else leads.
+      // The change completed a reassignment that removes the current leader, so another broker leads.
       if (change.leader !== brokerId && change.leader !== NO_LEADER_CHANGE) return 'NEW_LEADER_ELECTED';
     }
     return {
@@ -107,7 +107,7 @@ export class IsrControl {
     requested: RequestedPartition,
     isr: readonly MemberOfIsr[],
   ): ErrorName | null {
-    // The request knows more than this controller: it is not the active one any more.
+    // The request has a newer epoch than this controller knows, so another controller must be active.
     if (requested.leaderEpoch > partition.leaderEpoch || requested.partitionEpoch > partition.partitionEpoch) {
       return 'NOT_CONTROLLER';
     }
@@ -138,7 +138,7 @@ export class IsrControl {
 
 const notAltered = { leaderId: 0, leaderEpoch: 0, isr: [], leaderRecoveryState: 0, partitionEpoch: 0 };
 
-/** Version 2 has ids alone. */
+/** Returns the requested ISR. Version 2 of the request has broker ids without epochs. */
 function membersOf({ newIsr, newIsrWithEpochs }: RequestedPartition): readonly MemberOfIsr[] {
   return newIsrWithEpochs.length > 0 ? newIsrWithEpochs : newIsr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
 }

@@ -1,11 +1,11 @@
-/** Elections that somebody or the clock asks for: ElectLeaders, the return to preferred leaders, and unclean ones. */
+/** Leader elections that a client or a timer triggers: ElectLeaders, leader rebalancing and unclean elections. */
 import type { Steps } from '../base/steps.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
 import { type ControlFailure, type ControlRecord, type ControlResult, failure, succeeded } from './control-record.ts';
 import type { PartitionControl } from './partition-control.ts';
 import type { TopicControl } from './topic-control.ts';
 
-/** Kafka's limit: elections of one round, so that commands of others come in between. */
+/** Apache Kafka's limit on the elections in one pass, which lets other commands run between passes. */
 export const ELECTIONS_PER_ROUND_MAX = 1_000;
 
 const electionNotNeeded = failure('ELECTION_NOT_NEEDED', 'The partition already has a suitable leader.');
@@ -34,7 +34,7 @@ export class LeaderControl {
     this.#partitions = options.partitions;
   }
 
-  /** `topicPartitions` null: every partition; those that need no election are then left out of the answer. */
+  /** A null `topicPartitions` selects every partition, and the response then omits those that need no election. */
   *electLeaders(
     election: ElectionKind,
     topicPartitions: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null,
@@ -73,7 +73,7 @@ export class LeaderControl {
     return succeeded;
   }
 
-  /** Gives partitions back to the first of their replicas where it is in sync. True: there may be more to do. */
+  /** Elects the preferred replica of each partition if it is in the ISR. The response is true if more may remain. */
   balanceLeaders(): ControlResult<boolean> {
     return this.#round((topic, partitionId, partition) => {
       if (partition.leader === partition.replicas[0]) return null;
@@ -81,7 +81,10 @@ export class LeaderControl {
     });
   }
 
-  /** Where the topic allows it, leaderless partitions get any replica that is there. True: there may be more to do. */
+  /**
+   * Elects any available replica for each leaderless partition whose topic allows unclean elections. The response is
+   * true if more may remain.
+   */
   electUncleanLeaders(): ControlResult<boolean> {
     return this.#round((topic, partitionId, partition) => {
       if (partition.leader !== NO_LEADER || this.#partitions.automaticElection(topic.name) !== 'unclean') return null;

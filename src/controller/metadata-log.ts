@@ -1,38 +1,39 @@
-/** What the active controller needs of the metadata quorum; `quorum/metadata-quorum.ts` plugs it in. */
+/** The active controller's interface to the metadata quorum. `quorum/metadata-quorum.ts` implements it. */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Steps } from '../base/steps.ts';
 
 export interface MetadataLog {
-  /** Exclusive end of what is appended, committed or not: the offset of the next record. */
+  /** The offset of the next record. Records below it are appended but not necessarily committed. */
   readonly endOffset: Offset;
   /**
-   * Appends one batch at `endOffset`. Offsets are assigned at once; `committed` resolves when the high watermark has passed
-   * the batch, and rejects when that cannot happen any more. Throws where this node does not lead `leaderEpoch`.
+   * Appends one batch at `endOffset` and assigns its offsets synchronously. `committed` resolves when the high
+   * watermark passes the batch, and rejects once that is impossible. Throws if this node is not the leader in
+   * `leaderEpoch`.
    */
   append(prepared: PreparedMetadata, leaderEpoch: LeaderEpoch): AppendedMetadata;
-  /** What `append` takes. In steps, each of them a few hundred records; the last is the result. */
+  /** Builds the batch for `append`, a few hundred records per step. */
   prepare(records: readonly Buffer[]): Steps<PreparedMetadata>;
   readonly kraft: KraftVersion;
 }
 
-/** One batch without its place in the log; for one `append`. */
+/** A batch that has no offsets yet. It can be appended only once. */
 export interface PreparedMetadata {
   readonly records: readonly Buffer[];
   readonly appendTimestampMs: number;
   readonly batch: Buffer;
 }
 
-/** The quorum's own feature: its level stands in control records beside the voters. */
+/** The `kraft.version` feature, whose level is stored in the quorum's control records along with the voter set. */
 export interface KraftVersion {
-  /** The newest, committed or not. */
+  /** The latest level, whether or not it is committed. */
   readonly level: number;
-  /** Ids of the controllers that the configuration names; empty where the quorum's log does. */
+  /** The ids of the statically configured voters. Empty if the voter set is stored in the log. */
   readonly configuredVoters: readonly number[];
-  /** A voter, or an observer that was heard of lately. */
+  /** Whether the node is a voter or a recently active observer. */
   isMember(nodeId: number): boolean;
-  /** Why the quorum cannot be raised to this level, a sentence; null: it can, or has it. */
+  /** Returns a sentence that says why the quorum cannot be upgraded to `level`, or null if it can be or already is. */
   problem(level: number): string | null;
-  /** Appends what raises it. There must be no problem. */
+  /** Appends the control records that upgrade the quorum. `problem(level)` must be null. */
   raise(level: number): void;
 }
 

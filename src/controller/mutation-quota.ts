@@ -1,5 +1,8 @@
-/** What the client may still change, in partitions (KIP-599); not part of the state, and asked while a command is decided. */
+/**
+ * A client's controller mutation quota, counted in partitions (KIP-599). It is checked while a command is handled, and
+ * is not part of the replicated state.
+ */
 export interface MutationQuota {
-  /** False: the quota is exceeded, and this must not be done. */
+  /** Charges the quota. Returns false if it is exceeded, in which case the change must not be made. */
   take(partitionCount: number): boolean;
 }

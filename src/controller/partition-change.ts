@@ -1,10 +1,12 @@
 /**
- * Decides what happens to a partition when its surroundings change: who holds it, who stays in sync, who leads, who remains
- * eligible (KIP-966), and says it as one PartitionChangeRecord.
+ * Computes a partition's new replicas, ISR, leader and eligible leader replicas (ELR, KIP-966), and expresses the
+ * difference as one PartitionChangeRecord. The steps are:
  *
- * In this order: a reassignment whose new replicas are in sync is completed; replicas that fall out of sync while fewer than
- * min.insync.replicas remain stay eligible; a leader is elected among the in-sync ones, else among the eligible ones,
- * else (last known leader, or unclean election) with possible loss; the last leader of a leaderless partition is noted.
+ * 1. Complete a reassignment whose new replicas are in the ISR.
+ * 2. Add replicas that leave the ISR to the ELR if fewer than min.insync.replicas remain.
+ * 3. Elect a leader from the ISR, or else from the ELR. Failing that, elect the last known leader or hold an unclean
+ *    election, either of which may lose data.
+ * 4. Record the last leader of a partition that becomes leaderless.
  */
 import type { Uuid } from '../base/uuid.ts';
 import { allows, partitionRecordVersion } from '../metadata/features.ts';
@@ -14,7 +16,10 @@ import { partitionChangeRecord } from '../wire/schema/partition-change-record.ts
 import { type ControlRecord, newControlRecord } from './control-record.ts';
 import { completedReassignment } from './reassignment.ts';
 
-/** `online`: keep the leader while it may lead. `preferred`: the first replica if it may. `unclean`: anyone, at last. */
+/**
+ * `online` keeps the current leader if it may still lead. `preferred` chooses the first replica if it may lead.
+ * `unclean` falls back to any available replica.
+ */
 export type Election = 'online' | 'preferred' | 'unclean';
 
 export interface PartitionSituation {
@@ -26,28 +31,28 @@ export interface PartitionSituation {
   /** Already limited to the number of replicas. */
   readonly minInsyncReplicas: number;
   isAcceptableLeader(brokerId: number): boolean;
-  /** Where a new replica on this broker lies. */
+  /** The log directory of a new replica on this broker. */
   defaultDirectory(brokerId: number): Uuid;
 }
 
-/** What is absent stays as it is. */
+/** The requested changes to a partition. An absent field keeps its current value. */
 export interface PartitionTarget {
   readonly replicas?: readonly number[];
   readonly addingReplicas?: readonly number[];
   readonly removingReplicas?: readonly number[];
-  /** In-sync replicas before any election. */
+  /** The ISR before any election. */
   readonly isr?: readonly number[];
-  /** Where the replica of a broker lies. */
+  /** The new log directory of one broker's replica. */
   readonly directory?: { readonly brokerId: number; readonly directoryId: Uuid };
   readonly election?: Election;
-  /** Replicas that may have lost acknowledged records: neither in sync nor eligible any more. */
+  /** Replicas that may have lost acknowledged records, and so must be in neither the ISR nor the ELR. */
   readonly uncleanShutdownReplicas?: readonly number[];
   readonly leaderRecoveryState?: PartitionImage['leaderRecoveryState'];
 }
 
 interface ElectionResult {
   readonly leader: number;
-  /** Records that were acknowledged may be missing on the leader. */
+  /** Whether the new leader may lack acknowledged records. */
   readonly unclean: boolean;
 }
 
@@ -74,20 +79,21 @@ export function partitionChange(situation: PartitionSituation, target: Partition
     recoveryState = 'RECOVERING';
   } else if (leaderChanges && draft.elr.includes(leader)) {
     draft.isr = [leader];
-    // By a minimum of one it commits alone, and the others may lack it.
+    // With min.insync.replicas=1 the new leader commits alone, so the other ELR members may miss committed records.
     draft.elr = situation.minInsyncReplicas > 1 ? draft.elr.filter((replica) => replica !== leader) : [];
   }
   if (!eligibleLeaderReplicasEnabled) draft.elr = [];
 
-  // Without ELR the last in-sync replicas stay in the list even when they are gone: an empty list would lose them.
+  // Without ELR, the last members stay in the ISR even when offline, because nothing else records who has the data.
   const mayEmpty = draft.isr.length > 0 || eligibleLeaderReplicasEnabled;
   const isrChanges = mayEmpty && !sameElements(draft.isr, partition.isr);
   const shrinks = isrChanges && partition.isr.some((replica) => !draft.isr.includes(replica));
-  // A replica that holds the partition no longer must not be taken for a follower of this leader epoch.
+  // Bump the leader epoch so that a removed replica is not mistaken for a follower in the current one.
   const losesReplica = partition.replicas.some((replica) => !draft.replicas.includes(replica));
   const bumpsLeaderEpoch =
     leaderChanges || losesReplica || (shrinks && allows.leaderEpochBumpOnIsrShrink(metadataVersion));
-  // Begins with fields of its own: V8 gives each object that begins with a spread, and goes on, a shape that no other has.
+  // Plain fields come first. V8 gives a unique hidden class to every object literal that starts with a spread and has
+  // more fields after it.
   const record = {
     partitionId,
     topicId,
@@ -104,10 +110,10 @@ export function partitionChange(situation: PartitionSituation, target: Partition
   return newControlRecord(partitionChangeRecord, partitionRecordVersion(metadataVersion), record);
 }
 
-/** Partition, topic and leader. */
+/** A record that changes nothing has only `partitionId`, `topicId` and `leader`. */
 const FIELDS_OF_NO_CHANGE = 3;
 
-/** With the reassignment completed, if it can be. */
+/** Applies the target to the partition, and completes its reassignment if possible. */
 function draftOf(partition: PartitionImage, target: PartitionTarget): Draft {
   const draft: Draft = {
     replicas: target.replicas ?? partition.replicas,
@@ -121,8 +127,9 @@ function draftOf(partition: PartitionImage, target: PartitionTarget): Draft {
 }
 
 /**
- * Who left the in-sync replicas while too few remain, together with those that were eligible before; ascending. Not who is no replica
- * any more, though Kafka keeps it: it deletes its log, and would be eligible without one when it becomes a replica again.
+ * Returns the new ELR in ascending order: while the ISR is below its minimum, the previous ELR plus the replicas that
+ * left the ISR. Unlike Apache Kafka, it drops a broker that is no longer a replica. That broker deletes its log, and
+ * would be eligible with an empty one if it became a replica again.
  */
 function eligibleReplicas(
   { partition, minInsyncReplicas }: PartitionSituation,
@@ -151,11 +158,11 @@ function elect(situation: PartitionSituation, draft: Draft, election: Election):
   const clean = draft.replicas.find(mayLead);
   if (clean !== undefined) return { leader: clean, unclean: false };
 
-  // KIP-966, balanced recovery: when nobody is eligible, the one that led last is the best there is.
+  // If the ISR and the ELR are both empty, the last known leader is the best candidate (KIP-966, balanced recovery).
   const lastKnown = partition.lastKnownElr[0];
   const nobodyLeft = draft.isr.length === 0 && draft.elr.length === 0;
   if (eligibleLeaderReplicasEnabled && nobodyLeft && lastKnown !== undefined && partition.lastKnownElr.length === 1) {
-    // Kafka elects it even while it is fenced; here it must be there, because a leader that is away serves nobody.
+    // Apache Kafka elects it even while it is fenced. Ottla waits for it, because a fenced leader cannot serve.
     if (situation.isAcceptableLeader(lastKnown)) return { leader: lastKnown, unclean: true };
   }
   if (election === 'unclean') {
@@ -166,8 +173,9 @@ function elect(situation: PartitionSituation, draft: Draft, election: Election):
 }
 
 /**
- * The new `lastKnownElr`, nothing when it stays as it is. It names the last leader of a partition from the moment on in which there is
- * none: replicas that are in sync and cannot lead may still be there, and nobody would know the leader any more when they go.
+ * Returns the new `lastKnownElr`, or nothing if it is unchanged. The last leader is recorded as soon as the partition
+ * becomes leaderless. Waiting for an empty ISR would be too late, because members that cannot lead may remain in it,
+ * and the leader is no longer known when they leave.
  */
 function lastKnownLeader(
   { partition, eligibleLeaderReplicasEnabled }: PartitionSituation,
@@ -177,7 +185,7 @@ function lastKnownLeader(
   if (!eligibleLeaderReplicasEnabled || leader === partition.leader) return {};
   const isKnown = partition.lastKnownElr.length > 0;
   if (leader !== NO_LEADER) return isKnown ? { lastKnownElr: [] } : {};
-  // A reassignment that is cancelled may take the leader's replica away.
+  // Cancelling a reassignment may remove the leader from the replicas.
   return isKnown || !replicas.includes(partition.leader) ? {} : { lastKnownElr: [partition.leader] };
 }
 

@@ -1,4 +1,7 @@
-/** What becomes of partitions when brokers and directories come and go, and the one way in which a partition is changed. */
+/**
+ * Updates partitions when brokers and log directories go offline or return. Leader, ISR and replica changes all go
+ * through `change`.
+ */
 
 import type { Steps } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -32,7 +35,7 @@ export class PartitionControl {
     this.#isActive = (brokerId) => options.brokers.isActive(brokerId);
   }
 
-  /** Null when nothing changes. `mayLead` is asked beside whether the replica's directory is online. */
+  /** Returns null if nothing changes. A leader must satisfy `mayLead` and have its replica in an online directory. */
   change(
     topic: TopicState,
     partitionId: number,
@@ -60,14 +63,14 @@ export class PartitionControl {
     );
   }
 
-  /** `unclean` where the topic allows it. */
+  /** Returns `unclean` if the topic allows unclean leader elections. */
   automaticElection(topicName: string): 'online' | 'unclean' {
     return this.#options.configs.uncleanLeaderElectionEnabled(topicName) ? 'unclean' : 'online';
   }
 
   /**
-   * A replica that comes to lie in a directory that is online may lead with the same change. One that comes to lie in another leaves the
-   * in-sync replicas, and so its leadership, with a change of its own.
+   * A replica that is assigned to an online directory may be elected in the same change. A replica that is assigned to
+   * an offline one loses its ISR membership and its leadership in a separate change.
    */
   #isInOnlineDirectory(partition: PartitionImage, { directory }: PartitionTarget, brokerId: number): boolean {
     const known = partition.directories[partition.replicas.indexOf(brokerId)] ?? UNASSIGNED_DIRECTORY;
@@ -83,12 +86,12 @@ export class PartitionControl {
     return false;
   }
 
-  /** The broker may lead no longer, and is in sync no longer: fenced, or on its way out. */
+  /** Removes a fenced or stopping broker from every ISR and elects new leaders for its partitions. */
   *brokerLeaves(brokerId: number): Steps<ControlRecord[]> {
     return yield* this.#replicasLeave(brokerId, (partition) => partition.isr.includes(brokerId));
   }
 
-  /** Nobody will hear of this broker again: it is not even eligible any more. */
+  /** Updates every partition that has a permanently removed broker in its ISR or ELR. */
   *brokerUnregistered(brokerId: number): Steps<ControlRecord[]> {
     const records: ControlRecord[] = [];
     for (const [topic, partitionId, partition] of this.#partitions()) {
@@ -100,7 +103,7 @@ export class PartitionControl {
     return records;
   }
 
-  /** These directories of the broker have failed, and the replicas in them. */
+  /** Removes the replicas in the broker's failed directories from their ISRs. */
   *directoriesLeave(brokerId: number, directories: readonly Uuid[]): Steps<ControlRecord[]> {
     return yield* this.#replicasLeave(brokerId, (partition) => {
       const directory = partition.directories[partition.replicas.indexOf(brokerId)];
@@ -131,13 +134,16 @@ export class PartitionControl {
     );
   }
 
-  /** One replica leaves the in-sync ones, as when its directory turns out to be offline. */
+  /** Removes one replica from the ISR, for example because its directory is offline. */
   replicaLeaves(topic: TopicState, partitionId: number, brokerId: number): ControlRecord | null {
     const partition = topic.partitions.get(partitionId);
     return partition === undefined ? null : this.#without(topic, partitionId, partition, brokerId);
   }
 
-  /** The broker came back without a clean shutdown: it may have lost what it had acknowledged (KIP-966). */
+  /**
+   * Removes a broker that restarted after an unclean shutdown from every ISR and ELR, because it may have lost
+   * acknowledged records (KIP-966).
+   */
   *brokerReturnsUnclean(brokerId: number): Steps<ControlRecord[]> {
     const records: ControlRecord[] = [];
     for (const [topic, partitionId, partition] of this.#partitions()) {
@@ -154,7 +160,7 @@ export class PartitionControl {
     return records;
   }
 
-  /** The broker is unfenced by records before these: partitions without a leader may get it. */
+  /** Holds elections for leaderless partitions with the broker as a candidate. A preceding record must unfence it. */
   *brokerJoins(brokerId: number): Steps<ControlRecord[]> {
     const records: ControlRecord[] = [];
     for (const [topic, partitionId, partition] of this.#partitions()) {
@@ -168,8 +174,9 @@ export class PartitionControl {
   }
 
   /**
-   * What follows a ClearElrRecord of these topics (empty: of all). Where nobody leads nothing was committed by another minimum, and who
-   * was eligible still is: without them the partition would wait for an unclean election for ever.
+   * Returns the records that restore the ELR of leaderless partitions after a ClearElrRecord for these topics (an empty
+   * name means all). A leaderless partition has committed nothing under the new min.insync.replicas, so its ELR is
+   * still valid. Without it, only an unclean election could give the partition a leader.
    */
   eligibleWithoutLeader(topicNames: ReadonlySet<string>): ControlRecord[] {
     const version = partitionRecordVersion(this.#options.features.metadataVersion);

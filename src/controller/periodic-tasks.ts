@@ -1,7 +1,7 @@
 /**
- * What time brings to the active controller: brokers that have been silent for too long are fenced, leadership returns to
- * preferred replicas, leaderless partitions get a leader where the topic allows an unclean one. And a record that says nothing, so
- * that all who read the log see that they are up to date.
+ * The active controller's periodic tasks. They fence brokers whose sessions have expired, return leadership to
+ * preferred replicas, and hold unclean elections for leaderless partitions whose topic allows them. They also append
+ * NoOpRecords, so that readers of the metadata log can tell that they are up to date.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -14,18 +14,21 @@ export interface ControllerDutiesOptions {
   >;
   /** `broker.session.timeout.ms` */
   readonly sessionTimeoutMs: number;
-  /** `leader.imbalance.check.interval.seconds`; null: `auto.leader.rebalance.enable` is off. */
+  /** `leader.imbalance.check.interval.seconds`, or null if `auto.leader.rebalance.enable` is false. */
   readonly balanceIntervalMs: number | null;
   /** `unclean.leader.election.interval.ms` */
   readonly uncleanIntervalMs: number;
-  /** `metadata.max.idle.interval.ms`; null: it is 0. As with Kafka, whether anything else was written or not. */
+  /**
+   * `metadata.max.idle.interval.ms`, or null if it is 0. As in Apache Kafka, the NoOpRecord is written even if the log
+   * is not idle.
+   */
   readonly noOpIntervalMs: number | null;
   readonly clock: Clock;
   readonly timer: Timer;
   readonly logger: Logger;
 }
 
-/** Within a session this often: a broker is fenced at most an eighth of its session late. */
+/** Sessions are checked this many times per timeout, so a broker is fenced at most an eighth of a timeout late. */
 const CHECKS_PER_SESSION = 8;
 
 export class ControllerDuties {
@@ -43,7 +46,7 @@ export class ControllerDuties {
     let checkedMs = clock.monotonicMs();
     this.#every(checkIntervalMs, async () => {
       const nowMs = clock.monotonicMs();
-      // A controller that was itself stopped or asleep cannot tell who was silent meanwhile.
+      // If this process was suspended, it cannot tell which brokers missed their heartbeats meanwhile.
       if (nowMs - checkedMs > checkIntervalMs + sessionTimeoutMs / 2) controller.restartSessions();
       checkedMs = nowMs;
       return controller.fenceStaleBroker();
@@ -58,7 +61,7 @@ export class ControllerDuties {
     for (const timer of this.#timers) timer.cancel();
   }
 
-  /** `duty` says whether there is more to do at once. */
+  /** Runs `task` periodically. The task returns true if it should run again immediately. */
   #every(intervalMs: number, duty: () => Promise<boolean>): void {
     if (this.#stopped) return;
     const timer = this.#options.timer.schedule(intervalMs, () => {
@@ -71,10 +74,10 @@ export class ControllerDuties {
   async #perform(duty: () => Promise<boolean>): Promise<void> {
     try {
       while (this.#options.controller.active && !this.#stopped && (await duty())) {
-        // As long as there is more to do.
+        // Repeat until the task has nothing left to do.
       }
     } catch (error) {
-      // Another controller is active by now, and does it.
+      // Another controller has become active and takes over the task.
       this.#options.logger.debug('a periodic controller task was aborted', { error: String(error) });
     }
   }

@@ -1,29 +1,33 @@
 /**
- * What the program around an embedded broker says to new topics and changed configs (Kafka's CreateTopicPolicy, KIP-108, and
- * AlterConfigPolicy, KIP-133). A policy refuses by throwing: the client is told POLICY_VIOLATION and the error's message.
+ * Hooks with which a program that embeds a broker validates new topics and config changes, like Apache Kafka's
+ * CreateTopicPolicy (KIP-108) and AlterConfigPolicy (KIP-133). A policy rejects a request by throwing. The client then
+ * gets POLICY_VIOLATION with the error's message.
  */
 import type { ConfigResourceKind } from './config-rules.ts';
 
 export interface NewTopic {
   readonly name: string;
-  /** Null where the client says which brokers hold which partition. */
+  /** Null if the client assigns the replicas itself. */
   readonly partitions: number | null;
   readonly replicationFactor: number | null;
-  /** Brokers by partition; null where the controller places the replicas. */
+  /** The broker ids of each partition, or null if the controller places the replicas. */
   readonly assignments: ReadonlyMap<number, readonly number[]> | null;
-  /** What the client set, without defaults. */
+  /** The configs that the client set, without defaults. */
   readonly configs: ReadonlyMap<string, string>;
 }
 
 export interface ChangedConfigs {
   readonly resourceType: ConfigResourceKind;
-  /** A topic's name; a broker's id, or '' for the default of all brokers. */
+  /** The name of the resource, such as a topic name or a broker id. '' means the default for all brokers. */
   readonly resourceName: string;
-  /** What the client changes; null takes a setting back. */
+  /** The configs that the client changes. A null value deletes the config. */
   readonly configs: ReadonlyMap<string, string | null>;
 }
 
-/** Both decide at once; what they return is not looked at. Also asked for what is only validated, and for internal topics. */
+/**
+ * Policies must be synchronous, and their return values are ignored. They are also called for validate-only requests
+ * and for internal topics.
+ */
 export interface Policies {
   createTopic?(topic: NewTopic): void;
   alterConfig?(change: ChangedConfigs): void;

@@ -1,4 +1,4 @@
-/** Blocks of producer ids for brokers (AllocateProducerIds). Ids of a block that its broker lost are never given again. */
+/** Allocates blocks of producer ids to brokers (AllocateProducerIds). Unused ids of a lost block are never reused. */
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import { type ProducerIdsRecord, producerIdsRecord } from '../wire/schema/producer-ids-record.ts';
 import { type ControlFailure, type ControlResult, newControlRecord } from './control-record.ts';

@@ -1,7 +1,7 @@
 /**
- * Client quotas: how much a user, a client id, a pair of both, or an address may ask of each broker (KIP-546, KIP-612).
+ * Client quotas, which limit the load that a client may put on each broker (KIP-546, KIP-612).
  *
- * An entity is one of: user · client id · user and client id · ip; each name may be null, which is that type's default.
+ * An entity is a user, a client id, a user with a client id, or an IP address. A null name means that type's default.
  */
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import { type ClientQuotaImage, type QuotaEntityPart, quotaEntityKey } from '../metadata/metadata-image.ts';
@@ -23,7 +23,7 @@ export interface AlterClientQuotasResult extends ControlFailure {
   readonly entity: readonly QuotaEntityPart[];
 }
 
-/** The order in which Java's hash maps hold the three types, and so records and answers of Apache Kafka name them. */
+/** The entity types in Java's HashMap order, which is their order in Apache Kafka's records and responses. */
 const ENTITY_TYPES = ['client-id', 'user', 'ip'];
 const SHORT_MAX = 2 ** 15 - 1;
 const INT_MAX = 2 ** 31 - 1;
@@ -35,7 +35,7 @@ const NO_VALUES: ReadonlyMap<string, number> = new Map();
 
 export class QuotaControl {
   readonly #rules: ConfigRules;
-  /** Keys are `quotaEntityKey`; the maps in it are never changed in place. */
+  /** Keyed by `quotaEntityKey`. The inner maps are never modified in place. */
   readonly #quotas: TimelineMap<string, ClientQuotaImage>;
 
   constructor({ registry, rules }: { readonly registry: SnapshotRegistry; readonly rules: ConfigRules }) {
@@ -48,8 +48,8 @@ export class QuotaControl {
   }
 
   /**
-   * One result per entity, in the order of the request; an entity is changed whole or not at all. `unknownHosts`: names of
-   * ip entities that stand for no address.
+   * Returns one result per entity, in request order. All changes to an entity are applied, or none. `unknownHosts`
+   * holds the names of ip entities that do not resolve to an address.
    */
   alter(
     alterations: readonly ClientQuotaAlteration[],
@@ -66,7 +66,7 @@ export class QuotaControl {
         repeated ||= changes.has(op.key);
         changes.set(op.key, op.remove ? null : op.value);
       }
-      // The records of an entity that was named before stay, as in Kafka; only its answer is lost.
+      // As in Apache Kafka, the first entry for a repeated entity still takes effect, but the response is an error.
       const altered = repeated
         ? invalid(`The request names the entity ${entityText(entity)}, or one of its quotas, more than once.`)
         : this.#alterEntity(entity, changes, unknownHosts);
@@ -91,7 +91,7 @@ export class QuotaControl {
     const records: ControlRecord[] = [];
     for (const [key, value] of changes) {
       if (value === null) {
-        // A key that is not set need not be known.
+        // Removing a quota that is not set succeeds, even if its key is unknown.
         if (current.has(key)) records.push(newControlRecord(clientQuotaRecord, 0, { entity, key, remove: true }));
         continue;
       }
@@ -125,7 +125,7 @@ export class QuotaControl {
   }
 }
 
-/** Of a type that is named twice the last name counts, as in Kafka. */
+/** Sorts the parts of an entity. If a type occurs twice, the last name wins, as in Apache Kafka. */
 function normalised(entity: readonly QuotaEntityPart[]): QuotaEntityPart[] {
   const names = new Map(entity.map(({ entityType, entityName }) => [entityType, entityName]));
   const rank = (entityType: string): number => {

@@ -33,7 +33,7 @@ export class ReassignmentControl {
     this.#partitions = options.partitions;
   }
 
-  /** Each partition stands for itself; what succeeds is one batch. */
+  /** Each partition succeeds or fails independently. The successful changes are appended as one batch. */
   alter(
     topics: ReassignableTopics,
     allowReplicationFactorChange: boolean,
@@ -89,7 +89,7 @@ export class ReassignmentControl {
     return this.#partitions.change(topic, partitionId, target);
   }
 
-  /** `topics` null: all that is under way. Topics and partitions without a reassignment are left out. */
+  /** Lists the reassignments in progress for `topics`, or for all topics if it is null. */
   list(topics: ListPartitionReassignmentsRequest['topics']): readonly OngoingReassignments[] {
     const asked =
       topics?.map(({ name, partitionIndexes }) => ({ topic: this.#topics.topicNamed(name), partitionIndexes })) ??
@@ -109,7 +109,9 @@ export class ReassignmentControl {
   }
 }
 
-/** KIP-860: of a reassignment that is under way, the target counts. */
+/**
+ * Rejects a change of the replication factor (KIP-860). During a reassignment, its target size is the current factor.
+ */
 function replicationFactorProblem(partition: PartitionImage, target: readonly number[]): ControlFailure | null {
   const replicas = new Set([...partition.replicas, ...partition.addingReplicas]);
   for (const replica of partition.removingReplicas) replicas.delete(replica);

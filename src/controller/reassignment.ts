@@ -1,9 +1,9 @@
 /**
- * A reassignment while it is under way, as three lists of brokers:
+ * A reassignment in progress is described by three lists of brokers:
  *
- *     replicas            all that hold the partition now or shall: the target first, then those that leave
- *     addingReplicas      those of them that are new; they catch up first
- *     removingReplicas    those of them that leave once the new ones are in sync
+ *     replicas            the target replicas, followed by those being removed
+ *     addingReplicas      the new replicas, which must catch up first
+ *     removingReplicas    the replicas that are removed once the new ones are in the ISR
  */
 import type { PartitionImage } from '../metadata/metadata-image.ts';
 
@@ -14,9 +14,10 @@ export interface Reassignment {
 }
 
 /**
- * `current` may be on its way already. What that was to add stays new as long as it is wanted, so that a cancellation still goes back to
- * where all began. (Apache Kafka keeps a whole list of the old reassignment where that of the new one is empty: it may remove a replica
- * that is wanted again, or wait for one that it removes.)
+ * Starts a reassignment to `target`, replacing any that is in progress. Replicas that the old reassignment was adding
+ * stay in `addingReplicas` if the target has them, so a cancellation still restores the original assignment. Apache
+ * Kafka instead keeps an old list whenever the new one is empty, so it may remove a replica that is in the target or
+ * wait for one that it is removing.
  */
 export function newReassignment(current: Reassignment, target: readonly number[]): Reassignment {
   const ascending = (a: number, b: number): number => a - b;
@@ -35,8 +36,8 @@ export function isReassigning({
 }
 
 /**
- * What the partition is when the target may take over: all new replicas are in sync and, where there are fewer replicas than before, all
- * that stay, too. Null before, and when nothing is under way.
+ * Returns the final replicas and ISR if the reassignment can complete, or null if it cannot or there is none. All new
+ * replicas must be in the ISR. If the replication factor decreases, all remaining replicas must be in it.
  */
 export function completedReassignment(
   reassignment: Reassignment,
@@ -53,8 +54,9 @@ export function completedReassignment(
 }
 
 /**
- * What the partition goes back to when the reassignment is cancelled. `unclean`: only new replicas are in sync, so that the
- * one that is kept in sync instead may lack acknowledged records. Where nobody is in sync an old one may be eligible (KIP-966), and stays so.
+ * Returns the replicas and ISR after the reassignment is cancelled. `unclean` is true if no original replica is in the
+ * ISR, so the one that is put there may lack acknowledged records. If the ISR is empty and an original replica is in
+ * the ELR (KIP-966), it stays eligible and the cancellation is clean.
  */
 export function revertedReassignment(partition: PartitionImage): {
   readonly replicas: readonly number[];

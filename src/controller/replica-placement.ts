@@ -1,4 +1,4 @@
-/** Which brokers get the replicas of new partitions. */
+/** Chooses the brokers for the replicas of new partitions. */
 import type { ControlFailure } from './control-record.ts';
 import { failure } from './control-record.ts';
 
@@ -13,15 +13,15 @@ export interface PlacementSpec {
   readonly topicName: string;
   readonly partitionCount: number;
   readonly replicationFactor: number;
-  /** From a random source; all that is drawn here follows from it. */
+  /** The seed for all random choices of the placement. */
   readonly start: number;
 }
 
 /**
- * Places partitions as stripes over the racks: each partition begins one rack further and, in a rack, one broker further, so
- * that leaders and replicas are spread evenly and a partition's replicas are in as many racks as there are. Where all stripes
- * have been used the order is drawn anew, lest the same brokers always follow the same leader. A leader is never fenced; a
- * fenced broker comes only after the others of its rack.
+ * Stripes partitions across racks. Each partition starts at the next rack and, within a rack, at the next broker, so
+ * leaders and replicas are spread evenly and a partition spans as many racks as possible. The order is reshuffled after
+ * all stripes have been used, so that a leader does not always have the same followers. A fenced broker is never the
+ * leader, and is chosen only after the unfenced brokers of its rack.
  */
 export function placeReplicas(
   brokers: readonly UsableBroker[],
@@ -78,7 +78,7 @@ function placePartition(racks: readonly Rack[], firstRack: number, replicationFa
     }
     leaderRack = (leaderRack + 1) % racks.length;
   }
-  // The leader's rack has had its turn in the first round.
+  // Skip the leader's rack in the first pass, because it already has a replica.
   let passedOver = false;
   for (let at = firstRack; replicas.length < replicationFactor; at = (at + 1) % racks.length) {
     if (at === leaderRack && !passedOver) {
@@ -91,7 +91,7 @@ function placePartition(racks: readonly Rack[], firstRack: number, replicationFa
   return replicas;
 }
 
-/** Brokers in a circle, each given once in a stripe; every stripe that asks begins one broker further. */
+/** A ring of brokers that returns each one once per stripe. Each stripe starts one broker after the previous one. */
 class Circle {
   readonly #brokers: number[];
   #first: number;
@@ -108,7 +108,7 @@ class Circle {
     this.#given = 0;
   }
 
-  /** Null: all have been given. */
+  /** Returns null when this stripe has used every broker. */
   next(): number | null {
     if (this.#given === this.#brokers.length) return null;
     return this.#brokers[(this.#first + this.#given++) % this.#brokers.length]!;
@@ -149,7 +149,7 @@ class Rack {
   }
 }
 
-/** By name, brokers without a rack first. */
+/** Groups the brokers into racks sorted by name. The brokers without a rack come first. */
 function racksOf(brokers: readonly UsableBroker[], chance: Chance): Rack[] {
   const byRack = new Map<string | null, UsableBroker[]>();
   for (const broker of brokers) {
@@ -164,7 +164,7 @@ function racksOf(brokers: readonly UsableBroker[], chance: Chance): Rack[] {
   return sorted.map(([, members]) => new Rack(members, chance));
 }
 
-/** Draws that follow from one number (mulberry32), since the same command must give the same records. */
+/** A seeded random number generator (mulberry32), because the same command must produce the same records. */
 class Chance {
   #state: number;
 

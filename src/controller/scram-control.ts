@@ -1,4 +1,4 @@
-/** SCRAM credentials of users (KIP-554): what servers compare passwords with, in the metadata log. */
+/** Stores users' SCRAM credentials in the metadata log (KIP-554). */
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import { allows } from '../metadata/features.ts';
 import { scramKey } from '../metadata/metadata-image.ts';

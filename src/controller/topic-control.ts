@@ -1,4 +1,4 @@
-/** Topics and their partitions: creation, deletion, growth, and what becomes of them when brokers come and go. */
+/** Creates and deletes topics, adds partitions, and holds the replayed state of both. */
 
 import type { Steps } from '../base/steps.ts';
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
@@ -47,11 +47,11 @@ export interface TopicState {
   readonly partitions: TimelineMap<number, PartitionImage>;
 }
 
-/** Chance comes with the command. */
+/** The random values that a command needs. They are passed in to keep the state machine deterministic. */
 export interface Chances {
   /** One for each topic of the command. */
   readonly topicIds: readonly Uuid[];
-  /** Where the placement of replicas begins. */
+  /** The seed for replica placement. */
   readonly placementStart: number;
 }
 
@@ -93,7 +93,9 @@ export class TopicControl {
   readonly #options: TopicControlOptions;
   readonly #topics: TimelineMap<Uuid, TopicState>;
   readonly #topicIds: TimelineMap<string, Uuid>;
-  /** Names that differ only in '.' and '_', by the name with '_' alone: their metrics would collide. */
+  /**
+   * Topic names, keyed by the name with each '.' replaced by '_'. Topics with the same key would share metric names.
+   */
   readonly #collisions: TimelineMap<string, readonly string[]>;
   readonly #caseCollisions: CaseCollisions;
 
@@ -141,7 +143,7 @@ export class TopicControl {
   }: CreateTopicsCommand): Steps<ControlResult<readonly CreatableTopicResult[]>> {
     const records: ControlRecord[] = [];
     const response: CreatableTopicResult[] = [];
-    // Before anything of that size is built.
+    // Check the size first, so that an oversized request allocates nothing.
     if (this.#newPartitionCount(topics) > RECORDS_PER_USER_OPERATION_MAX) {
       const errorMessage = 'The request creates too many partitions at once. Create fewer, and add the rest later.';
       const refused = topics.map(({ name }) => ({ name, errorCode: errorCode('POLICY_VIOLATION'), errorMessage }));
@@ -166,7 +168,7 @@ export class TopicControl {
     return { records, response, append: 'atomic' };
   }
 
-  /** What the topics of a request come to, whether they can be created or not. */
+  /** The total number of partitions that a request asks for, including those of invalid topics. */
   #newPartitionCount(topics: readonly CreatableTopic[]): number {
     let count = 0;
     for (const { assignments, numPartitions } of topics) {
@@ -234,7 +236,7 @@ export class TopicControl {
           .effectiveTopicConfigs(overrides)
           .map((config) => ({
             name: config.name,
-            // What was asked for is told as it was written, not as it was understood.
+            // An override is returned exactly as the client wrote it, not in its parsed form.
             value: config.sensitive ? null : (overrides.get(config.name) ?? config.value),
             readOnly: config.readOnly,
             configSource: config.source,
@@ -290,7 +292,7 @@ export class TopicControl {
     return [...partitions.values()].sort((a, b) => a.partitionId - b.partitionId);
   }
 
-  /** `replicaCount`: what the partitions before have; null for the first. */
+  /** `replicaCount` is the replica count of the preceding partitions, or null for the first partition. */
   #assignedPartition(
     partitionId: number,
     replicas: readonly number[],
@@ -306,7 +308,7 @@ export class TopicControl {
     return failure('INVALID_REPLICA_ASSIGNMENT', message);
   }
 
-  /** `replicaCount`: how many replicas there must be; null for any number. */
+  /** Validates one partition's replica list. `replicaCount` is the required length, or null for any length. */
   assignmentProblem(replicas: readonly number[], replicaCount: number | null): ControlFailure | null {
     const invalid = (message: string): ControlFailure => failure('INVALID_REPLICA_ASSIGNMENT', message);
     if (replicas.length === 0) return invalid('The replica assignment must give each partition at least one broker.');
@@ -352,7 +354,7 @@ export class TopicControl {
   ): ControlFailure | NewPartition[] {
     const { brokers } = this.#options;
     const usable = [...brokers.brokers()]
-      // One that has stopped is fenced, and may get what it will hold when it is back; one that is about to stop may not.
+      // A stopped broker is fenced and may get replicas for when it returns. A broker that is still stopping may not.
       .filter((broker) => (broker.fenced || !broker.inControlledShutdown) && brokers.hasUncordonedDirectory(broker))
       .map(({ brokerId, rack, fenced }) => ({ brokerId, rack, fenced }));
     const spec = { topicName, partitionCount, replicationFactor, start: placementStart };

@@ -1,7 +1,7 @@
 /**
- * The features that this release knows, and what each metadata.version allows (facts of Apache Kafka 4.3.1).
+ * The features that this release supports, and what each metadata.version allows. The values match Apache Kafka 4.3.1.
  *
- * A metadata.version is the level of the records that may be written; a reader understands all of them.
+ * The metadata.version limits which records may be written. A reader understands the records of every level.
  */
 import type { SupportedVersions } from './metadata-image.ts';
 
@@ -9,7 +9,7 @@ export const METADATA_VERSION = 'metadata.version';
 export const KRAFT_VERSION = 'kraft.version';
 export const ELIGIBLE_LEADER_REPLICAS_VERSION = 'eligible.leader.replicas.version';
 
-/** What a broker and a controller of this release register with. */
+/** The feature ranges that brokers and controllers of this release register. */
 export const supportedFeatures: Readonly<Record<string, SupportedVersions>> = {
   'eligible.leader.replicas.version': { min: 0, max: 1 },
   'group.version': { min: 0, max: 1 },
@@ -20,7 +20,7 @@ export const supportedFeatures: Readonly<Record<string, SupportedVersions>> = {
   'transaction.version': { min: 0, max: 2 },
 };
 
-/** The same by name, as ApiVersions tells it. */
+/** `supportedFeatures` as a map, for the ApiVersions response. */
 export const supportedFeatureRanges: ReadonlyMap<string, SupportedVersions> = new Map(
   Object.entries(supportedFeatures),
 );
@@ -33,11 +33,11 @@ export const metadataVersionNames = [
 ] as const;
 
 const FIRST_LEVEL = 7;
-/** What a log without a metadata.version record is treated as: 3.3-IV3. */
+/** The level assumed for a log without a metadata.version record: 3.3-IV3. */
 export const METADATA_VERSION_MIN = FIRST_LEVEL;
 export const LATEST_METADATA_VERSION = FIRST_LEVEL + metadataVersionNames.length - 1;
 
-/** '4.3-IV0'; also '4.3', which means the last level of that release. Null for what does not exist. */
+/** Parses a name such as '4.3-IV0', or '4.3' for the last level of that release. Returns null for an unknown name. */
 export function metadataVersionLevel(text: string): number | null {
   for (let i = metadataVersionNames.length - 1; i >= 0; i--) {
     const name = metadataVersionNames[i]!;
@@ -61,20 +61,20 @@ const bootstrapLevels: readonly { readonly name: string; readonly level: number;
     { name: 'transaction.version', level: 2, metadataVersion: 24 },
   ];
 
-/** The levels above 0 that formatting at `metadataVersion` finalises, metadata.version itself left out. */
+/** The nonzero feature levels that formatting at `metadataVersion` finalises, excluding metadata.version itself. */
 export function bootstrapFeatureLevels(metadataVersion: number): ReadonlyMap<string, number> {
   return new Map(
     bootstrapLevels.filter((row) => row.metadataVersion <= metadataVersion).map(({ name, level }) => [name, level]),
   );
 }
 
-/** The first whose log may hold SCRAM credentials. */
+/** The first metadata.version that supports SCRAM credentials. */
 export const SCRAM_METADATA_VERSION = 11;
 
-/** The first that has `cordoned.log.dirs` (KIP-1066). */
+/** The first metadata.version that supports `cordoned.log.dirs` (KIP-1066). */
 export const CORDONED_LOG_DIRS_METADATA_VERSION = 30;
 
-/** Versions in which a controller at `metadataVersion` writes its records, and what it may write at all. */
+/** The capabilities that depend on the metadata.version. */
 export const allows = {
   scramCredentials: (metadataVersion: number): boolean => metadataVersion >= SCRAM_METADATA_VERSION,
   metadataTransactions: (metadataVersion: number): boolean => metadataVersion >= 13,
@@ -82,19 +82,19 @@ export const allows = {
   directoryAssignment: (metadataVersion: number): boolean => metadataVersion >= 17,
   eligibleLeaderReplicas: (metadataVersion: number): boolean => metadataVersion >= 23,
   cordonedLogDirs: (metadataVersion: number): boolean => metadataVersion >= CORDONED_LOG_DIRS_METADATA_VERSION,
-  /** Only before KAFKA-15021 was mended; harmless afterwards, but then no record should say so. */
+  /** Needed only before the fix for KAFKA-15021. The bump is harmless at later levels, but must not be written. */
   leaderEpochBumpOnIsrShrink: (metadataVersion: number): boolean => metadataVersion < 12,
 } as const;
 
-/** Levels that brought records or fields which a lower level cannot keep. */
+/** The levels that introduced records or fields which a lower level cannot represent. */
 const levelsWithNewRecords: readonly number[] = [7, 8, 11, 13, 14, 15, 17, 23, 30];
 
-/** Whether going from one metadata.version down to another would lose what records say. */
+/** Whether a metadata.version downgrade would lose information. */
 export function losesMetadata(from: number, to: number): boolean {
   return levelsWithNewRecords.some((level) => level > to && level <= from);
 }
 
-/** What a feature's level needs of another feature. */
+/** Feature levels that require a minimum level of another feature. */
 export const featureDependencies: readonly {
   readonly name: string;
   readonly level: number;
@@ -107,7 +107,7 @@ export function registerBrokerRecordVersion(metadataVersion: number): number {
   return metadataVersion >= 8 ? 2 : 1;
 }
 
-/** PartitionRecord and PartitionChangeRecord go together. */
+/** PartitionRecord and PartitionChangeRecord always use the same version. */
 export function partitionRecordVersion(metadataVersion: number): number {
   if (metadataVersion >= 23) return 2;
   return metadataVersion >= 17 ? 1 : 0;

@@ -1,8 +1,8 @@
 /**
- * An image as the records of a snapshot (KIP-630): replayed on nothing, they give the image again. In Kafka's order; records
- * that this release does not know come last, as they were.
+ * Converts a metadata image to the records of a snapshot (KIP-630). Replaying them on an empty image restores it. The
+ * records are in Apache Kafka's order, followed by any unknown records, unchanged.
  *
- * `kraft.version` is the quorum's own: its control records say it, not these.
+ * `kraft.version` is omitted because the quorum stores it in control records.
  */
 import { encodeMetadataRecord } from '../wire/record-framing.ts';
 import { accessControlEntryRecord } from '../wire/schema/access-control-entry-record.ts';
@@ -29,7 +29,7 @@ import {
 import type { BrokerImage, MetadataImage, SupportedVersions } from './metadata-image.ts';
 import { newPartitionRecord } from './partition-records.ts';
 
-/** Each is encoded when it is asked for. */
+/** Encodes the records lazily, one per iteration. */
 export function* imageRecords(image: MetadataImage): Generator<Buffer, void, undefined> {
   const metadataVersion = image.features.get(METADATA_VERSION) ?? METADATA_VERSION_MIN;
   yield* featureRecords(image);
@@ -45,7 +45,7 @@ function* featureRecords({ features, zkMigrationState }: MetadataImage): Generat
   const first = features.get(METADATA_VERSION);
   const newRecord = (name: string, featureLevel: number) =>
     encodeMetadataRecord(featureLevelRecord, 0, { name, featureLevel });
-  // The others are read in the light of it.
+  // metadata.version comes first because it determines how the other records are interpreted.
   if (first !== undefined) yield newRecord(METADATA_VERSION, first);
   for (const [name, level] of features) {
     if (name !== METADATA_VERSION && name !== KRAFT_VERSION) yield newRecord(name, level);

@@ -1,8 +1,8 @@
 /**
- * Collects metadata records on top of an image and makes the next image of them.
+ * Applies metadata records on top of an image to build the next image.
  *
- * What a batch touches is copied once per batch, whatever the number of its records: the partitions of a changed topic,
- * the configs of a changed resource. The two maps of topics are persistent and are never copied.
+ * The partitions of a changed topic and the configs of a changed resource are copied once per batch, however many
+ * records change them. The two topic maps are persistent data structures and are never copied.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -25,13 +25,13 @@ import { changedPartition, newPartitionImage, withoutElr } from './partition-rec
 import { PersistentMap } from './persistent-map.ts';
 import { changedBroker, newBrokerImage, newControllerImage } from './registration-records.ts';
 
-/** The records contradict the image: the log is damaged, or a rule of ours is wrong. */
+/** A record contradicts the image, which means that the log is corrupt or Ottla has a bug. */
 export class MetadataError extends Error {
   override name = 'MetadataError';
 }
 
 export interface PartitionChange {
-  /** As it is in the new image. */
+  /** The topic in the new image. */
   readonly topic: TopicImage;
   readonly partition: number;
   /** Null for a new partition. */
@@ -41,14 +41,14 @@ export interface PartitionChange {
 
 /** What differs between an image and its predecessor. */
 export interface MetadataChanges {
-  /** As they are in the new image. */
+  /** The topics as they are in the new image. */
   readonly createdTopics: readonly TopicImage[];
-  /** As they were before. */
+  /** The topics as they were in the previous image. */
   readonly deletedTopics: readonly TopicImage[];
-  /** New and changed partitions, those of created topics among them; not those of deleted topics. */
+  /** New and changed partitions. Includes those of created topics, but not those of deleted topics. */
   readonly changedPartitions: readonly PartitionChange[];
   readonly changedConfigs: readonly { readonly resourceType: number; readonly resourceName: string }[];
-  /** Registered, changed or unregistered. */
+  /** The ids of brokers that were registered, changed or unregistered. */
   readonly changedBrokers: readonly number[];
   readonly featuresChanged: boolean;
   readonly clientQuotasChanged: boolean;
@@ -58,17 +58,17 @@ export interface MetadataChanges {
 }
 
 export interface Provenance {
-  /** Of the last record. */
+  /** The offset of the last record in the image. */
   readonly offset: Offset;
   readonly epoch: LeaderEpoch;
   readonly timestampMs: number;
 }
 
-/** One topic while its batch is under way. */
+/** The mutable state of a topic while a batch is applied. */
 interface TopicDraft {
   readonly name: string;
   readonly topicId: Uuid;
-  /** Null: created in this batch. */
+  /** Null if this batch created the topic. */
   readonly previous: TopicImage | null;
   readonly partitions: Map<number, PartitionImage>;
   readonly changed: Set<number>;
@@ -98,7 +98,7 @@ export class MetadataDelta {
     this.#unknownRecords = base.unknownRecords;
   }
 
-  /** Transaction markers change no image: `MetadataLoader` decides with them which records come here. */
+  /** Transaction markers are ignored here. `MetadataLoader` uses them to decide which records are published. */
   replay(record: MetadataRecord): void {
     switch (record.type) {
       case 'RegisterBrokerRecord':
@@ -188,7 +188,7 @@ export class MetadataDelta {
       case 'AbortTransactionRecord':
         return;
       case 'unknown':
-        // The bytes are a view of a whole batch: a copy, so that the batch is not kept with them.
+        // The bytes are a view into the whole batch. Copy them so that the batch can be garbage-collected.
         this.#unknownRecords = [...this.#unknownRecords, { ...record, bytes: Buffer.from(record.bytes) }];
         return;
       default:
@@ -196,7 +196,10 @@ export class MetadataDelta {
     }
   }
 
-  /** `kraft.version` comes from the quorum's control records, everything else from FeatureLevelRecord. 0 removes. */
+  /**
+   * Sets a feature level, or removes the feature for level 0. `kraft.version` comes from the quorum's control records,
+   * and all other features come from FeatureLevelRecords.
+   */
   setFeature(name: string, level: number): void {
     this.#features ??= new Map(this.#base.features);
     if (level === 0) this.#features.delete(name);
@@ -332,7 +335,7 @@ export class MetadataDelta {
     }
     this.#topics.delete(topicId);
     if (previous !== null) this.#deletedTopics.set(topicId, previous);
-    // A topic's configs go with it, without records of their own.
+    // Deleting a topic also deletes its configs, without separate ConfigRecords.
     const name = draft?.name ?? previous!.name;
     const key = resourceKey(configResourceType.topic, name);
     if (this.#configs.has(key) || this.#base.configs.resources.has(key)) {

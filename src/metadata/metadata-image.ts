@@ -1,8 +1,8 @@
 /**
- * What the cluster looks like now: an immutable view of everything that the metadata log says, up to one offset.
+ * An immutable view of the cluster metadata at one offset of the metadata log.
  *
- * A new image shares with its predecessor all that did not change; whoever keeps an image keeps a consistent view.
- * `MetadataDelta` makes images, `MetadataLoader` publishes them.
+ * A new image shares all unchanged data with its predecessor, and an old image remains a consistent view.
+ * `MetadataDelta` builds images, and `MetadataLoader` publishes them.
  */
 import type { BrokerEpoch, LeaderEpoch, Offset, PartitionEpoch } from '../base/flavor.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -18,7 +18,7 @@ export type LeaderRecoveryState = 'RECOVERED' | 'RECOVERING';
 
 export interface PartitionImage {
   readonly replicas: readonly number[];
-  /** One per replica, in the same order; see KIP-858. */
+  /** The log directory of each replica, in the order of `replicas` (KIP-858). */
   readonly directories: readonly Uuid[];
   readonly isr: readonly number[];
   /** Eligible leader replicas, KIP-966. */
@@ -63,7 +63,7 @@ export interface BrokerImage {
   readonly inControlledShutdown: boolean;
   readonly isMigratingZkBroker: boolean;
   readonly logDirs: readonly Uuid[];
-  /** Null: the broker never said (before metadata.version 4.3-IV0). */
+  /** Null if the broker has not reported them, as is the case before metadata.version 4.3-IV0. */
   readonly cordonedLogDirs: readonly Uuid[] | null;
 }
 
@@ -75,15 +75,15 @@ export interface ControllerImage {
   readonly supportedFeatures: ReadonlyMap<string, SupportedVersions>;
 }
 
-/** Numbers of DescribeConfigs and ConfigRecord. */
+/** The resource type codes used by DescribeConfigs and ConfigRecord. */
 export const configResourceType = { topic: 2, broker: 4, clientMetrics: 16, group: 32 } as const;
 
-/** Kafka's word for the settings of all brokers is a broker with an empty name. */
+/** The broker resource with an empty name holds the cluster-wide default configs. */
 export const CLUSTER_DEFAULT = '';
 
 const NO_CONFIGS: ReadonlyMap<string, string> = new Map();
 
-/** Dynamic configs: what ConfigRecords set, without defaults and static configs. */
+/** The dynamic configs set by ConfigRecords. Defaults and static configs are not included. */
 export class ConfigsImage {
   /** Keys are `resourceKey(type, name)`. */
   readonly resources: PersistentMap<string, ReadonlyMap<string, string>>;
@@ -129,7 +129,7 @@ export function resourceKey(resourceType: number, resourceName: string): string 
 
 export interface QuotaEntityPart {
   readonly entityType: string;
-  /** Null: the default entity of that type. */
+  /** Null means the default entity of that type. */
   readonly entityName: string | null;
 }
 
@@ -139,18 +139,18 @@ export interface ClientQuotaImage {
 }
 
 export interface MetadataImage {
-  /** Of the last record in it; -1 when empty. */
+  /** The offset of the last record in the image, or -1 if the image is empty. */
   readonly highestOffset: Offset;
   readonly highestEpoch: LeaderEpoch;
   readonly highestTimestampMs: number;
-  /** Finalised levels, without those at 0; `metadata.version` among them, `kraft.version` too. */
+  /** The nonzero finalised feature levels, including `metadata.version` and `kraft.version`. */
   readonly features: ReadonlyMap<string, number>;
   readonly topicsByName: ReadonlyMap<string, TopicImage>;
   readonly topicsById: ReadonlyMap<Uuid, TopicImage>;
   readonly brokers: ReadonlyMap<number, BrokerImage>;
   readonly controllers: ReadonlyMap<number, ControllerImage>;
   readonly configs: ConfigsImage;
-  /** The first producer id that no broker has; 0 when none was handed out yet. */
+  /** The first producer id that has not been allocated to a broker, starting at 0. */
   readonly nextProducerId: number;
   /** Keys are `quotaEntityKey`. */
   readonly clientQuotas: ReadonlyMap<string, ClientQuotaImage>;
@@ -161,7 +161,7 @@ export interface MetadataImage {
   readonly delegationTokens: ReadonlyMap<string, DelegationTokenRecord>;
   /** -1 when no ZkMigrationState record was seen. */
   readonly zkMigrationState: number;
-  /** Records that this release does not know, in log order: kept, so that a snapshot loses nothing. */
+  /** Records of types that this release does not know, in log order. They are kept so that snapshots include them. */
   readonly unknownRecords: readonly UnknownMetadataRecord[];
 }
 

@@ -1,10 +1,10 @@
 /**
- * Turns committed batches of the metadata log into images and tells listeners what changed.
+ * Turns committed batches of the metadata log into images, and notifies listeners of the changes.
  *
- * Records between BeginTransaction and EndTransaction (KIP-868) show all at once or, after AbortTransaction, never.
- * A snapshot replaces everything; listeners then learn the difference to what they had.
+ * The records of a metadata transaction (KIP-868) become visible together, or never if it is aborted. A snapshot
+ * replaces the whole image, and listeners receive its difference from the previous one.
  *
- * Thousands of records take several turns of the event loop. Until the last of them the image is that of before.
+ * Loading thousands of records is time-sliced. The previous image stays current until loading finishes.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Turns } from '../base/steps.ts';
@@ -12,7 +12,7 @@ import type { MetadataRecord } from '../wire/record-framing.ts';
 import { type MetadataChanges, MetadataDelta, MetadataError } from './metadata-delta.ts';
 import { emptyImage, type MetadataImage, type PartitionImage, type TopicImage } from './metadata-image.ts';
 
-/** Committed records; control batches come as `kraftVersion` where they change it. */
+/** A batch of committed metadata records. Control records are omitted, apart from their effect on `kraftVersion`. */
 export interface CommittedBatch {
   readonly baseOffset: Offset;
   /** Inclusive. */
@@ -20,11 +20,11 @@ export interface CommittedBatch {
   readonly leaderEpoch: LeaderEpoch;
   readonly appendTimestampMs: number;
   readonly records: readonly MetadataRecord[];
-  /** The quorum's own feature level, where a control record of this batch sets it. */
+  /** The new `kraft.version`, if a control record in this batch sets it. */
   readonly kraftVersion?: number;
 }
 
-/** The whole state as of an offset, in place of the log before it. */
+/** The complete state at an offset, which replaces the log up to that offset. */
 export interface MetadataSnapshot {
   readonly lastContainedOffset: Offset;
   readonly lastContainedEpoch: LeaderEpoch;
@@ -33,7 +33,7 @@ export interface MetadataSnapshot {
   readonly kraftVersion: number;
 }
 
-/** Listeners run in the order in which they came; the next image waits until all have finished. */
+/** Listeners run in registration order. The next image is published only after all of them have finished. */
 export type MetadataListener = (changes: MetadataChanges, image: MetadataImage) => void | Promise<void>;
 
 export class MetadataLoader {
@@ -56,7 +56,7 @@ export class MetadataLoader {
     this.#listeners.push(listener);
   }
 
-  /** Applies batches in log order and publishes one image for all of them. Never call it again before it resolved. */
+  /** Applies batches in log order and publishes one image for all of them. Calls must not overlap. */
   async handleCommit(batches: readonly CommittedBatch[]): Promise<void> {
     for (const batch of batches) {
       let offset = batch.baseOffset;
@@ -97,7 +97,7 @@ export class MetadataLoader {
     switch (record.type) {
       case 'BeginTransactionRecord':
         if (this.#transactionOpen) throw new MetadataError(`offset ${at.offset}: a transaction begins within another`);
-        // What came before the transaction is not part of it and must not be lost with it.
+        // Publish the records that precede the transaction, so that an abort does not discard them.
         if (this.#delta !== null) await this.#publish(at.offset - 1, at.epoch, at.timestampMs);
         this.#transactionOpen = true;
         return;
@@ -135,7 +135,7 @@ export class MetadataLoader {
   }
 }
 
-/** What a snapshot changed; rare, so by comparing everything. */
+/** Computes what a snapshot changed by comparing the whole images, which is acceptable because it is rare. */
 function differences(previous: MetadataImage, image: MetadataImage): MetadataChanges {
   const createdTopics: TopicImage[] = [];
   const changedPartitions: MetadataChanges['changedPartitions'][number][] = [];

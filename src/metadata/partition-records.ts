@@ -1,4 +1,4 @@
-/** PartitionRecord and PartitionChangeRecord: what they do to a partition, for the image and for the controller alike. */
+/** Applies PartitionRecord and PartitionChangeRecord to a partition. The image and the controller share this code. */
 import type { Uuid } from '../base/uuid.ts';
 import type { PartitionChangeRecord } from '../wire/schema/partition-change-record.ts';
 import type { PartitionRecord, partitionRecord } from '../wire/schema/partition-record.ts';
@@ -6,7 +6,7 @@ import type { InputOf } from '../wire/schema.ts';
 import { MIGRATING_DIRECTORY } from './directory-id.ts';
 import type { LeaderRecoveryState, PartitionImage } from './metadata-image.ts';
 
-/** `leader` of a PartitionChangeRecord that leaves the leader, and so the leader epoch, alone. */
+/** The `leader` value of a PartitionChangeRecord that changes neither the leader nor the leader epoch. */
 export const NO_LEADER_CHANGE = -2;
 
 const leaderRecoveryStates: readonly LeaderRecoveryState[] = ['RECOVERED', 'RECOVERING'];
@@ -58,7 +58,10 @@ export function newPartitionRecord(
   };
 }
 
-/** Every change counts the partition epoch up; naming a leader, even the same one, counts the leader epoch up. */
+/**
+ * Every change increments the partition epoch. A change that names a leader, even the current one, also increments the
+ * leader epoch.
+ */
 export function changedPartition(partition: PartitionImage, record: PartitionChangeRecord): PartitionImage {
   const leaderNamed = record.leader !== NO_LEADER_CHANGE;
   const replicas = record.replicas ?? partition.replicas;
@@ -77,7 +80,7 @@ export function changedPartition(partition: PartitionImage, record: PartitionCha
   };
 }
 
-/** ClearElrRecord; the same object when there is nothing to clear. */
+/** Applies a ClearElrRecord. Returns the same object if there is nothing to clear. */
 export function withoutElr(partition: PartitionImage): PartitionImage {
   if (partition.elr.length === 0 && partition.lastKnownElr.length === 0) return partition;
   return { ...partition, elr: [], lastKnownElr: [], partitionEpoch: partition.partitionEpoch + 1 };
@@ -88,7 +91,7 @@ function directoriesFor(replicas: readonly number[], partition: PartitionImage):
   return replicas.map((replica) => partition.directories[partition.replicas.indexOf(replica)] ?? MIGRATING_DIRECTORY);
 }
 
-/** Null for a number that no release knows. */
+/** Returns null for an unknown state number. */
 export function leaderRecoveryStateOf(number: number): LeaderRecoveryState | null {
   return leaderRecoveryStates[number] ?? null;
 }

@@ -1,7 +1,6 @@
 /**
- * An immutable map whose copies share almost everything (a hash array mapped trie, 32-way): setting one key of ten
- * thousand copies a few small arrays, never ten thousand entries. Reads like any `ReadonlyMap`; the order of iteration
- * is that of the hashes.
+ * An immutable map with structural sharing, implemented as a 32-way hash array mapped trie. Setting a key copies a few
+ * small arrays instead of every entry. It implements `ReadonlyMap`, and iterates in hash order.
  *
  *     node { bitmap, slots }      bit i of bitmap <=> a slot for the 5-bit digit i
  *     slot = entry { key, value, hash } | collision { hash, entries } | node one digit deeper
@@ -49,7 +48,7 @@ export class PersistentMap<K extends string | number, V> implements ReadonlyMap<
     return map;
   }
 
-  /** The map itself when it is one of these already. */
+  /** Converts `map`, or returns it unchanged if it is already a PersistentMap. */
   static of<K extends string | number, V>(map: ReadonlyMap<K, V>): PersistentMap<K, V> {
     return map instanceof PersistentMap ? map : PersistentMap.from(map);
   }
@@ -142,7 +141,7 @@ function insert<K, V>(slot: Slot<K, V>, shift: number, entry: Entry<K, V>): Slot
     const others = slot.entries.filter((other) => other.key !== entry.key);
     return { kind: 'collision', hash: entry.hash, entries: [...others, entry] };
   }
-  // Two different hashes meet: one level deeper they may part.
+  // Two different hashes share this slot. Add a level, where their next digits may differ.
   const bit = 1 << ((slot.hash >>> shift) & 31);
   return insert({ kind: 'node', bitmap: bit, slots: [slot] }, shift, entry);
 }
@@ -164,7 +163,7 @@ function remove<K, V>(slot: Slot<K, V>, shift: number, hash: number, key: K): Sl
   }
   slots.splice(index, 1);
   if (slots.length === 0) return null;
-  // A lone entry moves up, so that equal contents have equal depth; a lone node must stay below its digit.
+  // A single entry moves up, so that equal contents have equal depth. A single node must stay at its digit's level.
   if (slots.length === 1 && shift > 0 && slots[0]!.kind !== 'node') return slots[0]!;
   return { kind: 'node', bitmap: slot.bitmap & ~bit, slots };
 }

@@ -1,4 +1,4 @@
-/** Records that register brokers and controllers: what they do, for the image and for the controller alike. */
+/** Applies broker and controller registration records. The image and the controller share this code. */
 import type { BrokerRegistrationChangeRecord } from '../wire/schema/broker-registration-change-record.ts';
 import type { RegisterBrokerRecord } from '../wire/schema/register-broker-record.ts';
 import type { RegisterControllerRecord } from '../wire/schema/register-controller-record.ts';

@@ -1,16 +1,17 @@
 /**
- * What a server keeps of a SCRAM password (RFC 5802): salt and iterations, and two keys from which the password cannot be had.
+ * The server-side form of a SCRAM password (RFC 5802): the salt, the iteration count, and two keys from which the
+ * password cannot be recovered.
  *
  *     saltedPassword = PBKDF2(password, salt, iterations)      storedKey = H(HMAC(saltedPassword, 'Client Key'))
  *                                                              serverKey = HMAC(saltedPassword, 'Server Key')
  *
- * As in Kafka, the password is taken as it is: without SASLprep.
+ * As in Apache Kafka, the password is not normalised with SASLprep.
  */
 import type { UserScramCredentialRecord } from '../wire/schema/user-scram-credential-record.ts';
 
 export interface ScramMechanism {
   readonly name: 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
-  /** In records and requests. */
+  /** The mechanism's number in records and requests. */
   readonly type: number;
   readonly hash: 'sha256' | 'sha512';
   readonly hashBytes: number;
@@ -26,7 +27,7 @@ export const scramMechanisms: readonly ScramMechanism[] = [
 export interface ScramSecret {
   readonly salt: Buffer;
   readonly iterations: number;
-  /** The password itself, or what PBKDF2 made of it. */
+  /** The plain password, or the result of applying PBKDF2 to it. */
   readonly password: { readonly text: string } | { readonly salted: Buffer };
 }
 

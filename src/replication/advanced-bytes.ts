@@ -1,8 +1,8 @@
 /**
- * How many bytes a moving high watermark has passed: what a fetch that waits for `min.bytes` counts.
+ * Counts the bytes that the high watermark has passed, which a waiting fetch compares with its `min.bytes`.
  *
- * It remembers the batches between the high watermark and the end of the log. When a slow follower lets these pile up,
- * neighbours are merged; the count is then a little late, and lost only where the log is cut.
+ * It tracks the batches between the high watermark and the log end. If a slow follower lets too many accumulate,
+ * adjacent batches are merged. Their bytes are then counted slightly late, and are lost only if the log is truncated.
  */
 import type { Offset } from '../base/flavor.ts';
 
@@ -24,7 +24,7 @@ export class AdvancedBytes {
     this.#sizes.push(sizeInBytes);
   }
 
-  /** The log ends there now: what takes the place of the rest is counted by itself. */
+  /** Forgets the truncated batches. The batches that replace them are counted when they are appended. */
   truncateTo(logEndOffset: Offset): void {
     while (this.#endOffsets.length > this.#first && this.#endOffsets.at(-1)! > logEndOffset) {
       this.#endOffsets.pop();

@@ -1,13 +1,13 @@
 /**
- * Produce: appends at once, in the order of the calls, then waits for what `acks` asks (Kafka's appendRecords and
- * DelayedProduce).
+ * The Produce path. Batches are appended synchronously in call order, and the response then waits as `acks` requires
+ * (Kafka's appendRecords and DelayedProduce).
  *
- *   acks=0   nothing is waited for, unless the disk lags: then as with acks=1, which is all that slows such a producer down
- *   acks=1   until the batch is in the leader's file, so that an acknowledged record survives a kill of the process
- *   acks=-1  until the high watermark has passed the batch: each in-sync replica has it
+ *   acks=0   does not wait, unless the disk lags. It then waits like acks=1, its only source of backpressure.
+ *   acks=1   waits until the batch is in the leader's file, so an acknowledged record survives a process kill.
+ *   acks=-1  waits until the high watermark has passed the batch, so every ISR member has it.
  *
- * One request waits once for all its partitions. Waits are bounded by the requests that the connections may have under
- * way; each ends at latest after the request's timeout.
+ * A request has one wait for all its partitions. The number of waits is bounded by the in-flight request limit of the
+ * connections, and a wait for replicas ends at the request's timeout.
  */
 
 import type { Timer } from '../base/clock.ts';
@@ -26,18 +26,24 @@ import type { TransactionGuard, TransactionOptions } from './replica-log.ts';
 
 export interface AppendEntry {
   readonly topic: string;
-  /** Null where the request names the topic; else a partition of another incarnation is UNKNOWN_TOPIC_ID. */
+  /** Null if the request identifies the topic by name. An id that does not match gives UNKNOWN_TOPIC_ID. */
   readonly topicId: Uuid | null;
   readonly partition: number;
-  /** As the client sent them: one batch, if all is well. */
+  /** The bytes as the client sent them. A valid request has exactly one batch. */
   readonly records: Buffer | null;
-  /** What the transaction coordinator said of a transactional batch; absent where it was not asked. */
+  /** The transaction coordinator's verdict on a transactional batch. Absent if no verification was requested. */
   readonly verification?: TransactionVerification;
-  /** The caller has decided that the batch must not be appended. Errors of the batch and of the partition take precedence. */
+  /**
+   * Set if the caller has decided that the batch must not be appended. Errors of the batch and of the partition take
+   * precedence.
+   */
   readonly rejection?: { readonly error: ErrorName; readonly message: string } | undefined;
 }
 
-/** The guard goes into the append; one of a transaction that was open already never fits, lest it end meanwhile. */
+/**
+ * The guard is passed to the append. For a transaction that was already open, the guard never matches, so the append
+ * fails if the transaction has ended meanwhile.
+ */
 export type TransactionVerification =
   | { readonly kind: 'verified'; readonly guard: TransactionGuard }
   | { readonly kind: 'refused'; readonly error: ErrorName; readonly message: string | null };
@@ -45,7 +51,7 @@ export type TransactionVerification =
 export interface AppendRequest {
   /** As the client sent it; INVALID_REQUIRED_ACKS unless 0, 1 or -1. */
   readonly acks: number;
-  /** Version of the Produce request: which batches a client may send depends on it. */
+  /** The version of the Produce request, which determines the batch formats that the client may send. */
   readonly produceVersion: number;
   readonly timeoutMs: number;
   /** Only tools that repair a cluster may write to internal topics. */
@@ -57,12 +63,12 @@ export interface AppendRequest {
   readonly onRejected?: ((entry: AppendEntry, error: ErrorName) => void) | undefined;
 }
 
-/** For one entry, in the order of the entries. */
+/** The result for one entry. Results are in the order of the entries. */
 export interface EntryResult {
   error: ErrorName;
   readonly message: string | null;
   readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[];
-  /** -1 where nothing was appended. */
+  /** -1 if nothing was appended. */
   readonly baseOffset: Offset;
   readonly logAppendTimeMs: Long;
   readonly logStartOffset: Offset;
@@ -80,9 +86,7 @@ export function failedEntry(error: ErrorName, message: string | null = null): En
   return { error, message, recordErrors: noRecordErrors, baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1 };
 }
 
-/**
- * Every append has happened when this returns; a promise means that acknowledgements are still out.
- */
+/** All appends are done when this returns. It returns a promise if any acknowledgement is still pending. */
 export function appendRecords(
   services: AppendServices,
   request: AppendRequest,
@@ -110,19 +114,19 @@ export function appendRecords(
     waits ??= new OffsetWaits(results);
     waitsForReplicas ||= acks === -1 && partition.state.replicas.length > 1;
     waits.add(partition, acks === -1 ? 'committed' : 'written', appended.endOffset, (error) => {
-      // The in-sync replicas may have become too few while the batch was on its way.
+      // The ISR may have shrunk below min.insync.replicas while the batch was being replicated.
       const tooFew = acks === -1 && error === 'NONE' && !partition.hasEnoughInSyncReplicas;
       if (tooFew) appended.result.error = 'NOT_ENOUGH_REPLICAS_AFTER_APPEND';
-      // A batch that came again is acknowledged by an error of its own.
+      // Do not overwrite the error code with which a duplicate batch is acknowledged.
       else if (error !== 'NONE') appended.result.error = error;
     });
   }
   if (waits === null) return results;
-  // Only replicas can keep a producer waiting; Kafka's own write to the local log has no timeout either.
+  // The timeout applies only to replication. Apache Kafka's write to the local log has no timeout either.
   return waits.answer(services.timer, waitsForReplicas ? request.timeoutMs : null);
 }
 
-/** What is checked before the log is asked, in Kafka's order. */
+/** Runs the checks that precede the append, in the same order as Apache Kafka. */
 function admit(
   partitions: PartitionLookup,
   entry: AppendEntry,
@@ -131,7 +135,7 @@ function admit(
   const { records } = entry;
   const partition = partitions.find(entry.topic, entry.partition);
   if (partition === 'UNKNOWN_TOPIC_OR_PARTITION') return failedEntry(partition);
-  // The official broker never answers this one.
+  // Apache Kafka sends no response in this case.
   if (records === null) return failedEntry('INVALID_RECORD', 'a partition to produce to has null records');
   const invalid = validateProduceRecords(records, request.produceVersion);
   if (invalid !== null) return { ...failedEntry(invalid.error, invalid.message), recordErrors: invalid.recordErrors };
@@ -146,7 +150,7 @@ function admit(
   const leadership = partition.checkLeadership(-1, true);
   if (leadership !== 'NONE') return failedEntry(leadership);
   if (entry.rejection !== undefined) return failedEntry(entry.rejection.error, entry.rejection.message);
-  // Only acks=all promises the replicas; acks=1 goes on with fewer.
+  // min.insync.replicas applies only to acks=all.
   if (acks === -1 && !partition.hasEnoughInSyncReplicas) {
     partition.metrics.produceRequested();
     partition.metrics.produceFailed();
@@ -155,7 +159,7 @@ function admit(
   return { partition, records };
 }
 
-/** What is no failure of the broker in Kafka's count of failed Produce requests. */
+/** Errors that Apache Kafka does not count in its metric of failed Produce requests. */
 const expectedErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'MESSAGE_TOO_LARGE',
   'RECORD_LIST_TOO_LARGE',
@@ -169,7 +173,7 @@ function countFailure(partition: Partition, error: ErrorName, records: Buffer): 
   if (!expectedErrors.has(error)) partition.metrics.produceFailed();
 }
 
-/** Errors after which Kafka's answer has no log start offset; all the others tell it. */
+/** Errors for which Apache Kafka's response has no log start offset. It has one for all other errors. */
 const withoutLogStartOffset: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'MESSAGE_TOO_LARGE',
   'RECORD_LIST_TOO_LARGE',
@@ -177,7 +181,7 @@ const withoutLogStartOffset: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'KAFKA_STORAGE_ERROR',
 ]);
 
-/** Kafka explains these in its log only. */
+/** Errors for which Apache Kafka logs a message but sends none to the client. */
 const withoutMessage: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'DUPLICATE_SEQUENCE_NUMBER',
   'RECORD_LIST_TOO_LARGE',
@@ -235,7 +239,7 @@ function appendToLog(
   }
 }
 
-/** A `code` alone proves nothing: the errors of zlib, of the module loader and of argument checks have one too. */
+/** Having a `code` is not enough, because errors from zlib, the module loader and argument checks have one too. */
 function isStorageFailure(error: unknown): boolean {
   return error instanceof StorageError || isDiskError(error) || isShortage(error);
 }

@@ -1,6 +1,7 @@
 /**
- * The partitions of internal topics as a coordinator uses them: append as leader, hear of the high watermark, read the
- * whole partition to load. Has the shape of the `PartitionWriter` that `coordinator/` declares; `node.ts` joins the two.
+ * Gives coordinators access to the partitions of internal topics: appending as the leader, watching the high watermark,
+ * and reading a partition to load it. It structurally implements the `PartitionWriter` of `coordinator/`, and the
+ * node's wiring connects the two.
  */
 import type { Clock } from '../base/clock.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
@@ -26,7 +27,7 @@ export class CoordinatorPartitions {
     this.#onTooFewReplicas = onTooFewReplicas;
   }
 
-  /** Appends one batch; `leaderEpoch` is the one in which the coordinator loaded, another one is refused. */
+  /** Appends one batch. Fails unless `leaderEpoch`, the epoch in which the coordinator loaded, is still current. */
   append(
     topicPartition: TopicPartition,
     batch: Buffer,
@@ -64,7 +65,7 @@ export class CoordinatorPartitions {
     return partition.log.startTransactionVerification(producer) ?? NEVER_VERIFIED;
   }
 
-  /** `max.message.bytes` of the topic; 0 where the partition is not held. */
+  /** The topic's `max.message.bytes`, or 0 if this broker does not host the partition. */
   batchSizeMax(topicPartition: TopicPartition): number {
     const partition = this.#partitions.find(topicPartition.topic, topicPartition.partition);
     return typeof partition === 'string' ? 0 : partition.log.config.maxMessageBytes;
@@ -82,7 +83,7 @@ export class CoordinatorPartitions {
     return { logStartOffset, logEndOffset, highWatermark: partition.highWatermark };
   }
 
-  /** Reads up to the log end, committed or not. Rejects with KafkaError where the partition cannot be read. */
+  /** Reads up to the log end, including uncommitted records. Rejects with KafkaError if the read fails. */
   async read(
     topicPartition: TopicPartition,
     fetchOffset: Offset,
@@ -98,7 +99,10 @@ export class CoordinatorPartitions {
     return { records: read.records };
   }
 
-  /** Gives the function that ends it. A partition that is not held is lost at once. */
+  /**
+   * Registers a listener and returns a function that removes it. If this broker does not host the partition,
+   * `lostLeadership` is called immediately.
+   */
   watch(topicPartition: TopicPartition, listener: PartitionListener): () => void {
     const partition = this.#partitions.find(topicPartition.topic, topicPartition.partition);
     if (typeof partition === 'string') {

@@ -1,7 +1,8 @@
 /**
- * DeleteRecords (KIP-107). The leader's log start offset moves at once. The request succeeds only when the leader, and every replica
- * that is alive or can be elected, has checkpointed the new offset, so no crash or clean election brings the records back. A follower
- * learns the offset from a fetch response, and reports it in the first fetch after its checkpoint.
+ * DeleteRecords (KIP-107). The leader's log start offset moves at once. The request succeeds only when the leader, and
+ * every replica that is alive or can be elected, has checkpointed the new offset, so no crash or clean election brings
+ * the records back. A follower learns the offset from a fetch response, and reports it in the first fetch after its
+ * checkpoint.
  */
 
 import type { Timer } from '../base/clock.ts';
@@ -12,7 +13,7 @@ import { OffsetWaits } from './offset-waits.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionLookup } from './partition-lookup.ts';
 
-/** As the offset to delete before: everything that is committed. */
+/** The `beforeOffset` value that deletes all records below the high watermark. */
 export const deleteBeforeHighWatermark = -1;
 
 export interface RecordDeletion {
@@ -23,7 +24,7 @@ export interface RecordDeletion {
 
 export interface DeletedRecords {
   readonly error: ErrorName;
-  /** The smallest log start offset among the replicas; -1 with an error, but for REQUEST_TIMED_OUT. */
+  /** The smallest log start offset among the replicas. It is -1 for any error except REQUEST_TIMED_OUT. */
   readonly lowWatermark: Offset;
 }
 
@@ -61,7 +62,9 @@ export function deleteRecords(
   );
 }
 
-/** The checkpoint lacks the deletion: either the partition has left this broker meanwhile, or the disk is full. */
+/**
+ * The error for a deletion that was not checkpointed: either the partition has left this broker, or the disk is full.
+ */
 function saveError(partition: Partition): ErrorName {
   const leadership = partition.checkLeadership(-1, true);
   return leadership === 'NONE' ? 'KAFKA_STORAGE_ERROR' : leadership;
@@ -69,7 +72,7 @@ function saveError(partition: Partition): ErrorName {
 
 function lowWatermarkToTell(error: ErrorName, partition: Partition, begun: DeletedRecords): Offset {
   if (error === 'NONE') return partition.lowWatermark;
-  // What the leader has deleted stays deleted; the low watermark is that of the beginning, as Kafka has it.
+  // A timeout does not undo the leader's deletion. Like Apache Kafka, report the low watermark from before the wait.
   return error === 'REQUEST_TIMED_OUT' ? begun.lowWatermark : -1;
 }
 

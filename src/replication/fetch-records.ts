@@ -1,17 +1,20 @@
 /**
- * Fetch: reads what is there, and waits when it is too little (Kafka's fetchMessages and DelayedFetch).
+ * The Fetch path. It reads the available records and waits if there are too few (Kafka's fetchMessages and
+ * DelayedFetch).
  *
- * The answer comes at once when the client does not want to wait, when `minBytes` are there, or when anything but
- * "no data yet" is to be told. Otherwise the request waits, indexed under each of its partitions, until enough bytes have
- * become readable, a leadership changes, or `maxWaitMs` has passed; then everything is read again. Nothing polls.
+ * The response is immediate if the client does not want to wait, if `minBytes` are available, or if there is anything
+ * to report other than a lack of data. Otherwise the request registers with each of its partitions and waits until
+ * enough bytes are readable, a leadership changes or `maxWaitMs` passes. All partitions are then read again. There is
+ * no polling.
  *
- * Size limits (KIP-74): the first partition that has data gives its first batch whole, however large; all further bytes
- * respect the limits of partition and request.
+ * Size limits (KIP-74): the first partition with data returns its first batch whole, however large. All further bytes
+ * respect the partition and request limits.
  *
- * Thousands of partitions are read in turns of the event loop, as those are whose bytes come from a file: each partition is then as it
- * is when its turn comes, which is all that Kafka promises. A wait begins when all are read, and sees what has moved meanwhile.
+ * Requests with thousands of partitions, or with reads from files, are time-sliced. Each partition is then read at a
+ * different moment, which Kafka's guarantees allow. A wait starts after all reads, and checks for offsets that moved
+ * meanwhile.
  *
- * Hot path: with data in the log's tail no promise is made and no byte is copied; results refer to the log's buffers.
+ * Hot path: data in the log's tail cache is served without a promise or a copy. Results refer to the log's buffers.
  */
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Timer, TimerHandle } from '../base/clock.ts';
@@ -25,19 +28,19 @@ import type { PartitionLookup } from './partition-lookup.ts';
 import type { AbortedTransaction, LogReadResult } from './replica-log.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 
-/** What one partition is asked; fetch sessions keep such objects between requests. */
+/** The fetch parameters for one partition. Fetch sessions keep these objects between requests. */
 export interface FetchPartition {
   readonly topic: string;
-  /** All zeros where the request names the topic. */
+  /** The zero UUID if the request identifies the topic by name. */
   readonly topicId: Uuid;
   readonly partition: number;
   readonly fetchOffset: Offset;
   readonly partitionMaxBytes: number;
-  /** -1: the client does not know it. */
+  /** -1 if the client does not know the leader epoch. */
   readonly currentLeaderEpoch: LeaderEpoch;
-  /** -1: no check for divergence. */
+  /** -1 skips the check for log divergence. */
   readonly lastFetchedEpoch: LeaderEpoch;
-  /** Of a follower's own log; -1 for a consumer. */
+  /** The follower's log start offset, or -1 for a consumer. */
   readonly fetcherLogStartOffset: Offset;
 }
 
@@ -46,7 +49,7 @@ export type FetchIsolation = 'log-end' | 'high-watermark' | 'transactions-commit
 export interface FetchRequest {
   /** -1 for a consumer, -2 for a debugging tool; else the broker id of a follower. */
   readonly replicaId: number;
-  /** Broker epoch of the follower; -1 where it does not tell. */
+  /** The follower's broker epoch, or -1 if the request does not include it. */
   readonly replicaEpoch: number;
   /** Consumers from v11 on may read from followers (KIP-392). */
   readonly leaderOnly: boolean;
@@ -55,43 +58,46 @@ export interface FetchRequest {
   readonly minBytes: number;
   readonly maxBytes: number;
   readonly partitions: readonly FetchPartition[];
-  /** The replica that a consumer should rather ask; null for the one that is asked. Absent where nobody is sent away. */
+  /**
+   * Returns the replica that a consumer should fetch from instead, or null for this broker. Absent if consumers are
+   * never redirected.
+   */
   readonly preferredReplica?: (partition: Partition, fetchOffset: Offset) => number | null;
 }
 
-/** For one partition, in the order of the request. */
+/** The result for one partition. Results are in request order. */
 export interface FetchResult {
   readonly request: FetchPartition;
   readonly error: ErrorName;
-  /** This and the next two: -1 where there is an error. */
+  /** This offset and the next two are -1 if there is an error. */
   readonly highWatermark: Offset;
   readonly lastStableOffset: Offset;
   readonly logStartOffset: Offset;
   readonly records: Buffer;
-  /** Null unless the isolation asks for it. */
+  /** Null unless the isolation level is `transactions-committed`. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null;
-  /** Where the logs of client and leader part (KIP-595); null where they agree. */
+  /** The point where the fetcher's log diverges from the leader's (KIP-595), or null if it does not. */
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null;
-  /** The consumer should ask this replica (KIP-392); `noPreferredReplica` where it should not. */
+  /** The replica that the consumer should fetch from (KIP-392), or `noPreferredReplica`. */
   readonly preferredReadReplica: number;
 }
 
 export interface FetchServices {
   readonly partitions: PartitionLookup;
   readonly timer: Timer;
-  /** For requests of thousands of partitions. */
+  /** The time budget for requests with thousands of partitions. */
   readonly turns: Turns;
-  /** For followers that are not in sync. */
+  /** Throttles followers that are not in the ISR. */
   readonly throttle: Pick<ReplicationThrottle, 'isHeldBack' | 'answered' | 'sent'>;
-  /** Memory for records that go into one answer and nowhere else; who has sent it gives it back. */
+  /** A pool for records that are used by only one response. The sender of the response releases the buffers. */
   readonly readBuffers?: BufferPool | undefined;
-  /** False where as many requests wait as may; the request is then answered with what is there. */
+  /** False if the limit of waiting fetches is reached. The request then returns the available data immediately. */
   mayWait(): boolean;
   waitBegan(waiter: FetchWaiter): void;
   waitEnded(waiter: FetchWaiter): void;
 }
 
-/** So many partitions are read before anybody looks how long this turn has taken. */
+/** The number of partitions that are read between checks of the time budget. */
 export const PARTITIONS_PER_LOOK = 256;
 
 export const noPreferredReplica = -1;
@@ -129,11 +135,14 @@ function answerOrWait(
   return new WaitingFetch(services, request, read).promise;
 }
 
-/** One pass over the partitions of a request. Goes on synchronously until a partition's bytes are not in memory, or the turn is over. */
+/**
+ * One pass over the partitions of a request. It runs synchronously until a partition's data is not in memory or the
+ * time budget is spent.
+ */
 class FetchRead {
   readonly results: FetchResult[] = [];
   sizeInBytes = 0;
-  /** Something other than missing data is to be told, or more data is there than one read gave. */
+  /** Whether to respond without waiting, because there is something to report or more data than one read returned. */
   urgent: boolean;
   readonly #partitions: PartitionLookup;
   readonly #throttle: FetchServices['throttle'];
@@ -142,12 +151,17 @@ class FetchRead {
   readonly #request: FetchRequest;
   readonly #recordProgress: boolean;
   #index = 0;
-  /** One in the page cache may be read within the turn, and takes as long as hundreds of partitions without news. */
+  /**
+   * Once a file has been read, the time budget is checked for every partition. A read from the page cache may finish in
+   * the same event-loop iteration, and costs as much as hundreds of idle partitions.
+   */
   #hasReadFile = false;
-  /** Those that gave records, in the order of the results that have some. */
+  /** The partitions that returned records, in result order. */
   readonly #readPartitions: Partition[] = [];
 
-  /** `recordProgress`: the request and a follower's fetch offset count; false when the same request reads for the second time. */
+  /**
+   * `recordProgress` updates the request metrics and the follower's position. It is false for the read after a wait.
+   */
   constructor(
     { partitions, throttle, turns, readBuffers }: FetchServices,
     request: FetchRequest,
@@ -162,7 +176,7 @@ class FetchRead {
     this.urgent = request.partitions.length === 0;
   }
 
-  /** The results, which the client now gets: what they hold counts as sent. */
+  /** Returns the results for the response, and counts their bytes as sent in the metrics and the throttle. */
   takeResults(): FetchResult[] {
     const byFollower = this.#request.replicaId >= 0;
     if (byFollower) this.#throttle.answered();
@@ -176,7 +190,7 @@ class FetchRead {
     return this.results;
   }
 
-  /** Null when all is read. */
+  /** Returns null if all partitions were read synchronously. */
   run(): Promise<void> | null {
     const { length } = this.#request.partitions;
     while (this.#index < length) {
@@ -193,7 +207,7 @@ class FetchRead {
       const pending = this.#readNext();
       if (pending !== null) await pending;
     }
-    // So does whoever takes the results go over all of them.
+    // The caller iterates over all results too, so yield first if the time budget is spent.
     if (length >= PARTITIONS_PER_LOOK && this.#turns.isSpent()) await this.#turns.nextTurn();
   }
 
@@ -220,7 +234,7 @@ class FetchRead {
     const leadership = partition.checkLeadership(fetch.currentLeaderEpoch, request.leaderOnly);
     if (leadership !== 'NONE') return this.#fail(fetch, leadership);
     if (request.replicaId >= 0 && !partition.isFollowedBy(request.replicaId)) {
-      // The follower may know of a reassignment that has not reached this broker yet, and tries again.
+      // The follower may know of a reassignment that has not reached this broker yet. It retries after this error.
       return this.#fail(fetch, fetch.currentLeaderEpoch === -1 ? 'NOT_LEADER_OR_FOLLOWER' : 'UNKNOWN_LEADER_EPOCH');
     }
 
@@ -256,11 +270,11 @@ class FetchRead {
     const offsets = offsetsOf(partition);
     const endOffset = readableEndOffset(offsets, partition, request.isolation);
     const minOneBatch = this.sizeInBytes === 0;
-    // A negative limit is refused below, once there is something to limit; a negative rest is none.
+    // A negative limit is rejected below, but only if there is data to return. A negative remainder counts as 0.
     const maxBytes = Math.max(0, Math.min(fetch.partitionMaxBytes, request.maxBytes - this.sizeInBytes));
     const heldBack = this.#isHeldBack(partition);
     if (fetchOffset >= endOffset || (maxBytes === 0 && !minOneBatch) || heldBack) {
-      // Bytes that only the size limits kept back need no waiting; those of a throttle do.
+      // Respond immediately if only a size limit withheld data. Throttled data is a reason to wait.
       if (fetchOffset < endOffset && !heldBack) this.urgent = true;
       const aborted = request.isolation === 'transactions-committed' ? noAbortedTransactions : null;
       this.results.push(this.#result(fetch, offsets, noRecords, aborted, null));
@@ -271,7 +285,8 @@ class FetchRead {
     if (read instanceof Promise) {
       this.#hasReadFile = true;
       return read.then((result) => {
-        // Meanwhile another leader may have had this log cut, and its own records written there: a follower would keep them behind others.
+        // During the read, this log may have been truncated and refilled from another leader. A follower would append
+        // those records after records of a different history, so check the leadership again.
         const error = partition.checkLeadership(fetch.currentLeaderEpoch, request.leaderOnly);
         if (error === 'NONE') this.#add(fetch, partition, offsets, result);
         else this.#fail(fetch, error);
@@ -281,7 +296,7 @@ class FetchRead {
     return null;
   }
 
-  /** For a follower: whether the log has by now what the read did not find. */
+  /** Whether a follower's read returned nothing although the log now has records for it. */
   missed({ request, records }: FetchResult, partition: Partition): boolean {
     return records.length === 0 && request.fetchOffset < partition.log.writtenEndOffset && !this.#isHeldBack(partition);
   }
@@ -310,7 +325,7 @@ class FetchRead {
       }
     }
     this.sizeInBytes += read.records.length;
-    // The next batch lies in another segment or beyond a limit: waiting would not bring it.
+    // The next batch is in another segment or exceeds a size limit, so waiting would not add it to the response.
     if (read.nextOffset < readableEndOffset(offsets, partition, isolation)) this.urgent = true;
     if (read.records.length > 0) this.#readPartitions.push(partition);
     this.results.push(this.#result(fetch, offsets, read.records, aborted, null));
@@ -344,7 +359,7 @@ class FetchRead {
   }
 }
 
-/** As they stood before the read, so that whoever waits afterwards sees that they have moved. */
+/** A partition's offsets from before the read, so that a subsequent wait can detect that they have moved. */
 interface PartitionOffsets {
   readonly highWatermark: Offset;
   readonly lastStableOffset: Offset;
@@ -364,7 +379,7 @@ const noAbortedTransactions: readonly AbortedTransaction[] = [];
 function readableEndOffset(offsets: PartitionOffsets, partition: Partition, isolation: FetchIsolation): Offset {
   switch (isolation) {
     case 'log-end':
-      // Not the log end offset: nobody may hold a record that the leader itself could still lose.
+      // Not the log end offset, because a follower must not get a record that the leader could still lose.
       return partition.log.writtenEndOffset;
     case 'high-watermark':
       return offsets.highWatermark;
@@ -401,7 +416,7 @@ class WaitingFetch implements FetchWaiter {
         moved = true;
         continue;
       }
-      // A read may have taken turns of the event loop, in which the end may have moved past what was read.
+      // The read may have spanned several event-loop iterations, during which the offsets may have advanced.
       moved ||=
         partition.highWatermark !== result.highWatermark ||
         partition.lastStableOffset !== result.lastStableOffset ||
@@ -415,7 +430,7 @@ class WaitingFetch implements FetchWaiter {
   moreReadable(partition: Partition, bytes: number): void {
     this.#readableBytes += bytes;
     if (this.#readableBytes < this.#request.minBytes) return;
-    // Committed, but behind an open transaction: not readable for this client yet.
+    // Records after the start of an open transaction are replicated but not yet visible to a read_committed client.
     if (this.#request.isolation === 'transactions-committed' && !this.#anythingStable(partition)) return;
     this.#complete();
   }

@@ -1,9 +1,9 @@
 /**
- * The fetch sessions of a broker and which of them has to go when there are too many (KIP-227).
+ * A broker's cache of fetch sessions, and its eviction policy (KIP-227).
  *
- * A new session finds room when the cache is not full; else when the session that was unused longest is older than
- * `evictionMs`; else when an old enough session is not more valuable: followers before consumers, many partitions before
- * few. A session that finds no room is not an error: the client goes on with full requests.
+ * When the cache is full, a new session evicts the least recently used one if that has been idle for longer than
+ * `evictionMs`. Otherwise it may evict an old enough session of no higher rank. Followers rank above consumers, and
+ * more partitions rank above fewer. Getting no session is not an error: the client continues with full fetch requests.
  */
 import type { Random } from '../base/random.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -49,7 +49,7 @@ export class FetchSessionCache {
     return this.#sessions.size;
   }
 
-  /** Finds out what a request means for its session. */
+  /** Creates, updates or closes the request's session, and returns the context for its response. */
   begin(request: SessionRequest): FetchContext {
     const { sessionId, sessionEpoch } = request;
     if (sessionEpoch === initialSessionEpoch || sessionEpoch === finalSessionEpoch) {
@@ -156,7 +156,7 @@ function withoutSession(partitions: readonly RequestedPartition[]): FetchContext
 function incrementalContext(session: FetchSession): FetchContext {
   const expectedEpoch = session.sessionEpoch;
   const answer = (results: () => FetchAnswer['results']): FetchAnswer => {
-    // Another connection used the session meanwhile: one of the two is a repetition.
+    // Another connection used the session meanwhile, so one of the two requests is a duplicate.
     if (session.sessionEpoch !== expectedEpoch) {
       return { error: 'INVALID_FETCH_SESSION_EPOCH', sessionId: session.sessionId, results: [] };
     }

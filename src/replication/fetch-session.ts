@@ -1,12 +1,12 @@
 /**
- * Fetch sessions (KIP-227): a client names its partitions once, then sends only what changed and gets only what changed.
+ * Fetch sessions (KIP-227). A client lists its partitions once, and later requests and responses carry only changes.
  *
- *   full request (session epoch 0)  -> answer with all partitions, and a new session unless the cache is full
- *   incremental (epoch n = 1, 2 …)  -> the session's partitions, changed as the request says; answer: partitions with news
- *   epoch -1                        -> closes the session; answer without one
+ *   full request (session epoch 0)  -> returns all partitions, and creates a session unless the cache is full
+ *   incremental (epoch n = 1, 2 …)  -> updates the session's partitions, and returns only those that changed
+ *   epoch -1                        -> closes the session, and responds without one
  *
- * Invariant: a session's epoch is the one that the next request must carry, so that a repeated or lost request shows.
- * Rotation: a partition that gave data goes to the end, so that none starves behind others when the size limit bites.
+ * A session stores the epoch that the next request must carry, which exposes a duplicate or lost request. A partition
+ * that returned data moves to the end of the read order, so the response size limit starves none.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
@@ -22,7 +22,7 @@ export function nextSessionEpoch(sessionEpoch: number): number {
   return sessionEpoch === 0x7fffffff ? 1 : sessionEpoch + 1;
 }
 
-/** The topic's name is '' as long as its id is not known. */
+/** The topic name is '' while the topic id is unknown. */
 export type RequestedPartition = FetchPartition;
 
 /** Identity of a partition in requests by name and by id. */
@@ -32,7 +32,7 @@ export function partitionKey(partition: { topic: string; topicId: Uuid; partitio
     : `${partition.partition}:${partition.topicId}`;
 }
 
-/** What a session remembers of one partition: the client's last wish, and what it was last told. */
+/** A session's state for one partition: the client's latest fetch parameters and the offsets last sent to it. */
 export class SessionPartition implements RequestedPartition {
   topic: string;
   readonly topicId: Uuid;
@@ -57,7 +57,7 @@ export class SessionPartition implements RequestedPartition {
   }
 
   update(requested: RequestedPartition): void {
-    // What a follower was told in an earlier epoch may have come too late to be heeded.
+    // A follower may have ignored a response from an earlier leader epoch, so send the high watermark again.
     if (requested.currentLeaderEpoch !== this.currentLeaderEpoch) this.#highWatermark = -1;
     this.fetchOffset = requested.fetchOffset;
     this.partitionMaxBytes = requested.partitionMaxBytes;
@@ -66,7 +66,7 @@ export class SessionPartition implements RequestedPartition {
     this.fetcherLogStartOffset = requested.fetcherLogStartOffset;
   }
 
-  /** Remembers what the client is told; false when it knows all of it. */
+  /** Records the offsets that `result` sends to the client. Returns false if the result has nothing new. */
   updateTold(result: FetchResult): boolean {
     const news =
       result.records.length > 0 ||
@@ -75,8 +75,8 @@ export class SessionPartition implements RequestedPartition {
       result.preferredReadReplica !== noPreferredReplica ||
       this.#highWatermark !== result.highWatermark ||
       this.#logStartOffset !== result.logStartOffset;
-    // Remembered as an impossible offset, the end of an error is news again; and of a log that parts from the leader's, too: the
-    // follower cuts it first, and heeds the high watermark when it is told again.
+    // Storing -1 forces the partition into the next response. That is needed after an error, and after a divergence,
+    // because the follower truncates first and applies the high watermark only when it is sent again.
     const isHeeded = result.error === 'NONE' && result.divergingEpoch === null;
     this.#highWatermark = isHeeded ? result.highWatermark : -1;
     this.#logStartOffset = result.logStartOffset;
@@ -86,14 +86,14 @@ export class SessionPartition implements RequestedPartition {
 
 export class FetchSession {
   readonly sessionId: number;
-  /** Followers of this cluster may push consumers' sessions out of the cache. */
+  /** True for a follower's session, which may evict a consumer's session from the cache. */
   readonly privileged: boolean;
   readonly usesTopicIds: boolean;
   readonly createdMs: number;
   /** The epoch that the next request must carry. */
   sessionEpoch = nextSessionEpoch(initialSessionEpoch);
   lastUsedMs: number;
-  /** The number of partitions when the session was last used; its rank when room is needed. */
+  /** The number of partitions when the session was last used, which ranks it for eviction. */
   rankedSize = 0;
   evictableByAll = false;
   evictableByPrivileged = false;
@@ -112,7 +112,7 @@ export class FetchSession {
     return this.#partitions.size;
   }
 
-  /** In the order in which they are to be read. */
+  /** The partitions in read order. */
   get partitions(): readonly SessionPartition[] {
     this.#ordered ??= [...this.#partitions.values()];
     return this.#ordered;
@@ -135,12 +135,12 @@ export class FetchSession {
     if (this.#partitions.delete(partitionKey(partition))) this.#ordered = null;
   }
 
-  /** Keeps what the client does not know yet, and moves partitions that gave data to the end. */
+  /** Returns the results that are new to the client, and moves partitions that returned data to the end. */
   tell(results: readonly FetchResult[]): FetchResult[] {
     const news: FetchResult[] = [];
     for (const result of results) {
       const { request } = result;
-      // Of an incremental fetch it is the session's own: no name is put together for those without news.
+      // An incremental fetch uses the session's own objects, which avoids building a key for each idle partition.
       const partition = request instanceof SessionPartition ? request : this.#partitions.get(partitionKey(request));
       if (partition === undefined || !partition.updateTold(result)) continue;
       news.push(result);
@@ -155,13 +155,15 @@ export class FetchSession {
   }
 }
 
-/** What a request turned out to be; `answer` is called once, when its partitions have been read. */
+/** The session state of one Fetch request. `answer` is called once, after its partitions have been read. */
 export interface FetchContext {
-  /** NONE, or why there is no session to work with; then `partitions` is empty. */
+  /** NONE, or a session error, in which case `partitions` is empty. */
   readonly error: ErrorName;
   readonly partitions: readonly RequestedPartition[];
   answer(results: readonly FetchResult[], nowMs: number): FetchAnswer;
-  /** Instead of `answer`, for a client that has to wait (KIP-219): nothing, and the session stays as it is. */
+  /**
+   * Replaces `answer` for a throttled client (KIP-219). Returns an empty response and leaves the session unchanged.
+   */
   throttled(): FetchAnswer;
 }
 

@@ -1,15 +1,15 @@
 /**
- * What the leader knows of one follower, from its fetches (Kafka's Replica).
+ * The leader's view of one follower, derived from its fetch requests (Kafka's Replica).
  *
- * A follower is caught up at the time of a fetch that begins where the log ended then; and at the time of the fetch before
- * when it has now read up to where the log ended at that one. So a follower that always reads all there is counts as caught
- * up although the log has grown meanwhile.
+ * A follower that fetches from the leader's log end is caught up as of that fetch. A follower that fetches from where
+ * the log ended at its previous fetch is caught up as of the previous fetch. A follower that always reads everything
+ * available therefore counts as caught up even while the log grows.
  */
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 
 export interface FollowerFetch {
   readonly replicaId: number;
-  /** -1: not told, before Fetch v15. */
+  /** -1 before Fetch v15, which added the field. */
   readonly brokerEpoch: BrokerEpoch;
   readonly fetchOffset: Offset;
   readonly logStartOffset: Offset;
@@ -18,7 +18,7 @@ export interface FollowerFetch {
 const NEVER = Number.NEGATIVE_INFINITY;
 
 export class FollowerProgress {
-  /** Exclusive: it has everything below; -1 before it was heard of in this leader epoch. */
+  /** The follower has all records below this offset. It is -1 until its first fetch in this leader epoch. */
   logEndOffset: Offset = -1;
   logStartOffset: Offset = -1;
   brokerEpoch: BrokerEpoch = -1;
@@ -26,7 +26,7 @@ export class FollowerProgress {
   #lastFetchMs = NEVER;
   #lastFetchLeaderEndOffset: Offset = 0;
 
-  /** `inSync`: it gets the benefit of the doubt, as it was when the leader changed. */
+  /** A follower that is in the ISR when the leader changes (`inSync`) starts out as caught up. */
   constructor(options: { readonly inSync: boolean; readonly nowMs: number }) {
     this.#lastCaughtUpMs = options.inSync ? options.nowMs : NEVER;
   }

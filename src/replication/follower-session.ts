@@ -1,23 +1,23 @@
 /**
- * The follower's half of a fetch session (KIP-227): names all partitions once, then only what has changed. `fetch-session.ts`
- * is the leader's half.
+ * The follower's side of a fetch session (KIP-227). It lists all partitions once, and then only the changes.
+ * `fetch-session.ts` is the leader's side.
  *
- *   full (epoch 0) --answer with a session--> incremental (epoch 1, 2 …) --anything wrong--> full, which ends the old session
+ *   full (epoch 0) --session created--> incremental (epoch 1, 2 …) --any error--> full, closing the old session
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Uuid } from '../base/uuid.ts';
 import { initialSessionEpoch, nextSessionEpoch, noSessionId } from './fetch-session.ts';
 
-/** What is asked of one partition. */
+/** The fetch parameters for one partition. */
 export interface FollowedPosition {
   readonly topic: string;
   readonly topicId: Uuid;
   readonly partition: number;
   readonly currentLeaderEpoch: LeaderEpoch;
   readonly fetchOffset: Offset;
-  /** Of the last record of this log; -1 when it has none. */
+  /** The leader epoch of the last record in this log, or -1 if it is empty. */
   readonly lastFetchedEpoch: LeaderEpoch;
-  /** The checkpointed one: the leader acknowledges DeleteRecords and expands the ISR on the strength of it. */
+  /** The checkpointed log start offset. The leader relies on it to acknowledge DeleteRecords and to expand the ISR. */
   readonly logStartOffset: Offset;
 }
 
@@ -34,12 +34,12 @@ export class FollowerSession {
     return this.#sessionEpoch;
   }
 
-  /** The next request names everything, and what the leader knew before does not matter. */
+  /** Whether the next request must list every partition, replacing any earlier session state. */
   get isFull(): boolean {
     return this.#sessionEpoch === initialSessionEpoch;
   }
 
-  /** As far as is known the leader remembers what it is told, so that it can be told bit by bit. */
+  /** Whether the leader is believed to keep a session, so that partitions can be added over several requests. */
   get isKept(): boolean {
     return this.#isKept;
   }
@@ -47,16 +47,16 @@ export class FollowerSession {
   answered(sessionId: number): void {
     this.#sessionId = sessionId;
     this.#isKept = sessionId !== noSessionId;
-    // A leader whose sessions are all taken gives none; each request then names everything.
+    // A leader with a full session cache creates no session. Every request is then a full one.
     this.#sessionEpoch = sessionId === noSessionId ? initialSessionEpoch : nextSessionEpoch(this.#sessionEpoch);
   }
 
-  /** Nobody knows what the leader has understood. */
+  /** Falls back to a full request, because the leader's session state is unknown after a failure. */
   failed(): void {
     this.#sessionEpoch = initialSessionEpoch;
   }
 
-  /** The leader does not know the session. */
+  /** Called when the leader does not know the session. */
   unknown(): void {
     this.#sessionId = noSessionId;
     this.#sessionEpoch = initialSessionEpoch;

@@ -1,12 +1,14 @@
 /**
- * The partitions that this broker holds, and what clients and coordinators do with them (Kafka's ReplicaManager).
+ * The partitions that this broker hosts, and the operations of clients and coordinators on them (Kafka's
+ * ReplicaManager).
  *
- *   absent --metadata: this broker is a replica--> online --metadata: no longer, or deleted--> absent
- *   online --its log directory failed--> offline (KAFKA_STORAGE_ERROR until the broker starts again)
+ *   absent --metadata assigns a replica to this broker--> online --replica reassigned or deleted--> absent
+ *   online --its log directory fails--> offline (KAFKA_STORAGE_ERROR until the broker restarts)
  *
- * Invariant: the metadata log decides what is held; `apply` is the only way in and out, and is called in its order.
- * High watermarks are written to `replication-offset-checkpoint` now and then and at the stop, for a follower that
- * becomes leader must not tell less than it told before; a lone leader would find them again by itself.
+ * The metadata log decides what is hosted. Only `apply` adds and removes partitions, and it is called in log order.
+ *
+ * High watermarks are written to `replication-offset-checkpoint` periodically and at shutdown, because a follower that
+ * becomes leader must not report a lower one than before. A leader without followers could recompute its own.
  */
 import { AssertionError, assert } from '../base/assert.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
@@ -47,7 +49,7 @@ import {
   type TransactionStart,
 } from './transactions.ts';
 
-/** What has become of the topics since the last call of `apply`; a part of metadata's `MetadataChanges`. */
+/** The topic changes since the last call of `apply`. This is a subset of `MetadataChanges`. */
 export interface TopicChanges {
   readonly deletedTopics: Iterable<TopicIdentity>;
   /** New and changed partitions as they are now. */
@@ -67,36 +69,39 @@ export interface HostedPartitionsOptions {
   readonly brokerId: number;
   readonly clock: Clock;
   readonly timer: Timer;
-  /** For what is done for thousands of partitions: on its own, and for clients. */
+  /** The time budgets for work on thousands of partitions: `turns` for background work, `requestTurns` for requests. */
   readonly turns: Turns;
   readonly requestTurns: Turns;
   readonly logs: ReplicaLogs;
   readonly logger: Logger;
-  /** The storage options of a topic as its configs are now. */
+  /** Returns the log options that follow from the topic's current configs. */
   readonly logConfig: (topic: string) => LogConfig;
-  /** `min.insync.replicas` of a topic as it is now. */
+  /** Returns the topic's current `min.insync.replicas`. */
   readonly minInsyncReplicas: (topic: string) => number;
   /** `replica.high.watermark.checkpoint.interval.ms` */
   readonly highWatermarkCheckpointIntervalMs: number;
-  /** Most fetches that wait at a time; beyond it they are answered with what is there. */
+  /** The maximum number of waiting fetches. Further fetches return the available data immediately. */
   readonly waitingFetchesMax: number;
   /** `replica.lag.time.max.ms` */
   readonly lagTimeMaxMs: number;
-  /** Registered, unfenced, not stopping. */
+  /** Whether the broker is registered, unfenced and not shutting down. */
   readonly isIsrEligible: (brokerId: number) => boolean;
-  /** Of the run of the broker that serves now; null where none does. */
+  /** Returns the epoch of the broker's active incarnation, or null if there is none. */
   readonly brokerEpochOf: (brokerId: number) => BrokerEpoch | null;
-  /** Asks the controller for other in-sync replicas. */
+  /** Requests an ISR change from the controller. */
   readonly isrShouldChange: (partition: Partition, isr: readonly number[]) => void;
-  /** Fetches for the partitions that follow; told whenever what is to be followed may be another. */
+  /** Replicates the follower partitions. It is notified whenever a partition's role or leader may have changed. */
   readonly followers: FollowerRoles;
-  /** What followers that are not in sync are served. */
+  /** Throttles the data sent to followers that are not in the ISR. */
   readonly throttle: FetchServices['throttle'];
-  /** Absent where sockets keep what they are given. */
+  /** The pool of read buffers. Absent if the transport retains the buffers that it sends. */
   readonly readBuffers?: BufferPool | undefined;
-  /** This broker began (with a new leader epoch) or ceased to lead a partition; coordinators load and unload by it. */
+  /**
+   * Called when this broker becomes a partition's leader, gets a new leader epoch or stops leading. Coordinators load
+   * and unload their state in response.
+   */
   readonly onLeadershipChange: (partition: Partition, leads: boolean) => void;
-  /** The log lies in another directory than the metadata says, or the metadata does not say. */
+  /** Called when a log is not in the directory that the metadata names, or the metadata names none. */
   readonly onMisplaced: (replica: {
     readonly topicId: Uuid;
     readonly partition: number;
@@ -105,9 +110,9 @@ export interface HostedPartitionsOptions {
 }
 
 export interface FollowerRoles {
-  /** The partition follows its leader, from the leader epoch that it is in. */
+  /** Starts replicating the partition from its leader, in its current leader epoch. */
   follow(partition: Partition): void;
-  /** It leads, or is gone. Harmless for one that did not follow. */
+  /** Stops replicating a partition that became leader or was removed. Does nothing if it was not being replicated. */
   unfollow(partition: Partition): void;
 }
 
@@ -140,7 +145,7 @@ export class HostedPartitions implements PartitionLookup {
   #stopped = false;
   #checkpointTimer: TimerHandle | null = null;
   #isrTimer: TimerHandle | null = null;
-  /** What this run has written, so that an idle broker does not put it together again. */
+  /** The high watermarks last checkpointed by this process, so that an idle broker does not rebuild the checkpoint. */
   #checkpointedPartitions: ReadonlyMap<Partition, Offset> = new Map();
 
   constructor(options: HostedPartitionsOptions) {
@@ -169,14 +174,14 @@ export class HostedPartitions implements PartitionLookup {
     };
   }
 
-  /** Begins to write high watermark checkpoints, and to look for followers that lag. */
+  /** Starts the periodic high watermark checkpoint and the check for lagging followers. */
   start(): void {
     assert(this.#checkpointTimer === null, 'hosted partitions start once');
     this.#scheduleCheckpoint();
     this.#scheduleIsrCheck();
   }
 
-  /** The broker is about to stop: whoever waits for records is answered, and nobody waits from now on. */
+  /** Completes all waiting fetches and prevents new waits. Called when the broker is about to stop. */
   endFetchWaits(): void {
     this.#fetchesMayWait = false;
     for (const waiter of [...this.#waitingFetches]) waiter.leadershipChanged();
@@ -196,15 +201,15 @@ export class HostedPartitions implements PartitionLookup {
   }
 
   /**
-   * Takes over a change of the metadata: at once, or where that is much, in turns. The next change must wait for the promise.
-   * Fails for nothing but a broken invariant: a log that cannot be made takes the storage offline.
+   * Applies a metadata change. A large change is time-sliced and returns a promise, which the next change must wait
+   * for. Only a broken invariant makes it fail. A log that cannot be created takes its storage offline instead.
    */
   apply(changes: TopicChanges): void | Promise<void> {
     const applied = inTurns(this.#steps(changes), this.#options.turns, () => !this.#stopped);
     if (applied instanceof Promise) return applied.then(() => undefined);
   }
 
-  /** One partition a step. */
+  /** Applies the changes, one partition per step. */
   *#steps(changes: TopicChanges): Steps<void> {
     for (const { name, topicId } of changes.deletedTopics) {
       if (this.#topics.get(name)?.topicId === topicId) yield* this.#deleteTopic(name);
@@ -218,7 +223,7 @@ export class HostedPartitions implements PartitionLookup {
     }
   }
 
-  /** The topic's configs are others. */
+  /** Applies the topic's current configs to its partitions. */
   configsChanged(topic: string): void {
     const config = this.#options.logConfig(topic);
     for (const partition of this.#topics.get(topic)?.partitions.values() ?? []) {
@@ -247,12 +252,12 @@ export class HostedPartitions implements PartitionLookup {
     return this.#waitingFetches.size;
   }
 
-  /** How often the in-sync set of a partition led here became smaller, and how often larger. */
+  /** The number of ISR shrinks and expansions of the partitions that this broker leads. */
   get isrChanges(): { readonly shrinks: number; readonly expands: number } {
     return { shrinks: this.#isrShrinks, expands: this.#isrExpands };
   }
 
-  /** Replicas of this broker whose disk failed. */
+  /** The number of this broker's replicas whose disk has failed. */
   get offlineCount(): number {
     let count = 0;
     for (const topic of this.#topics.values()) {
@@ -270,17 +275,20 @@ export class HostedPartitions implements PartitionLookup {
     }
   }
 
-  /** Clients' Produce; the appends have happened when it returns. */
+  /** Handles a client's Produce request. All appends are done when it returns. */
   append(request: AppendRequest): EntryResult[] | Promise<EntryResult[]> {
     return appendRecords(this.#appendServices, request);
   }
 
-  /** Which of the batches the transaction coordinator has to be asked about before they are appended (KIP-890). */
+  /** Determines which batches must be verified with the transaction coordinator before they are appended (KIP-890). */
   startTransactionVerification(entries: readonly AppendEntry[], bumpsEpoch: boolean): readonly TransactionStart[] {
     return startTransactionVerification(this, entries, bumpsEpoch);
   }
 
-  /** Appends the marker that ends a transaction in a partition that has no coordinator; NONE when it is committed. */
+  /**
+   * Appends a transaction marker to a partition that no coordinator owns. Resolves to NONE once the marker is
+   * replicated.
+   */
   endTransaction(partition: { readonly topic: string; readonly partition: number }, end: TransactionEnd) {
     const { clock, timer } = this.#options;
     return endTransaction({ partitions: this, clock, timer }, partition, end);
@@ -298,7 +306,7 @@ export class HostedPartitions implements PartitionLookup {
     return endOfLeaderEpoch(this, query);
   }
 
-  /** What the leader's log remembers of its producers, for DescribeProducers. */
+  /** Returns the producer state of the leader's log, for DescribeProducers. */
   activeProducers(topic: string, partition: number): readonly ActiveProducer[] | ErrorName {
     const found = this.find(topic, partition);
     if (typeof found === 'string') return found;
@@ -311,7 +319,7 @@ export class HostedPartitions implements PartitionLookup {
     return deleteRecords({ partitions: this, timer: this.#options.timer }, deletions, timeoutMs);
   }
 
-  /** A log directory failed: what lies in it is served no more. Harmless when called again. */
+  /** Takes the partitions of a failed log directory offline. Calling it again is harmless. */
   failStorage(error: unknown): void {
     for (const topic of this.#topics.values()) {
       for (const [index, partition] of topic.partitions) {
@@ -330,13 +338,13 @@ export class HostedPartitions implements PartitionLookup {
     }
   }
 
-  /** The disk under this log is full: appends that wait for it are answered. */
+  /** Fails the appends that are waiting for this partition's log, because its disk is full. */
   writesHeld({ topic, partition }: { readonly topic: string; readonly partition: number }): void {
     const found = this.find(topic, partition);
     if (found instanceof Partition) found.writesHeld();
   }
 
-  /** As they are when their turn comes: what is written is late in any case. */
+  /** Each high watermark is read at a different moment, which is harmless because a checkpoint always lags. */
   *#checkpointHighWatermarks(): Steps<void> {
     if (!this.#highWatermarksMoved()) return;
     const highWatermarks = new Map<string, Offset>();
@@ -354,7 +362,10 @@ export class HostedPartitions implements PartitionLookup {
     }
   }
 
-  /** Thousands of partitions have their names put together only when one of them has moved, came or went. */
+  /**
+   * Whether any high watermark has moved or any partition was added or removed. This check avoids building thousands of
+   * checkpoint keys.
+   */
   #highWatermarksMoved(): boolean {
     const checkpointed = this.#checkpointedPartitions;
     let count = 0;
@@ -371,13 +382,13 @@ export class HostedPartitions implements PartitionLookup {
         if (!this.#stopped) this.#scheduleCheckpoint();
       };
       const written = inTurns(this.#checkpointHighWatermarks(), this.#options.turns, () => !this.#stopped);
-      // It fails for nothing but a broken invariant, which is nobody's to catch.
+      // Only a broken invariant rejects this promise, and that must not be caught.
       if (written instanceof Promise) void written.then(next);
       else next();
     });
   }
 
-  /** Twice within the time that a follower may lag, as in Kafka. */
+  /** Checks for lagging followers twice per `replica.lag.time.max.ms`, as Apache Kafka does. */
   #scheduleIsrCheck(): void {
     const intervalMs = Math.max(1, Math.floor(this.#options.lagTimeMaxMs / 2));
     this.#isrTimer = this.#options.timer.schedule(intervalMs, () => {
@@ -403,7 +414,7 @@ export class HostedPartitions implements PartitionLookup {
     } else if (known instanceof Partition) {
       this.#applyState(known, state);
     } else if (known === 'offline') {
-      // What is opened later is opened as it is then.
+      // If the log is waiting to be opened, the retry must use the latest state.
       const key = `${topic.topicId}:${index}`;
       if (this.#unopened.has(key)) this.#unopened.set(key, { topic, index, state });
     } else {
@@ -415,7 +426,7 @@ export class HostedPartitions implements PartitionLookup {
 
   #applyState(partition: Partition, state: PartitionState): void {
     if (partition.busy !== null) {
-      // What it is cutting off must be gone before it may lead. Later states come behind this one.
+      // The truncation must finish before the partition may lead. Later states are queued after this one.
       const applyLater = (): void => this.#applyLater(partition, state);
       partition.busy.then(applyLater, applyLater);
       return;
@@ -448,7 +459,7 @@ export class HostedPartitions implements PartitionLookup {
     if (this.find(partition.topic, partition.partition) === partition) this.#applyState(partition, state);
   }
 
-  /** For what the file system threw at us; a broken invariant is none of it and stops the node. */
+  /** Handles a file system error. An assertion failure is rethrown instead, and stops the node. */
   #storageFailedIn(error: unknown): void {
     if (error instanceof AssertionError) throw error;
     this.failStorage(error);
@@ -471,7 +482,7 @@ export class HostedPartitions implements PartitionLookup {
       }
       const known = log !== undefined;
       const config = logConfig(topic.name);
-      // Since it was opened the topic may have got others.
+      // The topic's configs may have changed since the log was opened.
       log?.updateConfig(config);
       log ??= logs.createLog({
         topic: topic.name,
@@ -503,7 +514,10 @@ export class HostedPartitions implements PartitionLookup {
     }
   }
 
-  /** The disk is full, handles ran out, or the folder is taken: retried until that has passed or the partition is gone. */
+  /**
+   * Retries opening a log until it succeeds or the partition is removed. Used when the disk is full, file descriptors
+   * have run out or the partition's folder is taken.
+   */
   #openLater(topic: TopicIdentity, index: number, state: PartitionState): void {
     this.#unopened.set(`${topic.topicId}:${index}`, { topic, index, state });
     this.#openTimer ??= this.#options.timer.schedule(OPEN_RETRY_MS, () => {
@@ -524,7 +538,7 @@ export class HostedPartitions implements PartitionLookup {
   *#deleteTopic(name: string): Steps<void> {
     const hosted = this.#topics.get(name);
     if (hosted === undefined) return;
-    // Out of the table first: whoever is told of the end and looks again must not find it.
+    // Remove the topic first, so that a waiter which is notified below cannot find it again.
     this.#topics.delete(name);
     this.topicMetrics.forget(name);
     for (const partition of hosted.partitions.values()) {
@@ -549,7 +563,7 @@ export class HostedPartitions implements PartitionLookup {
   }
 }
 
-/** Where the metadata has this broker's replica; null where it does not say. */
+/** Returns the directory that the metadata assigns to this broker's replica, or null if it has none. */
 function assignedDirectory({ directories, replicas }: PartitionState, brokerId: number): Uuid | null {
   return directories?.[replicas.indexOf(brokerId)] ?? null;
 }

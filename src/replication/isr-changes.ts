@@ -1,7 +1,7 @@
 /**
- * Carries what leaders want of their in-sync replicas to the controller: one AlterPartition at a time, with what has come
- * up meanwhile, as much as one may have. What the controller did not answer is asked again; it stays pending at the partition, which takes the
- * replicas for in-sync as long as they may be.
+ * Sends the leader's ISR changes to the controller. One AlterPartition request is in flight at a time, and changes that
+ * arise meanwhile are batched into the next, up to a size limit. A change without a definite response is retried. It
+ * stays pending on the partition, which treats a replica as in sync for as long as it might be in the ISR.
  */
 
 import type { Timer, TimerHandle } from '../base/clock.ts';
@@ -19,20 +19,20 @@ type AnsweredPartition = AlterPartitionResponse['topics'][number]['partitions'][
 export interface IsrChangesOptions {
   readonly brokerId: number;
   readonly brokerEpoch: () => BrokerEpoch;
-  /** Asks the active controller. Rejects when there was no answer, or the request was refused as a whole. */
+  /** Sends the request to the active controller. Rejects if there is no response or the whole request fails. */
   readonly alterPartition: (topics: RequestedTopics) => Promise<AlterPartitionResponse['topics']>;
   readonly timer: Timer;
   readonly logger: Logger;
 }
 
-/** What one AlterPartition asks for: a broker that is back has thousands of partitions to come in sync with, at once. */
+/** Limits the request size, because a restarted broker rejoins thousands of ISRs at once. */
 const PARTITIONS_PER_REQUEST_MAX = 1000;
 const RETRY_MS = 50;
 const RECOVERED = 0;
 
-/** The controller is sure not to have changed anything, and will not in this state of things. */
+/** Errors which guarantee that the controller made no change, and that an immediate retry would fail too. */
 const refusals: ReadonlySet<ErrorName> = new Set<ErrorName>(['INELIGIBLE_REPLICA', 'OPERATION_NOT_ATTEMPTED']);
-/** The controller knows more than this broker: the metadata will tell. */
+/** Errors which show that this broker's metadata is stale. A metadata update will resolve the change. */
 const outdated: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'UNKNOWN_TOPIC_OR_PARTITION',
   'UNKNOWN_TOPIC_ID',
@@ -55,9 +55,12 @@ type ChangingPartition = Pick<
   | 'isrChangeRefused'
 >;
 interface WantedIsr {
-  /** `pendingIsr` of the partition, as long as it is wanted. */
+  /** The proposed ISR. The change is obsolete once the partition's `pendingIsr` is a different array. */
   readonly isr: readonly number[];
-  /** As they were when it was asked for: what a follower had in one run, it may have lost in the next (KIP-903). */
+  /**
+   * The broker epochs at the time of the proposal. A follower may lose records when it restarts, so the controller must
+   * reject a change that was based on an earlier incarnation (KIP-903).
+   */
   readonly withEpochs: RequestedPartition['newIsrWithEpochs'];
 }
 type Wanted = ReadonlyMap<ChangingPartition, WantedIsr>;
@@ -73,7 +76,7 @@ export class IsrChanges {
     this.#options = options;
   }
 
-  /** `partition.pendingIsr` is `isr`. */
+  /** Queues an ISR change. `isr` must be the partition's `pendingIsr`. */
   ask(partition: ChangingPartition, isr: readonly number[]): void {
     const withEpochs = isr.map((brokerId) => ({ brokerId, brokerEpoch: this.#epochOf(partition, brokerId) }));
     this.#wanted.set(partition, { isr, withEpochs });
@@ -125,7 +128,7 @@ export class IsrChanges {
       this.#wanted.delete(partition);
       if (answer !== undefined && this.#take(partition, isr, answer, news)) continue;
       again = true;
-      // Behind those that were not asked for yet.
+      // Requeue it after the changes that have not been sent yet.
       this.#wanted.set(partition, wanted);
     }
     news.log(this.#options.logger);
@@ -133,7 +136,7 @@ export class IsrChanges {
     else this.#sendNext();
   }
 
-  /** False: to be asked again. */
+  /** Applies the response for one partition. Returns false if the change must be retried. */
   #take(partition: ChangingPartition, isr: readonly number[], answer: AnsweredPartition, news: News): boolean {
     const error = errorName(answer.errorCode);
     if (error === 'NONE') {
@@ -179,7 +182,7 @@ export class IsrChanges {
   }
 }
 
-/** What one answer changed: a line for all partitions of a topic that have it in common, and not thousands. */
+/** Logs the outcomes of one response, with one line per topic and outcome instead of one per partition. */
 class News {
   readonly #lines = new Map<string, { message: string; fields: { topic: string }; partitions: number[] }>();
 

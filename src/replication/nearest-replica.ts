@@ -1,19 +1,19 @@
 /**
- * Sends a consumer to the replica in its own rack (KIP-392, Kafka's RackAwareReplicaSelector): in sync, and with the offset
- * that it wants. Where the leader is in its rack, or no such replica is, the leader serves it.
+ * Redirects a consumer to an in-sync replica in its own rack that has the fetch offset (KIP-392, Kafka's
+ * RackAwareReplicaSelector). The leader serves the consumer if it is in that rack or there is no such replica.
  */
 import type { Offset } from '../base/flavor.ts';
 import type { Partition } from './partition.ts';
 
 export interface NearestReplicaQuery {
-  /** Of the consumer. */
+  /** The consumer's rack. */
   readonly rack: string;
   readonly fetchOffset: Offset;
   /** Null for a broker without a rack, or one that this consumer cannot reach. */
   readonly rackOf: (brokerId: number) => string | null;
 }
 
-/** Null: the leader. */
+/** Returns null if the leader should serve the fetch. */
 export function nearestReplica(partition: Partition, query: NearestReplicaQuery): number | null {
   const { rack, fetchOffset, rackOf } = query;
   if (!partition.isLeader || rackOf(partition.state.leader) === rack) return null;

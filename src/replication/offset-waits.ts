@@ -1,10 +1,11 @@
 /**
- * A request that waits for offsets in several partitions and is answered once, with a result for each of them (Kafka's
- * DelayedOperation of Produce and of DeleteRecords). The results are there from the beginning, and change as their waits end:
+ * Makes a request wait for offsets in several partitions, and completes it once with a result for each (Kafka's
+ * DelayedOperation for Produce and DeleteRecords). The results exist from the start and are updated as each wait ends:
  *
- *   add … --reached, or the partition has failed--> settle(its error)
- *         --the time is over--> settle('REQUEST_TIMED_OUT'), and the partition forgets the wait
- *   the last one that settles answers
+ *   add --offset reached, or partition failed--> settle(NONE or the error)
+ *       --timeout--> settle('REQUEST_TIMED_OUT'), and the partition drops the wait
+ *
+ * The request completes when its last wait settles.
  */
 
 import type { Timer, TimerHandle } from '../base/clock.ts';
@@ -23,7 +24,7 @@ export class OffsetWaits<Results> {
     this.#results = results;
   }
 
-  /** `settle` is called once, at once where there is nothing to wait for. */
+  /** Adds a wait. `settle` is called exactly once, synchronously if there is nothing to wait for. */
   add(
     partition: Partition,
     until: 'written' | 'committed' | 'deleted',
@@ -46,7 +47,7 @@ export class OffsetWaits<Results> {
     }
   }
 
-  /** One of them, the first time that it is told. */
+  /** Called once by each wait when it settles. */
   settled(): void {
     this.#openCount--;
     if (this.#openCount > 0) return;
@@ -54,7 +55,10 @@ export class OffsetWaits<Results> {
     this.#answer?.(this.#results);
   }
 
-  /** To be called once, after the last `add`. A promise where anything is open; null: however long it takes. */
+  /**
+   * Returns the results, or a promise if any wait is open. Call it once, after the last `add`. A null `timeoutMs` waits
+   * indefinitely.
+   */
   answer(timer: Timer, timeoutMs: number | null): Results | Promise<Results> {
     if (this.#openCount === 0) return this.#results;
     return new Promise((resolve) => {

@@ -1,6 +1,4 @@
-/**
- * Questions about offsets: ListOffsets, OffsetForLeaderEpoch. Each answers for one partition; the error is a value.
- */
+/** Offset lookups on one partition, for ListOffsets and OffsetForLeaderEpoch. Errors are returned, not thrown. */
 
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
@@ -11,10 +9,10 @@ import type { Partition } from './partition.ts';
 import type { PartitionLookup } from './partition-lookup.ts';
 import type { TimestampOffset } from './replica-log.ts';
 
-/** Times below zero ask for a place, not for a time. */
+/** Negative timestamps are special values that select a position in the log instead of a time. */
 export const latestTimestamp = -1;
 export const earliestTimestamp = -2;
-/** The record with the greatest time (KIP-734). */
+/** Selects the record with the largest timestamp (KIP-734). */
 export const maxTimestamp = -3;
 /** The first offset on this broker's own disk (KIP-405). */
 export const earliestLocalTimestamp = -4;
@@ -26,15 +24,15 @@ export const earliestPendingUploadTimestamp = -6;
 export interface ListOffsetQuery {
   readonly topic: string;
   readonly partition: number;
-  /** Milliseconds, or one of the above. */
+  /** A time in milliseconds, or one of the special negative timestamps. */
   readonly timestamp: Long;
   readonly currentLeaderEpoch: LeaderEpoch;
-  /** What the asker may see; `replica` sees all. */
+  /** Which records the requester may see. `replica` sees the whole log. */
   readonly visibility: 'uncommitted' | 'committed' | 'replica';
   readonly leaderOnly: boolean;
 }
 
-/** An offset of -1 without an error: no such record. */
+/** An offset of -1 without an error means that no record matches. */
 export interface ListedOffset {
   readonly error: ErrorName;
   readonly timestamp: Long;
@@ -46,7 +44,7 @@ export function unlistedOffset(error: ErrorName): ListedOffset {
   return { error, timestamp: -1, offset: -1, leaderEpoch: -1 };
 }
 
-/** `turns`: of requests, which may ask about thousands of partitions. */
+/** `turns` is the time budget for requests, which may query thousands of partitions. */
 export function listOffset(
   partitions: PartitionLookup,
   query: ListOffsetQuery,
@@ -58,13 +56,13 @@ export function listOffset(
   if (leadership !== 'NONE') return unlistedOffset(leadership);
 
   const { log } = partition;
-  // Asked again behind a search, which waits for what is being written.
+  // This is a function because the offset may advance during a timestamp search, which waits for pending writes.
   const fetchableEndOffset = (): Offset => {
     if (query.visibility === 'replica') return log.logEndOffset;
     return query.visibility === 'committed' ? partition.lastStableOffset : partition.highWatermark;
   };
-  // A new leader does not know yet which of the records before its time are committed; a smaller answer than the last
-  // leader's would make a consumer jump back (KIP-207).
+  // A new leader does not know yet which records of earlier epochs are committed. Returning a smaller offset than the
+  // previous leader did would make a consumer jump back (KIP-207).
   const isLagging = (): boolean => {
     const epochStart = partition.leaderEpochStartOffset;
     return query.visibility !== 'replica' && epochStart !== null && epochStart > partition.highWatermark;
@@ -81,7 +79,7 @@ export function listOffset(
     }
     case latestTieredTimestamp:
     case earliestPendingUploadTimestamp:
-      // Nothing is tiered, and this is how Kafka says so.
+      // Nothing is in tiered storage, which Apache Kafka reports as offset -1 without an error.
       return unlistedOffset('NONE');
     default:
       return findRecord(partition, query.timestamp, turns).then((record) => {
@@ -99,7 +97,7 @@ export function listOffset(
   }
 }
 
-/** An error is this partition's alone: others of the request may lie in other directories. */
+/** A storage error fails only this partition, because others in the request may be in other directories. */
 async function findRecord(
   partition: Partition,
   timestamp: Long,
@@ -111,7 +109,7 @@ async function findRecord(
       ? log.maxTimestampOffset(turns)
       : log.offsetForTimestamp(timestamp, turns));
   } catch (error) {
-    // Moved to another directory meanwhile.
+    // The log was moved to another directory during the search.
     if (log !== partition.log) return findRecord(partition, timestamp, turns);
     if (error instanceof StorageError) return 'KAFKA_STORAGE_ERROR';
     throw error;
@@ -125,7 +123,7 @@ export interface LeaderEpochQuery {
   readonly leaderEpoch: LeaderEpoch;
 }
 
-/** Epoch and offset are -1 where the log does not reach back to the epoch, or knows of no such epoch yet. */
+/** The epoch and the offset are -1 if the requested epoch is older than the log or newer than any it knows. */
 export interface LeaderEpochEnd {
   readonly error: ErrorName;
   readonly leaderEpoch: LeaderEpoch;

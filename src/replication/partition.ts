@@ -1,16 +1,18 @@
 /**
- * One partition on this broker: who leads it, how far each replica is, and what waits for that (Kafka's Partition).
+ * One partition on this broker: its leader, the progress of each replica, and the requests that wait for them (Kafka's
+ * Partition).
  *
- * Offsets:  logStartOffset <= highWatermark <= writtenEndOffset <= logEndOffset
- *           (after a leader change the high watermark may lag behind until the in-sync replicas have been heard of)
+ *   logStartOffset <= highWatermark <= writtenEndOffset <= logEndOffset
  *
- * The high watermark is the smallest written end among the in-sync replicas; it never falls while this broker leads.
- * Consumers see what is below it, so nobody reads a record that a kill of the process could still take away. A replica whose
- * way into the in-sync replicas is under way, or about to be, counts as one; the controller decides when it is.
+ * The high watermark is the smallest written end offset in the ISR, and never decreases while this broker leads. After
+ * a leader change it may lag until every ISR member has fetched. Consumers see only records below it, so they never
+ * read a record that a process kill could lose. A replica that is joining the ISR, or about to, already counts as a
+ * member, although only the controller can add it.
  *
  *   follower --applyState(leader = me)--> leader --applyState(leader = other)--> follower
- *   A follower that is cutting its log ends that first: `busy`.
- *   either --close(error)--> closed: everything that waits is told, and the registry forgets the object
+ *   either --close(error)--> closed: all waiters are notified, and `HostedPartitions` drops the object
+ *
+ * A follower must finish a truncation before its state changes (see `busy`).
  */
 import { assert } from '../base/assert.ts';
 import type { BrokerEpoch, LeaderEpoch, Offset, PartitionEpoch } from '../base/flavor.ts';
@@ -31,7 +33,7 @@ import type {
 
 /** What the metadata log says about a partition. */
 export interface PartitionState {
-  /** -1: none. */
+  /** -1 if there is no leader. */
   readonly leader: number;
   readonly leaderEpoch: LeaderEpoch;
   readonly partitionEpoch: PartitionEpoch;
@@ -39,41 +41,44 @@ export interface PartitionState {
   /** Eligible leader replicas (KIP-966); absent means none. */
   readonly elr?: readonly number[];
   readonly replicas: readonly number[];
-  /** Of each replica, in their order (KIP-858); absent where the metadata does not say. */
+  /** The log directory of each replica, in the order of `replicas` (KIP-858). Absent if the metadata has none. */
   readonly directories?: readonly Uuid[];
 }
 
-/** Waits until an offset is written (acks=1), committed (acks=all) or, with all below it, deleted on every replica. */
+/** Waits until an offset is written (acks=1), committed (acks=all) or reached by the low watermark (DeleteRecords). */
 export interface OffsetWaiter {
-  /** Exclusive end of what is waited for. */
+  /** The exclusive end offset to wait for. */
   readonly requiredOffset: Offset;
-  /** Called once; the waiter is forgotten before. */
+  /** Called once, after the waiter has been removed from the partition. */
   reached(error: ErrorName): void;
 }
 
-/** Waits for something to read. */
+/** A fetch request that is waiting for data. */
 export interface FetchWaiter {
   readonly fromFollower: boolean;
-  /** `bytes` more have become readable. The waiter may forget itself in the call. */
+  /** Called when `bytes` more bytes have become readable. The waiter may remove itself during the call. */
   moreReadable(partition: Partition, bytes: number): void;
-  /** The leader, its epoch or the partition is another: read again to find out. */
+  /** Called when the leader or its epoch changes, or the partition closes. The waiter should read again. */
   leadershipChanged(): void;
 }
 
-/** Follows a partition for as long as it likes; for coordinators. */
+/** A long-lived observer of a partition, used by coordinators. */
 export interface PartitionListener {
   /** Everything below `highWatermark` is committed. */
   highWatermarkAdvanced(highWatermark: Offset): void;
-  /** This replica takes no more appends: another leader or leader epoch, a failed disk, or the partition is gone. */
+  /**
+   * Called when the leader or the leader epoch changes, the disk fails or the partition is removed. The listener must
+   * stop appending.
+   */
   lostLeadership(): void;
 }
 
 export interface PartitionEvents {
-  /** The in-sync replicas should be these; `pendingIsr` until the controller has answered. */
+  /** Proposes a new ISR, which stays in `pendingIsr` until the controller responds. */
   isrShouldChange(partition: Partition, isr: readonly number[]): void;
-  /** Whether the controller would take the broker into the in-sync replicas: registered, unfenced, not stopping. */
+  /** Whether the controller would add the broker to an ISR: it must be registered, unfenced and not shutting down. */
   isIsrEligible(brokerId: number): boolean;
-  /** Of the run of the broker that serves now; null where none does. */
+  /** Returns the epoch of the broker's active incarnation, or null if there is none. */
   brokerEpochOf(brokerId: number): BrokerEpoch | null;
   /** A write or read failed in the file system: the log directory can no longer be trusted. */
   storageFailed(error: unknown): void;
@@ -85,11 +90,11 @@ export interface PartitionOptions {
   readonly topicId: Uuid;
   readonly brokerId: number;
   readonly log: ReplicaLog;
-  /** From `replication-offset-checkpoint`; 0 where there is none. */
+  /** The value in `replication-offset-checkpoint`, or 0 if there is none. */
   readonly checkpointedHighWatermark: Offset;
-  /** The topic's `min.insync.replicas` of now. */
+  /** Returns the topic's current `min.insync.replicas`. */
   readonly minInsyncReplicas: () => number;
-  /** Of the topic. */
+  /** The metrics of the partition's topic. */
   readonly metrics: TopicMetrics;
   /** `replica.lag.time.max.ms` */
   readonly lagTimeMaxMs: number;
@@ -98,7 +103,7 @@ export interface PartitionOptions {
 }
 
 const NO_STATE: PartitionState = { leader: -1, leaderEpoch: -1, partitionEpoch: -1, isr: [], replicas: [] };
-/** Of partitions that never had one: ten thousand idle ones share them. Nothing is ever put in. */
+/** Empty collections shared by all partitions that never needed their own, to save memory. Never add to them. */
 const NO_FOLLOWERS: Map<number, FollowerProgress> = new Map();
 const NO_FETCH_WAITERS: Set<FetchWaiter> = new Set();
 const NO_LISTENERS: Set<PartitionListener> = new Set();
@@ -117,11 +122,11 @@ export class Partition {
   readonly #events: PartitionEvents;
   #state = NO_STATE;
   #highWatermark: Offset;
-  /** Where the log ended when this broker became leader; null while it is not. */
+  /** The log end offset when this broker became leader, or null if it is not the leader. */
   #leaderEpochStartOffset: Offset | null = null;
-  /** Of every other replica, in this leader epoch; empty while another leads. */
+  /** The progress of every other replica in this leader epoch. Empty unless this broker leads. */
   #followers = NO_FOLLOWERS;
-  /** What the controller has been asked for; null when nothing is under way. */
+  /** The ISR proposed to the controller, or null if no change is in flight. */
   #pendingIsr: readonly number[] | null = null;
   #cutting: Promise<void> | null = null;
 
@@ -132,7 +137,7 @@ export class Partition {
   #listeners = NO_LISTENERS;
   readonly #advancedBytes = new AdvancedBytes();
   #watchedWrite: Promise<void> | null = null;
-  /** Of a follower, this and the next: what the leader said last, which its own writes may not have reached. */
+  /** On a follower, this field and the next hold the leader's last reported offsets, which local writes may lag. */
   #leaderHighWatermark: Offset = 0;
   #leaderLogStartOffset: Offset = 0;
   #closed: ErrorName | null = null;
@@ -173,7 +178,7 @@ export class Partition {
     return this.#highWatermark;
   }
 
-  /** Everything below is decided: no open transaction has a record there. */
+  /** The offset below which no record belongs to an open transaction. */
   get lastStableOffset(): Offset {
     return this.log.lastStableOffset(this.#highWatermark);
   }
@@ -182,7 +187,7 @@ export class Partition {
     return this.#leaderEpochStartOffset;
   }
 
-  /** Takes over what the metadata log says; older states than the known one are ignored. */
+  /** Applies a state from the metadata log. A state older than the current one is ignored. */
   applyState(state: PartitionState): void {
     if (state.partitionEpoch < this.#state.partitionEpoch) return;
     assert(this.#cutting === null, 'the partition state must not change during a truncation');
@@ -209,13 +214,13 @@ export class Partition {
     if (newLeaderEpoch || wasLeader !== this.isLeader) this.#announceLeadershipChange();
   }
 
-  /** Where `min.insync.replicas` is lower than before, more may be committed now. */
+  /** Applies new topic configs. A lower `min.insync.replicas` may let the high watermark advance. */
   configsChanged(config: LogConfig): void {
     this.log.updateConfig(config);
     this.#maybeAdvanceHighWatermark();
   }
 
-  /** The partition is deleted, moved away or its disk failed. */
+  /** Closes a partition that was deleted or reassigned, or whose disk failed. Waiters fail with `error`. */
   close(error: ErrorName): void {
     if (this.#closed !== null) return;
     this.#closed = error;
@@ -224,7 +229,7 @@ export class Partition {
     this.#announceLeadershipChange();
   }
 
-  /** NONE, or why a request with this view of the leadership is refused (KIP-320). -1: the client has no view. */
+  /** Validates a request's leader epoch (KIP-320), unless it is -1, and returns NONE or the error. */
   checkLeadership(currentLeaderEpoch: LeaderEpoch, requireLeader: boolean): ErrorName {
     if (this.#closed !== null) return this.#closed;
     if (currentLeaderEpoch !== -1) {
@@ -234,7 +239,7 @@ export class Partition {
     return requireLeader && !this.isLeader ? 'NOT_LEADER_OR_FOLLOWER' : 'NONE';
   }
 
-  /** Kafka's effective minimum: a topic with fewer replicas than `min.insync.replicas` can still be written. */
+  /** As in Apache Kafka, the minimum is capped at the replica count, so a topic with fewer replicas stays writable. */
   get hasEnoughInSyncReplicas(): boolean {
     return this.#state.isr.length >= this.effectiveMinInsyncReplicas;
   }
@@ -249,8 +254,8 @@ export class Partition {
   }
 
   /**
-   * As the log's. A log that is moved to another directory goes away under a read of its files; its successor has the same
-   * records.
+   * Reads from the log. If the read fails because the log was moved to another directory meanwhile, it is retried on
+   * the new log, which has the same records.
    */
   read(fetchOffset: Offset, maxBytes: number, options: ReadOptions): LogReadResult | Promise<LogReadResult> {
     const log = this.#log;
@@ -261,7 +266,7 @@ export class Partition {
     );
   }
 
-  /** Appends at once. The caller has checked the leadership. */
+  /** Appends synchronously. The caller has checked the leadership. */
   append(records: Buffer, origin: AppendOrigin, nowMs: number, transaction?: TransactionOptions): AppendResult {
     assert(this.isLeader, 'only the leader appends');
     const result = this.log.appendAsLeader(records, {
@@ -275,31 +280,34 @@ export class Partition {
       this.metrics.appended(result.lastOffset - result.firstOffset + 1, result.sizeInBytes);
       this.#watchWrite(result.written);
     } else {
-      // A batch that comes again may have waited for a replica that no longer counts.
+      // A duplicate batch may be waiting for a replica that no longer counts as in sync.
       this.#maybeAdvanceHighWatermark();
     }
     return result;
   }
 
-  // ---- in-sync replicas, as the leader keeps them
+  // ---- ISR management on the leader
 
-  /** By the metadata that this broker knows. */
+  /** Whether this broker's metadata lists `replicaId` as another replica of the partition. */
   isFollowedBy(replicaId: number): boolean {
     return replicaId !== this.#brokerId && this.#state.replicas.includes(replicaId);
   }
 
-  /** A request of a run that is over may come late: what that run had, the next one may have lost (KIP-903). */
+  /**
+   * Whether a fetch is a delayed request from an earlier incarnation of the follower. The current incarnation may have
+   * lost records that the earlier one had (KIP-903).
+   */
   isOfEarlierRun({ replicaId, brokerEpoch }: Pick<FollowerFetch, 'replicaId' | 'brokerEpoch'>): boolean {
     if (brokerEpoch === -1) return false;
     const present = this.#events.brokerEpochOf(replicaId);
     return present !== null && present > brokerEpoch;
   }
 
-  /** A follower asked for `fetchOffset`, so it has everything below; only the leader is told. */
+  /** Records that a follower has everything below its `fetchOffset`. Has no effect unless this broker leads. */
   recordFollowerFetch(fetch: FollowerFetch): void {
     const follower = this.#followers.get(fetch.replicaId);
     if (follower === undefined) return;
-    // After an unclean election a follower may have less than it had; it never takes the high watermark back.
+    // After an unclean election a follower's offset may decrease, but that never lowers the high watermark.
     follower.fetched(fetch, this.log.writtenEndOffset, this.#nowMs());
     this.#maybeExpandIsr(fetch.replicaId, follower);
     this.#maybeAdvanceHighWatermark();
@@ -310,10 +318,11 @@ export class Partition {
     return this.#followers.get(replicaId);
   }
 
-  /** Asks for those to leave who have not caught up within `replica.lag.time.max.ms`. */
+  /** Proposes an ISR without the followers that have not caught up within `replica.lag.time.max.ms`. */
   maybeShrinkIsr(): void {
     if (!this.isLeader || this.#followers.size === 0) return;
-    // One that was about to come in sync counts no longer when it lags or is fenced, and nobody else says so.
+    // A replica that was about to join the ISR stops counting when it lags or is fenced. No event signals that, so
+    // recompute the high watermark here.
     this.#maybeAdvanceHighWatermark();
     if (this.#pendingIsr !== null) return;
     const isr = this.#state.isr.filter((replica) => {
@@ -323,14 +332,14 @@ export class Partition {
     if (isr.length < this.#state.isr.length) this.#askForIsr(isr);
   }
 
-  /** What `isrShouldChange` asked for and the controller has not answered; null when nothing is under way. */
+  /** The ISR proposed through `isrShouldChange` that the controller has not confirmed, or null if there is none. */
   get pendingIsr(): readonly number[] | null {
     return this.#pendingIsr;
   }
 
-  /** The controller made the change. */
+  /** Applies an ISR change that the controller has confirmed. */
   isrChanged(state: Pick<PartitionState, 'leader' | 'leaderEpoch' | 'partitionEpoch' | 'isr'>): void {
-    // A change of leader comes with the metadata alone, and what the metadata said meanwhile counts.
+    // Leader changes are applied only from the metadata, and newer metadata takes precedence over this response.
     if (!this.isLeader || state.leader !== this.#brokerId || state.leaderEpoch !== this.#state.leaderEpoch) return;
     if (state.partitionEpoch < this.#state.partitionEpoch) return;
     this.#pendingIsr = null;
@@ -347,14 +356,17 @@ export class Partition {
     this.#maybeFinishDeletions();
   }
 
-  /** The controller is known not to have made the change. Where that is not known, it stays pending until the metadata says. */
+  /**
+   * Drops a proposed ISR that the controller definitely rejected. If the outcome is unknown, the proposal stays pending
+   * until the metadata resolves it.
+   */
   isrChangeRefused(): void {
     this.#pendingIsr = null;
     this.#maybeAdvanceHighWatermark();
     this.#maybeFinishDeletions();
   }
 
-  /** The smallest log start offset among the replicas that are alive or can be elected: what DeleteRecords has reached. */
+  /** The smallest log start offset among the replicas that are alive or can be elected. DeleteRecords waits for it. */
   get lowWatermark(): Offset {
     let lowWatermark = this.log.logStartOffset;
     for (const [replica, { logStartOffset }] of this.#followers) {
@@ -386,9 +398,11 @@ export class Partition {
     if (this.#pendingIsr !== null || this.#state.isr.includes(replicaId)) return;
     const epochStart = this.#leaderEpochStartOffset ?? 0;
     if (follower.logEndOffset < this.#highWatermark || follower.logEndOffset < epochStart) return;
-    // As a leader it would show again what was deleted while it was away. The answer to this fetch tells it.
+    // If elected, the follower would expose records deleted while it was offline. This fetch's response gives it the
+    // new log start offset.
     if (follower.logStartOffset < this.log.logStartOffset) return;
-    // Below the minimum the high watermark stands still, and who has reached it may lack much of the log.
+    // The high watermark does not advance below min.insync.replicas, so a follower that has reached it may still lack
+    // much of the log.
     if (!this.hasEnoughInSyncReplicas && !this.#isCaughtUp(follower)) return;
     if (this.#events.isIsrEligible(replicaId)) this.#askForIsr([...this.#state.isr, replicaId]);
   }
@@ -400,12 +414,12 @@ export class Partition {
 
   // ---- as a follower
 
-  /** The log is being cut; the state may change when it is done. */
+  /** The truncation in progress, or null. The state must not change until it has finished. */
   get busy(): Promise<void> | null {
     return this.#cutting;
   }
 
-  /** Appends what the leader sent. The caller has checked that this leader epoch is still the one. */
+  /** Appends records fetched from the leader. The caller has checked that the leader epoch is still current. */
   appendAsFollower(records: Buffer): AppendResult {
     assert(!this.isLeader && this.#cutting === null, 'only a follower appends what another leader sent');
     const result = this.log.appendAsFollower(records, this.#state.leaderEpoch);
@@ -417,7 +431,7 @@ export class Partition {
     return result;
   }
 
-  /** The leader's offsets, as its answer to a fetch has them. */
+  /** Applies the leader's offsets from a fetch response. */
   leaderOffsets(offsets: { readonly highWatermark: Offset; readonly logStartOffset: Offset }): void {
     assert(!this.isLeader, 'the leader has its own high watermark');
     this.#leaderHighWatermark = offsets.highWatermark;
@@ -439,15 +453,19 @@ export class Partition {
   }
 
   /**
-   * Cuts off what the leader does not have. Where that is all, and this log began behind it, the leader's records from before are
-   * wanted, too: where they begin it says when it is asked for the first. Rejects with StorageError.
+   * Truncates the records that the leader does not have. If `offset` is below the log start offset, the leader may have
+   * earlier records too, so the log restarts at 0 and the next fetch discovers where they begin. Rejects with
+   * StorageError.
    */
   truncateTo(offset: Offset): Promise<void> {
     if (offset < this.log.logStartOffset) return this.startAnewAt(0);
     return this.#cut(() => this.log.truncateTo(offset));
   }
 
-  /** The leader has nothing below `offset` any more, and this log nothing from there on. Rejects with StorageError. */
+  /**
+   * Deletes the whole log and restarts it at `offset`, for example when the leader's log starts beyond this log's end.
+   * Rejects with StorageError.
+   */
   startAnewAt(offset: Offset): Promise<void> {
     return this.#cut(() => this.log.truncateFullyAndStartAt(offset));
   }
@@ -471,21 +489,21 @@ export class Partition {
     return cutting;
   }
 
-  /** At once when the batch is in the file already. */
+  /** Notifies the waiter when its batch is in the file, synchronously if it already is. */
   awaitWritten(waiter: OffsetWaiter): void {
     if (this.#closed !== null) waiter.reached(this.#closed);
     else if (waiter.requiredOffset <= this.log.writtenEndOffset) waiter.reached('NONE');
     else this.#writtenWaiters.push(waiter);
   }
 
-  /** At once when the batch is below the high watermark already. */
+  /** Notifies the waiter when its batch is below the high watermark, synchronously if it already is. */
   awaitCommitted(waiter: OffsetWaiter): void {
     if (this.#closed !== null) waiter.reached(this.#closed);
     else if (waiter.requiredOffset <= this.#highWatermark) waiter.reached('NONE');
     else this.#committedWaiters.push(waiter);
   }
 
-  /** Whatever it waits for. */
+  /** Removes a waiter of any kind without notifying it. */
   forgetWaiter(waiter: OffsetWaiter): void {
     const others = (other: OffsetWaiter): boolean => other !== waiter;
     this.#writtenWaiters = this.#writtenWaiters.filter(others);
@@ -493,12 +511,12 @@ export class Partition {
     this.#deletionWaiters = this.#deletionWaiters.filter(others);
   }
 
-  /** What was appended waits for room on the disk: it may be written yet, but whoever waits is told to try again. */
+  /** Fails the waiting appends with a retriable error because the disk is full. Their records may still be written. */
   writesHeld(): void {
     this.#failAppendWaiters('KAFKA_STORAGE_ERROR');
   }
 
-  /** Gives the function that ends it. */
+  /** Registers a listener and returns a function that removes it. */
   listen(listener: PartitionListener): () => void {
     if (this.#listeners === NO_LISTENERS) this.#listeners = new Set();
     this.#listeners.add(listener);
@@ -545,7 +563,7 @@ export class Partition {
     for (const waiter of finished) waiter.reached('NONE');
   }
 
-  /** A follower's fetch that waits is answered: it brings news. */
+  /** Completes the waiting fetches of followers, because there are new records or offsets to send. */
   #wakeFollowers(): void {
     for (const waiter of this.#fetchWaiters) {
       if (waiter.fromFollower) waiter.moreReadable(this, Number.MAX_SAFE_INTEGER);
@@ -553,8 +571,8 @@ export class Partition {
   }
 
   /**
-   * Batches that one turn of the event loop appends share one write, and mostly one promise, so that a promise seen
-   * before needs no second look.
+   * Watches for the completion of a write. Batches appended in one event-loop iteration share a write and usually a
+   * promise, so a promise that is already watched is skipped.
    */
   #watchWrite(written: Promise<void>): void {
     if (written === this.#watchedWrite) return;
@@ -563,15 +581,15 @@ export class Partition {
     written.then(
       () => this.#onWritten(),
       (error: unknown) => {
-        // A log that was moved away has no say any more.
+        // Ignore the failure of a log that has been replaced by a move to another directory.
         if (log === this.#log) this.#writeFailed(error);
       },
     );
   }
 
   /**
-   * The copy in another directory takes the place of the log: it has all of it, and from now on gets the appends. `written`:
-   * all that it was given so far is in its file.
+   * Replaces the log with its complete copy in another directory, which receives all further appends. `written`
+   * resolves when everything appended to the copy so far is in its file.
    */
   replaceLog(log: ReplicaLog, written: Promise<void>): void {
     assert(log.logEndOffset === this.#log.logEndOffset, 'the future log must be caught up to replace the current log');
@@ -583,7 +601,7 @@ export class Partition {
     if (this.#closed !== null) return;
     const written = reachedCount(this.#writtenWaiters, this.log.writtenEndOffset);
     if (written > 0) {
-      // Taken out before they are told, because a told waiter may append and wait again.
+      // Remove the waiters before notifying them, because a notified waiter may append and wait again.
       const waiters = this.#writtenWaiters;
       this.#writtenWaiters = waiters.slice(written);
       for (let index = 0; index < written; index++) waiters[index]!.reached('NONE');
@@ -602,7 +620,7 @@ export class Partition {
       this.#followLeaderOffsets();
       return;
     }
-    // Below the minimum of in-sync replicas nothing more is committed: a replica in the ELR may lack it (KIP-966).
+    // Nothing is committed while the ISR is below its minimum, because ELR members would lack it (KIP-966).
     if (!this.hasEnoughInSyncReplicas) return;
     const { writtenEndOffset } = this.log;
     let highWatermark = writtenEndOffset;
@@ -614,7 +632,10 @@ export class Partition {
     if (highWatermark > this.#highWatermark) this.#advanceHighWatermark(highWatermark);
   }
 
-  /** One that is about to come in sync counts already: else it would never reach the high watermark of a busy partition. */
+  /**
+   * A replica that is about to join the ISR already counts. Otherwise it could never reach the high watermark of a busy
+   * partition.
+   */
   #countsAsInSync(replica: number, follower: FollowerProgress): boolean {
     if (this.#state.isr.includes(replica) || this.#pendingIsr?.includes(replica) === true) return true;
     return this.#isCaughtUp(follower) && this.#events.isIsrEligible(replica);
@@ -626,7 +647,7 @@ export class Partition {
 
   #advanceHighWatermark(highWatermark: Offset): void {
     this.#highWatermark = highWatermark;
-    // Here the log forgets which transactions are decided below: of a follower, or where nobody reads, no one else asks.
+    // This call lets the log drop its completed transactions. Nothing else makes it on a follower or an unread log.
     this.log.lastStableOffset(highWatermark);
     const bytes = this.#advancedBytes.advanceTo(highWatermark);
     const committed = reachedCount(this.#committedWaiters, highWatermark);
@@ -662,8 +683,8 @@ export class Partition {
 }
 
 /**
- * How many waiters at the front have reached their offset. They queue in the order of their appends, so their offsets
- * rise; only a repeated batch of an idempotent producer may wait behind younger ones.
+ * Counts the waiters at the front of the queue whose offset has been reached. Waiters are queued in append order, so
+ * their offsets increase. Only a duplicate batch of an idempotent producer may be queued after higher offsets.
  */
 function reachedCount(waiters: readonly OffsetWaiter[], reachedOffset: Offset): number {
   let count = 0;

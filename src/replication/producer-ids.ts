@@ -1,10 +1,9 @@
 /**
- * Producer ids for idempotent producers (Kafka's ProducerIdManager). They come from the controller in blocks, because
- * each block is a record in the metadata log; an id is never given twice, also not after a restart, where the rest of the
- * block is lost.
+ * Hands out producer ids to idempotent producers (Kafka's ProducerIdManager). The controller allocates them in blocks,
+ * because each allocation is a record in the metadata log. An id is never reused, so a restart discards the rest of the
+ * block.
  *
- * Requests that meet an empty block wait together for one allocation; when 90 % of a block is used up, the next one is
- * asked for ahead of need.
+ * Requests that find the block empty share one allocation. The next block is prefetched when 90 % of a block is used.
  */
 import type { ErrorName } from '../wire/errors.ts';
 
@@ -28,7 +27,7 @@ export class ProducerIds {
     this.#allocate = allocate;
   }
 
-  /** The next id; where the controller gives none, the error that makes every client try again. */
+  /** Returns the next id. If the controller allocates no block, returns an error that every client retries. */
   async next(): Promise<number | 'COORDINATOR_LOAD_IN_PROGRESS'> {
     for (;;) {
       const producerId = this.#take();
@@ -47,7 +46,7 @@ export class ProducerIds {
     const producerId = this.#block.firstProducerId + this.#used;
     this.#used++;
     if (this.#nextBlock === null && this.#used >= this.#block.count * prefetchThreshold) {
-      // A failure shows when the block is empty; #askController never rejects.
+      // A failed prefetch is reported only once the block is empty. #requestBlock never rejects.
       void this.#askController();
     }
     return producerId;
@@ -61,7 +60,7 @@ export class ProducerIds {
           this.#nextBlock = answer;
           return true;
         },
-        // The controller is away or being elected.
+        // The controller is unreachable, or an election is in progress.
         () => false,
       )
       .finally(() => {

@@ -1,13 +1,12 @@
 /**
- * Copies partitions from one leader: one fetch at a time over all of them, for as long as there are any (Kafka's
- * ReplicaFetcherThread).
+ * Replicates partitions from one leader, with one Fetch request in flight for all of them (Kafka's
+ * ReplicaFetcherThread). Each partition moves through these states:
  *
- *   fetching --leader: our logs part there--> cut (KIP-595) --> fetching
- *            --leader: out of range--> ask where its log begins and ends; cut, or begin anew --> fetching
- *            --any other error--> left out for `backoffMs` --> fetching
+ *   fetching --diverging epoch--> truncate (KIP-595) --> fetching
+ *            --offset out of range--> list the leader's offsets, then truncate or reset the log --> fetching
+ *            --any other error--> back off for `backoffMs` --> fetching
  *
- * Invariant: an answer counts only for a partition that is in the state that was asked about: the same leader epoch, and
- * the log ends where it did.
+ * A response is applied to a partition only if its leader epoch and log end offset are unchanged since the request.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerEpoch, LeaderEpoch, Offset } from '../base/flavor.ts';
@@ -57,21 +56,21 @@ export interface ReplicaFetcherOptions {
 interface Followed {
   readonly partition: Partition;
   readonly leaderEpoch: LeaderEpoch;
-  /** Monotonic; 0 when it may be fetched at once. */
+  /** The monotonic time before which the partition is not fetched. 0 means no delay. */
   notBeforeMs: number;
-  /** How long a leader was last given to hear that it leads. */
+  /** The last backoff after UNKNOWN_LEADER_EPOCH, which gives a new leader time to learn of its election. */
   patienceMs: number;
-  /** What the leader's session knows of it, which the fetch that is under way asks for; null when that is nothing. */
+  /** The position held by the leader's session and used by the in-flight fetch, or null if it is not in the session. */
   asked: FollowedPosition | null;
   /** The last log start offset for which this fetcher requested a checkpoint. The log retries one that fails. */
   savingLogStartOffset: Offset;
 }
 
-/** What is new to the leader, or no longer wanted of it. */
+/** The partitions that the next fetch adds to, updates in or removes from the session. */
 interface Changes {
   readonly positions: readonly FollowedPosition[];
   readonly forgotten: readonly FollowedPosition[];
-  /** More is ready that the leader does not know of yet. */
+  /** Whether more partitions are ready than this fetch may add to the session. */
   readonly hasMore: boolean;
   /** A checkpoint is in flight, so a log start offset among the positions is about to be outdated. */
   readonly isSaving: boolean;
@@ -79,23 +78,26 @@ interface Changes {
 
 type AnsweredPartition = FetchResponse['responses'][number]['partitions'][number];
 
-/** The first version with topic ids; it can say where logs part. */
+/** The first Fetch version with topic ids. It also reports diverging epochs. */
 const FETCH_VERSION_MIN = 13;
 const FIRST_VERSION_WITH_REPLICA_STATE = 15;
-/** New to the leader in one fetch: thousands would keep the event loop of either side for tens of milliseconds. */
+/**
+ * The most partitions that one fetch adds to the session. Adding thousands would block the event loop of both brokers
+ * for tens of milliseconds.
+ */
 const ADDED_PER_FETCH_MAX = 500;
-/** How long a fetcher that is held back by its throttle waits before it looks again. */
+/** How long a throttled fetcher waits before it checks the throttle again. */
 const THROTTLED_MS = 100;
-/** Of who hears of a new leader before that one does; twice as long each time. */
+/** The initial backoff when this follower learns of a new leader before the leader does. It doubles on each retry. */
 const PATIENCE_MS = 10;
-/** The longest wait of a fetch while a log start offset is being checkpointed: DeleteRecords waits for the next fetch. */
+/** Caps the fetch wait while a log start offset is being checkpointed, because DeleteRecords needs the next fetch. */
 const SAVING_WAIT_MAX_MS = 10;
 
 export class ReplicaFetcher {
   readonly #options: ReplicaFetcherOptions;
   readonly #session = new FollowerSession();
   readonly #followed = new Map<string, Followed>();
-  /** What the leader's session still has, and is not wanted any more. */
+  /** The partitions that the next request must remove from the leader's session. */
   readonly #left = new Map<string, FollowedPosition>();
   #savesInFlight = 0;
   #running = false;
@@ -154,7 +156,7 @@ export class ReplicaFetcher {
 
   #start(): void {
     this.#running = true;
-    // The loop catches what can be expected; what is left is a broken invariant.
+    // The loop handles all expected errors, so a rejection means a broken invariant.
     this.#run().then(
       () => {
         this.#running = false;
@@ -171,7 +173,7 @@ export class ReplicaFetcher {
   }
 
   async #run(): Promise<void> {
-    // Partitions that are followed in the same turn of the event loop share the first request.
+    // Partitions that are added in the same event-loop iteration share the first request.
     await Promise.resolve();
     while (!this.#closed && this.#followed.size > 0) {
       const changes = this.#changes();
@@ -181,8 +183,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Null when there is nothing to fetch now. Goes over all partitions, of which there may be thousands, for each fetch: nothing is
-   * made for those that are as they were.
+   * Computes the changes for the next fetch, or null if no partition is ready. It scans every partition for each fetch,
+   * and there may be thousands, so it allocates nothing for unchanged ones.
    */
   #changes(): Changes | null {
     const nowMs = this.#options.clock.monotonicMs();
@@ -256,7 +258,7 @@ export class ReplicaFetcher {
     this.#wake = null;
   }
 
-  /** False: the leader cannot be asked now. */
+  /** Sends one fetch and applies its response. Returns false if the fetcher should back off. */
   async #fetch(changes: Changes): Promise<boolean> {
     let answer: FetchResponse;
     try {
@@ -325,17 +327,17 @@ export class ReplicaFetcher {
     let taken = 0;
     for (const { topicId, partitions } of answer.responses) {
       for (const data of partitions) {
-        // Any append may take long: the first records of a leader epoch write files.
+        // Any append may be slow, because the first records of a leader epoch cause file writes.
         if (taken++ > 0 && turns.isSpent()) await turns.nextTurn();
         const followed = this.#followed.get(followedKey({ topicId, partition: data.partitionIndex }));
-        // One that came while the fetch was under way was not asked for.
+        // A partition that was added while the fetch was in flight was not part of the request.
         if (followed === undefined || followed.asked === null) continue;
         if (!isCurrent(followed) || followed.partition.log.logEndOffset !== followed.asked.fetchOffset) continue;
         const work = this.#takePartition(followed, data);
         if (work !== null) works.push(work);
       }
     }
-    // The next fetch tells where the logs end, and the leader counts on it.
+    // Wait for the writes, because the leader treats the next fetch offsets as replicated.
     if (works.length > 0) await Promise.all(works);
   }
 
@@ -375,7 +377,10 @@ export class ReplicaFetcher {
     return written;
   }
 
-  /** DeleteRecords went to the middle of a batch: the leader begins there, but has the batch whole. */
+  /**
+   * Restarts the log at a batch's base offset. This is needed when DeleteRecords moved the leader's log start offset
+   * into the middle of a batch, because the leader still sends the whole batch.
+   */
   async #beginAtBatch(followed: Followed, data: AnsweredPartition, offset: Offset): Promise<void> {
     const { partition } = followed;
     await this.#cut(followed, partition.startAnewAt(offset));
@@ -383,15 +388,15 @@ export class ReplicaFetcher {
   }
 
   /**
-   * What a fetch says it has counts as replicated, and must outlive this process: the file has it first. Where the disk is full the other
-   * partitions go on without this one.
+   * Resolves when the records are in the file. The leader treats the next fetch offset as replicated, so they must
+   * survive a process kill first. If the disk is full, this partition backs off and the others continue.
    */
   #written(followed: Followed, { lastOffset, written }: Appended): Promise<void> {
     return new Promise((resolve) => {
       const waiter = {
         requiredOffset: lastOffset + 1,
         reached: (error: ErrorName): void => {
-          // It may still be on its way to the disk, where the topic wants that.
+          // On success, keep waiting for `written`, which includes an fsync if the topic requires one.
           if (error === 'NONE') return;
           this.#leaveOut(followed, error);
           resolve();
@@ -406,7 +411,10 @@ export class ReplicaFetcher {
     });
   }
 
-  /** The leader lost records in an unclean election, or has removed more than this log has. */
+  /**
+   * Handles OFFSET_OUT_OF_RANGE. Either the leader lost records in an unclean election, or its log starts beyond the
+   * end of this one.
+   */
   async #outOfRange(followed: Followed): Promise<void> {
     const { partition } = followed;
     const end = await this.#leaderOffset(followed, latestTimestamp);
@@ -461,7 +469,7 @@ export class ReplicaFetcher {
         logEndOffset: followed.partition.log.logEndOffset,
       });
     } catch (error) {
-      // The leader says it again.
+      // The next fetch response triggers the truncation again.
       if (isPostponed(error)) this.#leaveOut(followed, 'KAFKA_STORAGE_ERROR');
       else this.#options.storageFailed(error);
     }
@@ -471,7 +479,7 @@ export class ReplicaFetcher {
     const { backoffMs } = this.#options.settings;
     let pauseMs = backoffMs;
     if (error === 'UNKNOWN_LEADER_EPOCH') {
-      // This broker has read the metadata first: the leader is about to, and what is produced with acks=all waits for this replica.
+      // This broker saw the new metadata before the leader did. Retry soon, because acks=all writes wait for it.
       followed.patienceMs = Math.min(backoffMs, Math.max(PATIENCE_MS, 2 * followed.patienceMs));
       pauseMs = followed.patienceMs;
     }
@@ -481,20 +489,21 @@ export class ReplicaFetcher {
   }
 }
 
-/** The partition still follows in the leader epoch that it was given here with. */
+/** Whether the partition is still a follower in the leader epoch in which it was added to this fetcher. */
 function isCurrent({ partition, leaderEpoch }: Followed): boolean {
   return !partition.isLeader && partition.leaderEpoch === leaderEpoch;
 }
 
 /**
- * The log ends where the leader's begins, with batches of an earlier leader that it does not know to be committed. A leader forgets its epochs
- * with its records, and cannot tell whether it had others there. Nobody would read them, but their transactions would stay open here.
+ * Whether this log ends at the leader's log start offset with batches from an earlier epoch that may be uncommitted.
+ * The leader deletes its epoch history with its records, so it cannot detect a divergence there. No consumer would read
+ * those batches, but their transactions would stay open on this replica.
  */
 function endsUnchecked({ log, highWatermark, leaderEpoch }: Partition, leaderLogStartOffset: Offset): boolean {
   return log.logEndOffset === leaderLogStartOffset && highWatermark < log.logEndOffset && log.latestEpoch < leaderEpoch;
 }
 
-/** The log is empty, and was to begin within the first of these batches. */
+/** Whether the log is empty and its start offset lies inside the first of these batches. */
 function beginsWithin({ log }: Partition, records: Buffer): boolean {
   return log.logStartOffset === log.logEndOffset && baseOffset(records, 0) < log.logEndOffset;
 }
@@ -503,7 +512,7 @@ function isWritten({ log }: Partition): boolean {
   return log.writtenEndOffset >= log.logEndOffset;
 }
 
-/** Asked for again it would be the same, in the same leader epoch. */
+/** Whether the log's fetch position is unchanged, assuming the same leader epoch. */
 function isAt({ log }: Partition, { fetchOffset, lastFetchedEpoch, logStartOffset }: FollowedPosition): boolean {
   return (
     log.logEndOffset === fetchOffset &&
@@ -526,8 +535,8 @@ function positionOf(partition: Partition, currentLeaderEpoch: LeaderEpoch): Foll
 }
 
 /**
- * The leader's log has `diverging.epoch` as its last one at or below ours, up to `endOffset`. What this log has beyond is cut;
- * if this log has not that epoch either, the next answer leads further back.
+ * Returns the offset to truncate to. `diverging.epoch` is the leader's latest epoch at or below this log's last one,
+ * and it ends at `endOffset`. If this log lacks that epoch, the next response truncates further back.
  */
 function partingOffset(
   { log }: Partition,

@@ -1,6 +1,6 @@
 /**
- * The fetchers of a broker: per leader `num.replica.fetchers`, made when there is something to fetch and closed when there
- * is nothing left (Kafka's ReplicaFetcherManager).
+ * Manages a broker's replica fetchers (Kafka's ReplicaFetcherManager). Each leader gets up to `num.replica.fetchers`,
+ * which are created on demand and closed when they have no partitions left.
  */
 import type { Logger } from '../base/logger.ts';
 import type { NodeClient } from '../wire/node-client.ts';
@@ -12,7 +12,7 @@ export interface ReplicaFetchersOptions extends Omit<ReplicaFetcherOptions, 'lea
   readonly settings: () => ReplicaFetcherOptions['settings'];
   /** `num.replica.fetchers` */
   readonly fetchersPerLeader: () => number;
-  /** Where the broker listens for other brokers; null where it is not known. */
+  /** Returns the broker's inter-broker address, or null if it is unknown. */
   readonly addressOf: (brokerId: number) => { readonly host: string; readonly port: number } | null;
   readonly newClient: (address: { readonly host: string; readonly port: number }) => NodeClient;
   readonly logger: Logger;
@@ -20,10 +20,10 @@ export interface ReplicaFetchersOptions extends Omit<ReplicaFetcherOptions, 'lea
 
 export class ReplicaFetchers implements FollowerRoles {
   readonly #options: ReplicaFetchersOptions;
-  /** By leader, address, how many it has, and number. */
+  /** Keyed by the leader's id and address, the number of fetchers per leader, and the fetcher's index. */
   readonly #fetchers = new Map<string, ReplicaFetcher>();
   readonly #fetcherOf = new Map<Partition, string>();
-  /** Their leader's address is not known. */
+  /** The partitions whose leader has no known address. */
   readonly #waiting = new Set<Partition>();
   #closed = false;
 
@@ -67,7 +67,10 @@ export class ReplicaFetchers implements FollowerRoles {
     fetcher.close();
   }
 
-  /** Brokers came, went or moved, or settings changed. Of those that stay as they are, thousands of partitions need no look. */
+  /**
+   * Reassigns partitions to fetchers after broker registrations or settings change. Partitions whose fetcher is still
+   * valid are left alone, because there may be thousands.
+   */
   brokersChanged(): void {
     const count = this.#fetchersPerLeader();
     for (const partition of [...this.#waiting]) this.follow(partition);

@@ -14,7 +14,10 @@ export type {
   TransactionOptions,
 } from '../log/partition-log.ts';
 
-/** logStartOffset <= writtenEndOffset <= logEndOffset; below `writtenEndOffset` everything survives a kill of the process. */
+/**
+ * One replica's log, in which logStartOffset <= writtenEndOffset <= logEndOffset. Everything below `writtenEndOffset`
+ * survives a process kill.
+ */
 export type ReplicaLog = Pick<
   PartitionLog,
   | 'topicPartition'

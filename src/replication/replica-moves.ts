@@ -1,14 +1,15 @@
 /**
- * Moving replicas between the log directories of this broker (KIP-113; Kafka's ReplicaAlterLogDirsManager).
+ * Moves replicas between the log directories of this broker (KIP-113, Kafka's ReplicaAlterLogDirsManager). The current
+ * log is copied to a future log in the target directory.
  *
- *     copying --caught up--> assigning --the controller agrees--> switching --> moved
- *     copying, assigning --another wish, or the partition goes--> cancelled: the copy is deleted
- *     switching --another wish--> a move of its own, when this one has ended
- *     any --a disk fails--> ended: the copy goes with its directory, or the partition with its log's
+ *     copying --caught up--> assigning --the controller accepts--> switching --> moved
+ *     copying, assigning --new target, or partition removed--> cancelled: the future log is deleted
+ *     switching --new target--> a separate move starts after this one ends
+ *     any --a disk fails--> ended: the future log or the partition goes offline with its directory
  *
- * Invariants: the log serves until the switch, the copy from then on, and both have the same records at that moment. The copy
- * gets its folder's final name only when all that was ever acknowledged is synced in it, and the old folder goes after that:
- * whatever is left after a crash, the one with the later last epoch, or else with the larger end, has everything.
+ * The current log serves until the switch and the future log after it, and both have the same records at that moment.
+ * The future log's folder gets its final name only when every acknowledged record is synced in it, and the old folder
+ * is deleted after that. After a crash, the log with the later last epoch, or else the larger end offset, is complete.
  */
 import type { Timer } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
@@ -31,9 +32,9 @@ export interface ReplicaMovesOptions {
   readonly partitions: HostedPartitions;
   readonly timer: Timer;
   readonly logger: Logger;
-  /** `replica.alter.log.dirs.io.max.bytes.per.second`: of all moves together. */
+  /** Enforces `replica.alter.log.dirs.io.max.bytes.per.second` across all moves. */
   readonly throttle: Pick<ReplicationThrottle, 'isHeldBack' | 'copied'>;
-  /** Tells the controller where the replica lies, or is about to; false when it did not take it. */
+  /** Reports the replica's current or future directory to the controller. Resolves to false if it is not accepted. */
   readonly assign: (replica: {
     readonly topicId: Uuid;
     readonly partition: number;
@@ -45,7 +46,7 @@ export interface DescribedLog {
   readonly topic: string;
   readonly partition: number;
   readonly sizeInBytes: number;
-  /** How far it lags behind the high watermark or, a copy, behind the log. */
+  /** The lag behind the high watermark or, for a future log, behind the current log. */
   readonly offsetLag: Offset;
   readonly isFuture: boolean;
 }
@@ -64,7 +65,7 @@ export type DescribedDirectory =
 const COPY_BYTES = 1024 * 1024;
 const ASSIGN_RETRY_MS = 1000;
 const SHORTAGE_RETRY_MS = 500;
-/** A move that is throttled looks this often whether it may go on; the setting may have changed, too. */
+/** How often a throttled move checks whether it may continue. The check also picks up a changed rate limit. */
 const HELD_BACK_MS = 250;
 /** A truncation may wait seconds for a slow disk, and the move must not spin meanwhile. */
 const TRUNCATION_CHECK_MS = 10;
@@ -82,7 +83,7 @@ export class ReplicaMoves {
     this.#options = options;
   }
 
-  /** The partitions are served: moves that the last run left go on. */
+  /** Resumes the moves that a restart interrupted. Call it once the partitions are online. */
   resume(): void {
     for (const directory of this.#options.directories.live) {
       for (const future of directory.futureLogs()) {
@@ -92,7 +93,7 @@ export class ReplicaMoves {
     }
   }
 
-  /** Copies stay where they are; the next run goes on with them. */
+  /** Stops all moves. The future logs stay on disk, and the moves resume after a restart. */
   async close(): Promise<void> {
     this.#closed = true;
     const running = [...this.#moves.values()];
@@ -100,7 +101,9 @@ export class ReplicaMoves {
     await Promise.all(running.map(({ ended }) => ended));
   }
 
-  /** AlterReplicaLogDirs for one partition; NONE when it is there, or on its way. */
+  /**
+   * Handles AlterReplicaLogDirs for one partition. Returns NONE if the replica is in `path` or is being moved there.
+   */
   alter(topic: string, partition: number, path: string): ErrorName {
     const { directories, partitions } = this.#options;
     if (`${topic}-${partition}`.length + FUTURE_SUFFIX_LENGTH > FOLDER_NAME_MAX) return 'INVALID_TOPIC_EXCEPTION';
@@ -111,7 +114,7 @@ export class ReplicaMoves {
     if (found === 'KAFKA_STORAGE_ERROR') return found;
     const finishing = this.#finishing(topic, partition);
     if (finishing !== undefined) {
-      // Both directories have a part in it until it ends.
+      // The running move uses both directories until it ends, so the new one has to wait.
       finishing.nextPath = path;
       return 'NONE';
     }
@@ -124,7 +127,7 @@ export class ReplicaMoves {
       return found === 'NOT_LEADER_OR_FOLLOWER' ? 'REPLICA_NOT_AVAILABLE' : found;
     }
     if (directories.directoryOf(topic, partition) === target || future?.directory === target) return 'NONE';
-    // The partition's copies must not multiply while a directory that may have one is away.
+    // An offline directory may already hold a future log of the partition, and there must not be a second one.
     if (directories.offlinePaths.size > 0) return 'KAFKA_STORAGE_ERROR';
     try {
       const { topicId, log } = found;
@@ -141,7 +144,7 @@ export class ReplicaMoves {
     return 'NONE';
   }
 
-  /** The move whose copy is the log already. */
+  /** Returns the partition's move if it has already switched to the future log but has not ended. */
   #finishing(topic: string, partition: number): ReplicaMove | undefined {
     const log = this.#options.directories.log(topic, partition);
     return log === undefined ? undefined : this.#moves.get(log);
@@ -164,7 +167,7 @@ export class ReplicaMoves {
     });
   }
 
-  /** Null: all partitions. */
+  /** Describes the log directories for DescribeLogDirs. A null `wanted` selects all partitions. */
   *describe(wanted: ((topic: string, partition: number) => boolean) | null): Steps<DescribedDirectory[]> {
     const { directories } = this.#options;
     const described: DescribedDirectory[] = [];
@@ -200,9 +203,9 @@ export class ReplicaMoves {
 }
 
 class ReplicaMove {
-  /** Resolves when nothing more is done; never rejects. */
+  /** Resolves when the move has ended for any reason. It never rejects. */
   readonly ended: Promise<void>;
-  /** Where the replica is wanted next, by a request that came too late to cancel this move. */
+  /** The target of a later request that arrived too late to cancel this move. */
   nextPath: string | null = null;
   readonly #options: ReplicaMovesOptions;
   readonly #partition: Partition;
@@ -210,7 +213,7 @@ class ReplicaMove {
   readonly #target: LogDirectory;
   readonly #current: PartitionLog;
   #stopped = false;
-  /** The controller has been asked to note the new directory. */
+  /** Whether the new directory has been reported to the controller. */
   #asked = false;
   #wake: (() => void) | null = null;
   #waitsForRoom = false;
@@ -223,7 +226,7 @@ class ReplicaMove {
     this.#target = target;
     // A partition that is served has a log.
     this.#current = options.directories.log(topic, index)!;
-    // A compaction in between would leave the copy with other records than the log.
+    // Compaction during the move would leave the two logs with different records.
     this.#current.pauseCleaning();
     options.logger.info('moving a log to another directory', {
       topic,
@@ -250,12 +253,12 @@ class ReplicaMove {
     this.#wake?.();
   }
 
-  /** Not by anyone's wish any more, or not possible. */
+  /** Whether the move has been stopped or has become impossible. */
   get #isOver(): boolean {
     return this.#stopped || this.#future.offline || this.#current.offline || this.#partition.log !== this.#current;
   }
 
-  /** The partition is deleted, or offline. */
+  /** Whether the partition has been deleted or is offline. */
   get #isGone(): boolean {
     const { topic, partition } = this.#partition;
     return this.#options.partitions.find(topic, partition) !== this.#partition;
@@ -265,7 +268,7 @@ class ReplicaMove {
     this.#current.resumeCleaning();
     const { topic, topicId, partition } = this.#partition;
     const directoryId = this.#options.directories.directoryIdOf(topic, partition);
-    // The log stays where it is after all, and so must the metadata say, unless the next run goes on with the move.
+    // Assign the replica back to its current directory, unless the move will resume after a restart.
     if (!this.#asked || this.#isGone || this.#options.directories.future(topic, partition) !== undefined) return;
     void this.#options.assign({ topicId, partition, directoryId });
   }
@@ -276,7 +279,8 @@ class ReplicaMove {
     for (;;) {
       await this.#pause(0);
       if (this.#isOver) return false;
-      // The controller must not hear of a copy that lacks most of the log: with the log's directory gone, it would be the log.
+      // Report the new directory only once the future log has nearly caught up. If the old directory then failed, the
+      // future log would become the replica.
       if (!(await this.#aligned()) || !(await this.#copyAll())) {
         await this.#pause(SHORTAGE_RETRY_MS);
         continue;
@@ -308,7 +312,7 @@ class ReplicaMove {
     });
   }
 
-  /** A directory without room may keep the work waiting for ever. */
+  /** Waits for `work` or until the move is stopped, because a full directory may block the work indefinitely. */
   #unlessStopped(work: Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#wake = resolve;
@@ -317,7 +321,7 @@ class ReplicaMove {
     });
   }
 
-  /** False: the copy cannot be cut now. */
+  /** Runs `#align`. Returns false if the future log cannot be truncated at the moment. */
   async #aligned(): Promise<boolean> {
     try {
       await this.#unlessStopped(this.#align());
@@ -328,7 +332,10 @@ class ReplicaMove {
     }
   }
 
-  /** Takes from the copy what the log does not have, or has no longer: it was cut, began anew, or its oldest records went. */
+  /**
+   * Truncates the future log to match the current log, which may have been truncated or reset, or may have lost its
+   * oldest records.
+   */
   async #align(): Promise<void> {
     const [current, future] = [this.#current, this.#future];
     const leaderEpoch = future.latestEpoch;
@@ -351,14 +358,14 @@ class ReplicaMove {
     if (future.logEndOffset !== start || !this.#hasFirst) await future.truncateFullyAndStartAt(start);
   }
 
-  /** What is to be read next; the log's first batch may begin before its first offset. */
+  /** The next offset to copy. The log's first batch may begin before its log start offset. */
   get #nextOffset(): Offset {
     return Math.max(this.#future.logEndOffset, this.#current.logStartOffset);
   }
 
   /**
-   * Until the copy has what the log had a moment ago, as fast as the setting allows; a busy producer is never caught up with this
-   * way, but by `#copyRest`. False: it has not.
+   * Copies at the throttled rate until the future log reaches a recent end offset of the current log, and returns false
+   * if it did not. This never fully catches up with a busy producer, so `#copyRest` copies the remainder.
    */
   async #copyAll(): Promise<boolean> {
     const { throttle } = this.#options;
@@ -375,7 +382,7 @@ class ReplicaMove {
       }
       endOffset = this.#current.logEndOffset;
       const records = await this.#read(this.#nextOffset, COPY_BYTES);
-      // Cut or deleted from meanwhile: `#align` has a look.
+      // If the log was truncated or its records were deleted meanwhile, `#align` handles that on the next pass.
       if (records === null || this.#isOver) return false;
       const written = this.#append(records);
       if (written === null) return false;
@@ -386,7 +393,7 @@ class ReplicaMove {
     return !this.#isOver;
   }
 
-  /** A copy that takes the last room of a disk would hold up what is produced there, and the broker's own files. */
+  /** Whether the target disk has space to spare. Filling it would block producers and the broker's own files. */
   #hasRoom(): boolean {
     const volume = this.#target.volumeSize();
     const isKnown = volume !== null && volume.totalBytes > 0;
@@ -408,12 +415,15 @@ class ReplicaMove {
     return read.kind === 'records' ? read.records : null;
   }
 
-  /** False: the log began anew, before the copy's first offset. */
+  /** False if the current log was reset to start before the future log's start offset. */
   get #hasFirst(): boolean {
     return this.#future.logStartOffset <= this.#current.logStartOffset;
   }
 
-  /** Whether the log still begins with what the copy has, as epochs tell: it may have been cut, and be as long again. */
+  /**
+   * Whether the future log is a prefix of the current log. This compares leader epochs, because the current log may
+   * have been truncated and have grown back to the same length.
+   */
   get #isFront(): boolean {
     if (!this.#hasFirst) return false;
     const { latestEpoch, logEndOffset } = this.#future;
@@ -438,20 +448,23 @@ class ReplicaMove {
     if (start > this.#future.logStartOffset) this.#future.advanceLogStartOffset(start);
   }
 
-  /** What was appended while the copy was synced, at once, so that nothing can come in between. False: it takes longer. */
+  /**
+   * Copies the records that were appended while the future log was synced. It is synchronous so that no append can
+   * intervene. Returns false if it cannot finish synchronously.
+   */
   #copyRest(): boolean {
     const [current, future] = [this.#current, this.#future];
-    // A log that is being cut has to stay until that is done.
+    // The log cannot be replaced while it is being truncated.
     if (!this.#isFront || future.logEndOffset > current.logEndOffset || this.#partition.busy !== null) return false;
     while (future.logEndOffset < current.logEndOffset) {
       const before = future.logEndOffset;
       const read = current.read(this.#nextOffset, COPY_BYTES, { minOneBatch: true, endOffset: current.logEndOffset });
-      // Not in memory any more.
+      // The records are no longer in memory.
       if (read instanceof Promise || read.kind !== 'records') return false;
       if (this.#append(read.records) === null || future.logEndOffset === before) return false;
     }
     this.#advanceStart();
-    // Epochs without a record of their own, the present leader's among them.
+    // Copy the leader epochs that have no records, such as the current leader's.
     for (const { epoch, startOffset } of current.leaderEpochs) {
       if (epoch > future.latestEpoch) future.assignEpochStartOffset(epoch, startOffset);
     }
@@ -466,7 +479,7 @@ class ReplicaMove {
     const source = directories.directoryOf(topic, partition)!;
     const cleanedTo = source.cleanerCheckpoint(topic, partition);
     source.releaseLog(topic, partition);
-    // A cleaning knows files by their names, and the folder is about to get another one.
+    // The cleaner refers to files by path, and the folder is about to be renamed.
     future.pauseCleaning();
     this.#target.adoptFutureLog(topic, partition);
     future.updateConfig(current.config);
@@ -475,20 +488,21 @@ class ReplicaMove {
     try {
       await this.#unlessStopped(future.flush());
     } catch (error) {
-      // Of a deleted topic nothing is to be left; a copy that failed may lack what the log has.
+      // Discard the old log if the topic was deleted. Keep it if the target failed, because the copy may be incomplete.
       if (!this.#target.offline) source.discard(current);
       throw error;
     }
-    // Until the target has checkpointed the log start offset, only the source's checkpoint keeps deleted records deleted.
+    // Until the target has checkpointed the log start offset, only the source's checkpoint keeps deleted records
+    // deleted.
     await this.#unlessStopped(future.saveLogStartOffset());
     const isUnsaved = () => future.savedLogStartOffset < Math.min(current.logStartOffset, future.logStartOffset);
     while (isUnsaved() && !this.#stopped && !future.offline) await this.#pause(SHORTAGE_RETRY_MS);
-    // The next run compares the two, and goes on.
+    // After a restart, recovery compares the two logs and finishes the move.
     if (this.#stopped) return;
     // The topic may have been deleted by now, and the folder with it.
     if (this.#target.log(topic, partition) === future) this.#target.renameToCurrent(future);
     future.resumeCleaning();
-    // What waits for room there is in the copy.
+    // Any writes that are waiting for disk space in the old log are already in the new one.
     await current.settled();
     source.discard(current);
     logger.info('moved a log to another directory', { topic, partition, directory: future.directory });

@@ -1,7 +1,7 @@
 /**
- * Limits how fast replicas that are not in sync are copied (KIP-73), so that moving partitions leaves room for clients: one
- * for what this broker fetches as a follower, one for what it serves as a leader. Only the replicas that a topic names are
- * limited: `*`, or `partition:broker` pairs.
+ * Limits the replication rate of replicas that are not in the ISR (KIP-73), so that reassignments leave bandwidth for
+ * clients. A broker has one throttle for what it fetches as a follower and one for what it serves as a leader. Only the
+ * replicas listed in the topic's config are throttled: `*`, or `partition:broker` pairs.
  */
 
 import type { TopicPartition } from '../base/topic-partition.ts';
@@ -11,7 +11,7 @@ export interface ReplicationThrottleOptions {
   readonly brokerId: number;
   /** `leader.replication.throttled.rate` or `follower.…`, bytes per second. */
   readonly bytesPerSecond: () => number;
-  /** `leader.replication.throttled.replicas` or `follower.…` of the topic; undefined where it has none. */
+  /** The topic's `leader.replication.throttled.replicas` or `follower.…`, or undefined if it is not set. */
   readonly throttledReplicas: (topic: string) => string | undefined;
   readonly window: { readonly sampleCount: number; readonly sampleMs: number };
   readonly nowMs: () => number;
@@ -20,7 +20,7 @@ export interface ReplicationThrottleOptions {
 export class ReplicationThrottle {
   readonly #options: ReplicationThrottleOptions;
   readonly #rate: SampledRate;
-  /** By the text of the setting; a handful, as long as partitions are moved. */
+  /** Caches the parsed settings by their text. There are only a few, and only during reassignments. */
   readonly #partitionsOf = new Map<string, ReadonlySet<number>>();
 
   constructor(options: ReplicationThrottleOptions) {
@@ -28,23 +28,23 @@ export class ReplicationThrottle {
     this.#rate = new SampledRate({ ...options.window, elapsedOnly: true });
   }
 
-  /** Too much was copied lately for this partition to be copied now. */
+  /** Whether the partition is throttled and the recent rate exceeds the limit. */
   isHeldBack(partition: TopicPartition): boolean {
     const { bytesPerSecond, nowMs } = this.#options;
     const limit = bytesPerSecond();
-    // Mostly there is none, and the settings of thousands of topics need no look.
+    // Usually there is no limit, so check that first and skip the config lookups for thousands of topics.
     return limit !== Number.POSITIVE_INFINITY && this.#isThrottled(partition) && this.#rate.rate(nowMs()) > limit;
   }
 
   /**
-   * A leader answers a follower, whatever is in it. Kafka counts the answer's own bytes, too: with a limit of a few bytes a second the
-   * fetches alone keep it shut.
+   * Counts the overhead of a fetch response to a follower, even an empty one. Apache Kafka counts it too, so with a
+   * limit of a few bytes per second the empty responses alone keep the throttle engaged.
    */
   answered(): void {
     this.#rate.record(ANSWER_BYTES, this.#options.nowMs());
   }
 
-  /** Of a leader, as a part of an answer. */
+  /** Counts the bytes that a leader sends for one partition of a fetch response. */
   sent(partition: TopicPartition, bytes: number): void {
     this.copied(partition, bytes + ANSWER_PARTITION_BYTES);
   }
@@ -68,11 +68,11 @@ export class ReplicationThrottle {
 }
 
 const TEXTS_MAX = 1000;
-/** An encoded answer to Fetch v17 with nothing in it, and what each partition adds to its records. */
+/** The encoded size of an empty Fetch v17 response, and the overhead of each partition in it. */
 const ANSWER_BYTES = 16;
 const ANSWER_PARTITION_BYTES = 57;
 
-/** Of `0:1,1:2` those whose broker is this one. */
+/** Parses a list of `partition:broker` pairs such as `0:1,1:2`, and returns the partitions on `brokerId`. */
 function partitionsOn(brokerId: number, text: string): ReadonlySet<number> {
   const partitions = new Set<number>();
   for (const pair of text.split(',')) {

@@ -1,6 +1,6 @@
 /**
- * What partitions have to do with transactions beside appending: which batches must be verified with the transaction
- * coordinator before they may open one (KIP-890), and the markers by which a coordinator ends one (KIP-98).
+ * The partition's side of transactions. It determines which batches must be verified with the transaction coordinator
+ * before they may open a transaction (KIP-890), and writes the markers that end one (KIP-98).
  */
 import type { Clock, Timer } from '../base/clock.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -11,13 +11,13 @@ import { OffsetWaits } from './offset-waits.ts';
 import type { PartitionLookup } from './partition-lookup.ts';
 import type { TransactionGuard } from './replica-log.ts';
 
-/** For one entry, in the order of the entries. */
+/** The verification state of one entry. Results are in the order of the entries. */
 export type TransactionStart =
-  /** Not transactional, or too broken to tell: the append decides. */
+  /** The batch is not transactional, or is too malformed to tell. The append validates it. */
   | { readonly kind: 'not-transactional' }
-  /** The partition cannot be asked. */
+  /** The partition is unavailable, or this broker does not lead it. */
   | { readonly kind: 'failed'; readonly error: ErrorName }
-  /** The transaction is open there: it was verified when it began. */
+  /** The transaction is already open on the partition, and was verified when it began. */
   | ({ readonly kind: 'ongoing'; readonly guard: TransactionGuard } & Producer)
   | ({ readonly kind: 'unverified'; readonly guard: TransactionGuard } & Producer);
 
@@ -27,7 +27,7 @@ interface Producer {
 }
 
 const NOT_TRANSACTIONAL: TransactionStart = { kind: 'not-transactional' };
-/** Never given by a log: appending with it succeeds only while the transaction is open. */
+/** A guard that no log ever issues. An append with it succeeds only while the transaction is open. */
 export const NEVER_VERIFIED: TransactionGuard = { producerId: -1 };
 
 export function startTransactionVerification(
@@ -54,7 +54,7 @@ export function startTransactionVerification(
   });
 }
 
-/** Looks at the first batch alone: more than one is refused by the append. */
+/** Checks only the first batch, because the append rejects a request with more than one. */
 export function isTransactionalBatch(records: Buffer): boolean {
   if (records.length < batch.RECORD_BATCH_OVERHEAD || records[batch.MAGIC_POSITION] !== batch.CURRENT_MAGIC)
     return false;
