@@ -15,7 +15,7 @@ import { NodeFileSystem } from '../io/node-file-system.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
 import { FreePorts } from '../net/free-ports.ts';
 import { SeverableNetwork } from '../net/severable-network.ts';
-import { newMemoryFileSystem } from '../node/ephemeral-storage.ts';
+import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';

@@ -28,6 +28,7 @@ import type { Controller } from '../controller/controller.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
+import { reachableRack } from '../metadata/broker-states.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
 import { type MetadataImage, NO_LEADER } from '../metadata/metadata-image.ts';
 import type { Dispatch } from '../net/connection.ts';
@@ -201,14 +202,8 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
 /** The config accepts only RackAwareReplicaSelector, the one selector that Kafka ships. */
 function replicaSelector(config: NodeConfig, image: () => MetadataImage): ReplicaSelector | null {
   if (config.textOrNull('replica.selector.class') === null) return null;
-  return (partition, { rack, fetchOffset, listenerName }) => {
-    const rackOf = (brokerId: number): string | null => {
-      const broker = image().brokers.get(brokerId);
-      const reachable = broker?.listeners.some(({ name }) => name === listenerName) === true && !broker.fenced;
-      return reachable ? broker.rack : null;
-    };
-    return nearestReplica(partition, { rack, fetchOffset, rackOf });
-  };
+  return (partition, { rack, fetchOffset, listenerName }) =>
+    nearestReplica(partition, { rack, fetchOffset, rackOf: (id) => reachableRack(image(), id, listenerName) });
 }
 
 function metadataView(

@@ -17,6 +17,7 @@ import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { GroupCoordinatorService } from '../coordinator/group/group-coordinator-service.ts';
+import { reportUnderMinIsr } from '../coordinator/internal-topic-warning.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
 import { TransactionCoordinatorService } from '../coordinator/transaction/transaction-coordinator-service.ts';
 import { coordinatorMetrics, groupMetrics } from '../http/group-metrics.ts';
@@ -27,10 +28,10 @@ import type { BrokerPeers } from '../peers/broker-peers.ts';
 import type { ControllerChannel } from '../peers/controller-channel.ts';
 import { RemoteMarkers } from '../peers/remote-markers.ts';
 import { TransactionMarkers } from '../peers/transaction-markers.ts';
+import { CoordinatorPartitions } from '../replication/coordinator-partitions.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { Partition } from '../replication/partition.ts';
 import { ProducerIds } from '../replication/producer-ids.ts';
-import { newCoordinatorWriter } from './coordinator-writer.ts';
 import { consumerGroupConfig } from './settings/consumer-group-settings.ts';
 
 export interface BrokerCoordinatorsOptions {
@@ -124,6 +125,13 @@ export class BrokerCoordinators {
     return topic === TRANSACTION_STATE_TOPIC ? this.transactions : null;
   }
 
+  #newWriter(): CoordinatorPartitions {
+    const { clock, events } = this.#options;
+    return new CoordinatorPartitions(this.#partitions, clock, (partition) =>
+      reportUnderMinIsr(events, this.#image(), partition),
+    );
+  }
+
   #newTransactions(): TransactionCoordinatorService {
     const { config, channel, clock, timer, turns, events } = this.#options;
     return new TransactionCoordinatorService({
@@ -141,7 +149,7 @@ export class BrokerCoordinators {
         channel.allocateProducerIds({ brokerId: config.nodeId, brokerEpoch: this.#options.brokerEpoch() }),
       ),
       markers: this.markers,
-      writer: newCoordinatorWriter({ partitions: this.#partitions, image: this.#image }, this.#options),
+      writer: this.#newWriter(),
       clock,
       timer,
       logger: events.limitedLogger('coordinator'),
@@ -169,7 +177,7 @@ export class BrokerCoordinators {
       partitionCount: () =>
         this.#image().topicsByName.get(GROUP_METADATA_TOPIC)?.partitions.size ??
         config.number('offsets.topic.num.partitions'),
-      writer: newCoordinatorWriter({ partitions: this.#partitions, image: this.#image }, this.#options),
+      writer: this.#newWriter(),
       clock,
       timer,
       random,

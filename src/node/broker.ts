@@ -1,23 +1,22 @@
 /**
- * The broker half of a node: partitions, coordinators and the APIs over them, fed by the metadata that the quorum publishes.
+ * Builds a broker's partitions, coordinators and APIs, and passes each published metadata image on to them.
  *
  *     image ──> dynamic configs ──> partitions ──> coordinators             (in this order, for each published image)
- *     frame ──> dispatch ──> handler ──> one of them, or the controller
+ *     frame ──> dispatch ──> handler ──> partitions, coordinators or the controller
  */
 
 import { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Offset } from '../base/flavor.ts';
-import { ZERO_UUID } from '../base/uuid.ts';
 import { clientMetricsSubscription } from '../config/client-metrics-config.ts';
 import { ConfigError } from '../config/config-key.ts';
 import { configResourceType } from '../config/config-resource.ts';
 import { partitionMetrics } from '../http/broker-metrics.ts';
 import type { CompactionRunner } from '../log/cleaner/log-cleaner.ts';
 import type { LogDirectories, WantedLog } from '../log/directory/log-directories.ts';
-import type { FoundLog } from '../log/directory/log-directory.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import { isIsrEligible, unfencedBrokerEpoch } from '../metadata/broker-states.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';
 import { emptyImage, type MetadataImage } from '../metadata/metadata-image.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
@@ -25,6 +24,7 @@ import type { Dispatch } from '../net/connection.ts';
 import { BrokerPeers } from '../peers/broker-peers.ts';
 import type { ControllerChannel } from '../peers/controller-channel.ts';
 import type { DirectoryReports } from '../peers/directory-reports.ts';
+import { assignedDirectoryId, deleteUnassignedLogs, type LogIdentity } from '../replication/assigned-logs.ts';
 import { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { IsrChanges } from '../replication/isr-changes.ts';
@@ -41,29 +41,29 @@ import { TopicSettings } from './settings/topic-settings.ts';
 
 export interface BrokerOptions extends BrokerCoordinatorsOptions, BrokerApisOptions {
   readonly readBuffers: BufferPool | undefined;
-  /** The way to the active controller, wherever it is. */
+  /** The channel to the active controller for the broker's own requests. */
   readonly channel: ControllerChannel;
-  /** The same for what clients ask: it may take long, and a controller answers the requests of a connection one after the other. */
+  /** A separate channel for forwarded client requests, which can be slow and would block the requests after them. */
   readonly clientChannel: ControllerChannel;
-  /** Connections by which partitions are copied. */
+  /** Connections for replica fetchers. */
   readonly replicaClients: NodeClients;
-  /** Connections for everything else that brokers ask each other. */
+  /** Connections for all other inter-broker requests. */
   readonly peerClients: NodeClients;
   readonly logDirectories: LogDirectories;
-  /** The path of a directory as `logDirectories` has it, from how settings write it. */
+  /** Converts a directory as written in the config to the path that `logDirectories` uses. */
   readonly directoryPath: (directory: string) => string;
-  /** Where the controller hears of directories. */
+  /** Reports directory assignments, failures and cordons to the controller. */
   readonly directoryReports: DirectoryReports;
   readonly compactionRunner: CompactionRunner;
 }
 
 const WAITING_FETCHES_MAX = 100_000;
-/** A constant of Kafka's own. */
+/** Apache Kafka hard-codes the same value. */
 const FETCH_SESSION_EVICTION_MS = 120_000;
 
 export class BrokerParts {
   readonly dispatch: Dispatch;
-  /** What the broker itself wants of the controller. */
+  /** Sends the broker's own topic and config changes to the controller. */
   readonly changes: ClusterChanges;
   readonly #options: BrokerOptions;
   readonly #topicSettings: TopicSettings;
@@ -109,14 +109,10 @@ export class BrokerParts {
     this.dispatch = newBrokerDispatch(options, parts);
   }
 
-  /** What the prepared image says of a log that was found; null where it is no replica of this broker. */
-  wantedLog({ topic, partition, topicId }: Pick<FoundLog, 'topic' | 'partition' | 'topicId'>): WantedLog | null {
-    const { nodeId } = this.#options.config;
-    const known = this.#image.topicsByName.get(topic);
-    const state = known?.topicId === topicId ? known.partitions.get(partition) : undefined;
-    if (state === undefined || !state.replicas.includes(nodeId)) return null;
-    const directoryId = state.directories[state.replicas.indexOf(nodeId)] ?? ZERO_UUID;
-    return { config: this.#topicSettings.of(topic), directoryId };
+  /** Returns the config and assigned directory of a log found on disk, or null if the log is stray. */
+  wantedLog(found: LogIdentity): WantedLog | null {
+    const directoryId = assignedDirectoryId(this.#image, this.#options.config.nodeId, found);
+    return directoryId === null ? null : { config: this.#topicSettings.of(found.topic), directoryId };
   }
 
   get metricSources(): readonly MetricSource[] {
@@ -127,7 +123,7 @@ export class BrokerParts {
     return this.#partitions;
   }
 
-  /** Makes an image known before the logs are opened, which need its configs; `start` then opens the partitions. */
+  /** Sets the image before the logs are loaded, because they need its configs. `start` then opens the partitions. */
   prepare(image: MetadataImage): void {
     this.#image = image;
     this.#topicSettings.forgetAll();
@@ -136,14 +132,10 @@ export class BrokerParts {
     this.#options.quotas.update(image.clientQuotas.values());
   }
 
-  /** Opens the partitions of the image that was prepared. What is published meanwhile has to wait for it. */
+  /** Opens the partitions of the prepared image. Do not call `publish` until this has resolved. */
   async start(): Promise<void> {
-    const { logDirectories } = this.#options;
-    // Topics may have been deleted, or moved to other brokers, while the logs were opened.
-    for (const { topicPartition, topicId } of [...logDirectories.logs()]) {
-      if (this.wantedLog({ ...topicPartition, topicId }) !== null) continue;
-      logDirectories.deleteLog(topicPartition.topic, topicPartition.partition);
-    }
+    const { config, brokerConfig, logDirectories, turns } = this.#options;
+    deleteUnassignedLogs(this.#image, config.nodeId, logDirectories);
     const changedPartitions = [...this.#image.topicsById.values()].flatMap((topic) =>
       [...topic.partitions].map(([partition, current]) => ({ topic, partition, current })),
     );
@@ -151,7 +143,6 @@ export class BrokerParts {
     if (this.#stopped) return;
     this.#partitions.start();
     this.#moves.resume();
-    const { config, brokerConfig, turns } = this.#options;
     const highWatermark = (log: PartitionLog) => this.#highWatermarkOf(log);
     logDirectories.startRetention({
       checkIntervalMs: config.number('log.retention.check.interval.ms'),
@@ -174,12 +165,12 @@ export class BrokerParts {
     return typeof found === 'string' || found.log !== log ? null : found.highWatermark;
   }
 
-  /** Takes over a published image; once `start` has been called, for each one in order. */
+  /** Applies a published image. After `start`, call this for each image in order. */
   async publish(changes: MetadataChanges, image: MetadataImage): Promise<void> {
     this.#image = image;
     this.#applyConfigs(changes);
     if (changes.clientQuotasChanged) this.#options.quotas.update(image.clientQuotas.values());
-    // Mostly there is nothing to wait for; what follows then happens in the same turn.
+    // Usually there is nothing to await, and the rest runs synchronously.
     const applied = this.#partitions.apply(changes);
     if (applied !== undefined) await applied;
     if (changes.changedBrokers.length > 0) {
@@ -190,7 +181,7 @@ export class BrokerParts {
     this.#coordinators.topicsChanged(changes, image);
   }
 
-  /** Answers everything that waits. The logs are closed by their owner afterwards. */
+  /** Completes all pending requests. The owner of the logs closes them afterwards. */
   async stop(): Promise<void> {
     this.#stopped = true;
     const movesEnded = this.#moves.close();
@@ -229,7 +220,7 @@ export class BrokerParts {
     }
   }
 
-  /** The subscription as it is now; without configs there is none. */
+  /** Updates a client metrics subscription from the image, or removes it if it has no configs. */
   #updateTelemetry(name: string): void {
     const { telemetry, logger } = this.#options;
     if (telemetry === null) return;
@@ -238,7 +229,7 @@ export class BrokerParts {
       telemetry.updateSubscription(name, configs.size === 0 ? null : clientMetricsSubscription(configs));
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      // Another server's rules let it in: its regular expressions can more.
+      // An Apache Kafka controller may have accepted a regular expression that is not supported here.
       logger.child('config').warn('ignored an invalid client metrics subscription', { name, reason: error.message });
       telemetry.updateSubscription(name, null);
     }
@@ -272,26 +263,18 @@ export class BrokerParts {
       highWatermarkCheckpointIntervalMs: config.number('replica.high.watermark.checkpoint.interval.ms'),
       waitingFetchesMax: WAITING_FETCHES_MAX,
       lagTimeMaxMs: config.number('replica.lag.time.max.ms'),
-      isIsrEligible: (brokerId) => this.#isActive(brokerId),
-      brokerEpochOf: (brokerId) => {
-        const broker = this.#image.brokers.get(brokerId);
-        return broker === undefined || broker.fenced ? null : broker.brokerEpoch;
-      },
+      isIsrEligible: (brokerId) => isIsrEligible(this.#image, brokerId),
+      brokerEpochOf: (brokerId) => unfencedBrokerEpoch(this.#image, brokerId),
       isrShouldChange: (partition, isr) => this.#isrChanges.ask(partition, isr),
       followers: this.#fetchers,
       throttle: this.#throttles.forReplication('leader'),
       readBuffers: this.#options.readBuffers,
       onLeadershipChange: (partition, leads) => this.#coordinators.leadershipChanged(partition, leads),
       onMisplaced: (replica) => {
-        // Told again with the next change of the partition, if it comes to nothing.
+        // If this report fails, it is repeated at the partition's next change.
         void directoryReports.assign(replica);
       },
     });
-  }
-
-  #isActive(brokerId: number): boolean {
-    const broker = this.#image.brokers.get(brokerId);
-    return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
   }
 
   #newIsrChanges(): IsrChanges {

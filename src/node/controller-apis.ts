@@ -1,45 +1,30 @@
 /** Builds the request dispatch for a controller's listeners, including the requests that brokers forward to it. */
 
 import { LocalClusterController } from '../apis/admin/cluster-service.ts';
-import type { LoggerLevels } from '../apis/admin/logger-levels.ts';
 import { LocalTopicController } from '../apis/admin/topic-service.ts';
-import {
-  configsView,
-  createControllerApiTable,
-  createDispatch,
-  createForwardedApiTable,
-  type DispatchOptions,
-} from '../apis/index.ts';
+import { configsView, createControllerApiTable, createDispatch, createForwardedApiTable } from '../apis/index.ts';
 import { type ClientQuotas, noTimeQuota } from '../apis/pipeline/client-quotas.ts';
 import { topicObservers } from '../apis/pipeline/topic-events.ts';
 import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
-import type { Timer } from '../base/clock.ts';
-import type { EventSink } from '../base/event-log.ts';
-import type { Turns } from '../base/steps.ts';
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
 import type { Dispatch } from '../net/connection.ts';
 import { addressOf } from '../net/host-lookup.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import type { NodeContext } from './node-context.ts';
 
-export interface ControllerDispatchOptions extends Omit<DispatchOptions, 'table' | 'quotas'> {
-  readonly quorum: MetadataQuorum;
-  readonly quorumFetchMaxBytes: number;
-  readonly quorumFetchSnapshotMaxBytes: number;
-  readonly brokerConfig: DynamicBrokerConfig;
-  readonly loggerLevels: LoggerLevels;
-  readonly timer: Timer;
-  readonly events: EventSink;
-  /** The time budget for request handling in each event-loop iteration. */
-  readonly turns: Turns;
-  /** The node's client quotas. Requests to its own broker and forwarded requests count against the same quota. */
-  readonly clientQuotas: ClientQuotas;
-}
-
-export function newControllerDispatch(options: ControllerDispatchOptions): Dispatch {
-  const { quorum, brokerConfig, timer, quorumFetchMaxBytes, quorumFetchSnapshotMaxBytes } = options;
-  const { clusterId } = quorum;
-  const { controller } = quorum;
+export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum): Dispatch {
+  const { config, brokerConfig, events } = node;
+  const { clock, timer } = node.platform;
+  const { turns } = node.sockets;
+  const { clusterId, controller } = quorum;
+  const dispatchOptions = {
+    clock,
+    turns,
+    quotas: noTimeQuota,
+    monitor: node.requestMonitor,
+    logger: node.logger.child('apis'),
+    onBrokenInvariant: node.fatal,
+  };
   const services = {
     controller,
     quorum: quorumReplica(quorum),
@@ -51,9 +36,9 @@ export function newControllerDispatch(options: ControllerDispatchOptions): Dispa
       },
     },
     brokerConfig,
-    loggers: options.loggerLevels,
+    loggers: node.loggerLevels,
     hosts: { addressOf },
-    quotas: mutationQuotas(options),
+    quotas: mutationQuotas(node.clientQuotas, quorum),
     metadata: {
       get image() {
         return quorum.image;
@@ -63,11 +48,11 @@ export function newControllerDispatch(options: ControllerDispatchOptions): Dispa
       advertisesDialledAddress: false,
     },
   };
-  const forwarded = createDispatch({ ...options, table: createForwardedApiTable(services), quotas: noTimeQuota });
+  const forwarded = createDispatch({ ...dispatchOptions, table: createForwardedApiTable(services) });
   const table = createControllerApiTable({
     ...services,
     configs: configsView(() => quorum.image),
-    turns: options.turns,
+    turns,
     features: () => ({
       supported: supportedFeatureRanges,
       finalized: quorum.image.features,
@@ -90,12 +75,12 @@ export function newControllerDispatch(options: ControllerDispatchOptions): Dispa
       const chunks = 'throttled' in reply ? (reply.throttled ?? []) : reply;
       return Buffer.concat(chunks).subarray(FRAME_SIZE_BYTES);
     },
-    quorumFetchMaxBytes,
-    quorumFetchSnapshotMaxBytes,
+    quorumFetchMaxBytes: config.number('controller.quorum.fetch.max.bytes'),
+    quorumFetchSnapshotMaxBytes: config.number('controller.quorum.fetch.snapshot.max.bytes'),
   });
   // Only for clients of this listener: a forwarded request is reported by the broker that received it.
-  const observers = new Map(topicObservers({ events: options.events, image: () => quorum.image }));
-  const dispatch = createDispatch({ ...options, table, observers, quotas: noTimeQuota });
+  const observers = new Map(topicObservers({ events, image: () => quorum.image }));
+  const dispatch = createDispatch({ ...dispatchOptions, table, observers });
   return (frame, peer) => {
     quorum.brokerConnections.received(frame, peer);
     return dispatch(frame, peer);
@@ -104,8 +89,8 @@ export function newControllerDispatch(options: ControllerDispatchOptions): Dispa
 
 const FRAME_SIZE_BYTES = 4;
 
-/** The controller mutation quotas (KIP-599) for forwarded requests, kept up to date with the metadata image. */
-function mutationQuotas({ quorum, clientQuotas: quotas }: ControllerDispatchOptions): Pick<ClientQuotas, 'mutations'> {
+/** The controller mutation quotas (KIP-599) for forwarded requests. They share their usage with the node's broker. */
+function mutationQuotas(quotas: ClientQuotas, quorum: MetadataQuorum): Pick<ClientQuotas, 'mutations'> {
   let known: object | null = null;
   return {
     mutations(context, strict) {

@@ -2,14 +2,14 @@ import type { Dispatch } from '../net/connection.ts';
 import type { ConnectionContext, Reply } from '../wire/connection-context.ts';
 
 /**
- * Stands in for the broker's dispatch while sockets are bound, because ports are known before the parts that answer exist.
- * Connections are not read from until the socket server is opened, so nothing asks before `open`.
+ * A placeholder for a listener's dispatch, because ports are bound before the components that serve them exist. The
+ * socket server reads from no connection until it is opened, so no request arrives before `open`.
  */
 export class DispatchGate {
   #dispatch: Dispatch | null = null;
   #onClosed: ((peer: ConnectionContext) => void) | undefined;
 
-  /** `onClosed` is called for each connection that closes from now on. */
+  /** `onClosed` is called for each connection that closes afterwards. */
   open(dispatch: Dispatch, onClosed?: (peer: ConnectionContext) => void): void {
     this.#dispatch = dispatch;
     this.#onClosed = onClosed;

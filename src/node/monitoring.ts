@@ -108,7 +108,7 @@ export class Monitoring {
         import('../http/monitoring-server.ts'),
         import('../metrics/exposition.ts'),
         import('../http/process-metrics.ts'),
-        import('./process-view.ts'),
+        import('../http/process-view.ts'),
       ]);
     // This goes first because it throws if its package is missing, and at this point nothing needs closing.
     const exposition = loadExposition(this.#sources, timer);

@@ -5,7 +5,7 @@
  * Apache Kafka's controllers ignore it.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
-import type { Voter } from '../raft/voter-set.ts';
+import type { Voter, VoterEndpoint } from '../raft/voter-set.ts';
 import type { NodeClient, NodeClients } from '../wire/node-client.ts';
 
 export interface BrokerPresenceOptions {
@@ -48,9 +48,9 @@ export class BrokerPresence {
   #check(): void {
     const { nodeId, voters, listenerName, clients, timer } = this.#options;
     const wanted = new Map<string, VoterConnection>();
-    for (const { voterId, endpoints } of voters()) {
-      const endpoint = endpoints.find(({ name }) => name === listenerName) ?? endpoints[0];
-      if (voterId === nodeId || endpoint === undefined) continue;
+    for (const voter of voters()) {
+      const endpoint = controllerEndpoint(voter, listenerName);
+      if (voter.voterId === nodeId || endpoint === null) continue;
       const { host, port } = endpoint;
       const key = `${host}:${port}`;
       if (wanted.has(key)) continue;
@@ -61,6 +61,11 @@ export class BrokerPresence {
     for (const connection of wanted.values()) connect(connection);
     this.#timer = timer.schedule(wanted.size > 0 ? PRESENCE_CHECK_MS : ALONE_CHECK_MS, () => this.#check());
   }
+}
+
+/** Returns the voter's endpoint for this listener, or else its first one. */
+export function controllerEndpoint({ endpoints }: Voter, listenerName: string): VoterEndpoint | null {
+  return endpoints.find(({ name }) => name === listenerName) ?? endpoints[0] ?? null;
 }
 
 /** `versions` sends nothing while the connection is open. A failed attempt is repeated by the next check. */

@@ -7,7 +7,7 @@ import type { Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
-import type { Uuid } from '../base/uuid.ts';
+import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { BrokerOfEpoch } from '../controller/commands.ts';
 import type { Controller } from '../controller/controller.ts';
 import { allows } from '../metadata/features.ts';
@@ -108,6 +108,8 @@ export class DirectoryReports {
   }
 
   failed(directoryId: Uuid): void {
+    // A directory that failed before its id could be read was never registered.
+    if (directoryId === ZERO_UUID) return;
     const { timer, failureTimeoutMs, onFailureUnreported } = this.#options;
     const deadline = timer.schedule(failureTimeoutMs, () => onFailureUnreported(directoryId));
     this.#offline.set(directoryId, deadline);

@@ -184,6 +184,11 @@ export class MetadataQuorum {
     return this.#driver.voters.voters.length === 1 && this.#driver.voters.has(nodeId, directoryId);
   }
 
+  /** Whether the cluster has other voters or brokers, which may depend on this node's votes and replicas. */
+  get hasOtherNodes(): boolean {
+    return !this.isLone || [...this.image.brokers.keys()].some((id) => id !== this.#options.nodeId);
+  }
+
   /** It is null while the leader or its address is unknown. */
   get activeController(): ActiveController | null {
     const { leaderId, leaderAddress, leaderEpoch } = this.#driver;

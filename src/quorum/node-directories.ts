@@ -13,7 +13,7 @@ import type { FileSystem } from '../io/file-system.ts';
 import { META_PROPERTIES, readMetaProperties, writeMetaProperties } from '../log/directory/directory-files.ts';
 import type { LogDirectory } from '../log/directory/log-directory.ts';
 import { isDiskError } from '../log/storage-error.ts';
-import { warnOfForeignEntries } from './directory-contents.ts';
+import { CLUSTER_FILE, warnOfForeignEntries } from './directory-contents.ts';
 import { FormatError, type FormatOptions, formatStorage, readFormattedDirectories } from './format.ts';
 import { METADATA_DIRECTORY } from './quorum-storage.ts';
 
@@ -43,6 +43,15 @@ export interface IdentifiedDirectories {
   readonly metadata: LogDirectory;
   /** True if this call formatted the node for the first time. */
   readonly isNew: boolean;
+}
+
+/** Throws FormatError for a local cluster's directory. Its `broker-N` folders would be mistaken for stray logs. */
+export function rejectClusterDirectories(fileSystem: FileSystem, paths: readonly string[]): void {
+  const path = paths.find((each) => fileSystem.exists(`${each}/${CLUSTER_FILE}`));
+  if (path === undefined) return;
+  throw new FormatError(
+    `${path} holds a cluster. Start it with --brokers (or the \`brokers\` option), or choose another directory.`,
+  );
 }
 
 /** Gives every live directory its id. Throws FormatError. */

@@ -5,8 +5,10 @@ import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts'
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { ControllerDutiesOptions } from '../../controller/periodic-tasks.ts';
 import type { LogConfig } from '../../log/log-config.ts';
+import type { FormatOptions } from '../../quorum/format.ts';
 import type { MetadataQuorumOptions } from '../../quorum/metadata-quorum.ts';
 import { metadataLogConfig } from '../../quorum/quorum-storage.ts';
+import type { NodeAddresses } from '../node-addresses.ts';
 
 export type QuorumSettings = Pick<
   MetadataQuorumOptions,
@@ -39,6 +41,13 @@ export function metadataLogSettings(config: NodeConfig): LogConfig {
     segmentMs: config.number('metadata.log.segment.ms'),
     fileDeleteDelayMs: config.number('internal.metadata.delete.delay.millis'),
   });
+}
+
+/** The quorum to format a new node for. A controller without static voters forms a dynamic quorum by itself. */
+export function initialQuorum(config: NodeConfig, addresses: NodeAddresses): FormatOptions['quorum'] {
+  if (config.quorumVoters.length > 0 || !config.isController) return { kind: 'static' };
+  const endpoints = addresses.controllerListeners.map(({ name, host, port }) => ({ name, host, port }));
+  return { kind: 'standalone', endpoints };
 }
 
 export function quorumSettings(

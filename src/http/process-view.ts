@@ -1,5 +1,5 @@
 /** Reads the process statistics that `process-metrics.ts` exports. */
-import type { ProcessView } from '../http/process-metrics.ts';
+import type { ProcessView } from './process-metrics.ts';
 
 const RESOLUTION_MS = 10;
 

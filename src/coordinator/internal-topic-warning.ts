@@ -1,0 +1,35 @@
+/** Explains to the user why a coordinator cannot write: the ISR of its partition is below `min.insync.replicas`. */
+import type { EventSink } from '../base/event-log.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
+import { TRANSACTION_STATE_TOPIC } from './transaction/transaction-coordinator.ts';
+
+export interface UnderMinIsrPartition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly state: { readonly replicas: readonly number[]; readonly isr: readonly number[] };
+  readonly effectiveMinInsyncReplicas: number;
+}
+
+export function reportUnderMinIsr(
+  events: EventSink,
+  image: MetadataImage,
+  { topic, partition, state, effectiveMinInsyncReplicas }: UnderMinIsrPartition,
+): void {
+  const liveCount = state.replicas.filter((brokerId) => image.brokers.get(brokerId)?.fenced === false).length;
+  // Replicas on live brokers are catching up, as after every restart of a cluster, and clients retry meanwhile.
+  if (liveCount >= effectiveMinInsyncReplicas) return;
+  const isrSize = state.isr.length;
+  // The broker's setting is copied into this topic's config when the topic is created, and has no effect afterwards.
+  const [users, forNewCluster] =
+    topic === TRANSACTION_STATE_TOPIC
+      ? ['transactions', ` (transaction.state.log.min.isr=${isrSize} for a new cluster)`]
+      : ['consumer groups', ''];
+  events.report({
+    kind: 'internal-topic-unavailable',
+    message:
+      `${users} cannot work: ${topic} needs ${effectiveMinInsyncReplicas} in-sync replicas, but has ${isrSize}. ` +
+      `Start the missing brokers, or set min.insync.replicas=${isrSize} on the topic${forNewCluster}`,
+    fields: { topic, partition, error: 'NOT_ENOUGH_REPLICAS', setting: 'min.insync.replicas' },
+    repeatKey: topic,
+  });
+}

@@ -1,0 +1,255 @@
+/**
+ * The startup sequence of a node's broker role:
+ *
+ *     catch up with the metadata → register → load logs → open partitions → bind ports → get unfenced → serve
+ */
+import { randomUuid } from '../base/uuid.ts';
+import { presenceClientId } from '../controller/broker-connections.ts';
+import type { RegistrationTime } from '../controller/registration-error.ts';
+import { InlineCompaction } from '../log/cleaner/inline-compaction.ts';
+import type { LogDirectories } from '../log/directory/log-directories.ts';
+import { isLastActiveBroker } from '../metadata/broker-states.ts';
+import { METADATA_VERSION, supportedFeatures } from '../metadata/features.ts';
+import type { SocketServer } from '../net/socket-server.ts';
+import { BrokerLifecycle } from '../peers/broker-lifecycle.ts';
+import { BrokerPresence } from '../peers/broker-presence.ts';
+import type { BrokerWatch } from '../peers/broker-watch.ts';
+import { ControllerChannel } from '../peers/controller-channel.ts';
+import { DirectoryReports } from '../peers/directory-reports.ts';
+import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import type { NodeClients } from '../wire/node-client.ts';
+import { CompactionThread } from '../workers/compaction-thread.ts';
+import { BrokerParts } from './broker.ts';
+import { quorumReplica } from './controller-apis.ts';
+import type { DispatchGate } from './dispatch-gate.ts';
+import { listenerImage } from './node-addresses.ts';
+import type { NodeContext } from './node-context.ts';
+import type { NodeOptions } from './node-options.ts';
+import type { NodeStorage } from './node-storage.ts';
+import { hasThreads } from './platform.ts';
+import { createWantedTopics } from './wanted-topics.ts';
+
+export const NO_BROKER_EPOCH = -1;
+
+export interface BrokerRoleOptions extends Pick<NodeOptions, 'topics' | 'observer' | 'othersFailed'> {
+  readonly storage: NodeStorage;
+  readonly logDirectories: LogDirectories;
+  readonly metadataQuorum: MetadataQuorum;
+  /** Null on a broker-only node. */
+  readonly brokerWatch: BrokerWatch | null;
+}
+
+export class BrokerRole {
+  readonly #node: NodeContext;
+  readonly #options: BrokerRoleOptions;
+  readonly #quorum: MetadataQuorum;
+  #lifecycle: BrokerLifecycle | null = null;
+
+  constructor(node: NodeContext, options: BrokerRoleOptions) {
+    this.#node = node;
+    this.#options = options;
+    this.#quorum = options.metadataQuorum;
+  }
+
+  /** It is null until the broker's registration is in its metadata image. */
+  get lifecycle(): BrokerLifecycle | null {
+    return this.#lifecycle;
+  }
+
+  /** Resolves when the broker is unfenced and `gate` dispatches to it. The caller then opens `server`. */
+  async start(server: SocketServer, gate: DispatchGate): Promise<BrokerParts> {
+    const { config, platform, started, monitoring, addresses } = this.#node;
+    const { storage, logDirectories, observer, othersFailed, topics } = this.#options;
+    const quorum = this.#quorum;
+
+    const channel = this.#newControllerChannel();
+    const timeoutMs = config.number('initial.broker.registration.timeout.ms');
+    const registrationTime = { timeoutMs, untilMs: platform.clock.monotonicMs() + timeoutMs };
+    await quorum.caughtUp(registrationTime, othersFailed);
+    const lifecycle = this.#newLifecycle(registrationTime);
+    started.push({ name: 'heartbeats', stop: () => lifecycle.close() });
+    const reports = this.#newDirectoryReports(channel, lifecycle);
+    const broker = this.#newBroker(channel, lifecycle, reports);
+    observer?.brokerMade(broker);
+    monitoring.watchBroker({ quorum, logDirectories, broker });
+
+    await Promise.all([quorum.registerController(), lifecycle.register()]);
+    this.#startPresence(lifecycle.brokerEpoch);
+    // An earlier image may still show this broker as leader in its old epoch, although its log may have lost its tail.
+    await quorum.knowsRegistration(lifecycle.brokerEpoch);
+
+    // Any log that this image does not assign to the broker is marked as stray.
+    this.#prepare(broker);
+    this.#lifecycle = lifecycle;
+    monitoring.state = 'RECOVERY';
+    await logDirectories.loadLogs((found) => broker.wantedLog(found));
+    storage.onWritesHeld = (log) => broker.writesHeld(log);
+    // This includes the directories that failed during startup, which the controller may have registered as online.
+    storage.failures.listen(({ directoryId, error }) => {
+      broker.failStorage(error);
+      reports.failed(directoryId);
+    });
+
+    // Catch up with the metadata that changed while the logs were loading. Later changes arrive one by one.
+    this.#prepare(broker);
+    started.push({ name: 'broker', stop: () => broker.stop() });
+    const opened = broker.start();
+    this.#publishImages(broker, reports, opened);
+    await opened;
+
+    addresses.bound(await server.bind());
+    await lifecycle.ready(logDirectories.cordonedIds);
+    reports.open();
+    started.push({ name: 'directory reports', stop: () => reports.close() });
+    this.addControlledShutdown();
+    await createWantedTopics(broker.changes, topics, platform);
+    gate.open(broker.dispatch);
+    return broker;
+  }
+
+  /** Makes a stop run the controlled shutdown before it stops the components started so far. It runs only once. */
+  addControlledShutdown(): void {
+    const lifecycle = this.#lifecycle;
+    if (lifecycle === null) return;
+    this.#node.started.push({ name: 'registration', stop: () => lifecycle.shutDown(), kill: () => lifecycle.close() });
+  }
+
+  #prepare(broker: BrokerParts): void {
+    broker.prepare(this.#quorum.image);
+    this.#node.sockets.update(this.#quorum.image);
+  }
+
+  #publishImages(broker: BrokerParts, reports: DirectoryReports, opened: Promise<void>): void {
+    const { config, sockets } = this.#node;
+    this.#quorum.onImage(async (changes, image) => {
+      await opened;
+      await broker.publish(changes, image);
+      const { clientQuotasChanged, changedConfigs, featuresChanged, changedBrokers } = changes;
+      if (clientQuotasChanged || changedConfigs.length > 0) sockets.update(image);
+      const registered = image.brokers.get(config.nodeId);
+      if (registered !== undefined && (featuresChanged || changedBrokers.includes(config.nodeId))) {
+        reports.update(registered, image.features.get(METADATA_VERSION) ?? 0);
+      }
+    });
+  }
+
+  #newLifecycle(registrationTime: RegistrationTime): BrokerLifecycle {
+    const { config, platform, addresses, clusterId, logger } = this.#node;
+    const { logDirectories, brokerWatch } = this.#options;
+    const quorum = this.#quorum;
+    return new BrokerLifecycle({
+      // Heartbeats have their own channel, so that they never queue behind partition changes.
+      channel: this.#newControllerChannel(),
+      registrationTime,
+      registration: {
+        brokerId: config.nodeId,
+        clusterId,
+        incarnationId: randomUuid(platform.random),
+        listeners: addresses.advertised.map(listenerImage),
+        supportedFeatures,
+        rack: config.textOrNull('broker.rack'),
+        logDirs: logDirectories.live.map(({ directoryId }) => directoryId),
+        previousBrokerEpoch: logDirectories.cleanShutdownBrokerEpoch ?? NO_BROKER_EPOCH,
+      },
+      metadataOffset: () => quorum.image.highestOffset,
+      isLast: () => isLastActiveBroker(quorum.image, config.nodeId, (id) => brokerWatch?.isRefusing(id) === true),
+      heartbeatIntervalMs: config.number('broker.heartbeat.interval.ms'),
+      clock: platform.clock,
+      timer: platform.timer,
+      logger: logger.child('node'),
+    });
+  }
+
+  #newDirectoryReports(channel: ControllerChannel, lifecycle: BrokerLifecycle): DirectoryReports {
+    const { config, platform, logger, fatal } = this.#node;
+    const quorum = this.#quorum;
+    return new DirectoryReports({
+      controller: channel,
+      self: () => ({ brokerId: config.nodeId, brokerEpoch: lifecycle.brokerEpoch }),
+      isStopping: () => lifecycle.isStopping,
+      metadataOffset: () => quorum.image.highestOffset,
+      isSupported: () => (quorum.image.brokers.get(config.nodeId)?.logDirs.length ?? 0) > 0,
+      registerAgain: () => void lifecycle.registerAgain(),
+      cordonedIds: () => this.#options.logDirectories.cordonedIds,
+      failureTimeoutMs: config.number('log.dir.failure.timeout.ms'),
+      onFailureUnreported: (directoryId) => {
+        const problem = `Log directory ${directoryId} failed, and this could not be reported to the controller`;
+        fatal(new Error(`${problem} within log.dir.failure.timeout.ms.`));
+      },
+      timer: platform.timer,
+      logger: logger.child('node'),
+    });
+  }
+
+  #newBroker(channel: ControllerChannel, lifecycle: BrokerLifecycle, reports: DirectoryReports): BrokerParts {
+    const node = this.#node;
+    const { platform, sockets } = node;
+    const { storage, logDirectories } = this.#options;
+    return new BrokerParts({
+      config: node.config,
+      brokerConfig: node.brokerConfig,
+      readBuffers: platform.readBuffers,
+      roomForResponse: (bytesMin, bytesMax) => sockets.roomForResponse(bytesMin, bytesMax),
+      clusterId: node.clusterId,
+      controller: this.#quorum.controller,
+      channel,
+      clientChannel: this.#newControllerChannel(),
+      quorum: quorumReplica(this.#quorum),
+      replicaClients: this.#clients('replica'),
+      peerClients: this.#clients('broker'),
+      brokerEpoch: () => lifecycle.brokerEpoch,
+      logDirectories,
+      directoryPath: (directory) => storage.resolve(directory),
+      directoryReports: reports,
+      compactionRunner: hasThreads(storage.fileSystem)
+        ? new CompactionThread()
+        : new InlineCompaction(storage.fileSystem, platform.timer),
+      advertisesDialledAddress: node.addresses.advertisesDialledAddress,
+      clock: platform.clock,
+      timer: platform.timer,
+      turns: node.backgroundBudget,
+      requestTurns: sockets.turns,
+      random: platform.random,
+      logger: node.logger,
+      loggerLevels: node.loggerLevels,
+      events: node.events,
+      requestMonitor: node.requestMonitor,
+      quotas: node.clientQuotas,
+      telemetry: node.monitoring.telemetry,
+      onBrokenInvariant: node.fatal,
+    });
+  }
+
+  #startPresence(brokerEpoch: number): void {
+    const { config, platform, logger, started } = this.#node;
+    const clientId = presenceClientId({ brokerId: config.nodeId, brokerEpoch });
+    const requestTimeoutMs = config.number('controller.quorum.request.timeout.ms');
+    const presence = new BrokerPresence({
+      nodeId: config.nodeId,
+      voters: () => this.#quorum.raft.voters.voters,
+      listenerName: this.#quorum.controllerListenerName,
+      clients: this.#node.clients({ clientId, requestTimeoutMs }, logger.child('net')),
+      timer: platform.timer,
+    });
+    started.push({ name: 'presence connections', stop: () => presence.close() });
+  }
+
+  #newControllerChannel(): ControllerChannel {
+    const quorum = this.#quorum;
+    const channel = new ControllerChannel({
+      controller: quorum.controller,
+      activeController: () => quorum.activeController,
+      clients: this.#clients('controller-channel'),
+    });
+    quorum.onLeaderChange(() => channel.controllerChanged());
+    this.#node.started.push({ name: 'controller channel', stop: () => channel.close() });
+    return channel;
+  }
+
+  #clients(purpose: string): NodeClients {
+    const { config, logger } = this.#node;
+    const clientId = `${purpose}-${config.nodeId}`;
+    const requestTimeoutMs = config.number('replica.socket.timeout.ms');
+    return this.#node.clients({ clientId, requestTimeoutMs }, logger.child('net'));
+  }
+}

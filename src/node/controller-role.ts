@@ -1,0 +1,94 @@
+/** Starts the metadata quorum, which every node follows, and the parts that only a node with the controller role runs. */
+import { ControllerDuties } from '../controller/periodic-tasks.ts';
+import type { Policies } from '../controller/policies.ts';
+import { ignoresCase } from '../log/directory/folder-claim.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
+import { controllerEndpoint } from '../peers/broker-presence.ts';
+import { BrokerWatch } from '../peers/broker-watch.ts';
+import { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import type { IdentifiedDirectories } from '../quorum/node-directories.ts';
+import { listenerImage } from './node-addresses.ts';
+import type { NodeContext } from './node-context.ts';
+import type { NodeStorage } from './node-storage.ts';
+import { metadataLogSettings, periodicTaskSettings, quorumSettings } from './settings/quorum-settings.ts';
+import { updateStoredSettings } from './settings/stored-settings.ts';
+
+export async function openQuorum(
+  node: NodeContext,
+  storage: NodeStorage,
+  { clusterId, directoryId, metadata }: IdentifiedDirectories,
+  policies: Policies,
+): Promise<MetadataQuorum> {
+  const { config, platform, logger } = node;
+  const isCaseInsensitive = [metadata.path, ...storage.paths].some((path) => ignoresCase(storage.fileSystem, path));
+  const clientId = `raft-client-${config.nodeId}`;
+  const requestTimeoutMs = config.number('controller.quorum.request.timeout.ms');
+  return await MetadataQuorum.open({
+    ...quorumSettings(config, node.brokerConfig, isCaseInsensitive),
+    nodeId: config.nodeId,
+    clusterId,
+    directoryId,
+    fileSystem: metadata.fileSystem,
+    directory: metadata.path,
+    metadataLog: await metadata.openMetadataLog(metadataLogSettings(config)),
+    controllerListeners: config.isController ? node.addresses.controllerListeners.map(listenerImage) : [],
+    clients: node.clients({ clientId, requestTimeoutMs }, logger.child('raft')),
+    policies,
+    clock: platform.clock,
+    timer: platform.timer,
+    turns: node.backgroundBudget,
+    random: platform.random,
+    logger,
+    onFatal: node.fatal,
+  });
+}
+
+/** Starts the controller's periodic tasks and its detection of dead brokers, and returns the latter. */
+export function startControllerTasks(node: NodeContext, quorum: MetadataQuorum): BrokerWatch {
+  const { config, platform, started } = node;
+  const { clock, timer, openSocket } = platform;
+  const { controller } = quorum;
+  const logger = node.logger.child('controller');
+  const tasks = new ControllerDuties({ ...periodicTaskSettings(config), controller, clock, timer, logger });
+  tasks.start();
+  started.push({ name: 'periodic tasks', stop: () => tasks.stop() });
+
+  const watch = new BrokerWatch({
+    nodeId: config.nodeId,
+    listenerName: config.interBrokerListenerName,
+    openSocket,
+    connections: quorum.brokerConnections,
+    voterAddress: (nodeId) => {
+      const voter = quorum.raft.voters.voters.find(({ voterId }) => voterId === nodeId);
+      return voter === undefined ? null : controllerEndpoint(voter, quorum.controllerListenerName);
+    },
+    isDown: (broker) => {
+      controller.brokerIsDown(broker).catch((error: unknown) => {
+        // Another controller has become active, and it detects the dead broker too.
+        logger.debug('could not fence a broker that is down', { ...broker, error: String(error) });
+      });
+    },
+    clock,
+    timer,
+  });
+  watch.update(quorum.image);
+  quorum.onImage(({ changedBrokers }, image) => {
+    if (changedBrokers.length > 0) watch.update(image);
+  });
+  quorum.onActivation(() => watch.controllerActivated());
+  started.push({ name: 'broker watch', stop: () => watch.close() });
+  return watch;
+}
+
+/** Applies dynamic configs and registers the controller. On a combined node, the broker role does both. */
+export async function startControllerOnly(node: NodeContext, quorum: MetadataQuorum): Promise<void> {
+  const update = (image: MetadataImage): void => {
+    updateStoredSettings(node.brokerConfig, image, node.logger);
+    node.sockets.update(image);
+  };
+  update(quorum.image);
+  quorum.onImage(({ clientQuotasChanged, changedConfigs }, image) => {
+    if (clientQuotasChanged || changedConfigs.length > 0) update(image);
+  });
+  await quorum.registerController();
+}

@@ -1,0 +1,104 @@
+/** The services that all components of one node share. They exist before anything is opened or bound. */
+import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
+import { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
+import { EventLog } from '../base/event-log.ts';
+import { LoggerLevelTable, leveledLogger } from '../base/leveled-logger.ts';
+import type { Logger } from '../base/logger.ts';
+import { TurnBudget } from '../base/turn-budget.ts';
+import { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import type { NodeClients } from '../wire/node-client.ts';
+import { Monitoring } from './monitoring.ts';
+import { NodeAddresses } from './node-addresses.ts';
+import { type NodeClientSettings, nodeClients } from './node-clients.ts';
+import { NodeSockets } from './node-sockets.ts';
+import { type Platform, systemPlatform } from './platform.ts';
+import { newClientQuotas } from './settings/quota-settings.ts';
+import { StartedParts } from './started-parts.ts';
+
+/** The time budget for background work in each event-loop iteration. */
+const BACKGROUND_BUDGET_MS = 4;
+/** Apache Kafka hard-codes the same values. */
+const RECONNECT_BACKOFF_MS = 50;
+const RECONNECT_BACKOFF_MAX_MS = 500;
+const REQUESTS_IN_FLIGHT_MAX = 1;
+
+export interface NodeContextOptions {
+  readonly config: NodeConfig;
+  readonly logger: Logger;
+  readonly platform?: Platform;
+}
+
+export class NodeContext {
+  readonly config: NodeConfig;
+  readonly brokerConfig: DynamicBrokerConfig;
+  readonly platform: Platform;
+  readonly logger: Logger;
+  readonly loggerLevels = new LoggerLevelTable();
+  readonly events: EventLog;
+  /** Each component adds itself here when it starts, which determines the shutdown order. */
+  readonly started: StartedParts;
+  readonly addresses: NodeAddresses;
+  readonly sockets: NodeSockets;
+  readonly backgroundBudget: TurnBudget;
+  readonly monitoring: Monitoring;
+  readonly requestMonitor: RequestMonitor;
+  readonly clientQuotas: ClientQuotas;
+  /** Stops the node after an error that it cannot recover from. */
+  readonly fatal: (error: Error) => void;
+  /** It is empty until the data directories have been read. */
+  clusterId = '';
+
+  constructor({ config, logger, platform = systemPlatform }: NodeContextOptions, fatal: (error: Error) => void) {
+    const { clock, timer, random, nextTurn } = platform;
+    this.config = config;
+    this.platform = platform;
+    this.fatal = fatal;
+    this.loggerLevels.setLevel('root', config.logLevel);
+    this.logger = leveledLogger(logger, this.loggerLevels);
+    this.started = new StartedParts(this.logger);
+    this.events = new EventLog({ logger: this.logger, clock, timer });
+    this.started.push({ name: 'event log', stop: () => this.events.close() });
+    this.addresses = new NodeAddresses(config, platform.hostname);
+    this.brokerConfig = new DynamicBrokerConfig(config);
+    this.backgroundBudget = new TurnBudget({ clock, nextTurn, limitMs: BACKGROUND_BUDGET_MS });
+    this.sockets = new NodeSockets({
+      config,
+      brokerConfig: this.brokerConfig,
+      platform,
+      onDisconnected: (connectionId) => this.monitoring.telemetry?.disconnected(connectionId),
+      logger: this.events.limitedLogger('net'),
+    });
+    this.monitoring = new Monitoring({
+      endpoint: config.metricsEndpoint,
+      nodeId: config.nodeId,
+      clusterId: () => this.clusterId,
+      telemetryMaxBytes: config.number('telemetry.max.bytes'),
+      clock,
+      timer,
+      random,
+      logger: this.logger.child('http'),
+    });
+    this.clientQuotas = newClientQuotas(config, clock);
+    this.requestMonitor = new RequestMonitor({
+      clock,
+      metrics: this.monitoring.requests,
+      logger: this.logger.child('request'),
+      logs: () => this.loggerLevels.isOn('request', 'debug'),
+    });
+  }
+
+  /** Returns a factory for connections to other nodes. */
+  clients(settings: Pick<NodeClientSettings, 'clientId' | 'requestTimeoutMs'>, logger: Logger): NodeClients {
+    const { openSocket, clock, timer, random } = this.platform;
+    return nodeClients(
+      { openSocket, clock, timer, random, logger },
+      {
+        ...settings,
+        reconnectBackoffMs: RECONNECT_BACKOFF_MS,
+        reconnectBackoffMaxMs: RECONNECT_BACKOFF_MAX_MS,
+        requestsInFlightMax: REQUESTS_IN_FLIGHT_MAX,
+      },
+    );
+  }
+}

@@ -1,0 +1,182 @@
+/** Opens a node's storage: its file system (a disk, or memory if it is ephemeral) and its data directories. */
+import { resolve } from 'node:path';
+import { together } from '../base/together.ts';
+import { availableMemoryBytes } from '../io/available-memory.ts';
+import type { FileSystem } from '../io/file-system.ts';
+import { MemoryFileSystem } from '../io/memory-file-system.ts';
+import { DirectoryFailures } from '../log/directory/directory-failures.ts';
+import { LogDirectories } from '../log/directory/log-directories.ts';
+import { LogDirectory, type LogDirectoryOptions } from '../log/directory/log-directory.ts';
+import { MemoryLimit } from '../log/directory/memory-limit.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
+import { FirstStart } from '../quorum/first-start.ts';
+import {
+  type IdentifiedDirectories,
+  identifyDirectories,
+  rejectClusterDirectories,
+} from '../quorum/node-directories.ts';
+import { recoveryThreads } from '../workers/recovery-thread.ts';
+import type { NodeContext } from './node-context.ts';
+import type { NodeOptions } from './node-options.ts';
+import { hasThreads, type Platform } from './platform.ts';
+import { StartError } from './public-errors.ts';
+import { initialQuorum } from './settings/quorum-settings.ts';
+
+/** The size of the cache of recent batches, across all logs. It serves consumers that are caught up. */
+const TAIL_CACHE_BYTES_MAX = 32 * 1024 * 1024;
+const TAIL_CACHE_BYTES_MAX_PER_LOG = 8 * 1024 * 1024;
+const OPEN_FILES_MAX = 500;
+/** The memory that a broker under load needs besides its data: code, heap, the tail cache and uncollected requests. */
+const WORKING_BYTES = 192 * 1024 * 1024;
+const DEFAULT_LIMIT_BYTES_MIN = 16 * 1024 * 1024;
+
+export interface NodeStorageOptions
+  extends Pick<NodeOptions, 'ephemeral' | 'fileSystem' | 'format' | 'clusterId' | 'quorum'> {
+  /** Returns the epoch to write into the clean-shutdown marker. */
+  readonly brokerEpoch: () => number;
+}
+
+export class NodeStorage {
+  readonly fileSystem: FileSystem;
+  /** The resolved paths of `log.dirs`. */
+  readonly paths: readonly string[];
+  readonly failures: DirectoryFailures;
+  /** Called when a log pauses its writes because there is no disk space or no file descriptor left. */
+  onWritesHeld: (log: PartitionLog) => void = () => {};
+  readonly #node: NodeContext;
+  readonly #options: NodeStorageOptions;
+  readonly #metadataPath: string;
+  readonly #memoryLimit: MemoryLimit | undefined;
+  #logDirectories: LogDirectories | null = null;
+  /** Null if the directories were formatted before, or belong to a local cluster, which undoes its own start. */
+  #firstStart: FirstStart | null = null;
+
+  constructor(node: NodeContext, options: NodeStorageOptions) {
+    const { config, platform } = node;
+    this.#node = node;
+    this.#options = options;
+    this.paths = [...new Set(config.logDirs.map((directory) => this.resolve(directory)))];
+    this.#metadataPath = this.resolve(config.metadataLogDir);
+    const fileSystem = options.fileSystem ?? (options.ephemeral ? newMemoryFileSystem(platform) : platform.fileSystem);
+    this.fileSystem = fileSystem;
+    if (options.ephemeral && fileSystem instanceof MemoryFileSystem) {
+      this.#memoryLimit = newMemoryLimit(fileSystem, node);
+      if (options.fileSystem === undefined) node.started.push({ name: 'memory', stop: () => fileSystem.clear() });
+    }
+    this.failures = new DirectoryFailures({
+      metadataPath: this.#metadataPath,
+      directories: () => this.#logDirectories,
+      onFatal: node.fatal,
+    });
+  }
+
+  /** Converts a directory as written in the config to the form that `paths` uses. */
+  resolve(directory: string): string {
+    return this.#options.ephemeral ? directory : resolve(directory);
+  }
+
+  /** Locks the log directories. Those whose disk fails are marked offline. */
+  open(): LogDirectories {
+    const { fileSystem, paths } = this;
+    rejectClusterDirectories(fileSystem, paths);
+    if (this.#options.quorum === undefined)
+      this.#firstStart = FirstStart.begin(fileSystem, [...paths, this.#metadataPath]);
+    const logDirectories = LogDirectories.open({
+      ...this.#directoryOptions(),
+      paths,
+      onOffline: (failed) => this.failures.failed(failed),
+      onWritesHeld: (log) => this.onWritesHeld(log),
+    });
+    this.#closeOnStop('log directories', logDirectories);
+    this.#logDirectories = logDirectories;
+    if (logDirectories.live.length === 0) {
+      const reasons = this.failures.queued.map(({ error }) => error.message).join('; ');
+      throw new StartError(`None of the log directories ${paths.join(', ')} can be used: ${reasons}`);
+    }
+    return logDirectories;
+  }
+
+  /** Reads the directories' ids, formatting them if needed. They are locked, so only one process can format them. */
+  identify(logDirectories: LogDirectories): IdentifiedDirectories {
+    const { config, platform, addresses } = this.#node;
+    const { ephemeral, format, clusterId, quorum } = this.#options;
+    const logger = this.#node.logger.child('node');
+    const metadataPath = this.#metadataPath;
+    const live = [...logDirectories.live];
+    if (!this.paths.includes(metadataPath)) {
+      const separate = LogDirectory.open({
+        ...this.#directoryOptions(),
+        path: metadataPath,
+        onOffline: this.#node.fatal,
+      });
+      this.#closeOnStop('metadata directory', separate);
+      live.push(separate);
+    }
+    const identified = identifyDirectories({
+      live,
+      metadataPath,
+      fileSystem: this.fileSystem,
+      nodeId: config.nodeId,
+      format,
+      clusterId,
+      isWholeCluster: config.isController && config.quorumVoters.length <= 1,
+      quorum: quorum ?? initialQuorum(config, addresses),
+      random: platform.random,
+      nowMs: platform.clock.nowMs(),
+      logger,
+    });
+    if (identified.isNew && !ephemeral) {
+      logger.info('formatted the data directory', { path: metadataPath, clusterId: identified.clusterId });
+    }
+    return identified;
+  }
+
+  /** Removes what a failed first start wrote. The data stays if other nodes may depend on it. */
+  undoFirstStart({ isKnownToOthers }: { readonly isKnownToOthers: boolean }): void {
+    if (this.#logDirectories === null) this.#firstStart?.removeEmptyDirectories();
+    else if (!isKnownToOthers) this.#firstStart?.undo();
+  }
+
+  #closeOnStop(name: string, directory: LogDirectories | LogDirectory): void {
+    this.#node.started.push({
+      name,
+      stop: () => directory.close({ brokerEpoch: this.#options.brokerEpoch() }),
+      kill: () => directory.kill(),
+    });
+  }
+
+  #directoryOptions(): Omit<LogDirectoryOptions, 'path' | 'onOffline'> {
+    const { config, brokerConfig, platform, logger } = this.#node;
+    const { fileSystem } = this;
+    return {
+      fileSystem,
+      clock: platform.clock,
+      timer: platform.timer,
+      random: platform.random,
+      logger: logger.child('log'),
+      producerIdExpirationMs: () => brokerConfig.current.number('producer.id.expiration.ms'),
+      logStartOffsetCheckpointIntervalMs: config.number('log.flush.start.offset.checkpoint.interval.ms'),
+      recoveryPointCheckpointIntervalMs: config.number('log.flush.offset.checkpoint.interval.ms'),
+      tailCacheBytesMax: TAIL_CACHE_BYTES_MAX,
+      tailCacheBytesMaxPerLog: TAIL_CACHE_BYTES_MAX_PER_LOG,
+      openFilesMax: OPEN_FILES_MAX,
+      memoryLimit: this.#memoryLimit,
+      endOfTurn: together(platform.nextTurn),
+      hasDiskBacklog: fileSystem === platform.fileSystem ? platform.hasDiskBacklog : undefined,
+      ...(hasThreads(fileSystem)
+        ? { recovery: recoveryThreads(() => brokerConfig.current.number('num.recovery.threads.per.data.dir')) }
+        : {}),
+    };
+  }
+}
+
+export function newMemoryFileSystem({ clock, nextTurn }: Pick<Platform, 'clock' | 'nextTurn'>): MemoryFileSystem {
+  return new MemoryFileSystem({ nowMs: () => clock.nowMs(), nextTurn });
+}
+
+/** By default, the brokers of a local cluster share half of the memory that is available beyond their working memory. */
+function newMemoryLimit(fileSystem: MemoryFileSystem, { config, logger }: NodeContext): MemoryLimit {
+  const defaultBytes = (): number => Math.floor((availableMemoryBytes() / config.clusterSize - WORKING_BYTES) / 2);
+  const limitBytes = config.ephemeralMaxBytes ?? Math.max(DEFAULT_LIMIT_BYTES_MIN, defaultBytes());
+  return new MemoryLimit({ limitBytes, usedBytes: () => fileSystem.usedBytes, logger: logger.child('log') });
+}

@@ -1,0 +1,30 @@
+/** Decides from the cluster metadata which of the logs on a broker's disks are its replicas. The others are stray. */
+import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
+import type { LogDirectories } from '../log/directory/log-directories.ts';
+import type { FoundLog } from '../log/directory/log-directory.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
+
+export type LogIdentity = Pick<FoundLog, 'topic' | 'partition' | 'topicId'>;
+
+/**
+ * Returns the directory that the metadata assigns the log to, or ZERO_UUID if it names none. Returns null for a stray
+ * log: its topic was deleted or recreated, or the broker is not a replica of the partition.
+ */
+export function assignedDirectoryId(
+  image: MetadataImage,
+  brokerId: number,
+  { topic, partition, topicId }: LogIdentity,
+): Uuid | null {
+  const known = image.topicsByName.get(topic);
+  const state = known?.topicId === topicId ? known.partitions.get(partition) : undefined;
+  if (state === undefined || !state.replicas.includes(brokerId)) return null;
+  return state.directories[state.replicas.indexOf(brokerId)] ?? ZERO_UUID;
+}
+
+/** Deletes the open logs whose topics were deleted, or reassigned to other brokers, while the logs were loading. */
+export function deleteUnassignedLogs(image: MetadataImage, brokerId: number, directories: LogDirectories): void {
+  for (const { topicPartition, topicId } of [...directories.logs()]) {
+    if (assignedDirectoryId(image, brokerId, { ...topicPartition, topicId }) !== null) continue;
+    directories.deleteLog(topicPartition.topic, topicPartition.partition);
+  }
+}
