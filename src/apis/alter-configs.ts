@@ -63,7 +63,7 @@ function resourceProblem({ brokerConfig }: AlterConfigsServices, resource: Resou
   if (problem !== null) return problem;
   if (isStoredResourceType(resource.resourceType)) return null;
   if (resource.resourceType !== configResourceType.BROKER) {
-    return invalidRequest(`Unknown resource type ${resource.resourceType}`);
+    return invalidRequest(`AlterConfigs does not support resource type ${resource.resourceType}.`);
   }
   const configs = new Map(resource.configs.map((config) => [config.name, config.value ?? '']));
   return (

@@ -18,7 +18,10 @@ export function brokerRegistrationHandler(services: {
     response: brokerRegistrationResponse,
     async handle(request) {
       if (request.isMigratingZkBroker) {
-        throw new KafkaError('BROKER_ID_NOT_REGISTERED', 'Controller does not support registering ZK brokers.');
+        throw new KafkaError(
+          'BROKER_ID_NOT_REGISTERED',
+          'A broker in ZooKeeper mode cannot join this cluster. Migrate it to KRaft first.',
+        );
       }
       const { brokerId, clusterId, incarnationId, listeners, rack, logDirs, previousBrokerEpoch } = request;
       const supportedFeatures = Object.fromEntries(

@@ -64,7 +64,7 @@ export function controllerIncrementalAlterConfigsHandler(services: {
 }
 
 const knownResourceTypes: readonly number[] = Object.values(configResourceType);
-const repeatedResourceProblem = invalidRequest('Duplicate resource.');
+const repeatedResourceProblem = invalidRequest('The request lists this resource more than once. List it once.');
 
 /** `answered`: what this node has done itself, or refused to. */
 async function alter<R extends ResourceName>(
@@ -94,8 +94,8 @@ async function alter<R extends ResourceName>(
 
 function typeProblem({ resourceType }: ResourceName): Problem | null {
   if (!knownResourceTypes.includes(resourceType)) {
-    return { error: 'UNSUPPORTED_VERSION', message: `Unknown resource type ${resourceType}.` };
+    return { error: 'UNSUPPORTED_VERSION', message: `The controller does not support resource type ${resourceType}.` };
   }
   if (resourceType === configResourceType.BROKER || isStoredResourceType(resourceType)) return null;
-  return invalidRequest('Unexpected resource type BROKER_LOGGER.');
+  return invalidRequest('BROKER_LOGGER resources can be changed only with IncrementalAlterConfigs.');
 }

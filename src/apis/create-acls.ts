@@ -12,7 +12,7 @@ import { withoutAuthorizer } from './shared/authorized-operations.ts';
 export const createAclsHandler: Handler<typeof createAclsRequest, typeof createAclsResponse> = {
   request: createAclsRequest,
   response: createAclsResponse,
-  handle: withoutAuthorizer('No Authorizer is configured.'),
+  handle: withoutAuthorizer('ACLs cannot be created, because this cluster has no authorizer.'),
   failed: ({ creations }, error, message) => ({
     results: creations.map(() => ({ errorCode: errorCode(error), errorMessage: message })),
   }),

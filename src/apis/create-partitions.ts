@@ -33,7 +33,7 @@ export function createPartitionsHandler(services: {
       const results: Result[] = [...duplicates].map((name) => ({
         name,
         errorCode: errorCode('INVALID_REQUEST'),
-        errorMessage: 'Duplicate topic name.',
+        errorMessage: 'The request lists this topic more than once. List it once.',
       }));
       const topics = request.topics.filter(({ name }) => !duplicates.has(name));
       if (topics.length > 0) {

@@ -42,9 +42,11 @@ export function createTopicsHandler(services: {
         results.push(...(await services.topicController.createTopics(command, context)));
         context.usage.throttleTimeMs = mutationQuota.throttleTimeMs();
       }
-      for (const name of duplicates) results.push(invalidRequest(name, 'Duplicate topic name.'));
+      for (const name of duplicates) {
+        results.push(invalidRequest(name, 'The request lists this topic more than once. List it once.'));
+      }
       if (seen.has(CLUSTER_METADATA_TOPIC) && !duplicates.has(CLUSTER_METADATA_TOPIC)) {
-        const message = `Creation of internal topic ${CLUSTER_METADATA_TOPIC} is prohibited.`;
+        const message = `The name ${CLUSTER_METADATA_TOPIC} is reserved for the metadata log. Choose another name.`;
         results.push(invalidRequest(CLUSTER_METADATA_TOPIC, message));
       }
       return { topics: results };

@@ -12,7 +12,7 @@ import { withoutAuthorizer } from './shared/authorized-operations.ts';
 export const deleteAclsHandler: Handler<typeof deleteAclsRequest, typeof deleteAclsResponse> = {
   request: deleteAclsRequest,
   response: deleteAclsResponse,
-  handle: withoutAuthorizer('No Authorizer is configured.'),
+  handle: withoutAuthorizer('ACLs cannot be deleted, because this cluster has no authorizer.'),
   failed: ({ filters }, error, message) => ({
     filterResults: filters.map(() => ({ errorCode: errorCode(error), errorMessage: message })),
   }),

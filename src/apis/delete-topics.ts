@@ -36,7 +36,9 @@ export function deleteTopicsHandler(
     response: deleteTopicsResponse,
     async handle(request, context) {
       if (!services.topicDeletion.enabled) {
-        if (context.apiVersion < 3) throw new KafkaError('INVALID_REQUEST', 'Topic deletion is disabled.');
+        if (context.apiVersion < 3) {
+          throw new KafkaError('INVALID_REQUEST', 'Topics cannot be deleted while delete.topic.enable is false.');
+        }
         throw new KafkaError('TOPIC_DELETION_DISABLED');
       }
       const { responses, nameById } = resolveTopics(request, services.metadata);
@@ -85,29 +87,30 @@ function resolveTopics(
   for (const name of request.topicNames) names.add(name);
   for (const { name, topicId } of request.topics) {
     if (name === null) {
-      if (topicId === ZERO_UUID) invalid(null, ZERO_UUID, 'Neither topic name nor id were specified.');
+      if (topicId === ZERO_UUID) invalid(null, ZERO_UUID, 'Identify each topic by its name or by its id.');
       else ids.add(topicId);
     } else if (topicId === ZERO_UUID) names.add(name);
-    else invalid(name, topicId, 'You may not specify both topic name and topic id.');
+    else invalid(name, topicId, 'Identify the topic by its name or by its id, but not by both.');
   }
-  for (const name of names.repeated) invalid(name, ZERO_UUID, 'Duplicate topic name.');
-  for (const topicId of ids.repeated) invalid(null, topicId, 'Duplicate topic id.');
+  const repeated = 'The request lists this topic more than once. List it once.';
+  for (const name of names.repeated) invalid(name, ZERO_UUID, repeated);
+  for (const topicId of ids.repeated) invalid(null, topicId, repeated);
 
   const { topicsByName, topicsById } = metadata.image;
   const nameById = new Map<Uuid, string>();
   for (const topicId of ids.single) {
     const topic = topicsById.get(topicId);
     if (topic !== undefined) nameById.set(topicId, topic.name);
-    else responses.push(failure(null, topicId, 'UNKNOWN_TOPIC_ID', 'This server does not host this topic ID.'));
+    else responses.push(failure(null, topicId, 'UNKNOWN_TOPIC_ID', 'No topic has this id.'));
   }
   for (const name of names.single) {
     const topic = topicsByName.get(name);
     if (topic === undefined) {
-      const message = 'This server does not host this topic-partition.';
+      const message = 'The topic does not exist.';
       responses.push(failure(name, ZERO_UUID, 'UNKNOWN_TOPIC_OR_PARTITION', message));
     } else if (nameById.has(topic.topicId) || ids.repeated.has(topic.topicId)) {
       nameById.delete(topic.topicId);
-      invalid(name, topic.topicId, 'The provided topic name maps to an ID that was already supplied.');
+      invalid(name, topic.topicId, 'The request lists this topic both by name and by id. List it once.');
     } else nameById.set(topic.topicId, name);
   }
   return { responses, nameById };

@@ -12,6 +12,6 @@ import { withoutAuthorizer } from './shared/authorized-operations.ts';
 export const describeAclsHandler: Handler<typeof describeAclsRequest, typeof describeAclsResponse> = {
   request: describeAclsRequest,
   response: describeAclsResponse,
-  handle: withoutAuthorizer('No Authorizer is configured on the broker'),
+  handle: withoutAuthorizer('ACLs cannot be listed, because this cluster has no authorizer.'),
   failed: (_request, error, message) => ({ errorCode: errorCode(error), errorMessage: message }),
 };

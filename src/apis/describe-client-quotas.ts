@@ -54,14 +54,17 @@ function entryOf({ entity, values }: ClientQuotaImage) {
 function filterOf(components: DescribeClientQuotasRequest['components']): Filter {
   const filter = new Map<string, { readonly name: string | null } | 'any'>();
   for (const { entityType, matchType: type, match } of components) {
-    if (entityType === '') throw invalid('Invalid empty entity type.');
-    if (filter.has(entityType)) throw invalid(`Entity type ${entityType} cannot appear more than once in the filter.`);
+    if (entityType === '') throw invalid('A filter component has no entity type. Use user, client-id or ip.');
+    if (filter.has(entityType)) throw invalid(`The filter repeats the entity type ${entityType}. List it once.`);
     if (!entityTypes.includes(entityType)) {
-      throw new KafkaError('UNSUPPORTED_VERSION', `Unsupported entity type ${entityType}`);
+      throw new KafkaError(
+        'UNSUPPORTED_VERSION',
+        `Quotas have no entity type ${entityType}. Use user, client-id or ip.`,
+      );
     }
     switch (type) {
       case matchType.exact:
-        if (match === null) throw invalid('Request specified MATCH_TYPE_EXACT, but set match string to null.');
+        if (match === null) throw invalid('A filter component with MATCH_TYPE_EXACT needs a name to match, not null.');
         filter.set(entityType, { name: match });
         break;
       case matchType.default:
@@ -73,14 +76,11 @@ function filterOf(components: DescribeClientQuotasRequest['components']): Filter
         filter.set(entityType, 'any');
         break;
       default:
-        throw invalid(`Unknown match type ${type}`);
+        throw invalid(`The match type ${type} of a filter component is not supported.`);
     }
   }
   if (filter.has('ip') && filter.size > 1) {
-    throw invalid(
-      'Invalid entity filter component combination. IP filter component should not be used with user or clientId ' +
-        'filter component.',
-    );
+    throw invalid('A filter cannot combine ip with user or client-id. Send separate requests.');
   }
   return filter;
 }
@@ -96,7 +96,7 @@ function matches({ entity }: ClientQuotaImage, filter: Filter, strict: boolean):
 }
 
 function alsoMatch(name: string): KafkaError {
-  return invalid(`Request specified ${name}, but also specified a match string.`);
+  return invalid(`A filter component with ${name} takes no name. Set its match field to null.`);
 }
 
 function invalid(message: string): KafkaError {

@@ -30,8 +30,8 @@ export function describeClusterHandler(services: {
         return {
           errorCode: errorCode(context.apiVersion === 0 ? 'INVALID_REQUEST' : error),
           errorMessage: isController
-            ? 'The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type CONTROLLER'
-            : `Unsupported endpoint type ${request.endpointType}`,
+            ? 'This is a BROKER listener, but the client expects a CONTROLLER listener. Connect to a controller, or use bootstrap.servers.'
+            : `DescribeCluster does not support endpoint type ${request.endpointType}.`,
         };
       }
       const brokers: ResponseBroker[] = [];

@@ -72,10 +72,8 @@ const typeNumber: Readonly<Record<ConfigType, number>> = {
 
 const knownResourceTypes: readonly number[] = Object.values(configResourceType);
 
-/** Kafka's text for INVALID_REQUEST without a reason; an unknown resource type fails the whole request with it. */
-const malformedRequest =
-  'This most likely occurs because of a request being malformed by the client library or the message was sent to an ' +
-  'incompatible broker. See the broker logs for more details.';
+/** An unknown resource type fails the whole request. */
+const unknownResourceType = 'The request contains a resource type that this broker does not support.';
 
 export function describeConfigsHandler(
   services: DescribeConfigsServices,
@@ -85,7 +83,7 @@ export function describeConfigsHandler(
     response: describeConfigsResponse,
     handle(request, { usage }) {
       if (request.resources.some((resource) => !knownResourceTypes.includes(resource.resourceType))) {
-        return allFailed(request, 'INVALID_REQUEST', malformedRequest);
+        return allFailed(request, 'INVALID_REQUEST', unknownResourceType);
       }
       return inTurns(usage.charged(describeInSteps(services, request, usage)), services.turns);
     },
@@ -134,32 +132,36 @@ function describe(services: DescribeConfigsServices, resource: Resource, request
     }
     case configResourceType.BROKER: {
       if (name === '') return success(resource, request, clusterDefaultEntries(brokerConfig));
-      const problem = otherBrokerProblem(services, name, ' or empty string,');
+      const problem = otherBrokerProblem(services, name);
       if (problem !== null) return failure(resource, 'INVALID_REQUEST', problem);
       return success(resource, request, brokerEntries(brokerConfig));
     }
     case configResourceType.BROKER_LOGGER: {
-      if (name === '') return failure(resource, 'INVALID_REQUEST', 'Broker id must not be empty');
-      const problem = otherBrokerProblem(services, name, '');
+      if (name === '') return failure(resource, 'INVALID_REQUEST', 'Set the resource name to a broker id.');
+      const problem = otherBrokerProblem(services, name);
       if (problem !== null) return failure(resource, 'INVALID_REQUEST', problem);
       return loggers(resource, services.loggers);
     }
     case configResourceType.CLIENT_METRICS:
       if (name === '') {
-        return failure(resource, 'INVALID_REQUEST', 'Client metrics subscription name must not be empty');
+        return failure(
+          resource,
+          'INVALID_REQUEST',
+          'Set the resource name to the name of a client metrics subscription.',
+        );
       }
       return success(resource, request, clientMetricsEntries(configs.clientMetricsConfigs(name)));
     default:
-      if (name === '') return failure(resource, 'INVALID_REQUEST', 'Group name must not be empty');
+      if (name === '') return failure(resource, 'INVALID_REQUEST', 'Set the resource name to a group id.');
       return success(resource, request, groupEntries(brokerConfig, configs.groupConfigs(name)));
   }
 }
 
-function otherBrokerProblem(services: DescribeConfigsServices, name: string, alternative: string): string | null {
+function otherBrokerProblem(services: DescribeConfigsServices, name: string): string | null {
   const nodeId = parseNodeId(name);
-  if (nodeId === null) return `Broker id must be an integer, but it is: ${name}`;
+  if (nodeId === null) return `The resource name ${name} is not a broker id. Use an integer.`;
   const expected = services.brokerConfig.node.nodeId;
-  return nodeId === expected ? null : `Unexpected broker id, expected ${expected}${alternative} but received ${name}`;
+  return nodeId === expected ? null : `This is broker ${expected}. Send requests about broker ${name} to that broker.`;
 }
 
 function success(resource: Resource, request: DescribeConfigsRequest, entries: readonly ConfigEntry[]): Result {

@@ -35,8 +35,8 @@ export function describeControllersHandler(services: {
         return {
           errorCode: errorCode(context.apiVersion === 0 ? 'INVALID_REQUEST' : error),
           errorMessage: isBroker
-            ? 'The request was sent to an endpoint of type CONTROLLER, but we wanted an endpoint of type BROKER'
-            : `Unsupported endpoint type ${request.endpointType}`,
+            ? 'This is a CONTROLLER listener, but the client expects a BROKER listener. Connect to a broker, or use bootstrap.controllers.'
+            : `DescribeCluster does not support endpoint type ${request.endpointType}.`,
         };
       }
       const brokers = [...controllers.image.controllers.values()].flatMap(({ controllerId, listeners }) => {

@@ -63,5 +63,5 @@ function problemOf(metadata: MetadataView, name: string): { error: ErrorName; me
   const problem = topicNameProblem(name);
   if (problem !== null) return problem;
   if (metadata.image.topicsByName.has(name)) return null;
-  return { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: 'This server does not host this topic-partition.' };
+  return { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: 'The topic does not exist.' };
 }

@@ -34,7 +34,7 @@ export function describeQuorumHandler(
         return partitionErrors(
           request,
           'UNKNOWN_TOPIC_OR_PARTITION',
-          'This server does not host this topic-partition.',
+          'DescribeQuorum supports only the partition of the metadata log.',
         );
       }
       const view = quorum.describe();

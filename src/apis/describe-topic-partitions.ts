@@ -83,13 +83,13 @@ function selectNames(request: DescribeTopicPartitionsRequest, image: MetadataIma
     if (request.topics.length > 0 && !names.has(cursor.topicName)) {
       throw new KafkaError(
         'INVALID_REQUEST',
-        `DescribeTopicPartitionsRequest topic list should contain the cursor topic: ${cursor.topicName}`,
+        `The cursor points to topic ${cursor.topicName}, which the request does not list. Add it to the topics.`,
       );
     }
     if (cursor.partitionIndex < 0) {
       throw new KafkaError(
         'INVALID_REQUEST',
-        `DescribeTopicPartitionsRequest cursor partition must be valid: ${cursor.topicName}-${cursor.partitionIndex}`,
+        `The cursor points to ${cursor.topicName}-${cursor.partitionIndex}, but a partition index cannot be negative.`,
       );
     }
   }

@@ -27,7 +27,7 @@ export function describeUserScramCredentialsHandler(services: {
       for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
       const results = [...counts].map(([user, count]) => {
         if (count > 1) {
-          const errorMessage = `Cannot describe SCRAM credentials for the same user twice in a single request: ${user}`;
+          const errorMessage = `The request lists user ${user} more than once. List each user once.`;
           return { user, errorCode: errorCode('DUPLICATE_RESOURCE'), errorMessage };
         }
         const credentialInfos = scramMechanisms.flatMap(({ type }) => {
@@ -35,7 +35,7 @@ export function describeUserScramCredentialsHandler(services: {
           return credential === undefined ? [] : [{ mechanism: type, iterations: credential.iterations }];
         });
         if (credentialInfos.length > 0) return { user, credentialInfos };
-        const errorMessage = `Attempt to describe a user credential that does not exist: ${user}`;
+        const errorMessage = `User ${user} has no SCRAM credentials.`;
         return { user, errorCode: errorCode('RESOURCE_NOT_FOUND'), errorMessage };
       });
       return { results };

@@ -20,7 +20,12 @@ export function electLeadersHandler(services: {
     response: electLeadersResponse,
     async handle({ electionType, topicPartitions, timeoutMs }) {
       const election = elections[electionType];
-      if (election === undefined) throw new KafkaError('INVALID_REQUEST', `Unknown election type ${electionType}`);
+      if (election === undefined) {
+        throw new KafkaError(
+          'INVALID_REQUEST',
+          `Election type ${electionType} is not supported. Use a preferred or an unclean election.`,
+        );
+      }
       const results = await services.clusterController.electLeaders({ election, topicPartitions, timeoutMs });
       return {
         replicaElectionResults: results.map(({ topic, partitions }) => ({

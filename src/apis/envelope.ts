@@ -45,7 +45,7 @@ const IPV6_BYTES = 16;
 /** `User:alice`. */
 function principalOf(bytes: Buffer | null): string {
   try {
-    if (bytes === null) throw new Error('a broker says who asks');
+    if (bytes === null) throw new Error('the envelope has no principal');
     const { type, name } = decode(defaultPrincipalData, bytes.readInt16BE(0), bytes.subarray(VERSION_BYTES));
     return `${type}:${name}`;
   } catch {

@@ -34,7 +34,7 @@ export function fetchQuorumHandler(services: FetchQuorumServices): Handler<typeo
       const maxBytes = Math.max(1, Math.min(body.maxBytes, services.quorumFetchMaxBytes));
       const limits = { maxWaitMs: Math.min(body.maxWaitMs, MAX_WAIT_MS), maxBytes };
       const { response, leaderAddress } = await services.quorum.handle(asked, limits);
-      if (response.kind !== 'fetch') throw new Error(`${response.kind} for a fetch`);
+      if (response.kind !== 'fetch') throw new Error(`unexpected ${response.kind} response to Fetch`);
       return fetchBodyOf(response, apiVersion >= 17 ? leaderAddress : null);
     },
     failed: (_body, error) => ({ errorCode: errorCode(error) }),

@@ -29,7 +29,7 @@ export function fetchSnapshotHandler(
       if (request === null) return { errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION') };
       const maxBytes = Math.max(1, Math.min(body.maxBytes, services.quorumFetchSnapshotMaxBytes));
       const { response, leaderAddress } = await services.quorum.handle(request, { maxWaitMs: 0, maxBytes });
-      if (response.kind !== 'fetchSnapshot') throw new Error(`${response.kind} for a snapshot`);
+      if (response.kind !== 'fetchSnapshot') throw new Error(`unexpected ${response.kind} response to FetchSnapshot`);
       return fetchSnapshotBodyOf(response, apiVersion >= 1 ? leaderAddress : null);
     },
     failed: (_body, error) => ({ errorCode: errorCode(error) }),

@@ -76,7 +76,10 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
   const fetch = (request: FetchRequest, context: RequestContext): Response | Promise<Response> => {
     const version = context.apiVersion;
     if (request.isolationLevel !== readUncommitted && request.isolationLevel !== readCommitted) {
-      throw new KafkaError('INVALID_REQUEST', `Unknown isolation level ${request.isolationLevel}.`);
+      throw new KafkaError(
+        'INVALID_REQUEST',
+        `Isolation level ${request.isolationLevel} is not supported. Use read_uncommitted or read_committed.`,
+      );
     }
     const replicaId = version >= firstVersionWithReplicaState ? request.replicaState.replicaId : request.replicaId;
     services.monitor?.alsoAs(replicaId >= 0 ? 'FetchFollower' : 'FetchConsumer', context);

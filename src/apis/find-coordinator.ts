@@ -49,12 +49,12 @@ type Found =
 
 const firstVersionWithShare = 6;
 const firstVersionWithKeys = 4;
-/** Kafka's words for INVALID_REQUEST where it has nothing to add. */
-const unknownTypeMessage =
-  'This most likely occurs because of a request being malformed by the client library or the message was sent to an ' +
-  'incompatible broker. See the broker logs for more details.';
+const unknownTypeMessage = 'The request has a coordinator type that this broker does not support.';
 const noNode = { nodeId: -1, host: '', port: -1 };
-const notAvailable: Found = { error: 'COORDINATOR_NOT_AVAILABLE', message: 'The coordinator is not available.' };
+const notAvailable: Found = {
+  error: 'COORDINATOR_NOT_AVAILABLE',
+  message: 'No broker coordinates this key yet. Retry the request.',
+};
 
 export function findCoordinatorHandler(
   services: FindCoordinatorServices,

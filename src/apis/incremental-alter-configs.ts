@@ -86,9 +86,13 @@ function resourceProblem(
     case configResourceType.BROKER:
       return brokerNameProblem(brokerConfig, resourceName) ?? brokerChangesProblem(brokerConfig, resource);
     default: {
-      if (!isStoredResourceType(resourceType)) return invalidRequest(`Unknown resource type ${resourceType}`);
+      if (!isStoredResourceType(resourceType)) {
+        return invalidRequest(`IncrementalAlterConfigs does not support resource type ${resourceType}.`);
+      }
       const unknown = configs.find((config) => config.configOperation < 0 || config.configOperation > 3);
-      return unknown === undefined ? null : invalidRequest(`Unknown operations type ${unknown.configOperation}`);
+      return unknown === undefined
+        ? null
+        : invalidRequest(`Operation ${unknown.configOperation} is not supported. Use SET, DELETE, APPEND or SUBTRACT.`);
     }
   }
 }

@@ -62,7 +62,10 @@ export function listOffsetsHandler(
     handle(request, { apiVersion }) {
       const { replicaId, isolationLevel } = request;
       if (isolationLevel !== readUncommitted && isolationLevel !== readCommitted) {
-        throw new KafkaError('INVALID_REQUEST', `Unknown isolation level ${isolationLevel}.`);
+        throw new KafkaError(
+          'INVALID_REQUEST',
+          `Isolation level ${isolationLevel} is not supported. Use read_uncommitted or read_committed.`,
+        );
       }
       const visibility =
         replicaId !== consumerReplicaId ? 'replica' : isolationLevel === readCommitted ? 'committed' : 'uncommitted';

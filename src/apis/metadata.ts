@@ -98,9 +98,12 @@ function checkTopics(request: MetadataRequest, apiVersion: number): void {
   for (const topic of request.topics) {
     if (apiVersion < 12) {
       if (topic.name === null)
-        throw new KafkaError('INVALID_REQUEST', `Topic name can not be null for version ${apiVersion}`);
+        throw new KafkaError('INVALID_REQUEST', `Metadata version ${apiVersion} requires a name for each topic.`);
       if (topic.topicId !== ZERO_UUID) {
-        throw new KafkaError('INVALID_REQUEST', `Topic IDs are not supported in requests for version ${apiVersion}`);
+        throw new KafkaError(
+          'INVALID_REQUEST',
+          `Metadata version ${apiVersion} cannot look up a topic by id. Use its name.`,
+        );
       }
     } else if (topic.name === null && !byTopicId) {
       throw new KafkaError('INVALID_REQUEST', 'A topic must be given by its name or by its topic ID');

@@ -12,7 +12,7 @@ export const saslAuthenticateHandler: Handler<typeof saslAuthenticateRequest, ty
   response: saslAuthenticateResponse,
   handle: () => ({
     errorCode: errorCode('ILLEGAL_SASL_STATE'),
-    errorMessage: 'SaslAuthenticate request received after successful authentication',
+    errorMessage: "This listener does not use SASL. Set the client's security.protocol to PLAINTEXT.",
   }),
   failed: (_request, error, message) => ({ errorCode: errorCode(error), errorMessage: message }),
 };

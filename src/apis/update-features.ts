@@ -33,7 +33,7 @@ export function updateFeaturesHandler(services: {
         validateOnly,
       });
       if (error !== 'NONE') {
-        const errorMessage = `The update failed for all features since the following feature had an error: ${message}`;
+        const errorMessage = `No feature was updated. ${message}`;
         return { errorCode: errorCode(error), errorMessage };
       }
       // The results of the old versions say NONE where everything else says null.

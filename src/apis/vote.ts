@@ -27,7 +27,7 @@ export function voteHandler(services: QuorumServices): Handler<typeof voteReques
       const { response, leaderAddress } = isPossible(request)
         ? await services.quorum.handle(request, NO_LIMITS)
         : refusal(services);
-      if (response.kind !== 'vote') throw new Error(`${response.kind} for a vote`);
+      if (response.kind !== 'vote') throw new Error(`unexpected ${response.kind} response to Vote`);
       return voteBodyOf(response, apiVersion >= 1 ? leaderAddress : null);
     },
     failed: (_body, error) => ({ errorCode: errorCode(error) }),

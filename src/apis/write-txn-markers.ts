@@ -39,7 +39,7 @@ export function writeTxnMarkersHandler(
     async handle(request) {
       // In the log it would be the end of nobody's transaction, and what the partition knows of that producer.
       if (request.markers.some(({ producerId, producerEpoch }) => producerId === NO_PRODUCER_ID || producerEpoch < 0)) {
-        throw new KafkaError('INVALID_REQUEST', 'A marker needs a producer id and its epoch');
+        throw new KafkaError('INVALID_REQUEST', 'A transaction marker needs a producer id and a producer epoch');
       }
       if (request.markers.some(({ producerId }) => isSaturated(producerId))) {
         throw new KafkaError('INVALID_REQUEST', 'The producer id of a marker must be below 2^53-1');

@@ -242,7 +242,7 @@ export class RaftDriver {
   /** Writes a snapshot of what is committed, with the last step. The result is false where there is such a snapshot already. */
   writeSnapshot(state: StateAt): Steps<boolean> {
     const { endOffset } = state.id;
-    assert(endOffset <= this.#core.highWatermark, `snapshot ${endOffset} of what is not committed`);
+    assert(endOffset <= this.#core.highWatermark, `the snapshot's end offset ${endOffset} is above the high watermark`);
     const quorum = this.#batches.quorumBefore(endOffset);
     return writeSnapshotOf(this.#log, state, { quorum, nowMs: this.#options.clock.nowMs() });
   }
@@ -281,7 +281,7 @@ export class RaftDriver {
     this.#step((moment) => this.#core.resign(moment));
     this.#stopped = true;
     this.#tick?.cancel();
-    this.#delivery.failWaiting(new NotLeaderError('the quorum stops'));
+    this.#delivery.failWaiting(new NotLeaderError('the quorum replica is stopping'));
     await this.#delivery.delivered;
     await this.#saidFarewell();
     this.#options.transport?.close();
@@ -292,7 +292,7 @@ export class RaftDriver {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#tick?.cancel();
-    this.#delivery.failWaiting(new NotLeaderError('the quorum was abandoned'));
+    this.#delivery.failWaiting(new NotLeaderError('the quorum replica was killed'));
     this.#options.transport?.close();
   }
 
@@ -417,7 +417,7 @@ export class RaftDriver {
     const address = to === null ? this.#peers.nextToAsk(voters) : this.#peers.addressOf(to.replicaId, voters);
     const asked =
       transport === null || address === null
-        ? Promise.reject(new Error('nobody to ask'))
+        ? Promise.reject(new Error('no controller address is known'))
         : transport.ask(address, request);
     const heard = asked.then(
       ({ response, leaderAddress }) => {
@@ -448,7 +448,7 @@ export class RaftDriver {
       ensureFetched(request, records);
       return true;
     } catch (cause) {
-      this.#options.logger.warn('what the leader sent cannot be appended, and is fetched again', {
+      this.#options.logger.warn('received invalid metadata batches from the quorum leader; fetching them again', {
         error: String(cause),
       });
       return false;
@@ -492,7 +492,7 @@ export class RaftDriver {
   /** Resolves when it is committed. */
   #appendQuorumChange(change: QuorumChange): Promise<void> {
     const leaderEpoch = this.#leading;
-    if (leaderEpoch === null || this.#stopped) return Promise.reject(new NotLeaderError('does not lead'));
+    if (leaderEpoch === null || this.#stopped) return Promise.reject(new NotLeaderError('not the quorum leader'));
     const nowMs = this.#options.clock.nowMs();
     const baseOffset = this.#log.endOffset;
     const batch = newQuorumChangeBatch({ baseOffset, leaderEpoch, nowMs }, change);
@@ -525,7 +525,7 @@ export class RaftDriver {
     if (leaderId !== self.replicaId && this.#leading !== null) {
       this.#leading = null;
       this.#delivery.leads(null);
-      this.#delivery.failWaiting(new NotLeaderError('another leader, or none'));
+      this.#delivery.failWaiting(new NotLeaderError('lost the quorum leadership'));
       listener.handleLeadershipLost(this.#deliveredEndOffset);
     }
     listener.handleLeaderChange({ leaderId, leaderEpoch });
@@ -569,7 +569,10 @@ export class RaftDriver {
     try {
       content = readSnapshotFile(data);
     } catch (error) {
-      logger.warn('a snapshot of the leader cannot be read', { ...id, error: String(error) });
+      logger.warn('received an unreadable metadata snapshot from the quorum leader; retrying', {
+        ...id,
+        error: String(error),
+      });
       this.#step((moment) => this.#core.snapshotRefused(moment));
       return;
     }

@@ -66,7 +66,7 @@ export class EnteredBatches {
         ensureValidBatch(batch, 0);
         this.enter(batch);
       }
-      assert(next > offset, `nothing to read at ${offset} of a log that ends at ${log.endOffset}`);
+      assert(next > offset, `found no batch at offset ${offset}, although the log end offset is ${log.endOffset}`);
       offset = next;
     }
   }

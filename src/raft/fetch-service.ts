@@ -61,7 +61,10 @@ export class FetchService {
         isBeyond ? { ...response, error: 'POSITION_OUT_OF_RANGE' } : { ...response, size: data.length, data: piece },
       );
     } catch (error) {
-      logger.warn('a snapshot cannot be read', { ...snapshotId, error: String(error) });
+      logger.warn('failed to read the metadata snapshot that a replica requested', {
+        ...snapshotId,
+        error: String(error),
+      });
       waiting.respond(request, { ...response, error: 'SNAPSHOT_NOT_FOUND' });
     }
   }

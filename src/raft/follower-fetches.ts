@@ -67,12 +67,18 @@ export class FollowerFetches {
 
   #recordsAnswered({ fetchOffset }: FetchRequest, response: FetchResponse): void {
     const state = this.#core.state;
-    assert(state.kind === 'follower' && fetchOffset === this.#core.log.endOffset, 'an answer to another position');
+    assert(
+      state.kind === 'follower' && fetchOffset === this.#core.log.endOffset,
+      'the fetch response does not match the log end offset',
+    );
     state.leaderHighWatermark = response.highWatermark;
     if (response.diverging !== null) {
       const own = this.#core.log.endOffsetForEpoch(response.diverging.leaderEpoch);
       const endOffset = Math.min(response.diverging.endOffset, own?.endOffset ?? 0);
-      assert(endOffset >= this.#core.highWatermark, `truncation to ${endOffset} below ${this.#core.highWatermark}`);
+      assert(
+        endOffset >= this.#core.highWatermark,
+        `truncation to ${endOffset} is below the high watermark ${this.#core.highWatermark}`,
+      );
       this.#core.logChanging = true;
       this.#core.effect({ kind: 'truncate', endOffset });
       return;
@@ -129,10 +135,12 @@ export function ensureFetched({ fetchOffset, lastFetchedEpoch, epoch }: FetchReq
     const batchEpoch = header.partitionLeaderEpoch(records, position);
     const baseOffset = header.baseOffset(records, position);
     if (baseOffset < nextOffset || batchEpoch < leaderEpoch || batchEpoch > epoch) {
-      throw new Error(`a batch at ${baseOffset} of epoch ${batchEpoch}, at ${nextOffset} behind epoch ${leaderEpoch}`);
+      throw new Error(
+        `a batch at offset ${baseOffset} with epoch ${batchEpoch} cannot follow log end offset ${nextOffset} with epoch ${leaderEpoch}`,
+      );
     }
     nextOffset = header.nextOffset(records, position);
     leaderEpoch = batchEpoch;
   }
-  if (nextOffset === fetchOffset) throw new Error('not a whole batch');
+  if (nextOffset === fetchOffset) throw new Error('the response contains no complete batch');
 }

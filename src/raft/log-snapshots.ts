@@ -44,7 +44,9 @@ export function loadNewestSnapshot(
 
 function refuseGap({ startOffset }: QuorumLog): void {
   if (startOffset === 0) return;
-  throw new SnapshotError(`the log begins at ${startOffset}, but no complete snapshot covers what was before`);
+  throw new SnapshotError(
+    `the metadata log starts at offset ${startOffset}, but no complete snapshot covers the earlier records`,
+  );
 }
 
 /** Null for one that cannot be read: an older one, or the whole log, serves as well. */
@@ -52,7 +54,7 @@ function readUsableSnapshot(log: QuorumLog, id: SnapshotId, logger: Logger): Sna
   try {
     return readSnapshotFile(log.readSnapshot(id));
   } catch (error) {
-    logger.warn('a metadata snapshot cannot be read', { ...id, reason: String(error) });
+    logger.warn('skipping an unreadable metadata snapshot', { ...id, reason: String(error) });
     return null;
   }
 }

@@ -60,8 +60,8 @@ export class OwnVoterUpkeep {
     if (this.#foreigners.has(key)) return;
     this.#foreigners.add(key);
     this.#say(
-      `the controller at ${key} belongs to another cluster: this node was formatted with a wrong cluster id, or ` +
-        'controller.quorum.bootstrap.servers (controller.quorum.voters) names a controller of another cluster',
+      `the controller at ${key} belongs to another cluster: check the cluster id that this node was formatted with, and ` +
+        'the addresses in controller.quorum.bootstrap.servers or controller.quorum.voters',
     );
   }
 
@@ -73,8 +73,8 @@ export class OwnVoterUpkeep {
     if (core.state === 'leader' || core.state === 'resigned') return;
     this.#hasSaidDouble = true;
     this.#say(
-      `a controller with node.id ${leaderId} leads the quorum already, with another directory than ${self.directoryId}: ` +
-        'each node needs an id of its own',
+      `another controller with node.id ${leaderId} already leads the quorum (this node's directory id is ${self.directoryId}): ` +
+        'give each node a unique node.id',
     );
   }
 

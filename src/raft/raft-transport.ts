@@ -42,7 +42,7 @@ export class QuorumRefusal extends Error {
   readonly error: ErrorName;
 
   constructor(error: ErrorName) {
-    super(`answered ${error}`);
+    super(`the request failed with ${error}`);
     this.error = error;
   }
 }

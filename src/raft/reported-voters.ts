@@ -40,5 +40,5 @@ export function kraftVersionProblem(voters: VoterSet, kraftVersion: number): str
       directoryId !== ZERO_UUID && min <= kraftVersion && kraftVersion <= max,
   );
   if (ready) return null;
-  return `Invalid upgrade of kraft.version to KRAFT_VERSION_${kraftVersion} because not all of the voters support it`;
+  return `kraft.version cannot be raised to ${kraftVersion} until every voter has reported support for it. Check that all controllers are running and up to date.`;
 }

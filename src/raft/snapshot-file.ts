@@ -41,7 +41,7 @@ export function readSnapshotFile(data: Buffer): SnapshotContent {
   let complete = false;
   let end = 0;
   for (const { position, sizeInBytes } of batches(data)) {
-    if (complete) throw new SnapshotError('records behind the footer');
+    if (complete) throw new SnapshotError('the snapshot has records after its footer');
     ensureValidBatch(data, position);
     const decoded = readRecords(data.subarray(position, position + sizeInBytes));
     if (header.isControl(header.attributes(data, position))) {
@@ -57,7 +57,7 @@ export function readSnapshotFile(data: Buffer): SnapshotContent {
     }
     end = position + sizeInBytes;
   }
-  if (lastContainedLogTimestampMs === null) throw new SnapshotError('no header');
+  if (lastContainedLogTimestampMs === null) throw new SnapshotError('the snapshot has no header');
   if (!complete || end !== data.length) throw new SnapshotError('no footer: the file is incomplete');
   return { lastContainedLogTimestampMs, quorum, records };
 }

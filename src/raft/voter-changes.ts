@@ -46,6 +46,8 @@ export interface VoterChangeLeader {
   append(change: QuorumChange): Promise<void>;
 }
 
+const INVALID_VOTER = 'A voter needs a node id that is not negative and a directory id that is not zero.';
+
 const done: VoterChangeResult = { error: 'NONE', message: null };
 const notLeader: VoterChangeResult = { error: 'NOT_LEADER_OR_FOLLOWER', message: null };
 
@@ -67,43 +69,44 @@ export class VoterChanges {
     const address = voter.endpoints.find(({ name }) => name === this.#leader.listenerName);
     if (this.#leader.leadership() === null) return notLeader;
     if (voter.voterId < 0 || voter.directoryId === ZERO_UUID) {
-      return failed('INVALID_REQUEST', "Add voter request didn't include a valid voter");
+      return failed('INVALID_REQUEST', INVALID_VOTER);
     }
     if (address === undefined) {
-      // As Java prints its maps and addresses.
-      const endpoints = voter.endpoints.map(
-        ({ name, host, port }) => `ListenerName(${name})=${host}/<unresolved>:${port}`,
-      );
+      const endpoints = voter.endpoints.map(({ name, host, port }) => `${name}://${host}:${port}`);
       return failed(
         'INVALID_REQUEST',
-        `Add voter request didn't include the endpoint (Endpoints(endpoints={${endpoints.join(', ')}})) ` +
-          `for the default listener ListenerName(${this.#leader.listenerName})`,
+        `The new voter needs an endpoint for the listener ${this.#leader.listenerName}, but has only [${endpoints.join(', ')}].`,
       );
     }
     return this.#alone('adding', async ({ voters, kraftVersion }, leaderEpoch) => {
       const key = keyText({ replicaId: voter.voterId, directoryId: voter.directoryId });
       if (voters.voter(voter.voterId) !== undefined) {
-        const text = `The voter id for ${key} is already part of the set of voters ${setText(voters)}.`;
+        const text = `Cannot add voter ${key}: its id is in use. The voters are ${setText(voters)}.`;
         return failed('DUPLICATE_VOTER', text);
       }
       let kraftVersions: { readonly min: number; readonly max: number };
       try {
         kraftVersions = await this.#leader.kraftVersions(address);
       } catch {
-        return failed('REQUEST_TIMED_OUT', `New voter ${key} is not ready to receive requests`);
+        return failed(
+          'REQUEST_TIMED_OUT',
+          `Cannot add voter ${key}: it does not respond. Start it and check its endpoint.`,
+        );
       }
       if (kraftVersions.min > kraftVersion || kraftVersions.max < kraftVersion) {
-        const range = `(min: ${kraftVersions.min}, max: ${kraftVersions.max}`;
         return failed(
           'INVALID_REQUEST',
-          `Aborted add voter operation for ${key} since the kraft.version range ${range} doesn't support the finalized ` +
-            `version ${kraftVersion}`,
+          `Cannot add voter ${key}: it supports kraft.version ${kraftVersions.min} to ${kraftVersions.max}, but the cluster ` +
+            `uses ${kraftVersion}.`,
         );
       }
       // Time has passed: another may lead by now, or may have led and changed the voters.
       if (this.#leader.leadership()?.leaderEpoch !== leaderEpoch) return notLeader;
       if (!this.#leader.isCaughtUp({ replicaId: voter.voterId, directoryId: voter.directoryId })) {
-        return failed('REQUEST_TIMED_OUT', `Aborted add voter operation for ${key} since it is lagging behind`);
+        return failed(
+          'REQUEST_TIMED_OUT',
+          `Cannot add voter ${key}: it has not caught up with the leader. Retry later.`,
+        );
       }
       const committed = this.#leader.append({ voters: voters.adding({ ...voter, kraftVersions }) });
       if (options.ackWhenCommitted) return this.#within(options.timeoutMs, committed);
@@ -115,12 +118,12 @@ export class VoterChanges {
   async remove(replica: ReplicaKey): Promise<VoterChangeResult> {
     if (this.#leader.leadership() === null) return notLeader;
     if (replica.replicaId < 0 || replica.directoryId === ZERO_UUID) {
-      return failed('INVALID_REQUEST', "Remove voter request didn't include a valid voter");
+      return failed('INVALID_REQUEST', INVALID_VOTER);
     }
     return this.#alone('removing', async ({ voters }) => {
       const present = voters.voter(replica.replicaId);
       if (present?.directoryId !== replica.directoryId || voters.voters.length === 1) {
-        const text = `Cannot remove voter ${keyText(replica)} from the set of voters ${setText(voters)}`;
+        const text = `Voter ${keyText(replica)} is either unknown or the only voter, so it cannot be removed. The voters are ${setText(voters)}.`;
         return failed('VOTER_NOT_FOUND', text);
       }
       return this.#within(this.#leader.timeoutMs, this.#leader.append({ voters: voters.removing(replica.replicaId) }));
@@ -174,20 +177,22 @@ export class VoterChanges {
     const leadership = this.#leader.leadership();
     if (leadership === null) return notLeader;
     const { hasCommittedInEpoch, highWatermark, quorum, leaderEpoch } = leadership;
-    const wait = 'Request timed out waiting for';
-    if (this.#pending) return failed('REQUEST_TIMED_OUT', `${wait} leader to handle previous voter change request`);
+    if (this.#pending) return failed('REQUEST_TIMED_OUT', 'Another voter change is in progress. Retry later.');
     if (!hasCommittedInEpoch) {
-      return failed('REQUEST_TIMED_OUT', `${wait} leader to establish HWM and fence previous voter changes`);
+      return failed('REQUEST_TIMED_OUT', 'The new leader has not committed a record in its epoch yet. Retry later.');
     }
     // Without voters in the log only what the leader keeps in memory can change.
     if (quorum.kraftVersion < 1 && doing !== 'updating') {
-      const feature = `the kraft.version feature is ${quorum.kraftVersion}`;
-      return failed('UNSUPPORTED_VERSION', `Cluster doesn't support ${doing} voter because ${feature}`);
+      const feature = `kraft.version is ${quorum.kraftVersion}`;
+      return failed(
+        'UNSUPPORTED_VERSION',
+        `The voters are static because ${feature}. Upgrade that feature before ${doing} a voter.`,
+      );
     }
     if (quorum.offset >= highWatermark) {
       return failed(
         'REQUEST_TIMED_OUT',
-        `${wait} voters to commit the latest voter change at ${quorum.offset} with HWM ${highWatermark}`,
+        `The voter change at offset ${quorum.offset} is not committed yet (the high watermark is ${highWatermark}). Retry later.`,
       );
     }
     this.#pending = true;
@@ -215,7 +220,7 @@ function failed(error: ErrorName, message: string | null): VoterChangeResult {
 }
 
 function keyText({ replicaId, directoryId }: ReplicaKey): string {
-  return `ReplicaKey(id=${replicaId}, directoryId=${directoryId})`;
+  return `${replicaId} (directory ${directoryId})`;
 }
 
 function setText(voters: VoterSet): string {

@@ -46,7 +46,9 @@ export function repeatedResources(resources: readonly ResourceName[]): ReadonlyS
   return repeated;
 }
 
-export const repeatedResourceProblem: Problem = invalidRequest('Each resource must appear at most once.');
+export const repeatedResourceProblem: Problem = invalidRequest(
+  'The request lists this resource more than once. List it once.',
+);
 
 /** `needsValue`: whether a null value is wrong for this change. */
 export function configsProblem<T extends NamedValue>(
@@ -54,28 +56,27 @@ export function configsProblem<T extends NamedValue>(
   needsValue: (config: T) => boolean,
 ): Problem | null {
   if (new Set(configs.map((config) => config.name)).size !== configs.length) {
-    return invalidRequest('Error due to duplicate config keys');
+    return invalidRequest('The request lists a config key of this resource more than once. List each key once.');
   }
   const absent = configs.filter((config) => config.value === null && needsValue(config));
   if (absent.length === 0) return null;
-  return invalidRequest(`Null value not supported for : ${absent.map((config) => config.name).join(', ')}`);
+  return invalidRequest(
+    `These configs need a value other than null: ${absent.map((config) => config.name).join(', ')}.`,
+  );
 }
 
 /** A broker judges changes of its own configs and of the cluster default, not those of other brokers. */
 export function brokerNameProblem(brokerConfig: DynamicBrokerConfig, name: string): Problem | null {
   if (name === '') return null;
-  const nodeId = parseNodeId(name);
-  if (nodeId === null) return invalidRequest(`Node id must be an integer, but it is: ${name}`);
-  if (nodeId === brokerConfig.node.nodeId) return null;
-  return invalidRequest(`Unexpected broker id, expected ${brokerConfig.node.nodeId}, but received ${name}`);
+  return loggerNameProblem(brokerConfig, name);
 }
 
-/** Here a node must be named, and Kafka says the same in other words. */
+/** Returns a problem unless the resource name is this node's id. */
 export function loggerNameProblem(brokerConfig: DynamicBrokerConfig, name: string): Problem | null {
   const nodeId = parseNodeId(name);
-  if (nodeId === null) return invalidRequest(`Node id must be an integer, but it is: ${name}`);
+  if (nodeId === null) return invalidRequest(`The resource name ${name} is not a node id. Use an integer.`);
   if (nodeId === brokerConfig.node.nodeId) return null;
-  return invalidRequest(`Unexpected node id. Expected ${brokerConfig.node.nodeId}, but received ${nodeId}`);
+  return invalidRequest(`This is node ${brokerConfig.node.nodeId}. Send requests about node ${name} to that node.`);
 }
 
 export function brokerConfigsProblem(

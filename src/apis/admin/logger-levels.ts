@@ -51,27 +51,28 @@ function changeProblem(loggers: LoggerLevels, change: LoggerChange): Problem | n
     case configOperation.APPEND:
     case configOperation.SUBTRACT: {
       const word = operation === configOperation.APPEND ? 'APPEND' : 'SUBTRACT';
-      return invalidRequest(`${word} operation is not allowed for the BROKER_LOGGER resource`);
+      return invalidRequest(`BROKER_LOGGER resources do not support ${word}. Use SET or DELETE.`);
     }
     case configOperation.SET:
     case configOperation.DELETE:
       break;
     default:
-      return invalidRequest(`Unknown operation type ${operation} is not allowed for the BROKER_LOGGER resource`);
+      return invalidRequest(`BROKER_LOGGER resources do not support operation ${operation}. Use SET or DELETE.`);
   }
   if (!loggers.levels().has(name)) {
-    return { error: 'INVALID_CONFIG', message: `Logger ${name} does not exist!` };
+    return {
+      error: 'INVALID_CONFIG',
+      message: `There is no logger named ${name}. Describe the broker's loggers to list them.`,
+    };
   }
   if (operation === configOperation.SET && (value === null || !validLevels.includes(value))) {
     return {
       error: 'INVALID_CONFIG',
-      message:
-        `Cannot set the log level of ${name} to ${value} as it is not a supported log level. ` +
-        `Valid log levels are ${validLevels.join(', ')}`,
+      message: `Logger ${name} cannot have the level ${value}. Use one of ${validLevels.join(', ')}.`,
     };
   }
   if (operation === configOperation.DELETE && name === rootLogger) {
-    return invalidRequest(`Removing the log level of the ${rootLogger} logger is not allowed`);
+    return invalidRequest(`The ${rootLogger} logger must have a level. Set another level instead of deleting it.`);
   }
   return null;
 }

@@ -86,7 +86,7 @@ export interface DispatchOptions {
   readonly onBrokenInvariant?: (error: AssertionError) => void;
 }
 
-const UNEXPECTED_ERROR_MESSAGE = 'The server experienced an unexpected error when processing the request.';
+const UNEXPECTED_ERROR_MESSAGE = "The request failed with an internal error. See the broker's log for the cause.";
 const HEADER_START_BYTES = 8;
 const LOGGED_REQUEST_LENGTH = 2000;
 
@@ -135,7 +135,7 @@ export function createDispatch(
         );
       }
       return {
-        close: `${api.name} version ${apiVersion} is not supported (${api.versions.min} to ${api.versions.max} are)`,
+        close: `${api.name} version ${apiVersion} is not supported (supported: ${api.versions.min} to ${api.versions.max})`,
       };
     }
     const reader = new Reader(frame);

@@ -32,7 +32,7 @@ export class RequestUsage {
     if (this.#answered <= ANSWERED_MAX) return;
     throw new KafkaError(
       'INVALID_REQUEST',
-      `The answer would have more than ${ANSWERED_MAX} entries; ask for less at once.`,
+      `The response would have more than ${ANSWERED_MAX} entries. Split the request into smaller ones.`,
     );
   }
 

@@ -103,7 +103,10 @@ function ensureOneProducer(starts: readonly TransactionStart[]): void {
     if (start.kind !== 'unverified' && start.kind !== 'ongoing') continue;
     first ??= start;
     if (first.producerId !== start.producerId || first.producerEpoch !== start.producerEpoch) {
-      throw new KafkaError('INVALID_PRODUCER_ID_MAPPING', 'Transactional records contained more than one producer ID');
+      throw new KafkaError(
+        'INVALID_PRODUCER_ID_MAPPING',
+        'All transactional batches in a request must have the same producer id and epoch.',
+      );
     }
   }
 }
@@ -144,7 +147,11 @@ function refusal(error: ErrorName, produceVersion: number): TransactionVerificat
     case 'PRODUCER_FENCED':
       return { kind: 'refused', error: 'INVALID_PRODUCER_EPOCH', message: null };
     case 'INVALID_TXN_STATE':
-      return { kind: 'refused', error, message: 'Partition was not added to the transaction' };
+      return {
+        kind: 'refused',
+        error,
+        message: 'The transaction does not include this partition. Add the partition before producing to it.',
+      };
     case 'CONCURRENT_TRANSACTIONS':
       if (produceVersion >= firstVersionThatAddsPartitions) return { kind: 'refused', error, message: null };
       break;
@@ -159,6 +166,6 @@ function refusal(error: ErrorName, produceVersion: number): TransactionVerificat
   return {
     kind: 'refused',
     error: 'NOT_ENOUGH_REPLICAS',
-    message: `Unable to verify the partition has been added to the transaction. Underlying error: ${error}`,
+    message: `The transaction coordinator could not confirm that the transaction includes this partition (${error}). Retry the request.`,
   };
 }

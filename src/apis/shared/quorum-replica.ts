@@ -48,7 +48,7 @@ export function clusterProblem(clusterId: string | null, { quorum }: QuorumServi
 }
 
 export function clusterProblemMessage(clusterId: string | null, { quorum }: QuorumServices): string {
-  return `The given id "${clusterId}" doesn't match the cluster id "${quorum.clusterId}"`;
+  return `The request is for cluster "${clusterId}", but this is cluster "${quorum.clusterId}". Check the address and the cluster id.`;
 }
 
 /** A leader begins or ends its epoch. `from` is null where the body names another partition than the quorum's. */
@@ -64,7 +64,7 @@ export async function handleLeaderEpoch<Body extends LeaderEpochBody>(
   if (request === null) throw new KafkaError('INVALID_REQUEST');
   const sender = body.leaderEndpoints.find(({ name }) => name === connection.listenerName) ?? null;
   const { response, leaderAddress } = await services.quorum.handle(request, NO_LIMITS, sender);
-  if (response.kind !== 'epoch') throw new Error(`${response.kind} for an epoch`);
+  if (response.kind !== 'epoch') throw new Error(`unexpected ${response.kind} response to ${request.kind}`);
   return epochBodyOf(response, apiVersion >= 1 ? leaderAddress : null);
 }
 
