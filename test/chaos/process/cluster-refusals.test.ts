@@ -69,7 +69,7 @@ describe('ottla --brokers 3 says what is wrong', () => {
     const nodeId = ((await cluster.controllerId()) % 3) + 1;
     const env = { ...process.env, CLUSTER_ID: keptCluster().clusterId };
     const twin = startProcess(process.execPath, [ottlaMainPath(), await propertiesOf(nodeId, 600_000)], { env });
-    await until(() => /each (broker a node\.id|node needs an id) of its own/.test(twin.output()));
+    await until(() => /each broker a node\.id of its own|give each node a unique node\.id/.test(twin.output()));
     await twin.stop('SIGTERM');
     expect(twin.output()).not.toContain('"msg":"serving"');
   });
@@ -79,7 +79,7 @@ describe('ottla --brokers 3 says what is wrong', () => {
     const stranger = await refusalOf([await propertiesOf(4, 5000)], env);
     expect(stranger.exitCode).toBe(1);
     expect(stranger.output).toMatch(
-      /could not be registered within 5000 ms: the controller at \S+ belongs to another cluster: .* wrong cluster id/,
+      /could not be registered within 5000 ms: the controller at \S+ belongs to another cluster: check the cluster id/,
     );
   });
 

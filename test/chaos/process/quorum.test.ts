@@ -79,7 +79,7 @@ describe('a quorum of three controllers', () => {
     await foreign.says(`the controller at ${only!.address} belongs to another cluster`);
     await foreign.stop('SIGTERM');
     const double = await quorum.join('ottla', null, {}, { nodeId: 1 });
-    await double.says('a controller with node.id 1 leads the quorum already');
+    await double.says('another controller with node.id 1 already leads the quorum');
     await double.stop('SIGTERM');
     await quorum.until(({ voterIds }) => voterIds.length === 1);
   });

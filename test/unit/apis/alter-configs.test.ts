@@ -95,7 +95,7 @@ test('what the broker does not refuse goes to the controller, and answers keep t
   expect(controller.seen).toEqual(['2:a', '2:missing', '4:']);
   expect(answers).toEqual([
     ['NONE', null],
-    ['INVALID_REQUEST', 'Unexpected broker id, expected 1, but received 2'],
+    ['INVALID_REQUEST', 'This is node 1. Send requests about node 2 to that node.'],
     ['UNKNOWN_TOPIC_OR_PARTITION', 'no such topic'],
     ['NONE', null],
   ]);
@@ -103,12 +103,18 @@ test('what the broker does not refuse goes to the controller, and answers keep t
 
 test.each([
   [resource(BROKER, '1', ['num.partitions', SET, '2']), 'Cannot update these configs dynamically: [num.partitions]'],
-  [resource(BROKER, 'x', ['message.max.bytes', SET, '2']), 'Node id must be an integer, but it is: x'],
+  [resource(BROKER, 'x', ['message.max.bytes', SET, '2']), 'The resource name x is not a node id. Use an integer.'],
   [resource(BROKER, '1', ['message.max.bytes', 7, '2']), 'Unknown operations type 7'],
-  [resource(TOPIC, 't', ['retention.ms', 7, '2']), 'Unknown operations type 7'],
-  [resource(TOPIC, 't', ['a', SET, null], ['b', APPEND, null]), 'Null value not supported for : a, b'],
-  [resource(TOPIC, 't', ['a', SET, '1'], ['a', DELETE, null]), 'Error due to duplicate config keys'],
-  [resource(99, 't', ['a', SET, '1']), 'Unknown resource type 99'],
+  [
+    resource(TOPIC, 't', ['retention.ms', 7, '2']),
+    'Operation 7 is not supported. Use SET, DELETE, APPEND or SUBTRACT.',
+  ],
+  [resource(TOPIC, 't', ['a', SET, null], ['b', APPEND, null]), 'These configs need a value other than null: a, b.'],
+  [
+    resource(TOPIC, 't', ['a', SET, '1'], ['a', DELETE, null]),
+    'The request lists a config key of this resource more than once. List each key once.',
+  ],
+  [resource(99, 't', ['a', SET, '1']), 'IncrementalAlterConfigs does not support resource type 99.'],
 ] as const)('refused before the controller sees it: %j', async (refused, message) => {
   const { answers, controller } = await incremental([refused]);
   expect(answers).toEqual([['INVALID_REQUEST', message]]);
@@ -118,9 +124,9 @@ test.each([
 test('a resource that comes twice is refused both times', async () => {
   const { answers } = await incremental([resource(TOPIC, 't'), resource(TOPIC, 'u'), resource(TOPIC, 't')]);
   expect(answers).toEqual([
-    ['INVALID_REQUEST', 'Each resource must appear at most once.'],
+    ['INVALID_REQUEST', 'The request lists this resource more than once. List it once.'],
     ['NONE', null],
-    ['INVALID_REQUEST', 'Each resource must appear at most once.'],
+    ['INVALID_REQUEST', 'The request lists this resource more than once. List it once.'],
   ]);
 });
 
@@ -135,10 +141,18 @@ test('log levels change at once, unless the request only asks', async () => {
 });
 
 test.each([
-  [['raft', SET, 'LOUD'], 'INVALID_CONFIG', 'Valid log levels are DEBUG, ERROR, FATAL, INFO, TRACE, WARN'],
-  [['nobody', SET, 'INFO'], 'INVALID_CONFIG', 'Logger nobody does not exist!'],
-  [['root', DELETE, null], 'INVALID_REQUEST', 'Removing the log level of the root logger is not allowed'],
-  [['raft', APPEND, 'INFO'], 'INVALID_REQUEST', 'APPEND operation is not allowed for the BROKER_LOGGER resource'],
+  [['raft', SET, 'LOUD'], 'INVALID_CONFIG', 'Use one of DEBUG, ERROR, FATAL, INFO, TRACE, WARN'],
+  [
+    ['nobody', SET, 'INFO'],
+    'INVALID_CONFIG',
+    "There is no logger named nobody. Describe the broker's loggers to list them.",
+  ],
+  [
+    ['root', DELETE, null],
+    'INVALID_REQUEST',
+    'The root logger must have a level. Set another level instead of deleting it.',
+  ],
+  [['raft', APPEND, 'INFO'], 'INVALID_REQUEST', 'BROKER_LOGGER resources do not support APPEND. Use SET or DELETE.'],
 ] as const)('log level change %j is refused', async ([name, operation, value], error, message) => {
   const { answers } = await incremental([resource(BROKER_LOGGER, '1', [name, operation, value])]);
   expect(answers[0]![0]).toBe(error);
@@ -167,7 +181,7 @@ test('the older API replaces all configs, and knows no loggers', async () => {
   expect(responses.map((answer) => [errorName(answer.errorCode), answer.errorMessage])).toEqual([
     ['NONE', null],
     ['INVALID_REQUEST', 'Invalid value x for configuration message.max.bytes: Not a number of type INT'],
-    ['INVALID_REQUEST', 'Unknown resource type 8'],
-    ['INVALID_REQUEST', 'Null value not supported for : retention.ms'],
+    ['INVALID_REQUEST', 'AlterConfigs does not support resource type 8.'],
+    ['INVALID_REQUEST', 'These configs need a value other than null: retention.ms.'],
   ]);
 });

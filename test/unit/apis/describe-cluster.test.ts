@@ -40,8 +40,8 @@ describe('DescribeCluster', () => {
       expect(errorName(response.errorCode)).toBe(error);
       expect(response.errorMessage).toBe(
         endpointType === 2
-          ? 'The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type CONTROLLER'
-          : 'Unsupported endpoint type 7',
+          ? 'This is a BROKER listener, but the client expects a CONTROLLER listener. Connect to a controller, or use bootstrap.servers.'
+          : 'DescribeCluster does not support endpoint type 7.',
       );
     }
   });

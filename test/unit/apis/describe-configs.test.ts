@@ -250,7 +250,7 @@ test('loggers with their levels', async () => {
     ['root', 'INFO', 6, false],
     ['raft', 'DEBUG', 6, false],
   ]);
-  expect(other!.errorMessage).toBe('Broker id must be an integer, but it is: x');
+  expect(other!.errorMessage).toBe('The resource name x is not a broker id. Use an integer.');
 });
 
 test('many resources do not hold up others: each may have a turn of its own', async () => {

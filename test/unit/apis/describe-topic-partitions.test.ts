@@ -78,7 +78,7 @@ describe('DescribeTopicPartitions', () => {
   it('refuses a cursor outside the list and a negative partition', async () => {
     await expect(ask(['a'], { cursor: { topicName: 'b', partitionIndex: 0 } })).rejects.toMatchObject({
       error: 'INVALID_REQUEST',
-      message: 'DescribeTopicPartitionsRequest topic list should contain the cursor topic: b',
+      message: 'The cursor points to topic b, which the request does not list. Add it to the topics.',
     });
     await expect(ask([], { cursor: { topicName: 'b', partitionIndex: -1 } })).rejects.toMatchObject({
       error: 'INVALID_REQUEST',

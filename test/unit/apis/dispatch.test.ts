@@ -214,7 +214,7 @@ describe('an unknown request', () => {
     const { logger: other } = collectingLogger();
     const heartbeats = createDispatch({ quotas: noQuotas, table: heartbeatTable(() => null), clock, logger: other });
     expect(heartbeats(frame({ apiKey: 12, apiVersion: 5, header: 2, body: Buffer.alloc(0) }), connection())).toEqual({
-      close: 'Heartbeat version 5 is not supported (0 to 4 are)',
+      close: 'Heartbeat version 5 is not supported (supported: 0 to 4)',
     });
     expect(lines).toEqual([]);
   });

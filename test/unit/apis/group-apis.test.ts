@@ -450,7 +450,7 @@ describe('FindCoordinator', () => {
       nodeId: -1,
       host: '',
       port: -1,
-      errorMessage: 'The coordinator is not available.',
+      errorMessage: 'No broker coordinates this key yet. Retry the request.',
     });
     expect(errorOf(response)).toBe('COORDINATOR_NOT_AVAILABLE');
     const leaderless = topic('__consumer_offsets', topicIdB, [partition({ leader: -1 })]);

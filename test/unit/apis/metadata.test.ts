@@ -103,8 +103,8 @@ describe('Metadata', () => {
 
   it('refuses null names and ids before version 12, and a topic without either', async () => {
     const cases: [Asked, number, string][] = [
-      [{ topicId: topicIdA }, 11, 'Topic name can not be null for version 11'],
-      [{ name: 'a', topicId: topicIdA }, 10, 'Topic IDs are not supported in requests for version 10'],
+      [{ topicId: topicIdA }, 11, 'Metadata version 11 requires a name for each topic.'],
+      [{ name: 'a', topicId: topicIdA }, 10, 'Metadata version 10 cannot look up a topic by id. Use its name.'],
       [{}, 12, 'A topic must be given by its name or by its topic ID'],
     ];
     for (const [asked, version, message] of cases) {

@@ -56,8 +56,12 @@ describe('CreateTopics', () => {
     expect(response!.topics!.map((each) => [each.name, errorName(each.errorCode!), each.errorMessage])).toEqual([
       ['a', 'NONE', null],
       ['b', 'NONE', null],
-      ['twice', 'INVALID_REQUEST', 'Duplicate topic name.'],
-      ['__cluster_metadata', 'INVALID_REQUEST', 'Creation of internal topic __cluster_metadata is prohibited.'],
+      ['twice', 'INVALID_REQUEST', 'The request lists this topic more than once. List it once.'],
+      [
+        '__cluster_metadata',
+        'INVALID_REQUEST',
+        'The name __cluster_metadata is reserved for the metadata log. Choose another name.',
+      ],
     ]);
   });
 
@@ -90,7 +94,7 @@ describe('CreatePartitions', () => {
     );
     expect(commands).toEqual([{ topics: ['a'], timeoutMs: 5000, validateOnly: false }]);
     expect(response!.results!.map((each) => [each.name, errorName(each.errorCode!), each.errorMessage])).toEqual([
-      ['twice', 'INVALID_REQUEST', 'Duplicate topic name.'],
+      ['twice', 'INVALID_REQUEST', 'The request lists this topic more than once. List it once.'],
       ['a', 'NONE', null],
     ]);
   });
@@ -157,12 +161,12 @@ describe('DeleteTopics', () => {
     });
     expect(commands).toEqual([{ topicIds: [topicIdA], timeoutMs: 5000 }]);
     expect(results).toEqual([
-      [null, ZERO_UUID, 'INVALID_REQUEST', 'Neither topic name nor id were specified.'],
-      ['a', topicIdA, 'INVALID_REQUEST', 'You may not specify both topic name and topic id.'],
-      ['twice', ZERO_UUID, 'INVALID_REQUEST', 'Duplicate topic name.'],
-      [null, topicIdB, 'INVALID_REQUEST', 'Duplicate topic id.'],
-      [null, unknown, 'UNKNOWN_TOPIC_ID', 'This server does not host this topic ID.'],
-      ['missing', ZERO_UUID, 'UNKNOWN_TOPIC_OR_PARTITION', 'This server does not host this topic-partition.'],
+      [null, ZERO_UUID, 'INVALID_REQUEST', 'Identify each topic by its name or by its id.'],
+      ['a', topicIdA, 'INVALID_REQUEST', 'Identify the topic by its name or by its id, but not by both.'],
+      ['twice', ZERO_UUID, 'INVALID_REQUEST', 'The request lists this topic more than once. List it once.'],
+      [null, topicIdB, 'INVALID_REQUEST', 'The request lists this topic more than once. List it once.'],
+      [null, unknown, 'UNKNOWN_TOPIC_ID', 'No topic has this id.'],
+      ['missing', ZERO_UUID, 'UNKNOWN_TOPIC_OR_PARTITION', 'The topic does not exist.'],
       ['a', topicIdA, 'NONE', null],
     ]);
   });
@@ -176,7 +180,7 @@ describe('DeleteTopics', () => {
     });
     expect(commands).toEqual([]);
     expect(results).toEqual([
-      ['a', topicIdA, 'INVALID_REQUEST', 'The provided topic name maps to an ID that was already supplied.'],
+      ['a', topicIdA, 'INVALID_REQUEST', 'The request lists this topic both by name and by id. List it once.'],
     ]);
   });
 
@@ -191,7 +195,7 @@ describe('DeleteTopics', () => {
     const asked: DeleteTopicsRequest = { topics: [], topicNames: ['a'], timeoutMs: 1 };
     await expect(handler.handle(asked, contextOf(2))).rejects.toMatchObject({
       error: 'INVALID_REQUEST',
-      message: 'Topic deletion is disabled.',
+      message: 'Topics cannot be deleted while delete.topic.enable is false.',
     });
     await expect(handler.handle(asked, contextOf(3))).rejects.toMatchObject({ error: 'TOPIC_DELETION_DISABLED' });
     expect(handler.failed(asked, 'TOPIC_DELETION_DISABLED', null, contextOf(3))!.responses).toEqual([

@@ -54,7 +54,7 @@ describe('bad input', () => {
       [framed(Buffer.alloc(3)), '3 bytes are too few for a request header'],
       [framed(Buffer.alloc(0)), '0 bytes are too few for a request header'],
       [framed(Buffer.from('7fff0000000000000000ffff', 'hex')), 'unknown API key 32767'],
-      [framed(Buffer.from('0003006300000001ffff', 'hex')), 'Metadata version 99 is not supported (0 to 13 are)'],
+      [framed(Buffer.from('0003006300000001ffff', 'hex')), 'Metadata version 99 is not supported (supported: 0 to 13)'],
       [
         framed(Buffer.from('0003000000000001ffff7fffffff', 'hex')),
         'Metadata request (version 0) that cannot be decoded',

@@ -36,7 +36,7 @@ function said(state: RaftCore['state'], epoch: number): string[] {
 
 test('a replica is told once that another one with its id leads', () => {
   expect(said('unattached', 0)).toEqual([
-    expect.stringContaining('a controller with node.id 1 leads the quorum already'),
+    expect.stringContaining('another controller with node.id 1 already leads the quorum'),
   ]);
   expect(said('unattached', 3)).toHaveLength(1);
 });
