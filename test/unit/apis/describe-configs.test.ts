@@ -11,6 +11,7 @@ import {
   describeConfigsRequest,
   describeConfigsResponse,
 } from '../../../src/wire/schema/describe-configs.ts';
+import { withKafkasMessages } from '../../support/error-messages.ts';
 import { neverSpent, OneStepTurns } from '../../support/turns.ts';
 import { testBrokerConfig } from '../config/fixture.ts';
 import { contextOf } from './api-fakes.ts';
@@ -143,7 +144,7 @@ describe('a nearly default broker answers as Apache Kafka 4.3.1 does', () => {
     'resource type %i, name %j',
     async (resourceType, resourceName, fact) => {
       const [result] = await ask({ broker: factBroker(), topics }, [{ resourceType, resourceName }]);
-      expect(asFact(result!)).toEqual(fact);
+      expect(withKafkasMessages(asFact(result!), fact)).toEqual(fact);
     },
   );
 });

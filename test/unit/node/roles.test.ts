@@ -89,7 +89,8 @@ describe('a node that is broker and controller', () => {
     const wrongWay = await controller.send(describeClusters, { body: { endpointType: 1 } });
     expect(wrongWay.body).toMatchObject({
       errorCode: 114,
-      errorMessage: 'The request was sent to an endpoint of type CONTROLLER, but we wanted an endpoint of type BROKER',
+      errorMessage:
+        'This is a CONTROLLER listener, but the client expects a BROKER listener. Connect to a broker, or use bootstrap.controllers.',
     });
   });
 
