@@ -1,4 +1,4 @@
-/** Starts the metadata quorum, which every node follows, and the parts that only a node with the controller role runs. */
+/** Starts the metadata quorum, which every node follows, and the components that only controllers run. */
 import { ControllerDuties } from '../controller/periodic-tasks.ts';
 import type { Policies } from '../controller/policies.ts';
 import { ignoresCase } from '../log/directory/folder-claim.ts';

@@ -174,7 +174,7 @@ export function newMemoryFileSystem({ clock, nextTurn }: Pick<Platform, 'clock' 
   return new MemoryFileSystem({ nowMs: () => clock.nowMs(), nextTurn });
 }
 
-/** By default, the brokers of a local cluster share half of the memory that is available beyond their working memory. */
+/** By default, the brokers of a local cluster share half of the available memory beyond their working memory. */
 function newMemoryLimit(fileSystem: MemoryFileSystem, { config, logger }: NodeContext): MemoryLimit {
   const defaultBytes = (): number => Math.floor((availableMemoryBytes() / config.clusterSize - WORKING_BYTES) / 2);
   const limitBytes = config.ephemeralMaxBytes ?? Math.max(DEFAULT_LIMIT_BYTES_MIN, defaultBytes());

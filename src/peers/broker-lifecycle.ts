@@ -90,7 +90,7 @@ export class BrokerLifecycle {
     let reason = 'no controller is active';
     while (clock.monotonicMs() < registrationTime.untilMs && !this.#stopped) {
       try {
-        // This broker holds the directory locks, so a local controller can be sure that no earlier incarnation is running.
+        // This broker holds the directory locks, so a local controller knows that no earlier incarnation is running.
         const registered = await channel.registerBroker(registration, { replaces: true });
         if (!('error' in registered)) {
           this.#brokerEpoch = registered.brokerEpoch;

@@ -29,7 +29,7 @@ export class RemoteMarkers {
     this.#peers = peers;
   }
 
-  /** Resolves with NONE once the marker is committed. Pass the same `end` object for all partitions of a transaction. */
+  /** Resolves with NONE once the marker is committed. Pass one `end` object for all partitions of a transaction. */
   endTransaction(
     leaderId: number,
     { topic, partition }: { readonly topic: string; readonly partition: number },

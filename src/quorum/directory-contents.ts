@@ -1,4 +1,4 @@
-/** Distinguishes the files that a broker writes into a data directory from those of anybody else. */
+/** Distinguishes the files that a broker writes into a data directory from all other files. */
 import type { Logger } from '../base/logger.ts';
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { FileSystem } from '../io/file-system.ts';
@@ -55,7 +55,7 @@ export function isBrokerEntry(fileSystem: FileSystem, directory: string, name: s
   }
 }
 
-/** The entries of `directory` that no broker wrote, except those that contain one of `ownPaths`. */
+/** Returns the entries of `directory` that no broker wrote, except those that contain one of `ownPaths`. */
 export function foreignEntries(fileSystem: FileSystem, directory: string, ownPaths: readonly string[]): string[] {
   const isOwn = (name: string): boolean => ownPaths.some((path) => `${path}/`.startsWith(`${directory}/${name}/`));
   try {

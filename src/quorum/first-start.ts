@@ -1,6 +1,6 @@
 /**
- * Undoes a first start that failed, so that the next start finds the directories as they were. Otherwise the remains of a
- * single broker would block `--brokers`, and those of a cluster would block a single broker.
+ * Undoes a first start that failed, so that the next start finds the directories as they were. Otherwise the leftovers
+ * of a single broker would block `--brokers`, and those of a cluster would block a single broker.
  *
  * An entry is removed only if it is new and is one that a broker writes. Nothing at all is removed if a directory was
  * formatted before, if another process holds one, or if any partition has a record.
@@ -63,17 +63,17 @@ export class FirstStart {
         for (const lock of locks) lock.release();
       }
     } catch {
-      // The error that ended the start is the one to report. What cannot be removed stays.
+      // The error that ended the start is the one to report. Files that cannot be removed are left in place.
     }
     this.removeEmptyDirectories();
   }
 
-  /** All there is to undo for a start that never held the directories: their content may be another broker's. */
+  /** Call this instead of `undo` if the start never locked the directories, since another broker may own their files. */
   removeEmptyDirectories(): void {
     for (const path of [...this.#missing].sort((a, b) => b.length - a.length)) removeEmptyDirectory(path);
   }
 
-  /** The brokers of a cluster serve one by one, so some may have acknowledged records before another one failed. */
+  /** A cluster's brokers start serving one by one, so some may have acknowledged records before another failed. */
   #hasRecords(directory: string): boolean {
     const fileSystem = this.#fileSystem;
     return fileSystem.list(directory).some((name) => {
@@ -89,21 +89,21 @@ export class FirstStart {
   #removeNewEntries(directory: string): void {
     const fileSystem = this.#fileSystem;
     const before = this.#before.get(directory)!;
-    // First, so that an interrupted removal leaves an unformatted directory and not one that has lost its metadata log.
+    // This goes first, so that an interrupted removal leaves an unformatted directory, not one without a metadata log.
     fileSystem.remove(`${directory}/${META_PROPERTIES}`);
     for (const name of fileSystem.list(directory)) {
       if (before.has(name) || name.startsWith(LOCK_FILE) || this.#before.has(`${directory}/${name}`)) continue;
-      // A stray log is an older folder under a new name.
+      // A stray log existed before this start, which only renamed it.
       if (parseDirectoryName(name).kind === 'stray' || !isBrokerEntry(fileSystem, directory, name)) continue;
       const path = `${directory}/${name}`;
       if (fileSystem.stat(path).isDirectory) fileSystem.removeDirectory(path);
       else fileSystem.remove(path);
     }
-    this.#removeLockDrafts(directory, before);
+    this.#removeTemporaryLockFiles(directory, before);
   }
 
-  /** A broker that was killed while it took the lock leaves a draft and a socket. Both have its process id in their names. */
-  #removeLockDrafts(directory: string, before: ReadonlySet<string>): void {
+  /** A broker that was killed while taking the lock leaves a temporary file and a socket, both named after its pid. */
+  #removeTemporaryLockFiles(directory: string, before: ReadonlySet<string>): void {
     const own = `${LOCK_FILE}.${process.pid.toString(36)}-`;
     for (const name of this.#fileSystem.list(directory)) {
       if (name.startsWith(`${LOCK_FILE}.`) && !name.startsWith(own) && !before.has(name)) {

@@ -209,7 +209,7 @@ export class MetadataQuorum {
 
   /**
    * Waits for a leader, and resolves when the image has reached the leader's high watermark. Rejects with
-   * RegistrationError at the deadline or when `signal` aborts. As in Kafka, a broker that cannot find its cluster exits.
+   * RegistrationError at the deadline or when `signal` aborts. As in Kafka, the broker then exits.
    */
   async caughtUp(time: RegistrationTime, signal?: AbortSignal): Promise<void> {
     const { clock } = this.#options;
