@@ -1,8 +1,8 @@
 /**
  * AddOffsetsToTxn, key 25, versions 0-4: adds the partition of a consumer group's offsets to a transaction.
  *
- * v2 PRODUCER_FENCED; v3 flexible; v4 KIP-890. Producers of transaction.version 2 do not send it: their TxnOffsetCommit
- * adds the partition by the way.
+ * v2 PRODUCER_FENCED; v3 flexible; v4 KIP-890. Producers that use transaction.version 2 do not send this request,
+ * because their TxnOffsetCommit adds the partition implicitly.
  * Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v2),
  * CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */

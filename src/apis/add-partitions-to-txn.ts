@@ -1,12 +1,13 @@
 /**
  * AddPartitionsToTxn, key 24, versions 0-5.
  *
- * v0-3 from producers, one transaction; v2 PRODUCER_FENCED; v3 flexible; v4 from brokers, many transactions, which may be
- * verified only (KIP-890); v5 TRANSACTION_ABORTABLE.
- * Errors of a partition: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED (an internal topic, before
- * v4), OPERATION_NOT_ATTEMPTED (another partition of the transaction has one of these), INVALID_PRODUCER_ID_MAPPING,
- * PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v2), CONCURRENT_TRANSACTIONS, TRANSACTION_ABORTABLE (not in the
- * transaction), COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Producers send v0-3, for one transaction. Brokers send v4 and later, for many transactions, and may request only
+ * verification (KIP-890). v2 PRODUCER_FENCED; v3 flexible; v5 TRANSACTION_ABORTABLE.
+ * Errors: per partition INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED (an internal topic,
+ * before v4), OPERATION_NOT_ATTEMPTED (another partition of the transaction has one of these errors),
+ * INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v2), CONCURRENT_TRANSACTIONS,
+ * TRANSACTION_ABORTABLE (the partition is not in the transaction), COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
@@ -29,7 +30,7 @@ type ErrorOf = (topic: string, partition: number) => ErrorName;
 
 const firstVersionForBrokers = 4;
 const firstVersionWithFenced = 2;
-/** transaction.version of those who ask: brokers add for producers that speak 2, producers that ask do not. */
+/** Brokers add partitions for producers that use transaction.version 2. Older producers add their own. */
 const versionOfBrokers = 2;
 const versionOfProducers = 0;
 
@@ -45,7 +46,7 @@ export function addPartitionsToTxnHandler(
         const transaction = transactionOf(request);
         return { resultsByTopicV3AndBelow: results(transaction, await decide(services, transaction, apiVersion)) };
       }
-      // In the order of the request, as far as one shard is concerned: all are handed over before any is awaited.
+      // All transactions are submitted before any is awaited, so each shard sees them in request order.
       const answers = await Promise.all(request.transactions.map((each) => decide(services, each, apiVersion)));
       return {
         resultsByTransaction: request.transactions.map((transaction, index) => ({
@@ -62,7 +63,7 @@ export function addPartitionsToTxnHandler(
   };
 }
 
-/** The one transaction of an old request. */
+/** Returns the single transaction of a v0-3 request. */
 function transactionOf(request: AddPartitionsToTxnRequest): Transaction {
   return {
     transactionalId: request.v3AndBelowTransactionalId,

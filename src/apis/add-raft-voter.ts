@@ -1,7 +1,7 @@
 /**
- * AddRaftVoter, key 80, versions 0-1 (KIP-853), answered by the leader alone; a broker forwards it.
+ * AddRaftVoter, key 80, versions 0-1 (KIP-853): only the quorum leader handles it, and a broker forwards it.
  *
- * v1 may be answered before the change is committed.
+ * With v1 the client may request a response before the change is committed.
  * Errors: INCONSISTENT_CLUSTER_ID, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST, UNSUPPORTED_VERSION (kraft.version 0),
  * DUPLICATE_VOTER, REQUEST_TIMED_OUT.
  */
@@ -10,7 +10,7 @@ import { addRaftVoterRequest, addRaftVoterResponse } from '../wire/schema/add-ra
 import type { Handler } from './handler.ts';
 import { clusterProblem, clusterProblemMessage, type QuorumServices } from './shared/quorum-replica.ts';
 
-/** The leader asks the new voter itself. */
+/** A placeholder. The leader requests the supported range from the new voter. */
 const UNKNOWN_KRAFT_VERSIONS = { min: 0, max: 0 };
 
 export function addRaftVoterHandler(

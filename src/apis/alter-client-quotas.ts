@@ -1,9 +1,9 @@
 /**
  * AlterClientQuotas, key 49, versions 0-1.
  *
- * v1 flexible (KIP-546; entities of type ip by KIP-612).
- * Errors: per entity INVALID_REQUEST (unknown type or key, a combination that is none, a value out of range, named twice);
- * POLICY_VIOLATION for more than the metadata log takes at once.
+ * v1 flexible. KIP-546 defines the API, and KIP-612 adds the entity type ip.
+ * Errors: per entity INVALID_REQUEST (an unknown type or key, an invalid combination of types, a value out of range, a
+ * duplicate entity); POLICY_VIOLATION if the change is too large for one batch of the metadata log.
  */
 import type { Controller } from '../controller/controller.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -15,7 +15,7 @@ import {
 import type { Handler } from './handler.ts';
 
 export interface HostLookup {
-  /** The address that a name or a literal address stands for; null where there is none. */
+  /** Resolves a host name or an IP literal. Returns null if it cannot be resolved. */
   addressOf(host: string): Promise<string | null>;
 }
 
@@ -50,7 +50,8 @@ async function unknownHostsOf(entries: AlterClientQuotasRequest['entries'], host
       .flatMap(({ entityType, entityName }) => (entityType === 'ip' && entityName !== null ? [entityName] : [])),
   );
   const unknown = new Set<string>();
-  // One after the other: the system looks up few names at a time, and this node also needs those of other nodes.
+  // Names are resolved one by one. Only a few DNS lookups can run at once, and this node also needs them to reach other
+  // nodes.
   for (const name of names) if ((await hosts.addressOf(name)) === null) unknown.add(name);
   return unknown;
 }

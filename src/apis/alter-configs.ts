@@ -1,7 +1,8 @@
 /**
  * AlterConfigs, key 33, versions 0-2: replaces all configs of a resource (deprecated, KIP-339).
  *
- * v2 flexible. Errors: INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION, each per resource.
+ * v2 flexible.
+ * Errors: per resource INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION.
  */
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';

@@ -1,7 +1,7 @@
 /**
  * AlterPartitionReassignments, key 45, versions 0-1.
  *
- * v1 the replication factor may be kept from changing (KIP-860). Replicas that are null cancel.
+ * v1 can forbid a change of the replication factor (KIP-860). A null replica list cancels the reassignment.
  * Errors: per partition UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR,
  * NO_REASSIGNMENT_IN_PROGRESS.
  */
@@ -20,7 +20,7 @@ export function alterPartitionReassignmentsHandler(services: {
     request: alterPartitionReassignmentsRequest,
     response: alterPartitionReassignmentsResponse,
     async handle(request) {
-      // Apache Kafka does not bother its controller then, and leaves the message as the schema has it.
+      // Apache Kafka skips the controller for an empty request, and leaves the error message at its default.
       if (request.topics.length === 0) return {};
       const results = await services.clusterController.alterPartitionReassignments(request);
       return {

@@ -1,10 +1,10 @@
 /**
- * AlterReplicaLogDirs, key 34, versions 1 to 2 (KIP-113): moves this broker's replicas to other log directories, or says where
- * they are to be created. NONE means that the replica is there or on its way; DescribeLogDirs tells how far.
+ * AlterReplicaLogDirs, key 34, versions 1-2 (KIP-113): moves this broker's replicas to other log directories, or
+ * chooses the directory for a replica that does not exist yet.
  *
- * Version 2 is flexible (KIP-482).
- *
- * Errors of a partition: LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR, REPLICA_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION,
+ * NONE means that the replica is in that directory or is being moved there. DescribeLogDirs reports the progress. v2
+ * flexible (KIP-482).
+ * Errors: per partition LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR, REPLICA_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION,
  * INVALID_TOPIC_EXCEPTION.
  */
 import type { ReplicaMoves } from '../replication/replica-moves.ts';
@@ -33,7 +33,7 @@ export function alterReplicaLogDirsHandler(
   };
 }
 
-/** A partition that is named twice is moved to where it is named last, as in Apache Kafka. */
+/** If a partition is listed twice, its last directory wins, as in Apache Kafka. */
 function answered(
   dirs: AlterReplicaLogDirsRequest['dirs'],
   alter: (topic: string, partition: number, path: string) => ErrorName,

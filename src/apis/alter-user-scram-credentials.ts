@@ -2,7 +2,8 @@
  * AlterUserScramCredentials, key 51, version 0 (KIP-554).
  *
  * Errors: per user UNACCEPTABLE_CREDENTIAL (no name, no password, too few or too many iterations),
- * UNSUPPORTED_SASL_MECHANISM, RESOURCE_NOT_FOUND (nothing to delete), DUPLICATE_RESOURCE (named twice), UNSUPPORTED_VERSION (of the metadata).
+ * UNSUPPORTED_SASL_MECHANISM, RESOURCE_NOT_FOUND (nothing to delete), DUPLICATE_RESOURCE (a user listed twice),
+ * UNSUPPORTED_VERSION (metadata.version is too old).
  */
 import type { Controller } from '../controller/controller.ts';
 import { errorCode } from '../wire/errors.ts';

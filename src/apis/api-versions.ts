@@ -2,8 +2,9 @@
  * ApiVersions, key 18, versions 0-4.
  *
  * v1 throttle time; v3 flexible, client software name and version (KIP-511), features (KIP-584); v4 lists supported
- * features whose minimum is 0, which older clients cannot read (KAFKA-17492). Response header 0 in every version.
- * Errors: INVALID_REQUEST (client software name or version), UNSUPPORTED_VERSION (written by dispatch, in version 0).
+ * features whose minimum is 0, which older clients cannot read (KAFKA-17492). Every version uses response header v0.
+ * Errors: INVALID_REQUEST (an invalid client software name or version), UNSUPPORTED_VERSION (sent by dispatch, as a v0
+ * response).
  */
 import { errorCode } from '../wire/errors.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
@@ -17,16 +18,16 @@ export interface AdvertisedApi {
 }
 
 export interface FeatureView {
-  /** What this broker's code can do, by feature name. */
+  /** The feature levels that this broker supports, by feature name. */
   readonly supported: ReadonlyMap<string, VersionRange>;
-  /** What the cluster has agreed on; level 0 stands for "off". */
+  /** The cluster's finalized feature levels. Level 0 means that a feature is disabled. */
   readonly finalized: ReadonlyMap<string, number>;
-  /** Offset of the metadata image that says so; -1 before there is one. */
+  /** The offset of the metadata image that `finalized` comes from, or -1 before the first image. */
   readonly finalizedEpoch: number;
 }
 
 export interface ApiVersionsServices {
-  /** Every API of the table, ascending by key. */
+  /** Returns every API in the table, in ascending order of key. */
   readonly apis: () => readonly AdvertisedApi[];
   readonly features: () => FeatureView;
 }
@@ -66,7 +67,10 @@ export function apiVersionsHandler(
   };
 }
 
-/** Always sent in version 0: the versions of ApiVersions itself, so that the client asks again with one of them. */
+/**
+ * The response to an unsupported version of ApiVersions. It is always encoded as v0, and lists the supported versions
+ * so that the client can retry with one of them.
+ */
 export function unsupportedApiVersionsResponse(versions: VersionRange): InputOf<typeof apiVersionsResponse> {
   return {
     errorCode: errorCode('UNSUPPORTED_VERSION'),

@@ -1,8 +1,9 @@
 /**
- * BeginQuorumEpoch, key 53, versions 0-1: a leader shows itself to a voter.
+ * BeginQuorumEpoch, key 53, versions 0-1: a new quorum leader announces itself to a voter.
  *
  * v1 directory ids and endpoints (KIP-853).
- * Errors: INCONSISTENT_CLUSTER_ID; of the partition FENCED_LEADER_EPOCH, INVALID_VOTER_KEY; INVALID_REQUEST for any other partition.
+ * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log); per partition
+ * FENCED_LEADER_EPOCH, INVALID_VOTER_KEY.
  */
 import { beginQuorumEpochFrom } from '../raft/raft-wire.ts';
 import { errorCode } from '../wire/errors.ts';

@@ -1,9 +1,10 @@
 /**
  * BrokerRegistration, key 62, versions 0-4 (KIP-631), on the controller listener.
  *
- * v1 migration from ZooKeeper; v2 log directories (KIP-858); v3 previous broker epoch (KIP-966); v4 features whose minimum is 0.
+ * v1 migration from ZooKeeper; v2 log directories (KIP-858); v3 previous broker epoch (KIP-966); v4 features whose
+ * minimum is 0.
  * Errors: NOT_CONTROLLER, INCONSISTENT_CLUSTER_ID, DUPLICATE_BROKER_REGISTRATION, INVALID_REGISTRATION,
- * BROKER_ID_NOT_REGISTERED (a broker of a ZooKeeper cluster), UNSUPPORTED_VERSION.
+ * BROKER_ID_NOT_REGISTERED (a broker in ZooKeeper mode), UNSUPPORTED_VERSION.
  */
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { brokerRegistrationRequest, brokerRegistrationResponse } from '../wire/schema/broker-registration.ts';

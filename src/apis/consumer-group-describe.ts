@@ -1,7 +1,7 @@
 /**
- * ConsumerGroupDescribe, key 69, versions 0-1 (KIP-848). v1 tells which protocol a member speaks (KIP-1099).
+ * ConsumerGroupDescribe, key 69, versions 0-1 (KIP-848). v1 reports which protocol each member uses (KIP-1099).
  *
- * Errors: INVALID_GROUP_ID, GROUP_ID_NOT_FOUND (also of a group of another type), COORDINATOR_LOAD_IN_PROGRESS,
+ * Errors: INVALID_GROUP_ID, GROUP_ID_NOT_FOUND (also for a group of another type), COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 import type { Turns } from '../base/steps.ts';
@@ -14,7 +14,7 @@ import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-
 
 export interface ConsumerGroupDescribeServices {
   readonly groups: Pick<GroupCoordinator, 'describeConsumerGroups'>;
-  /** Of requests: an answer about thousands of groups takes several. */
+  /** The time budget of requests. A response about thousands of groups is time-sliced. */
   readonly turns: Turns;
 }
 

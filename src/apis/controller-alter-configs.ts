@@ -1,10 +1,10 @@
 /**
- * AlterConfigs, key 33, versions 0-2, and IncrementalAlterConfigs, key 44, versions 0-1, as the controller answers them on its
- * own listener. The broker that a client asked has judged what only it can judge, such as its own settings; log levels are those
- * of the node that is asked, be it the active controller or not.
+ * AlterConfigs, key 33, versions 0-2, and IncrementalAlterConfigs, key 44, versions 0-1, on the controller listener.
  *
- * Errors: NOT_CONTROLLER; per resource UNSUPPORTED_VERSION (an unknown type), INVALID_REQUEST (named twice, a type that cannot be
- * changed so) and those of the controller.
+ * A broker that forwards the request has already validated what only it can, such as its own settings. Log level
+ * changes apply to the node that receives the request, even if it is a standby controller.
+ * Errors: NOT_CONTROLLER; per resource UNSUPPORTED_VERSION (an unknown type), INVALID_REQUEST (a duplicate resource, or
+ * a type that this API cannot change), and the errors of the controller's own validation.
  */
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
@@ -66,14 +66,14 @@ export function controllerIncrementalAlterConfigsHandler(services: {
 const knownResourceTypes: readonly number[] = Object.values(configResourceType);
 const repeatedResourceProblem = invalidRequest('The request lists this resource more than once. List it once.');
 
-/** `answered`: what this node has done itself, or refused to. */
+/** `localResults` holds the resources that this node has already applied or rejected. */
 async function alter<R extends ResourceName>(
   resources: readonly R[],
   answered: ReadonlyMap<R, Problem | null>,
   alterRemaining: (resources: readonly R[]) => Promise<readonly AlterConfigsResult[]>,
 ) {
   const verdicts = new Map(answered);
-  /** By type and name. What is named again has one answer, unlike at a broker. */
+  /** Keyed by type and name. Unlike a broker, a controller returns one result for a duplicate resource. */
   const named = new Map<string, R>();
   const told = resources.filter((resource) => {
     if (answered.has(resource)) return true;

@@ -1,7 +1,9 @@
 /**
- * ControllerRegistration, key 70, version 0 (KIP-919): a controller tells the active one where it is and what it can.
+ * ControllerRegistration, key 70, version 0 (KIP-919): a controller reports its endpoints and supported features to the
+ * active controller.
  *
- * Errors: NOT_CONTROLLER, UNSUPPORTED_VERSION (metadata.version older than 3.7-IV0), INVALID_REGISTRATION (an unknown security protocol).
+ * Errors: NOT_CONTROLLER, UNSUPPORTED_VERSION (metadata.version older than 3.7-IV0), INVALID_REGISTRATION (an unknown
+ * security protocol).
  */
 import type { ControllerRegistration } from '../controller/broker-control.ts';
 import type { ControlFailure } from '../controller/control-record.ts';
@@ -13,7 +15,7 @@ import {
 import type { Handler } from './handler.ts';
 
 export interface ControllerRegistrar {
-  /** Rejects with KafkaError where the controller is not active. */
+  /** Rejects with a KafkaError if this controller is not the active one. */
   registerController(registration: ControllerRegistration): Promise<ControlFailure>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The table of the APIs that controllers answer on their own listener; `index.ts` has that of brokers. A new API of the
- * controller is a handler file and a line here.
+ * The table of the APIs that a controller serves on its own listener; `index.ts` has the broker's. To add a controller
+ * API, write a handler file and list it here.
  */
 
 import { addRaftVoterHandler } from './add-raft-voter.ts';
@@ -90,7 +90,7 @@ export function createControllerApiTable(services: ControllerApiServices): ApiTa
   return table;
 }
 
-/** What may be in an Envelope; brokers send these on. */
+/** The APIs that a broker may forward to the controller in an Envelope. */
 export function createForwardedApiTable(services: ForwardedApiServices): ApiTable {
   return apiTableOf(forwardedApis(services, (handler) => apiOf(ofActiveController(handler))));
 }

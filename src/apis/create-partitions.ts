@@ -2,7 +2,7 @@
  * CreatePartitions, key 37, versions 0-3.
  *
  * v2 flexible; v3 throttling quota errors (KIP-599).
- * Errors: per topic INVALID_REQUEST (named twice), and the controller's: UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS,
+ * Errors: per topic INVALID_REQUEST (a duplicate topic), UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS,
  * INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, REASSIGNMENT_IN_PROGRESS, THROTTLING_QUOTA_EXCEEDED (v3+).
  */
 import { errorCode } from '../wire/errors.ts';

@@ -1,11 +1,11 @@
 /**
  * CreateTopics, key 19, versions 2-7.
  *
- * v4 -1 for the default partition count and replication factor (KIP-464); v5 flexible, the answer tells partitions,
- * replication factor and configs (KIP-525); v6 throttling quota errors (KIP-599); v7 topic id.
- * Errors: per topic INVALID_REQUEST (named twice, the metadata log), and the controller's: TOPIC_ALREADY_EXISTS,
+ * v4 accepts -1 for the default partition count and replication factor (KIP-464); v5 flexible, returns the partition
+ * count, replication factor and configs (KIP-525); v6 throttling quota errors (KIP-599); v7 topic id.
+ * Errors: per topic INVALID_REQUEST (a duplicate topic, or the name of the metadata log), TOPIC_ALREADY_EXISTS,
  * INVALID_TOPIC_EXCEPTION, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG,
- * POLICY_VIOLATION, THROTTLING_QUOTA_EXCEEDED (v6+; older clients only wait).
+ * POLICY_VIOLATION, THROTTLING_QUOTA_EXCEEDED (v6+; older clients are only throttled).
  */
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
@@ -57,14 +57,17 @@ export function createTopicsHandler(services: {
   };
 }
 
-/** A client that asks about the topics that it has just created finds them, wherever the controller is. */
+/** Delays a forwarded response until this broker's metadata has the new topics, so that the client finds them. */
 export function createdTopicsShown(shownTopics: ShownTopics) {
   return async (request: CreateTopicsRequest, { topics = [] }: InputOf<typeof createTopicsResponse>): Promise<void> => {
     if (!request.validateOnly) await shownTopics.untilShown((image) => showsCreated(image, topics));
   };
 }
 
-/** Under the name of one, a topic may still be there that was deleted before; answers below version 7 do not tell which it is. */
+/**
+ * Whether the image contains the created topics. The ids are compared because the image may still hold a deleted topic
+ * of the same name. Responses before v7 have no id, so only the name is checked.
+ */
 export function showsCreated({ topicsByName }: MetadataImage, results: readonly CreatableTopicResult[]): boolean {
   return results.every(({ name = '', topicId = ZERO_UUID, errorCode = 0 }) => {
     const shown = topicsByName.get(name)?.topicId;

@@ -1,8 +1,9 @@
 /**
  * DeleteAcls, key 31, versions 1-3.
  *
- * v2 flexible; v3 user resources. Errors: SECURITY_DISABLED always: there is no authorizer, as in Apache Kafka without
- * `authorizer.class.name`. Clients know that answer, and go on.
+ * v2 flexible; v3 user resources.
+ * Errors: always SECURITY_DISABLED, because there is no authorizer. Apache Kafka responds the same way without
+ * `authorizer.class.name`, and clients handle this error.
  */
 import { errorCode } from '../wire/errors.ts';
 import { deleteAclsRequest, deleteAclsResponse } from '../wire/schema/delete-acls.ts';

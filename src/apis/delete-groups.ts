@@ -1,7 +1,7 @@
 /**
  * DeleteGroups, key 42, versions 0-2 (KIP-229); v2 flexible.
  *
- * Errors of a group: GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
+ * Errors: per group GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
  * NOT_COORDINATOR.
  */
 import { distinctInSteps, inTurns, mapInSteps, type Turns } from '../base/steps.ts';

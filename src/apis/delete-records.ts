@@ -2,8 +2,8 @@
  * DeleteRecords, key 21, versions 0-2 (KIP-107); v2 flexible.
  *
  * Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION (internal topics), NOT_LEADER_OR_FOLLOWER,
- * POLICY_VIOLATION (cleanup.policy without delete), OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR, REQUEST_TIMED_OUT (a replica
- * has not followed yet).
+ * POLICY_VIOLATION (cleanup.policy without delete), OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR, REQUEST_TIMED_OUT (a
+ * follower has not advanced its log start offset yet).
  */
 import type { Offset } from '../base/flavor.ts';
 import { inTurns, type Steps, type Turns } from '../base/steps.ts';
@@ -60,7 +60,10 @@ export function deleteRecordsHandler(
   };
 }
 
-/** One partition per step, because moving a log start offset may rewrite the leader epoch checkpoint. All wait for their replicas together. */
+/**
+ * Handles one partition per step, because moving a log start offset may rewrite the leader epoch checkpoint. The
+ * partitions then wait for their followers concurrently.
+ */
 function* deleteInSteps(
   { partitions }: DeleteRecordsServices,
   asked: ReadonlyMap<string, ReadonlyMap<number, Offset>>,
@@ -76,7 +79,7 @@ function* deleteInSteps(
   return begun;
 }
 
-/** By topic and partition; of a partition that is named twice the last offset counts. */
+/** Returns the offsets by topic and partition. If a partition is listed twice, its last offset wins. */
 function askedOffsets(request: DeleteRecordsRequest): Map<string, Map<number, Offset>> {
   const asked = new Map<string, Map<number, Offset>>();
   for (const { name, partitions } of request.topics) {

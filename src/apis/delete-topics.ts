@@ -2,8 +2,9 @@
  * DeleteTopics, key 20, versions 1-6.
  *
  * v3 TOPIC_DELETION_DISABLED; v4 flexible; v5 error message (KIP-599); v6 topics by id (KIP-516).
- * Errors: INVALID_REQUEST or TOPIC_DELETION_DISABLED (delete.topic.enable=false); per topic INVALID_REQUEST (named twice, by
- * both or by neither of name and id), UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, THROTTLING_QUOTA_EXCEEDED (v5+), and the controller's.
+ * Errors: INVALID_REQUEST or TOPIC_DELETION_DISABLED (delete.topic.enable=false); per topic INVALID_REQUEST (a
+ * duplicate topic, or one with both or neither of name and id), UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID,
+ * THROTTLING_QUOTA_EXCEEDED (v5+), and any error from the controller.
  */
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
@@ -62,7 +63,7 @@ export function deleteTopicsHandler(
   };
 }
 
-/** A client that asks about the topics that it has just deleted does not find them, wherever the controller is. */
+/** Delays a forwarded response until the deleted topics are gone from this broker's metadata. */
 export function deletedTopicsGone(shownTopics: ShownTopics) {
   return (_request: DeleteTopicsRequest, { responses = [] }: InputOf<typeof deleteTopicsResponse>): Promise<void> =>
     shownTopics.untilShown(({ topicsByName, topicsById }) =>
@@ -73,7 +74,7 @@ export function deletedTopicsGone(shownTopics: ShownTopics) {
     );
 }
 
-/** The topics to delete, and an answer for each that cannot be. */
+/** Returns the topics to delete, and an error result for each topic that cannot be deleted. */
 function resolveTopics(
   request: DeleteTopicsRequest,
   metadata: MetadataView,
@@ -116,7 +117,7 @@ function resolveTopics(
   return { responses, nameById };
 }
 
-/** Tells what was named once from what was named more than once. */
+/** Separates the keys that were added once from those that were added more than once. */
 class Occurrences {
   readonly single = new Set<string>();
   readonly repeated = new Set<string>();

@@ -1,8 +1,8 @@
 /**
  * DescribeClientQuotas, key 48, versions 0-1.
  *
- * v1 flexible (KIP-546; entities of type ip by KIP-612).
- * Errors: INVALID_REQUEST (a filter that contradicts itself), UNSUPPORTED_VERSION (an unknown entity type).
+ * v1 flexible. KIP-546 defines the API, and KIP-612 adds the entity type ip.
+ * Errors: INVALID_REQUEST (a contradictory filter), UNSUPPORTED_VERSION (an unknown entity type).
  */
 import type { ClientQuotaImage } from '../metadata/metadata-image.ts';
 import { inJavaHashSetOrder } from '../telemetry/java-hash-set.ts';
@@ -18,7 +18,7 @@ import type { MetadataView } from './shared/metadata-view.ts';
 const matchType = { exact: 0, default: 1, any: 2 } as const;
 const entityTypes: readonly string[] = ['user', 'client-id', 'ip'];
 
-/** What of an entity type is looked for: one name, null for the default entity, or any of them. */
+/** Maps each entity type to what it must match: a name, the default entity (null), or any name. */
 type Filter = ReadonlyMap<string, { readonly name: string | null } | 'any'>;
 
 export function describeClientQuotasHandler(services: {
@@ -39,8 +39,9 @@ export function describeClientQuotasHandler(services: {
 }
 
 /**
- * Programs compare the order, which in Apache Kafka is that of Java's HashMap. Kafka collects the changed values in a map of the
- * default capacity, and copies them into one that grows from the smallest capacity.
+ * Lists types and keys in the iteration order of Java's HashMap, because some programs depend on Apache Kafka's order.
+ * Kafka collects the changed values in a map of the default capacity, and copies them into one that grows from the
+ * smallest capacity.
  */
 function entryOf({ entity, values }: ClientQuotaImage) {
   const types = inJavaHashSetOrder(entity.map(({ entityType }) => entityType));
@@ -85,7 +86,7 @@ function filterOf(components: DescribeClientQuotasRequest['components']): Filter
   return filter;
 }
 
-/** `strict`: the entity has no other types than the filter. */
+/** With `strict`, an entity matches only if it has no entity types besides those in the filter. */
 function matches({ entity }: ClientQuotaImage, filter: Filter, strict: boolean): boolean {
   if (strict && entity.length !== filter.size) return false;
   for (const [entityType, wanted] of filter) {

@@ -1,9 +1,10 @@
 /**
  * DescribeConfigs, key 32, versions 1-4.
  *
- * v1 synonyms and sources (KIP-226) · v3 type and documentation (KIP-569) · v4 flexible.
- * Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, INVALID_REQUEST (a name of another broker, an empty name, an
- * unknown type). Messages are `""`, never null, where there is no error: clients print them.
+ * v1 synonyms and sources (KIP-226); v3 type and documentation (KIP-569); v4 flexible. On success the error message is
+ * `""` rather than null, because clients print it.
+ * Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, INVALID_REQUEST (another broker's id, an empty name, an
+ * unknown type).
  */
 import { inTurns, type Steps, type Turns } from '../base/steps.ts';
 import {
@@ -30,7 +31,7 @@ import { type LoggerLevels, parseNodeId } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
 import type { RequestUsage } from './pipeline/request-usage.ts';
 
-/** The configs that the metadata holds, as committed. */
+/** The committed configs in the cluster metadata. */
 export interface ConfigsView {
   topicExists(name: string): boolean;
   topicConfigs(name: string): ReadonlyMap<string, string>;
@@ -51,7 +52,7 @@ export interface DescribeConfigsServices {
   readonly brokerConfig: DynamicBrokerConfig;
   readonly configs: ConfigsView;
   readonly loggers: LoggerLevels;
-  /** Of requests: an answer about thousands of topics takes several. */
+  /** The time budget of requests. A response about thousands of topics is time-sliced. */
   readonly turns: Turns;
 }
 
@@ -186,7 +187,7 @@ function success(resource: Resource, request: DescribeConfigsRequest, entries: r
   };
 }
 
-/** No keys means all keys. */
+/** A resource that lists no keys requests all keys. */
 function filterOf({ configurationKeys }: Resource): (name: string) => boolean {
   const keys = new Set(configurationKeys);
   return (name) => keys.size === 0 || keys.has(name);

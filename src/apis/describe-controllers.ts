@@ -1,5 +1,6 @@
 /**
- * DescribeCluster on a controller listener, key 60, versions 1-2 and 0 to refuse it: the controllers in place of brokers (KIP-919).
+ * DescribeCluster on a controller listener, key 60, versions 0-2: lists controllers instead of brokers (KIP-919). v0 is
+ * always rejected.
  *
  * Errors: UNSUPPORTED_ENDPOINT_TYPE, MISMATCHED_ENDPOINT_TYPE; INVALID_REQUEST instead of both in v0.
  */
@@ -12,9 +13,9 @@ import { ALL_CLUSTER_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorize
 const BROKER_ENDPOINT = 1;
 const CONTROLLER_ENDPOINT = 2;
 
-/** What a controller knows of the quorum it belongs to. */
+/** A controller's view of its quorum. */
 export interface ControllerView {
-  /** Immutable; take it once per request. */
+  /** The image is immutable. Read this property once per request. */
   readonly image: MetadataImage;
   readonly clusterId: string;
   /** The active controller; null when none is known. */

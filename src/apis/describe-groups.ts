@@ -1,9 +1,9 @@
 /**
  * DescribeGroups, key 15, versions 0-6.
  *
- * v3 authorized operations (KIP-430); v4 instance ids (KIP-345); v5 flexible; v6 GROUP_ID_NOT_FOUND with a message where
- * older versions describe a group in state 'Dead' (KIP-1043). Other errors: COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * v3 authorized operations (KIP-430); v4 instance ids (KIP-345); v5 flexible; v6 returns an error for an unknown group,
+ * which older versions describe as 'Dead' (KIP-1043).
+ * Errors: GROUP_ID_NOT_FOUND (v6+), COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 import type { Turns } from '../base/steps.ts';
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
@@ -15,7 +15,7 @@ import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-
 
 export interface DescribeGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'describeGroups'>;
-  /** Of requests: an answer about thousands of groups takes several. */
+  /** The time budget of requests. A response about thousands of groups is time-sliced. */
   readonly turns: Turns;
 }
 

@@ -1,10 +1,8 @@
 /**
- * DescribeLogDirs, key 35, versions 1 to 5: this broker's log directories and what lies in them.
+ * DescribeLogDirs, key 35, versions 1-5: lists this broker's log directories and the replicas in them.
  *
- * Version 2 is flexible (KIP-482), 3 has an error of the whole answer, 4 the volume's size (KIP-827), 5 whether the directory
- * is cordoned (KIP-1066).
- *
- * Errors of a directory: KAFKA_STORAGE_ERROR.
+ * v2 flexible (KIP-482); v3 top-level error; v4 volume size (KIP-827); v5 cordoned directories (KIP-1066).
+ * Errors: per directory KAFKA_STORAGE_ERROR.
  */
 import { inTurns, type Steps, type Turns } from '../base/steps.ts';
 import type { DescribedDirectory, DescribedLog, ReplicaMoves } from '../replication/replica-moves.ts';
@@ -19,7 +17,7 @@ import type { Handler } from './handler.ts';
 
 export interface DescribeLogDirsServices {
   readonly logDirs: Pick<ReplicaMoves, 'describe'>;
-  /** Of requests: an answer of thousands of partitions takes several. */
+  /** The time budget of requests. A response about thousands of partitions is time-sliced. */
   readonly turns: Turns;
 }
 

@@ -1,7 +1,8 @@
 /**
- * DescribeProducers, key 61, version 0 (KIP-664): the producers that a partition's leader remembers.
+ * DescribeProducers, key 61, version 0 (KIP-664): returns the producer state on a partition's leader.
  *
- * Errors of a partition: INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR.
+ * Errors: per partition INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER,
+ * KAFKA_STORAGE_ERROR.
  */
 import { topicNameProblem } from '../config/topic-name.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';

@@ -1,5 +1,5 @@
 /**
- * DescribeQuorum, key 55, versions 0-2, answered by the leader alone; a broker forwards it.
+ * DescribeQuorum, key 55, versions 0-2: only the quorum leader handles it, and a broker forwards it.
  *
  * v1 timestamps of the last fetch (KIP-836); v2 directory ids, endpoints, error messages (KIP-853).
  * Errors: INVALID_REQUEST, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION.

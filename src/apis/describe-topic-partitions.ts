@@ -1,8 +1,8 @@
 /**
- * DescribeTopicPartitions, key 75, version 0 (KIP-966): topics in the order of their names, a limited number of
- * partitions per answer, and a cursor to the first one that did not fit. Also tells the eligible leader replicas.
+ * DescribeTopicPartitions, key 75, version 0 (KIP-966): describes topics in name order, including their eligible leader
+ * replicas. A response holds a limited number of partitions, and a cursor to the first one that did not fit.
  *
- * Errors: INVALID_REQUEST (a cursor that points nowhere); per topic UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION.
+ * Errors: INVALID_REQUEST (an invalid cursor); per topic UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION.
  */
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { MetadataImage, TopicImage } from '../metadata/metadata-image.ts';
@@ -72,7 +72,7 @@ export function describeTopicPartitionsHandler(
   };
 }
 
-/** The topics from the cursor on, each once, in Java's string order, which is JavaScript's too. */
+/** Returns the distinct topic names from the cursor onwards. JavaScript sorts strings in the same order as Java. */
 function selectNames(request: DescribeTopicPartitionsRequest, image: MetadataImage): string[] {
   const { cursor } = request;
   const asked =

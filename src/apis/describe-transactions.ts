@@ -1,7 +1,7 @@
 /**
  * DescribeTransactions, key 65, version 0 (KIP-664).
  *
- * Errors of a transactional id: INVALID_REQUEST, TRANSACTIONAL_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
+ * Errors: per transactional id INVALID_REQUEST, TRANSACTIONAL_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 import { inTurns, type Steps, type Turns } from '../base/steps.ts';

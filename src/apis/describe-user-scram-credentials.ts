@@ -1,7 +1,7 @@
 /**
- * DescribeUserScramCredentials, key 50, version 0 (KIP-554): mechanisms and iterations, never keys.
+ * DescribeUserScramCredentials, key 50, version 0 (KIP-554): returns mechanisms and iteration counts, never keys.
  *
- * Errors: per user RESOURCE_NOT_FOUND, DUPLICATE_RESOURCE (named twice).
+ * Errors: per user RESOURCE_NOT_FOUND, DUPLICATE_RESOURCE (a user listed twice).
  */
 import { scramKey } from '../metadata/metadata-image.ts';
 import { scramMechanisms } from '../metadata/scram-credential.ts';
@@ -21,7 +21,7 @@ export function describeUserScramCredentialsHandler(services: {
     response: describeUserScramCredentialsResponse,
     handle({ users }) {
       const { scramCredentials } = services.metadata.image;
-      // Nobody named means everybody.
+      // A request that lists no users describes all users.
       const names = users?.length ? users.map(({ name }) => name) : namesOf(scramCredentials.values());
       const counts = new Map<string, number>();
       for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -44,7 +44,7 @@ export function describeUserScramCredentialsHandler(services: {
   };
 }
 
-/** A user has a credential for each mechanism. */
+/** Returns the distinct user names. A user may have one credential per mechanism. */
 function namesOf(credentials: Iterable<{ readonly name: string }>): ReadonlySet<string> {
   return new Set([...credentials].map(({ name }) => name));
 }

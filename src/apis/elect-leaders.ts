@@ -2,7 +2,7 @@
  * ElectLeaders, key 43, versions 0-2.
  *
  * v1 unclean elections (KIP-460), a top-level error; v2 flexible.
- * Errors: INVALID_REQUEST for an unknown kind of election; per partition UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED,
+ * Errors: INVALID_REQUEST (an unknown election type); per partition UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED,
  * PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE.
  */
 import { errorCode, KafkaError } from '../wire/errors.ts';
@@ -39,7 +39,7 @@ export function electLeadersHandler(services: {
       };
     },
     failed: ({ topicPartitions }, error, message, { apiVersion }) => ({
-      // Version 0 tells it of each partition alone.
+      // Version 0 has no top-level error code.
       ...(apiVersion === 0 ? {} : { errorCode: errorCode(error) }),
       replicaElectionResults: (topicPartitions ?? []).map(({ topic, partitions }) => ({
         topic,

@@ -1,8 +1,9 @@
 /**
- * EndQuorumEpoch, key 54, versions 0-1: a leader tells that it leads no more.
+ * EndQuorumEpoch, key 54, versions 0-1: the quorum leader announces that it has resigned.
  *
  * v1 directory ids and endpoints (KIP-853).
- * Errors: INCONSISTENT_CLUSTER_ID; of the partition FENCED_LEADER_EPOCH; INVALID_REQUEST for any other partition.
+ * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log); per partition
+ * FENCED_LEADER_EPOCH.
  */
 import { endQuorumEpochFrom } from '../raft/raft-wire.ts';
 import { errorCode } from '../wire/errors.ts';

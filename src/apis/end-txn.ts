@@ -1,9 +1,9 @@
 /**
- * EndTxn, key 26, versions 0-5: commits or aborts a transaction. The answer comes when the decision is in the log for
- * good; the partitions are told afterwards.
+ * EndTxn, key 26, versions 0-5: commits or aborts a transaction. The response is sent once the decision is committed to
+ * the transaction log, and the markers are written afterwards.
  *
- * v2 PRODUCER_FENCED; v3 flexible; v4 TRANSACTION_ABORTABLE; v5 the next producer id and epoch in the answer: the epoch is
- * bumped with every transaction (KIP-890, transaction.version 2).
+ * v2 PRODUCER_FENCED; v3 flexible; v4 TRANSACTION_ABORTABLE; v5 returns the next producer id and epoch, because every
+ * transaction bumps the epoch (KIP-890, transaction.version 2).
  * Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v2),
  * INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */

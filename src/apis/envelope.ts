@@ -1,9 +1,10 @@
 /**
- * Envelope, key 58, version 0 (KIP-590), on the controller listener: a broker sends on what a client asked it.
+ * Envelope, key 58, version 0 (KIP-590), on the controller listener: carries a client request that a broker forwards.
  *
- * The answer of the request within is given as it is, with its errors. Errors of the envelope itself: NOT_CONTROLLER (also where
- * the request within came to that: the broker then asks the next controller), INVALID_REQUEST (the request within cannot be read,
- * or is none that is sent on), UNSUPPORTED_VERSION, PRINCIPAL_DESERIALIZATION_FAILURE.
+ * The response to the embedded request is returned unchanged, including its errors.
+ * Errors: NOT_CONTROLLER (also if the embedded request failed with it, so that the broker retries on the next
+ * controller), INVALID_REQUEST (the embedded request cannot be decoded or may not be forwarded), UNSUPPORTED_VERSION,
+ * PRINCIPAL_DESERIALIZATION_FAILURE.
  */
 
 import { decode } from '../wire/codec.ts';
@@ -15,7 +16,7 @@ import type { Handler } from './handler.ts';
 
 export interface EnvelopeServices {
   readonly isActiveController: () => boolean;
-  /** The answer of the request within, or why it has none. */
+  /** Returns the response to the embedded request, or the error that prevented a response. */
   readonly serveForwarded: (frame: Buffer, connection: ConnectionContext) => Promise<Buffer | ErrorName>;
 }
 
@@ -42,7 +43,7 @@ const VERSION_BYTES = 2;
 const IPV4_BYTES = 4;
 const IPV6_BYTES = 16;
 
-/** `User:alice`. */
+/** Decodes a serialized principal into the form `User:alice`. */
 function principalOf(bytes: Buffer | null): string {
   try {
     if (bytes === null) throw new Error('the envelope has no principal');

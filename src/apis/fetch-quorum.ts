@@ -1,10 +1,11 @@
 /**
- * Fetch of the metadata log on a controller listener, key 1, versions 4-18: voters and observers replicate by it (KIP-595).
+ * Fetch on a controller listener, key 1, versions 4-18: voters and observers replicate the metadata log (KIP-595).
  *
- * v12 diverging epoch, snapshot id, current leader; v17 directory ids and endpoints (KIP-853); v18 the sender's high watermark, so
- * that it hears at once of a newer one (KIP-1166).
- * Errors: INCONSISTENT_CLUSTER_ID; INVALID_REQUEST for any other partition, and where the topic has no id, before v13; of the partition
- * NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, and INVALID_REQUEST for a negative offset, epoch or wait.
+ * v12 diverging epoch, snapshot id, current leader; v17 directory ids and endpoints (KIP-853); v18 the sender's high
+ * watermark, so that the leader can report a newer one immediately (KIP-1166).
+ * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log, or a version before v13,
+ * which has no topic ids); per partition NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
+ * INVALID_REQUEST (a negative offset, epoch or wait time).
  */
 import { fetchBodyOf, fetchFrom } from '../raft/raft-wire.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
@@ -17,7 +18,7 @@ export interface FetchQuorumServices extends QuorumServices {
   readonly quorumFetchMaxBytes: number;
 }
 
-/** Kafka's quorum answers no sooner to anyone than it would to a voter. */
+/** The longest time that a fetch may wait for new records, whatever its request says. */
 const MAX_WAIT_MS = 30_000;
 
 export function fetchQuorumHandler(services: FetchQuorumServices): Handler<typeof fetchRequest, typeof fetchResponse> {
@@ -29,7 +30,7 @@ export function fetchQuorumHandler(services: FetchQuorumServices): Handler<typeo
       if (problem !== 'NONE') return { errorCode: errorCode(problem) };
       const request = fetchFrom(body, apiVersion);
       if (request === null) throw new KafkaError('INVALID_REQUEST');
-      // A negative wait is answered as a negative offset is.
+      // A negative wait time gets the same error as a negative offset.
       const asked = body.maxWaitMs < 0 ? { ...request, fetchOffset: -1 } : request;
       const maxBytes = Math.max(1, Math.min(body.maxBytes, services.quorumFetchMaxBytes));
       const limits = { maxWaitMs: Math.min(body.maxWaitMs, MAX_WAIT_MS), maxBytes };

@@ -1,9 +1,9 @@
 /**
- * FetchSnapshot, key 59, versions 0-1: a replica takes a snapshot of the metadata, piece by piece (KIP-630).
+ * FetchSnapshot, key 59, versions 0-1: a replica downloads a metadata snapshot in chunks (KIP-630).
  *
  * v1 directory ids and endpoints (KIP-853).
- * Errors: INCONSISTENT_CLUSTER_ID; of the partition NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
- * SNAPSHOT_NOT_FOUND, POSITION_OUT_OF_RANGE; UNKNOWN_TOPIC_OR_PARTITION for any other partition.
+ * Errors: INCONSISTENT_CLUSTER_ID, UNKNOWN_TOPIC_OR_PARTITION (a partition other than the metadata log); per partition
+ * NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, SNAPSHOT_NOT_FOUND, POSITION_OUT_OF_RANGE.
  */
 import { fetchSnapshotBodyOf, fetchSnapshotFrom } from '../raft/raft-wire.ts';
 import { errorCode } from '../wire/errors.ts';

@@ -3,12 +3,12 @@
  *
  * v4 isolation level; v5 log start offset; v7 sessions (KIP-227); v9 current leader epoch (KIP-320); v10 zstd;
  * v11 rack (KIP-392); v12 flexible, diverging epoch (KIP-595); v13 topic ids (KIP-516); v15 replica state (KIP-903);
- * v16 endpoints of current leaders (KIP-951); v17 directory id (KIP-853); v18 high watermark of the follower (KIP-1166).
- * Errors of the request: INVALID_REQUEST (isolation level), FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, FETCH_SESSION_TOPIC_ID_ERROR.
- * Errors of a partition: UNKNOWN_TOPIC_ID, INCONSISTENT_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER,
- * FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR.
+ * v16 endpoints of current leaders (KIP-951); v17 directory id (KIP-853); v18 the follower's high watermark (KIP-1166).
+ * Errors: INVALID_REQUEST (an unknown isolation level), FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH,
+ * FETCH_SESSION_TOPIC_ID_ERROR; per partition UNKNOWN_TOPIC_ID, INCONSISTENT_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
+ * NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR.
  *
- * Record batches go out as the log gives them; nothing here looks into them.
+ * Record batches are sent as they are read from the log, without being parsed.
  */
 import type { Clock } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
@@ -41,17 +41,17 @@ export interface FetchServices {
   readonly sessions: FetchSessionCache;
   readonly metadata: MetadataView;
   readonly clock: Clock;
-  /** Of requests: one of thousands of partitions takes several. */
+  /** The time budget of requests. A fetch of thousands of partitions is time-sliced. */
   readonly turns: Turns;
   /** `fetch.max.bytes` */
   readonly fetchMaxBytes: () => number;
-  /** By `replica.selector.class`; null: consumers stay with the leader. */
+  /** Chosen by `replica.selector.class`. If it is null, consumers always fetch from the leader. */
   readonly replicaSelector: ReplicaSelector | null;
   readonly quotas: Pick<ClientQuotas, 'chargeFetched' | 'refundFetched' | 'chargeTime' | 'fetchBytesMax'>;
   readonly monitor?: Pick<RequestMonitor, 'alsoAs'>;
 }
 
-/** Which replica a consumer in this rack, connected here, should rather ask; null for the leader. */
+/** Returns the preferred read replica for a consumer with this rack and listener, or null for the leader. */
 export type ReplicaSelector = (
   partition: Partition,
   query: { readonly rack: string; readonly fetchOffset: Offset; readonly listenerName: string },
@@ -114,13 +114,13 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
     response: fetchResponse,
 
     handle(request, context) {
-      // To decode them took its time.
+      // Decoding a request with many partitions may have used up the time budget.
       const isLong = namesMany(request) && turns.isSpent();
       return isLong ? turns.nextTurn().then(() => fetch(request, context)) : fetch(request, context);
     },
 
     failed(request, error, _message, { apiVersion }) {
-      // From v13 on the error of the request says it all.
+      // From v13 on, the response carries only the top-level error.
       const topics = apiVersion >= firstVersionWithTopicIds ? [] : request.topics;
       return {
         errorCode: errorCode(error),
@@ -139,7 +139,7 @@ function namesMany({ topics }: FetchRequest): boolean {
   return count >= PARTITIONS_PER_LOOK;
 }
 
-/** A consumer that tells its rack may be sent to a replica in it. */
+/** A consumer that reports its rack may be redirected to a replica in that rack (KIP-392). */
 function preferringReplicas(
   { replicaSelector }: FetchServices,
   { rackId: rack }: FetchRequest,
@@ -177,7 +177,7 @@ function sessionRequest(
         partition: partition.partition,
         fetchOffset: partition.fetchOffset,
         partitionMaxBytes: partition.partitionMaxBytes,
-        // Any negative epoch says that the client knows none.
+        // Any negative epoch means that the client does not know the epoch.
         currentLeaderEpoch: Math.max(partition.currentLeaderEpoch, -1),
         lastFetchedEpoch: Math.max(partition.lastFetchedEpoch, -1),
         fetcherLogStartOffset: partition.logStartOffset,
@@ -192,7 +192,7 @@ function sessionRequest(
     })),
   );
   return {
-    // Before v7 there were no sessions; the schema's defaults say the same.
+    // Versions before 7 have no sessions, and the schema's defaults describe a sessionless fetch.
     sessionId: request.sessionId,
     sessionEpoch: request.sessionEpoch,
     fromFollower: replicaId >= 0,
@@ -203,7 +203,7 @@ function sessionRequest(
   };
 }
 
-/** A partition that is named twice is read once, in the first place and as it was asked for last. */
+/** A partition that is listed twice is read once, at its first position and with its last parameters. */
 function withoutRepeats(partitions: RequestedPartition[]): readonly RequestedPartition[] {
   if (partitions.length < 2) return partitions;
   const seen = new Map<string, Set<number>>();
@@ -219,7 +219,7 @@ function withoutRepeats(partitions: RequestedPartition[]): readonly RequestedPar
   return [...new Map(partitions.map((partition) => [partitionKey(partition), partition])).values()];
 }
 
-/** Takes out what needs no look at any log. */
+/** Separates the partitions that must be read from those that the metadata alone shows to be unknown. */
 function sortOut(
   partitions: readonly RequestedPartition[],
   metadata: MetadataView,
@@ -230,7 +230,7 @@ function sortOut(
   let interesting: RequestedPartition[] | null = null;
   for (let index = 0; index < partitions.length; index++) {
     const partition = partitions[index]!;
-    // A session may hold a topic id that this broker had not heard of when it was named.
+    // A session may hold a topic id that this broker did not know yet when the client added it.
     if (partition.topic === '' && version >= firstVersionWithTopicIds && partition instanceof SessionPartition) {
       partition.topic = topicsById.get(partition.topicId)?.name ?? '';
     }
@@ -242,9 +242,9 @@ function sortOut(
       interesting?.push(partition);
       continue;
     }
-    // Copied only now: nearly always every partition is fine.
+    // The array is copied only at the first error, because most requests have none.
     interesting ??= partitions.slice(0, index);
-    // Null is the answer of a log that was looked at, as in Kafka.
+    // As in Kafka, the list of aborted transactions is empty here. It is null only if the log was consulted.
     erroneous.push({ ...failedFetch(partition, error), abortedTransactions: noAbortedTransactions });
   }
   return { interesting: interesting ?? partitions, erroneous };
@@ -256,7 +256,7 @@ interface Outcome {
   readonly fromFollower: boolean;
 }
 
-/** What was read, what is said of it, and how that is written down may each fill a turn. */
+/** Reading, building the response and encoding it may each use up the time budget, so this yields between them. */
 async function respondInTurns(services: FetchServices, context: RequestContext, outcome: Outcome): Promise<Response> {
   const { turns } = services;
   if (turns.isSpent()) await turns.nextTurn();
@@ -267,7 +267,7 @@ async function respondInTurns(services: FetchServices, context: RequestContext, 
 
 function respond(services: FetchServices, context: RequestContext, outcome: Outcome): Response {
   const { session, results, fromFollower } = outcome;
-  // Followers are not clients: their quota is another one.
+  // Followers are subject to replication quotas, not to client quotas.
   if (fromFollower) context.usage.timeCharged = true;
   const mayBeTold = fromFollower || isWithinQuota(services, context, results);
   const answer = mayBeTold ? session.answer(results, services.clock.nowMs()) : session.throttled();
@@ -276,7 +276,8 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
   let last: (typeof responses)[number] | null = null;
   for (const result of answer.results) {
     const { topic, topicId } = result.request;
-    // Neighbours of one topic share an entry, as in Kafka; rotation may split a topic in several.
+    // Consecutive partitions of a topic share an entry, as in Kafka. The session's rotation may split a topic over
+    // several entries.
     if (last === null || last.topicId !== topicId || last.topic !== topic) {
       last = { topic, topicId, partitions: [] };
       responses.push(last);
@@ -287,15 +288,18 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
     errorCode: errorCode(answer.error),
     sessionId: answer.sessionId,
     responses,
-    // Followers know where brokers are.
+    // Followers already know the brokers' endpoints from the metadata.
     nodeEndpoints: fromFollower ? [] : leaders.endpoints,
   };
 }
 
-/** What each partition adds to an answer, beside its records. */
+/** The approximate size of a partition's fields in a response, without its records. */
 const PARTITION_BYTES = 48;
 
-/** Charges the answer to the client's quotas. One that is above either is not given, and not charged; the client waits. */
+/**
+ * Charges the response to the client's time and byte quotas. If either is exceeded, the bytes are refunded, and the
+ * client gets an empty, throttled response instead.
+ */
 function isWithinQuota(services: FetchServices, context: RequestContext, results: readonly FetchResult[]): boolean {
   const { quotas } = services;
   const { usage } = context;
@@ -341,7 +345,7 @@ function errorResponse(partition: number, error: ErrorName): PartitionResponse {
   };
 }
 
-/** Older consumers would take KAFKA_STORAGE_ERROR for fatal; this one makes them look for another leader. */
+/** Older consumers treat KAFKA_STORAGE_ERROR as fatal. NOT_LEADER_OR_FOLLOWER makes them refresh their metadata. */
 function knownError(error: ErrorName, version: number): ErrorName {
   return error === 'KAFKA_STORAGE_ERROR' && version < firstVersionWithStorageError ? 'NOT_LEADER_OR_FOLLOWER' : error;
 }

@@ -1,12 +1,13 @@
 /**
  * FindCoordinator, key 10, versions 0-6.
  *
- * v1 coordinator types (KIP-98); v3 flexible; v4 several keys, each with an error of its own (KIP-699); v6 share
- * coordinators (KIP-932). Errors: COORDINATOR_NOT_AVAILABLE, INVALID_REQUEST (a type that is unknown, or that this
- * broker has no coordinator of: clients give up at once and show the message).
+ * v1 coordinator types (KIP-98); v3 flexible; v4 several keys, each with its own error (KIP-699); v6 share coordinators
+ * (KIP-932).
+ * Errors: COORDINATOR_NOT_AVAILABLE, INVALID_REQUEST (an unknown or unsupported coordinator type; clients fail
+ * immediately and show the message).
  *
- * The internal topic is created when it is first asked for; the answer then waits for its leader, where Kafka answers
- * COORDINATOR_NOT_AVAILABLE and lets the client try again.
+ * The first request creates the internal topic and waits for its leader. Apache Kafka instead returns
+ * COORDINATOR_NOT_AVAILABLE, and the client retries.
  */
 import { atOnce, inTurns, mapInSteps, type Steps, type Turns } from '../base/steps.ts';
 import type { InputOf } from '../wire/codec.ts';
@@ -26,7 +27,7 @@ export interface CoordinatorKind {
 }
 
 export interface InternalTopics {
-  /** Resolves when the topic exists and its leaders serve; rejects with a KafkaError where that takes too long. */
+  /** Resolves when the topic exists and its leaders serve requests. Rejects with a KafkaError on timeout. */
   create(topic: string, context: RequestContext): Promise<void>;
 }
 
@@ -78,7 +79,7 @@ export function findCoordinatorHandler(
   };
 }
 
-/** The kind, or why there is none. */
+/** Returns the coordinator kind for a key type, or an error message if there is none. */
 function coordinatorKind(
   services: FindCoordinatorServices,
   keyType: FindCoordinatorRequest['keyType'],
@@ -112,7 +113,7 @@ async function finderOf(
     try {
       await services.internalTopics.create(kind.topic, context);
     } catch (error) {
-      // Whatever stands in the way (too few brokers, no controller) may pass: clients try again.
+      // The cause (too few brokers, no controller) may be temporary, so the client gets a retriable error.
       if (!(error instanceof KafkaError)) throw error;
       return () => notAvailable;
     }
@@ -133,7 +134,7 @@ function* respond(keys: readonly string[], findOne: (key: string) => Found, apiV
   if (apiVersion < firstVersionWithKeys) {
     const found = findOne(keys[0]!);
     if (found.error === 'NONE') {
-      // Kafka fills the message of a success with the name of its "error".
+      // On success, Kafka sets the error message to "NONE".
       const { nodeId, host, port } = found;
       return { errorCode: errorCode('NONE'), errorMessage: 'NONE', nodeId, host, port };
     }

@@ -1,8 +1,8 @@
 /**
- * GetTelemetrySubscriptions, key 71, version 0 (KIP-714): what a client is to push, and how often. Offered only where
- * something receives what clients push: while metrics are served.
+ * GetTelemetrySubscriptions, key 71, version 0 (KIP-714): returns which metrics a client should push, and how often. It
+ * is advertised only while the metrics endpoint is enabled.
  *
- * Errors: THROTTLING_QUOTA_EXCEEDED (asked again before the interval is over).
+ * Errors: THROTTLING_QUOTA_EXCEEDED (a repeated request within the push interval).
  */
 
 import {

@@ -1,9 +1,12 @@
 /**
- * What one Kafka API is here: two schemas and a function between them. A handler file exports a factory over the narrow
- * services it needs; `apis/index.ts` builds the table, `apis/pipeline/dispatch.ts` is the only caller.
+ * A handler implements one Kafka API as a function from its request schema to its response schema. Each handler file
+ * exports a factory that takes only the services it needs, or a constant if it needs none. `apis/index.ts` builds the
+ * table, and `apis/pipeline/dispatch.ts` is the only caller.
  *
- * Invariants: the part of `handle` before its first `await` runs in the order in which the requests of a connection
- * arrived; a handler touches no socket and no file; a `KafkaError` it throws fails the request as a whole.
+ * Invariants:
+ * - The part of `handle` before its first `await` runs in the order in which a connection's requests arrived.
+ * - A handler does not access sockets or files.
+ * - A `KafkaError` thrown by a handler fails the whole request.
  */
 
 import type { RequestTimes } from '../metrics/request-metrics.ts';
@@ -20,24 +23,24 @@ export interface RequestContext {
   readonly connection: ConnectionContext;
   readonly receivedAtMs: number;
   readonly usage: RequestUsage;
-  /** Null or absent unless somebody measures. */
+  /** Null or absent unless request metrics or the request log are enabled. */
   readonly times?: RequestTimes | null;
 }
 
 export interface Handler<Req extends MessageSchema, Res extends MessageSchema> {
   readonly request: Req;
   readonly response: Res;
-  /** Brokers among themselves: the time it takes is not charged to a client. */
+  /** Set for inter-broker APIs, whose handling time is not charged to a client quota. */
   readonly exemptFromQuota?: true;
-  /** The versions that are served and advertised; the schema's valid versions when left out. */
+  /** The versions that are served and advertised. The default is the schema's stable versions. */
   readonly versions?: VersionRange;
-  /** The versions that ApiVersions tells, where they differ from the served ones (Produce, for old librdkafka). */
+  /** The versions that ApiVersions reports, if they differ from the served ones (Produce, for old librdkafka). */
   readonly advertised?: VersionRange;
-  /** `null`: the client expects no response (acks=0). */
+  /** Returns null if the client expects no response (acks=0). */
   handle(request: ValueOf<Req>, context: RequestContext): InputOf<Res> | null | Promise<InputOf<Res> | null>;
   /**
-   * The response when the whole request failed with `error`. `null` closes the connection, which is the only way to
-   * tell a client that expects no response.
+   * Builds the response for a request that failed as a whole with `error`. Returning null closes the connection, which
+   * is the only way to report a failure to a client that expects no response.
    */
   failed(request: ValueOf<Req>, error: ErrorName, message: string | null, context: RequestContext): InputOf<Res> | null;
 }

@@ -2,7 +2,7 @@
  * Heartbeat, key 12, versions 0-4. v3 static members (KIP-345); v4 flexible.
  *
  * Errors: INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. While the group is being loaded the answer is NONE.
+ * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. While the group is being loaded, the response has no error.
  */
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';

@@ -1,8 +1,9 @@
 /**
- * IncrementalAlterConfigs, key 44, versions 0-1: sets, deletes, appends and subtracts single configs (KIP-339), and log
- * levels (KIP-412).
+ * IncrementalAlterConfigs, key 44, versions 0-1: sets, deletes, appends to or subtracts from individual configs
+ * (KIP-339), and changes log levels (KIP-412).
  *
- * v1 flexible. Errors: INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION, each per resource.
+ * v1 flexible.
+ * Errors: per resource INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION.
  */
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
@@ -53,7 +54,7 @@ export function incrementalAlterConfigsHandler(
     async handle(request) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);
-      // Null: done here, successfully, and nothing for the controller.
+      // A null value means that the resource was applied on this broker and does not go to the controller.
       const answered = new Map<Resource, Problem | null>();
       for (const resource of resources) {
         const isLogger = resource.resourceType === configResourceType.BROKER_LOGGER;
@@ -71,7 +72,7 @@ export function incrementalAlterConfigsHandler(
   };
 }
 
-/** Judges one resource; carries out a change of log levels. */
+/** Validates one resource. If it is a logger resource, this also applies the change. */
 function resourceProblem(
   { brokerConfig, loggers }: IncrementalAlterConfigsServices,
   resource: Resource,

@@ -1,6 +1,6 @@
 /**
- * The table of the APIs that this broker has (`controller-table.ts`: a controller), and nothing else says which those are: dispatch looks requests up in it and
- * the ApiVersions response is built from it. A new API is a handler file and a line here.
+ * The table of the APIs that a broker serves; `controller-table.ts` has the controller's. Dispatch looks up requests in
+ * this table, and the ApiVersions response is built from it. To add an API, write a handler file and list it here.
  */
 
 import { addOffsetsToTxnHandler } from './add-offsets-to-txn.ts';
@@ -71,7 +71,7 @@ export { type ControllerApiServices, createControllerApiTable, createForwardedAp
 export { configsView } from './describe-configs.ts';
 export { type Api, type ApiTable, createDispatch, type DispatchOptions } from './pipeline/dispatch.ts';
 
-/** What a factory in the list below asks for; `apis` of ApiVersions is the table itself. */
+/** The services that a handler factory requires. */
 type ServicesOf<Factory extends (services: never) => unknown> = Parameters<Factory>[0];
 
 export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
@@ -122,7 +122,7 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   ServicesOf<typeof electLeadersHandler> &
   ServicesOf<typeof describeLogDirsHandler> &
   ServicesOf<typeof alterReplicaLogDirsHandler> & {
-    /** Null: nothing receives what clients would push, so they are not offered to. */
+    /** Null if client telemetry is disabled, in which case its APIs are not advertised. */
     readonly telemetry: TelemetryServices['telemetry'] | null;
   };
 

@@ -1,13 +1,13 @@
 /**
  * InitProducerId, key 22, versions 0-5.
  *
- * v2 flexible; v3 the producer names its id and epoch (KIP-360); v4 PRODUCER_FENCED; v5 KIP-890; v6 (two-phase commit,
- * KIP-939) is not offered, as in Kafka.
+ * v2 flexible; v3 the producer sends its current id and epoch (KIP-360); v4 PRODUCER_FENCED; v5 KIP-890. As in Kafka,
+ * v6 (two-phase commit, KIP-939) is not advertised.
  * Errors: INVALID_REQUEST, INVALID_TRANSACTION_TIMEOUT, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v4),
- * CONCURRENT_TRANSACTIONS (the last transaction is being ended: ask again), COORDINATOR_LOAD_IN_PROGRESS,
+ * CONCURRENT_TRANSACTIONS (the previous transaction is still completing), COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  *
- * Without a transactional id every call gives a new producer id with epoch 0.
+ * Without a transactional id, every request returns a new producer id with epoch 0.
  */
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';

@@ -1,8 +1,9 @@
 /**
  * LeaveGroup, key 13, versions 0-5.
  *
- * v3 several members, each with an error of its own, and removal of static members by instance id (KIP-345); v4 flexible;
- * v5 reason (KIP-800). Errors: INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS,
+ * v3 several members, each with its own error, and removal of static members by instance id (KIP-345); v4 flexible; v5
+ * reason (KIP-800).
+ * Errors: INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';

@@ -1,7 +1,8 @@
 /**
  * ListConfigResources, key 74, versions 0-1.
  *
- * v0 lists client metrics alone (as ListClientMetricsResources, KIP-1000); v1 the types asked for, or all (KIP-1142).
+ * v0 lists only client metrics subscriptions (as ListClientMetricsResources, KIP-1000); v1 lists the requested types,
+ * or all types (KIP-1142).
  * Errors: UNSUPPORTED_VERSION (a type that cannot be listed).
  */
 import { configResourceType } from '../config/config-resource.ts';
@@ -24,7 +25,7 @@ export function listConfigResourcesHandler(services: {
 }): Handler<typeof listConfigResourcesRequest, typeof listConfigResourcesResponse> {
   const { metadata } = services;
 
-  /** Topics and brokers are there with and without configs; groups and client metrics only through configs. */
+  /** Topics and brokers are always listed. Groups and client metrics are listed only if they have configs. */
   function namesOf(resourceType: number): readonly string[] {
     const { image } = metadata;
     switch (resourceType) {

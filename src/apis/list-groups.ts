@@ -1,7 +1,7 @@
 /**
  * ListGroups, key 16, versions 0-5. v3 flexible; v4 states (KIP-518); v5 types (KIP-848).
  *
- * Errors: COORDINATOR_LOAD_IN_PROGRESS (one partition of groups is not loaded yet), COORDINATOR_NOT_AVAILABLE.
+ * Errors: COORDINATOR_LOAD_IN_PROGRESS (a partition of the offsets topic is still loading), COORDINATOR_NOT_AVAILABLE.
  */
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';

@@ -26,7 +26,7 @@ import type { Handler } from './handler.ts';
 
 export interface ListOffsetsServices {
   readonly partitions: Pick<HostedPartitions, 'listOffset'>;
-  /** Of requests: one of thousands of partitions takes several. */
+  /** The time budget of requests. A request for thousands of partitions is time-sliced. */
   readonly turns: Turns;
 }
 
@@ -42,7 +42,7 @@ const readCommitted = 1;
 const firstVersionWithLeaderEpoch = 4;
 const firstVersionWithOffsetNotAvailable = 5;
 
-/** First version in which a client may ask for the place that a negative time stands for. */
+/** The first request version that supports each special (negative) timestamp. */
 const firstVersionOf: ReadonlyMap<Long, number> = new Map([
   [latestTimestamp, 1],
   [earliestTimestamp, 1],
@@ -100,12 +100,12 @@ export function listOffsetsHandler(
   };
 }
 
-/** Yields where the request may pause: with the search by time that is in flight, or with null. */
+/** Yields wherever the request may pause. The value is the timestamp search in flight, or null if there is none. */
 type Answering = Generator<Promise<void> | null, Response, void>;
 
 /**
- * Searches by time run one after another. Each may inflate a large batch, and if all were queued at once, other clients' requests
- * would wait behind all of them.
+ * Runs timestamp searches one at a time. Each may decompress a large batch, so queueing all of them at once would delay
+ * other clients' requests.
  */
 function respond(steps: Answering, turns: Turns): Response | Promise<Response> {
   for (;;) {
@@ -150,7 +150,7 @@ function* answerInSteps(
   return { topics };
 }
 
-/** By topic and partition; a topic that is named twice has one entry, and so has a partition. */
+/** Groups the request by topic and partition. A duplicate topic is merged, and a duplicate partition is marked. */
 function askedPartitions(request: ListOffsetsRequest): Map<string, Map<number, Partition | 'repeated'>> {
   const asked = new Map<string, Map<number, Partition | 'repeated'>>();
   for (const { name, partitions } of request.topics) {

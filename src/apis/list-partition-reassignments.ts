@@ -1,7 +1,7 @@
 /**
  * ListPartitionReassignments, key 46, version 0 (KIP-455).
  *
- * No errors of its own: topics and partitions that do not exist are left out, as are those without a reassignment.
+ * This API has no errors of its own. Unknown partitions, and those without a reassignment, are omitted.
  */
 import { errorCode } from '../wire/errors.ts';
 import {

@@ -1,8 +1,8 @@
 /**
  * ListTransactions, key 66, versions 0-2 (KIP-664).
  *
- * v1 duration filter (KIP-994); v2 pattern of the transactional id, in RE2J's dialect (KIP-1152).
- * Errors: COORDINATOR_LOAD_IN_PROGRESS (one partition is not loaded yet), COORDINATOR_NOT_AVAILABLE,
+ * v1 duration filter (KIP-994); v2 transactional id pattern, in RE2J syntax (KIP-1152).
+ * Errors: COORDINATOR_LOAD_IN_PROGRESS (a state partition is still loading), COORDINATOR_NOT_AVAILABLE,
  * INVALID_REGULAR_EXPRESSION.
  */
 
@@ -47,7 +47,7 @@ export function listTransactionsHandler(
   };
 }
 
-/** The pattern must match the whole id. No pattern, or an empty one: every id. */
+/** The pattern must match the whole id. A null or empty pattern matches every id. */
 function matcherOf(pattern: string | null): ((transactionalId: string) => boolean) | null {
   if (pattern === null || pattern === '') return null;
   try {

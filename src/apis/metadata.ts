@@ -1,11 +1,12 @@
 /**
  * Metadata, key 3, versions 0-13.
  *
- * v0 an empty list asks for all topics; v1 null does, controller id, rack, is_internal; v2 cluster id; v4
- * allow_auto_topic_creation; v5 offline replicas; v7 leader epoch; v8 authorized operations (KIP-430; the cluster's only
- * until v10); v9 flexible; v10 topic ids in answers (KIP-516); v12 topics asked by id; v13 top-level error (KIP-1102).
- * Errors: INVALID_REQUEST; per topic UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, INVALID_TOPIC_EXCEPTION; per partition
- * LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND (v6+), REPLICA_NOT_AVAILABLE (v0).
+ * In v0 an empty list requests all topics, and from v1 on a null list does. v1 controller id, rack, is_internal; v2
+ * cluster id; v4 allow_auto_topic_creation; v5 offline replicas; v7 leader epoch; v8 authorized operations (KIP-430;
+ * for the cluster only until v10); v9 flexible; v10 topic ids in responses (KIP-516); v12 lookup by topic id; v13
+ * top-level error (KIP-1102).
+ * Errors: INVALID_REQUEST; per topic UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, INVALID_TOPIC_EXCEPTION; per
+ * partition LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND (v6+), REPLICA_NOT_AVAILABLE (v0).
  */
 
 import { CHEAP_ITEMS_PER_STEP, distinctInSteps, inTurns, type Steps, type Turns } from '../base/steps.ts';
@@ -27,15 +28,15 @@ import {
 } from './shared/metadata-view.ts';
 import { missingTopicError } from './shared/topic-names.ts';
 
-/** Creates topics that clients name without having created them (auto.create.topics.enable). */
+/** Creates the unknown topics that a Metadata request names (auto.create.topics.enable). */
 export interface AutoTopicCreation {
   /** auto.create.topics.enable */
   readonly enabled: boolean;
   /**
-   * Has the topics created with the broker's defaults, internal ones with their own settings. Resolves when the local
-   * image has what could be created, and soon also where no controller answers, because clients ask again anyway. Never
-   * rejects: what failed is simply not there afterwards, and logged. Resolves with the names that the file system cannot
-   * have, so that their clients fail at once instead of waiting for the topic.
+   * Creates the topics with the broker's defaults, or with their own settings if they are internal. Resolves when the
+   * local image contains the created topics, or after a short wait if no controller responds, because clients retry
+   * anyway. It never rejects: a failure is logged, and the topic stays unknown. The result holds the names that the
+   * file system does not allow, so that clients fail immediately instead of waiting for those topics.
    */
   create(topics: readonly string[], context: RequestContext): Promise<ReadonlySet<string>>;
 }
@@ -43,7 +44,7 @@ export interface AutoTopicCreation {
 export interface MetadataServices {
   readonly metadata: MetadataView;
   readonly autoTopicCreation: AutoTopicCreation;
-  /** Of requests: an answer of thousands of partitions takes several. */
+  /** The time budget of requests. A response with thousands of partitions is time-sliced. */
   readonly turns: Turns;
 }
 
@@ -75,7 +76,7 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
       errorCode: errorCode(error),
       topics: (request.topics ?? []).map((topic) => ({
         errorCode: errorCode(error),
-        // Versions below 12 have no null here; an empty name is what Kafka sends.
+        // The name is not nullable before v12, so Kafka sends an empty one.
         name: topic.name ?? '',
         topicId: topic.topicId,
       })),
@@ -120,9 +121,9 @@ function asksByTopicId(request: MetadataRequest): boolean {
 }
 
 interface Asked {
-  /** In the order of the request, each once. Empty where the request asks for all topics, or by id. */
+  /** The distinct names, in request order. Empty if the request is for all topics or uses topic ids. */
   readonly names: readonly string[];
-  /** The missing topics that are to be created first. */
+  /** The unknown topics to create before responding. */
   readonly creatable: readonly string[];
 }
 
@@ -142,7 +143,7 @@ function* askedInSteps(request: MetadataRequest, services: MetadataServices): St
   return { names, creatable };
 }
 
-/** Of one image, however many turns it takes. */
+/** Builds the whole response from one metadata image, even if that takes several event-loop iterations. */
 function* respondInSteps(
   request: MetadataRequest,
   names: readonly string[],
@@ -166,7 +167,7 @@ function* respondInSteps(
   if (asksForAllTopics(request, apiVersion)) {
     for (const topic of image.topicsByName.values()) topics.push(yield* describeTopic(topic, viewpoint));
   } else if (asksByTopicId(request)) {
-    // Kafka looks at the ids alone as soon as one topic is given by id.
+    // If any topic is requested by id, Kafka ignores all names.
     const known: ResponseTopic[] = [];
     for (const topicId of yield* distinctInSteps((request.topics ?? []).map((topic) => topic.topicId))) {
       if (topicId === ZERO_UUID) continue;
@@ -189,7 +190,7 @@ function* respondInSteps(
     topics = topics.concat(missing);
   }
 
-  // To encode them takes its time, too.
+  // Yield before a large response is encoded, which also takes time.
   if (viewpoint.partitionCount >= PARTITIONS_PER_STEP) yield;
   return {
     brokers,
@@ -216,7 +217,7 @@ interface Viewpoint {
   readonly connection: ConnectionContext;
   readonly apiVersion: number;
   readonly operations: number;
-  /** Described so far. */
+  /** The number of partitions described so far. */
   partitionCount: number;
 }
 
@@ -233,7 +234,7 @@ function* describeTopic(topic: TopicImage, viewpoint: Viewpoint): Steps<Response
     let isr = partition.isr;
     let error: ErrorName = 'NONE';
     if (apiVersion === 0) {
-      // Version 0 knows no offline replicas: it lists those that are there and says that some are missing.
+      // Version 0 has no offline replicas field. It lists the live replicas and sets an error if any are missing.
       replicas = aliveReplicas(replicas, image, listenerName);
       isr = aliveReplicas(isr, image, listenerName);
       if (replicas.length < partition.replicas.length || isr.length < partition.isr.length)

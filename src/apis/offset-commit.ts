@@ -3,10 +3,9 @@
  *
  * v2-4 retention chosen by the client; v6 leader epochs (KIP-320); v7 static members (KIP-345); v8 flexible; v9
  * GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-848); v10 topic ids.
- * Errors of a partition: UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, OFFSET_METADATA_TOO_LARGE;
- * of all: ILLEGAL_GENERATION, GROUP_ID_NOT_FOUND,
- * STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Errors: per partition UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, OFFSET_METADATA_TOO_LARGE; for all partitions
+ * ILLEGAL_GENERATION, GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID,
+ * REBALANCE_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { GroupCoordinator, OffsetCommitInput } from '../coordinator/group/group-coordinator.ts';
@@ -38,7 +37,7 @@ export function offsetCommitHandler(
     async handle(request, { apiVersion }) {
       const { image } = services.metadata;
       const useTopicIds = apiVersion >= firstVersionWithTopicIds;
-      // A topic stands once in the answer, with what failed here in front.
+      // Each topic appears once in the response, and its unknown partitions come first.
       const answered = new Map<string, AnsweredTopic>();
       const answer = (topic: { name: string; topicId: Uuid }, partitionIndex: number, error: ErrorName): void => {
         const key = useTopicIds ? topic.topicId : topic.name;

@@ -1,8 +1,8 @@
 /**
  * OffsetDelete, key 47, version 0 (KIP-496).
  *
- * Errors of a partition: UNKNOWN_TOPIC_OR_PARTITION, GROUP_SUBSCRIBED_TO_TOPIC; of the group: INVALID_GROUP_ID,
- * GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Errors: INVALID_GROUP_ID, GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR; per partition UNKNOWN_TOPIC_OR_PARTITION, GROUP_SUBSCRIBED_TO_TOPIC.
  */
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';

@@ -1,10 +1,11 @@
 /**
  * OffsetFetch, key 9, versions 1-10.
  *
- * v2 all topics of the group, error of the group; v5 leader epochs (KIP-320); v6 flexible; v7 require stable (KIP-447);
- * v8 several groups (KIP-709); v9 member id and epoch (KIP-848); v10 topic ids.
- * Errors: UNSTABLE_OFFSET_COMMIT, UNKNOWN_TOPIC_ID, UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
- * A group or partition without offsets is no error: its offset is -1, its metadata "".
+ * v2 all topics of the group, group-level error; v5 leader epochs (KIP-320); v6 flexible; v7 require stable (KIP-447);
+ * v8 several groups (KIP-709); v9 member id and epoch (KIP-848); v10 topic ids. A partition without a committed offset
+ * is not an error. It is returned with offset -1 and empty metadata.
+ * Errors: UNSTABLE_OFFSET_COMMIT, UNKNOWN_TOPIC_ID, UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH,
+ * COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
  */
 import type { Turns } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
@@ -18,7 +19,7 @@ import type { MetadataView } from './shared/metadata-view.ts';
 export interface OffsetFetchServices {
   readonly groups: Pick<GroupCoordinator, 'fetchOffsets'>;
   readonly metadata: MetadataView;
-  /** Of requests: an answer about thousands of groups takes several. */
+  /** The time budget of requests. A response about thousands of groups is time-sliced. */
   readonly turns: Turns;
 }
 
@@ -30,7 +31,10 @@ type RequestGroup = OffsetFetchRequest['groups'][number];
 const firstVersionWithGroupError = 2;
 const firstVersionWithGroups = 8;
 const firstVersionWithTopicIds = 10;
-/** Stable offsets may have to wait, and do so together; what they say is counted only then. */
+/**
+ * Fetches of stable offsets may have to wait, so this many run concurrently. Their results count towards the response
+ * size limit only after the whole batch has finished.
+ */
 const groupsAtOnce = 32;
 
 export function offsetFetchHandler(
@@ -54,7 +58,8 @@ export function offsetFetchHandler(
           if (start + fetched.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
           const fetching = fetchGroup(services, group, request.requireStable, apiVersion);
           fetched.push(fetching);
-          // A failure is reported by `Promise.all` below. A fetch of stable offsets runs in a microtask, and its time must count too.
+          // `Promise.all` below reports any failure. The await lets a fetch of stable offsets run its microtask, so
+          // that its time counts towards the budget.
           const settled = fetching.catch(() => {});
           await (request.requireStable ? null : settled);
         }
@@ -87,7 +92,7 @@ async function fetchGroup(
   const topics: { name: string; topicId: Uuid; partitions: readonly number[] }[] = [];
   for (const topic of group.topics ?? []) {
     const name = useTopicIds ? image.topicsById.get(topic.topicId)?.name : topic.name;
-    // Whoever names it means the topic of now, not one before it that was deleted while the group had no coordinator.
+    // A name refers to the current topic, not to an earlier one that was deleted while the group had no coordinator.
     const topicId = useTopicIds ? topic.topicId : (image.topicsByName.get(topic.name)?.topicId ?? ZERO_UUID);
     if (name === undefined) unknown.push({ topicId, partitions: topic.partitionIndexes });
     else topics.push({ name, topicId, partitions: topic.partitionIndexes });
@@ -103,7 +108,7 @@ async function fetchGroup(
   const answers: ResponseTopics[number][] = [];
   for (const topic of result.topics) {
     const topicId = useTopicIds ? image.topicsByName.get(topic.name)?.topicId : ZERO_UUID;
-    // In answer to "all topics", one that has no id any more cannot be told.
+    // A request for all topics may find offsets of a deleted topic. It has no id to report, so it is omitted.
     if (topicId !== undefined)
       answers.push(answerOf(topic, useTopicIds ? { name: '', topicId } : { name: topic.name, topicId }));
   }
@@ -136,7 +141,7 @@ function failedPartition(partitionIndex: number, error: ErrorName) {
   return { partitionIndex, committedOffset: -1, committedLeaderEpoch: -1, metadata: '', errorCode: errorCode(error) };
 }
 
-/** Version 1 has no place for the group's error: each partition tells it. */
+/** Version 1 has no group-level error field, so the error is set on each partition. */
 function failedGroup(group: RequestGroup, error: ErrorName, apiVersion: number): ResponseGroup {
   if (apiVersion >= firstVersionWithGroupError) return { groupId: group.groupId, errorCode: errorCode(error) };
   return {

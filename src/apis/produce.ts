@@ -1,17 +1,20 @@
 /**
- * Produce, key 0, versions 3-13; announced from 0 on, because old librdkafka looks there for it (0-2 are refused).
+ * Produce, key 0, versions 3-13. Versions 0-2 are advertised, because old librdkafka requires them, but are rejected.
  *
- * v3 transactional id, message format 2; v5 log start offset; v7 zstd (KIP-110); v8 record errors (KIP-467);
- * v9 flexible; v10 current leader (KIP-951); v11, v12 transactions (KIP-890); v13 topic ids (KIP-516).
+ * v3 transactional id, message format 2; v5 log start offset; v7 zstd (KIP-110); v8 record errors (KIP-467); v9
+ * flexible; v10 current leader (KIP-951); v11, v12 transactions (KIP-890); v13 topic ids (KIP-516).
  * Errors: INVALID_REQUIRED_ACKS, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, INVALID_TOPIC_EXCEPTION, INVALID_RECORD,
- * CORRUPT_MESSAGE, MESSAGE_TOO_LARGE, INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE, OUT_OF_ORDER_SEQUENCE_NUMBER, DUPLICATE_SEQUENCE_NUMBER,
- * INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, NOT_LEADER_OR_FOLLOWER,
- * INVALID_TXN_STATE, TRANSACTION_ABORTABLE, CONCURRENT_TRANSACTIONS (v12), NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT, KAFKA_STORAGE_ERROR.
+ * CORRUPT_MESSAGE, MESSAGE_TOO_LARGE, INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE, OUT_OF_ORDER_SEQUENCE_NUMBER,
+ * DUPLICATE_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING,
+ * TRANSACTIONAL_ID_AUTHORIZATION_FAILED, NOT_LEADER_OR_FOLLOWER, INVALID_TXN_STATE, TRANSACTION_ABORTABLE,
+ * CONCURRENT_TRANSACTIONS (v12), NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT,
+ * KAFKA_STORAGE_ERROR.
  *
- * Every batch is appended before `handle` returns, so consecutive requests of a connection may wait side by side. Only a
- * batch that opens a transaction waits for the transaction coordinator first (produce-verification.ts), and a request of several
- * batches yields to the event loop between two of them when its time is spent; then every later request of its connection waits until all of it is appended.
- * acks=0 has no response: an error closes the connection, which is how the client learns of it.
+ * Batches are normally appended before `handle` returns, so a connection's requests can be pipelined. The append is
+ * deferred if a batch opens a transaction and must be verified by the coordinator (produce-verification.ts), or if a
+ * request with several batches uses up its time budget and yields to the event loop. Later requests on the connection
+ * then wait until the whole request is appended. A request with acks=0 has no response, so an error is reported by
+ * closing the connection.
  */
 
 import { inTurns, slicesInSteps, type Turns } from '../base/steps.ts';
@@ -40,9 +43,9 @@ import {
 export interface ProduceServices {
   /** See new-topic-wait.ts. */
   readonly waitForNewTopics?: (entries: readonly AppendEntry[]) => Promise<void> | undefined;
-  /** Absent where there is always room. */
+  /** Admission control. If it is absent, every batch is admitted. */
   readonly admit?: Admit;
-  /** Called for each batch that is not acknowledged, for the log. */
+  /** Called for each batch that fails, so that the failure can be logged. */
   readonly onBatchRejected?: (batch: RejectedBatch, context: RequestContext) => void;
   readonly partitions: Pick<HostedPartitions, 'append'>;
   readonly verification: Pick<ProduceVerification, 'verify'>;
@@ -56,19 +59,19 @@ type PartitionResponse = NonNullable<NonNullable<Response['responses']>[number][
 
 const firstVersionWithTopicIds = 13;
 const firstVersionWithCurrentLeader = 10;
-/** The official tools' client id, which may write to internal topics. */
+/** The client id of Kafka's own tools, which may write to internal topics. */
 const adminClientId = '__admin_client';
 const noEntries: readonly AppendEntry[] = [];
 
-/** What some entries, in their order, were answered, or will be. */
+/** The results of appending some entries, in the order of the entries. */
 type Appended = EntryResult[] | Promise<EntryResult[]>;
 
 export function produceHandler(services: ProduceServices): Handler<typeof produceRequest, typeof produceResponse> {
-  /** Those that are not appended yet, the last of each connection. */
+  /** The most recent request of each connection that has not been fully appended yet. */
   const waiting = new WeakMap<ConnectionContext, Promise<unknown>>();
   const firstBatches = new RejectedFirstBatches();
   const waitBehind = (connection: ConnectionContext, appended: Promise<unknown>): void => {
-    // The settled promise of one that is done lets the next one through a moment later, which does no harm.
+    // The entry is removed a few microtasks after the append. A request that finds it then is only briefly delayed.
     const ended = appended
       .catch(() => {})
       .then(() => {
@@ -114,7 +117,7 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
         before === undefined && !(verified instanceof Promise)
           ? append(services, firstBatches, request, context, verified)
           : Promise.all([verified, before]).then(async ([known]) => {
-              // Pipelined requests are released one by another, without passing the connection's own check of the budget.
+              // Each pipelined request releases the next one, which bypasses the connection's own time budget check.
               if (services.turns.isSpent()) await services.turns.nextTurn();
               return append(services, firstBatches, request, context, known);
             });
@@ -160,7 +163,8 @@ function append(
       onRejected: rewinds ? undefined : (entry, error) => firstBatches.rejected(connection, entry, error),
     });
   if (entries.length <= 1) return [appendSome(entries)];
-  // The size of a batch says little about its cost: it may inflate a thousandfold, or be the first of a leader epoch and write files.
+  // The size of a batch does not predict its cost. It may decompress to a thousand times its size, or start a leader
+  // epoch and so write files.
   return inTurns(context.usage.charged(slicesInSteps(entries, services.turns, appendSome)), services.turns);
 }
 
@@ -180,12 +184,12 @@ function hasTransactionalBatch(request: ProduceRequest): boolean {
   return false;
 }
 
-/** A topic or partition that is named twice is answered once, and of the partition the last records count. */
+/** Merges duplicate topics and partitions. For a duplicate partition, the last records win. */
 function withoutRepeats(request: ProduceRequest, version: number): ProduceRequest {
   type Topic = ProduceRequest['topicData'][number];
   type Partition = Topic['partitionData'][number];
   const { topicData } = request;
-  // As most requests are.
+  // This fast path covers most requests.
   if (topicData.length === 1 && topicData[0]!.partitionData.length === 1) return request;
   const topics = new Map<string, { readonly topic: Topic; readonly partitions: Map<number, Partition> }>();
   for (const topic of topicData) {
@@ -204,7 +208,7 @@ function withoutRepeats(request: ProduceRequest, version: number): ProduceReques
   };
 }
 
-/** The entries of topics that can be named, in the order of the request; the others are told apart by their id. */
+/** Returns the entries whose topic name is known, in request order, and the topic ids that are unknown. */
 function entriesOf(
   request: ProduceRequest,
   version: number,

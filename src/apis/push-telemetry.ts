@@ -1,10 +1,10 @@
 /**
- * PushTelemetry, key 72, version 0 (KIP-714): metrics of a client, in OpenTelemetry's format. Offered only while metrics are
- * served, where they come out again.
+ * PushTelemetry, key 72, version 0 (KIP-714): receives a client's metrics in OpenTelemetry format. It is advertised
+ * only while the metrics endpoint, which exposes them, is enabled.
  *
- * Errors: INVALID_REQUEST (a reserved instance id; a push after the one that was said to be the last),
- * THROTTLING_QUOTA_EXCEEDED (too early), UNKNOWN_SUBSCRIPTION_ID (the client should ask again),
- * UNSUPPORTED_COMPRESSION_TYPE, TELEMETRY_TOO_LARGE, INVALID_RECORD (the metrics cannot be read).
+ * Errors: INVALID_REQUEST (a reserved instance id, or a push after the terminating one), THROTTLING_QUOTA_EXCEEDED (a
+ * push before the interval has passed), UNKNOWN_SUBSCRIPTION_ID (the client must fetch its subscriptions again),
+ * UNSUPPORTED_COMPRESSION_TYPE, TELEMETRY_TOO_LARGE, INVALID_RECORD (the metrics cannot be decoded).
  */
 import { errorCode } from '../wire/errors.ts';
 import { pushTelemetryRequest, pushTelemetryResponse } from '../wire/schema/push-telemetry.ts';

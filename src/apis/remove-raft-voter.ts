@@ -1,5 +1,5 @@
 /**
- * RemoveRaftVoter, key 81, version 0 (KIP-853), answered by the leader alone; a broker forwards it.
+ * RemoveRaftVoter, key 81, version 0 (KIP-853): only the quorum leader handles it, and a broker forwards it.
  *
  * Errors: INCONSISTENT_CLUSTER_ID, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST, UNSUPPORTED_VERSION (kraft.version 0),
  * VOTER_NOT_FOUND, REQUEST_TIMED_OUT.

@@ -1,7 +1,7 @@
 /**
  * SaslAuthenticate, key 36, versions 0-2.
  *
- * v1 session lifetime (KIP-368); v2 flexible. Errors: ILLEGAL_SASL_STATE always, see SaslHandshake.
+ * v1 session lifetime (KIP-368); v2 flexible. Errors: always ILLEGAL_SASL_STATE; see SaslHandshake.
  */
 import { errorCode } from '../wire/errors.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../wire/schema/sasl-authenticate.ts';

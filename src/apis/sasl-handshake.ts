@@ -1,8 +1,9 @@
 /**
  * SaslHandshake, key 17, versions 0-1.
  *
- * Errors: ILLEGAL_SASL_STATE always: no listener authenticates yet, and none of Apache Kafka's does that is PLAINTEXT. A client that is set
- * to SASL ends there, with a sentence; without an answer it tries again until it gives up.
+ * Errors: always ILLEGAL_SASL_STATE, as on Apache Kafka's PLAINTEXT listeners, because no listener supports SASL yet. A
+ * client that is configured for SASL then fails with a clear error. Without a response it would retry until it timed
+ * out.
  */
 import { errorCode } from '../wire/errors.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../wire/schema/sasl-handshake.ts';

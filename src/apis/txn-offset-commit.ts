@@ -1,10 +1,10 @@
 /**
- * TxnOffsetCommit, key 28, versions 0-5: offsets that count when the producer's transaction is committed.
+ * TxnOffsetCommit, key 28, versions 0-5: commits offsets that take effect when the producer's transaction commits.
  *
- * v2 leader epochs; v3 the consumer's member and generation (KIP-447), flexible; v4 TRANSACTION_ABORTABLE; v5 adds the
- * group's partition to the transaction by the way (KIP-890).
- * Errors of a partition: UNKNOWN_TOPIC_OR_PARTITION, OFFSET_METADATA_TOO_LARGE; of all:
- * INVALID_GROUP_ID, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, INVALID_PRODUCER_ID_MAPPING,
+ * v2 leader epochs; v3 the consumer's member id and generation (KIP-447), flexible; v4 TRANSACTION_ABORTABLE; v5
+ * implicitly adds the group's partition to the transaction (KIP-890).
+ * Errors: per partition UNKNOWN_TOPIC_OR_PARTITION, OFFSET_METADATA_TOO_LARGE; for all partitions INVALID_GROUP_ID,
+ * ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, INVALID_PRODUCER_ID_MAPPING,
  * INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE or (v4) TRANSACTION_ABORTABLE, CONCURRENT_TRANSACTIONS,
  * COORDINATOR_LOAD_IN_PROGRESS (COORDINATOR_NOT_AVAILABLE before v2), COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
@@ -26,7 +26,7 @@ import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface TxnOffsetCommitServices {
   readonly groups: Pick<GroupCoordinator, 'commitTransactionalOffsets' | 'guardTransaction' | 'partitionFor'>;
-  /** The coordinator of the transaction, which may be another broker than the group's. */
+  /** The transaction coordinator, which may be on a different broker from the group coordinator. */
   readonly transactionsAnywhere: Pick<TransactionCoordinator, 'addPartitions' | 'verifyPartitions'>;
   readonly transactionSettings: {
     /** `transaction.partition.verification.enable` */
@@ -104,12 +104,12 @@ async function commit(
   topics: readonly Topic[],
   apiVersion: number,
 ): ReturnType<GroupCoordinator['commitTransactionalOffsets']> {
-  // Before anything is added to the transaction.
+  // The group id is checked first, so that an invalid request adds nothing to the transaction.
   if (request.groupId === '') return { error: 'INVALID_GROUP_ID', topics: [] };
   const { groupId, producerId, producerEpoch, generationId, memberId, groupInstanceId } = request;
   const adds = apiVersion >= firstVersionThatAddsPartitions;
   const verifies = !adds && services.transactionSettings.verificationEnabled();
-  // Adding needs none: the next transaction of such a producer has another epoch.
+  // A producer that adds partitions implicitly needs no guard, because its next transaction has a new epoch.
   const transactionGuard = verifies ? services.groups.guardTransaction(groupId, request) : undefined;
   if (transactionGuard === null) return { error: 'NOT_COORDINATOR', topics: [] };
   const refused = adds || verifies ? await verify(services, request, apiVersion) : 'NONE';
@@ -139,10 +139,10 @@ async function verify(
   } else {
     error = (await services.transactionsAnywhere.verifyPartitions(input))[0]?.error ?? 'UNKNOWN_SERVER_ERROR';
   }
-  // A producer takes PRODUCER_FENCED for the end; this one lets it abort and go on (KIP-588).
+  // PRODUCER_FENCED is fatal to a producer. INVALID_PRODUCER_EPOCH lets it abort and continue (KIP-588).
   if (error === 'PRODUCER_FENCED') return 'INVALID_PRODUCER_EPOCH';
   const unknown = error === 'TRANSACTION_ABORTABLE' && apiVersion < firstVersionThatKnowsAbortable;
-  // Old producers take for the end what only brokers tell each other, such as NETWORK_EXCEPTION.
+  // Old producers treat inter-broker errors such as NETWORK_EXCEPTION as fatal, so those are translated.
   return unknown ? 'INVALID_TXN_STATE' : toGroupError(error);
 }
 

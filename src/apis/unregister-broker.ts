@@ -1,7 +1,7 @@
 /**
  * UnregisterBroker, key 64, version 0 (KIP-631).
  *
- * Error: BROKER_ID_NOT_REGISTERED.
+ * Errors: BROKER_ID_NOT_REGISTERED.
  */
 import { errorCode } from '../wire/errors.ts';
 import { unregisterBrokerRequest, unregisterBrokerResponse } from '../wire/schema/unregister-broker.ts';

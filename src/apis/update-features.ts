@@ -1,8 +1,8 @@
 /**
  * UpdateFeatures, key 57, versions 0-2 (KIP-584).
  *
- * v1 kinds of upgrade, validate only (KIP-778); v2 one error for all, no results per feature (KIP-1022).
- * Error: INVALID_UPDATE_VERSION.
+ * v1 upgrade types, validate only (KIP-778); v2 a single error instead of per-feature results (KIP-1022).
+ * Errors: INVALID_UPDATE_VERSION.
  */
 import type { UpgradeType } from '../controller/feature-control.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -10,7 +10,7 @@ import { updateFeaturesRequest, updateFeaturesResponse } from '../wire/schema/up
 import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
 
-/** By number. */
+/** The upgrade types, indexed by their code on the wire. */
 const upgradeTypes: readonly UpgradeType[] = ['unknown', 'upgrade', 'safe downgrade', 'unsafe downgrade'];
 const LAST_VERSION_WITH_RESULTS = 1;
 
@@ -21,7 +21,7 @@ export function updateFeaturesHandler(services: {
     request: updateFeaturesRequest,
     response: updateFeaturesResponse,
     async handle({ featureUpdates, validateOnly }, { apiVersion }) {
-      // Of two updates of one feature the last counts.
+      // If a feature is listed twice, its last update wins.
       const updates = new Map(
         featureUpdates.map(({ feature, maxVersionLevel, upgradeType }) => [
           feature,
@@ -36,7 +36,7 @@ export function updateFeaturesHandler(services: {
         const errorMessage = `No feature was updated. ${message}`;
         return { errorCode: errorCode(error), errorMessage };
       }
-      // The results of the old versions say NONE where everything else says null.
+      // In v0 and v1, a successful per-feature result has the error message "NONE" rather than null.
       return {
         errorMessage: null,
         ...(apiVersion > LAST_VERSION_WITH_RESULTS

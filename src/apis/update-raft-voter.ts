@@ -1,5 +1,6 @@
 /**
- * UpdateRaftVoter, key 82, version 0 (KIP-853): a voter tells the leader where it listens and what it can.
+ * UpdateRaftVoter, key 82, version 0 (KIP-853): a voter reports its endpoints and its supported kraft.version range to
+ * the leader.
  *
  * Errors: INCONSISTENT_CLUSTER_ID, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST,
  * VOTER_NOT_FOUND, REQUEST_TIMED_OUT.

@@ -2,8 +2,8 @@
  * Vote, key 52, versions 0-2.
  *
  * v1 directory ids and endpoints (KIP-853); v2 pre-vote (KIP-996).
- * Errors: INCONSISTENT_CLUSTER_ID; of the partition FENCED_LEADER_EPOCH, INVALID_VOTER_KEY, INVALID_REQUEST (a log that a candidate of
- * that epoch cannot have); INVALID_REQUEST for any other partition.
+ * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log); per partition
+ * FENCED_LEADER_EPOCH, INVALID_VOTER_KEY, INVALID_REQUEST (a last epoch or offset that the candidate cannot have).
  */
 import type { VoteRequest } from '../raft/raft-message.ts';
 import type { RaftAnswer } from '../raft/raft-transport.ts';
@@ -34,7 +34,7 @@ export function voteHandler(services: QuorumServices): Handler<typeof voteReques
   };
 }
 
-/** A candidate votes in an epoch after all of its log; who asks beforehand may be in the last of them. */
+/** A candidate's epoch is higher than the last epoch in its log. In a pre-vote the two may be equal. */
 function isPossible({ preVote, epoch, lastEpoch, lastEpochEndOffset }: VoteRequest): boolean {
   return lastEpoch >= 0 && lastEpochEndOffset >= 0 && (preVote ? lastEpoch <= epoch : lastEpoch < epoch);
 }

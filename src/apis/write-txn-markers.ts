@@ -1,10 +1,11 @@
 /**
- * WriteTxnMarkers, key 27, versions 1-2: from transaction coordinators, and from `kafka-transactions abort`, which ends a
- * transaction that hangs in a partition.
+ * WriteTxnMarkers, key 27, versions 1-2: sent by transaction coordinators, and by `kafka-transactions abort` to end a
+ * hanging transaction.
  *
  * v1 flexible; v2 the transaction.version of the marker's producer.
- * Errors: INVALID_REQUEST (a marker of no producer); of a partition UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER,
- * NOT_ENOUGH_REPLICAS, REQUEST_TIMED_OUT, INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED, KAFKA_STORAGE_ERROR.
+ * Errors: INVALID_REQUEST (a marker without a valid producer id); per partition UNKNOWN_TOPIC_OR_PARTITION,
+ * NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS, REQUEST_TIMED_OUT, INVALID_PRODUCER_EPOCH,
+ * TRANSACTION_COORDINATOR_FENCED, KAFKA_STORAGE_ERROR.
  */
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { isSaturated } from '../wire/int64.ts';
@@ -14,7 +15,7 @@ import type { Handler } from './handler.ts';
 
 export interface WriteTxnMarkersServices {
   readonly markers: {
-    /** Appends the marker as leader of the partition; NONE when it is committed. Never rejects. */
+    /** Appends the marker as the partition's leader. Resolves with NONE once it is committed, and never rejects. */
     endTransaction(
       partition: { readonly topic: string; readonly partition: number },
       end: {
@@ -37,7 +38,7 @@ export function writeTxnMarkersHandler(
     response: writeTxnMarkersResponse,
 
     async handle(request) {
-      // In the log it would be the end of nobody's transaction, and what the partition knows of that producer.
+      // Such a marker would end no transaction, and would add an invalid entry to the partition's producer state.
       if (request.markers.some(({ producerId, producerEpoch }) => producerId === NO_PRODUCER_ID || producerEpoch < 0)) {
         throw new KafkaError('INVALID_REQUEST', 'A transaction marker needs a producer id and a producer epoch');
       }
@@ -50,7 +51,7 @@ export function writeTxnMarkersHandler(
           return { producerId: end.producerId, topics: await Promise.all(topics.map((topic) => endIn(topic, end))) };
         }),
       );
-      // A marker for no partition at all has no answer, as in Kafka.
+      // As in Kafka, a marker without partitions is omitted from the response.
       return { markers: markers.filter(({ topics }) => topics.some(({ partitions }) => partitions.length > 0)) };
     },
 

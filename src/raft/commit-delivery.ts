@@ -1,8 +1,9 @@
 /**
- * What is appended, until it is committed and the listener has it: batches reach the listener in log order, one call at a time, a
- * leader's own from memory. The listener hears that this replica leads only after all that was committed before.
+ * Holds appended batches until they are committed and delivered to the listener. Batches are delivered in log order,
+ * one call at a time, and a leader's own batches come from memory. The listener is notified that this replica is the
+ * leader only after it has received everything that was committed earlier.
  *
- *     delivered           committed, on its way         appended
+ *     delivered        committed, not delivered         appended
  *     ----|--------------------------|----------------------|
  *     deliveredEndOffset       high watermark          end of the log
  */
@@ -19,19 +20,19 @@ export class CommitDelivery {
   readonly #listener: RaftListener;
   readonly #highWatermark: () => Offset;
   readonly #failed: (error: unknown) => void;
-  /** Appended but not handed over yet, in order. */
+  /** The batches that are appended but not yet delivered, in log order. */
   #undelivered: RaftBatch[] = [];
   readonly #waiting: WaitingAppend[] = [];
-  /** The listener's calls, one after the other. */
+  /** The promise chain that serializes the calls to the listener. */
   #calls: Promise<void> = Promise.resolve();
   #isScheduled = false;
-  /** Leads since; null: told already, or does not lead. */
+  /** The leadership that the listener has yet to be notified of, or null if there is none. */
   #leadershipToTell: { readonly leaderEpoch: LeaderEpoch; readonly epochStartOffset: Offset } | null = null;
 
   constructor(options: {
     readonly listener: RaftListener;
     readonly highWatermark: () => Offset;
-    /** The listener cannot go on. */
+    /** Called if the listener throws, which is fatal. */
     readonly failed: (error: unknown) => void;
   }) {
     this.#listener = options.listener;
@@ -43,14 +44,14 @@ export class CommitDelivery {
     this.#undelivered.push(batch);
   }
 
-  /** Resolves when the high watermark has passed what is below `endOffset`; ends are waited for in ascending order. */
+  /** Resolves when the high watermark reaches `endOffset`. Calls must come in ascending order of `endOffset`. */
   untilCommitted(endOffset: Offset): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ endOffset, resolve, reject });
     });
   }
 
-  /** Null: it does not lead any more. */
+  /** Records that this replica became the leader or, with null, that it lost the leadership. */
   leads(since: { readonly leaderEpoch: LeaderEpoch; readonly epochStartOffset: Offset } | null): void {
     this.#leadershipToTell = since;
   }
@@ -59,19 +60,19 @@ export class CommitDelivery {
     this.#undelivered = this.#undelivered.filter((batch) => batch.lastOffset < endOffset);
   }
 
-  /** A snapshot took the place of all of it. */
+  /** Drops all undelivered batches, because a snapshot has replaced the log. */
   clear(): void {
     this.#undelivered = [];
   }
 
-  /** Those who wait hear of it at once, the listener when it is free. */
+  /** Resolves the appends that the new high watermark commits. Delivery to the listener is scheduled separately. */
   committed(highWatermark: Offset): void {
     let count = 0;
     while (count < this.#waiting.length && this.#waiting[count]!.endOffset <= highWatermark) count++;
     for (const { resolve } of this.#waiting.splice(0, count)) resolve();
   }
 
-  /** What is committed until the listener is free comes in one call. */
+  /** Schedules a delivery. Everything that is committed by the time the listener is idle arrives in one call. */
   schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -81,17 +82,17 @@ export class CommitDelivery {
     });
   }
 
-  /** After the calls that are under way. */
+  /** Queues a listener call after those that are already queued. */
   call(act: () => Promise<void>): void {
     this.#calls = this.#calls.then(act).catch(this.#failed);
   }
 
-  /** Resolves when the listener has had everything that is committed now. */
+  /** Resolves when the listener has received everything that is currently committed. */
   get delivered(): Promise<void> {
     return this.#calls;
   }
 
-  /** Of what the listener was given; null: all of the log. */
+  /** The end offset of what the listener has received, or null if it has received the whole log. */
   get deliveredEndOffset(): Offset | null {
     return this.#undelivered[0]?.baseOffset ?? null;
   }

@@ -1,4 +1,4 @@
-/** The quorum's own records in its log: LeaderChange, KRaftVersion, KRaftVoters. */
+/** Builds and reads the control records of the metadata log: LeaderChange, KRaftVersion and KRaftVoters. */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import { decode, encode } from '../wire/codec.ts';
 import { buildControlBatch, controlRecordType } from '../wire/records/control-batch.ts';
@@ -8,7 +8,7 @@ import { leaderChangeMessage } from '../wire/schema/leader-change-message.ts';
 import { votersRecord } from '../wire/schema/voters-record.ts';
 import { VoterSet } from './voter-set.ts';
 
-/** What a control batch changes; absent where it does not. */
+/** The changes that a control batch makes to the quorum. An absent field is unchanged. */
 export interface QuorumChange {
   readonly kraftVersion?: number;
   readonly voters?: VoterSet;
@@ -20,7 +20,10 @@ export interface ControlBatch {
   readonly nowMs: number;
 }
 
-/** The first batch of an epoch. Kafka writes LeaderChange in version 0 whatever the kraft.version, so no directory ids. */
+/**
+ * Builds the first batch of an epoch. Kafka always writes LeaderChange in version 0, which has no directory ids,
+ * regardless of kraft.version.
+ */
 export function newEpochBatch(
   batch: ControlBatch,
   leader: {

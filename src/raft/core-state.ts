@@ -1,4 +1,4 @@
-/** What the parts of the core share: the replica's state as the quorum sees it, and the effects that a step has had so far. */
+/** The state that the parts of the Raft core share, including the effects that the current step has produced. */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -7,16 +7,16 @@ import type { FetchRequest, FetchSnapshotRequest, RaftRequest, RaftResponse, Rep
 import type { Moment, RaftEffect, RaftTimeouts, State } from './raft-state.ts';
 import type { VoterSet } from './voter-set.ts';
 
-/** Stands for no replica where a number is wanted. */
+/** The replica id that means "no replica". */
 export const NONE = -1;
 
 export interface RaftCoreOptions {
   readonly self: ReplicaKey;
   readonly log: QuorumLogView;
   readonly voters: VoterSet;
-  /** Whether this replica votes, or did before a change that is not known to be committed. */
+  /** Whether this replica is a voter, or was one before a change that is not known to be committed. */
   readonly mayVote: (highWatermark: Offset) => boolean;
-  /** What is known to be committed: the end of the newest snapshot. */
+  /** The initial high watermark, which is the end offset of the newest snapshot. */
   readonly highWatermark: Offset;
   readonly timeouts: RaftTimeouts;
 }
@@ -29,11 +29,11 @@ export class CoreState {
   epoch: LeaderEpoch = 0;
   voted: ReplicaKey | null = null;
   state: State = { kind: 'unattached', deadlineMs: Number.POSITIVE_INFINITY };
-  /** The one fetch that counts. */
+  /** The fetch in flight. Responses to any other fetch are ignored. */
   fetching: FetchRequest | FetchSnapshotRequest | null = null;
-  /** The log is being cut, or a snapshot put in its place: until that is done nobody may build on what it holds. */
+  /** True while the log is being truncated or replaced by a snapshot. Its contents must not be relied on meanwhile. */
   logChanging = false;
-  /** When what failed is tried again. */
+  /** The time at which failed requests are retried. */
   retryMs = Number.POSITIVE_INFINITY;
   readonly #mayVote: (highWatermark: Offset) => boolean;
   #highWatermark: Offset;
@@ -57,8 +57,8 @@ export class CoreState {
   }
 
   /**
-   * One that was removed may have to lead once more: while its log alone has the record that removes it, it votes for none of those that
-   * are to go on without it (Ongaro's dissertation, 4.2.2).
+   * Whether this replica may run for leader. A removed voter may have to lead once more: if only its log has the record
+   * that removes it, it refuses to vote for the remaining voters (Ongaro's dissertation, section 4.2.2).
    */
   get mayLead(): boolean {
     return this.#mayVote(this.#highWatermark);
@@ -76,11 +76,11 @@ export class CoreState {
   enter(state: State): void {
     this.state = state;
     this.retryMs = Number.POSITIVE_INFINITY;
-    // An answer that is still to come belongs to what was before.
+    // The response to a fetch in flight belongs to the previous state, so it will be ignored.
     this.fetching = null;
   }
 
-  /** It never falls. */
+  /** Advances the high watermark. A lower value is ignored. */
   setHighWatermark(highWatermark: Offset): void {
     if (highWatermark <= this.#highWatermark) return;
     this.#highWatermark = highWatermark;
@@ -101,12 +101,12 @@ export class CoreState {
     this.effect({ kind: 'persistQuorumState', state });
   }
 
-  /** What each request of this replica says. */
+  /** Returns the fields that every request from this replica carries. */
   signature(): { from: ReplicaKey; epoch: LeaderEpoch } {
     return { from: this.self, epoch: this.epoch };
   }
 
-  /** What each answer of this replica says. */
+  /** Returns the fields that every response from this replica carries. */
   answer(error: ErrorName): { error: ErrorName; epoch: LeaderEpoch; leaderId: number } {
     return { error, epoch: this.epoch, leaderId: this.leaderId ?? NONE };
   }

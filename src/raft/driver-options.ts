@@ -1,4 +1,4 @@
-/** What a replica of the quorum is given: who it is, its log, and what it touches of the machine. */
+/** The identity, configuration and dependencies of a quorum replica. */
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -11,28 +11,28 @@ import type { VoterEndpoint, VoterSet } from './voter-set.ts';
 
 export interface RaftDriverOptions {
   readonly self: ReplicaKey;
-  /** `controller.quorum.voters`: with kraft.version 0. Null: the log or the bootstrap snapshot says it. */
+  /** `controller.quorum.voters`, for kraft.version 0. Null if the log or the bootstrap snapshot lists the voters. */
   readonly staticVoters: VoterSet | null;
-  /** Where this replica's controller listens; its voter record is brought up to date with it. */
+  /** The endpoints of this replica's controller. Its entry in the voter set is updated to match them. */
   readonly endpoints: readonly VoterEndpoint[];
-  /** The controller listener by which replicas reach each other: the first of `controller.listener.names`. */
+  /** The listener through which replicas reach each other, which is the first of `controller.listener.names`. */
   readonly listenerName: string;
-  /** `controller.quorum.bootstrap.servers`: where a leader may be learnt, beside the voters. */
+  /** `controller.quorum.bootstrap.servers`: the nodes that are used to discover the leader, besides the voters. */
   readonly bootstrapServers: readonly Address[];
-  /** A controller that does not vote asks to be counted among the voters (`controller.quorum.auto.join.enable`). */
+  /** Whether an observer controller adds itself to the voter set (`controller.quorum.auto.join.enable`). */
   readonly autoJoin: boolean;
   /** How long a voter change may take to be committed. */
   readonly requestTimeoutMs: number;
   readonly log: QuorumLog;
   readonly stateStore: QuorumStateStore;
   readonly timeouts: RaftTimeouts;
-  /** Null: a lone voter that nobody can reach. */
+  /** Null for a single voter that has no network listener. */
   readonly transport: RaftTransport | null;
   readonly listener: RaftListener;
   readonly clock: Clock;
   readonly timer: Timer;
   readonly random: Random;
   readonly logger: Logger;
-  /** The replica cannot go on: its disk failed, or the log contradicts the rules. */
+  /** Called if the replica cannot continue, because its disk failed or its log violates a Raft invariant. */
   readonly onFatal: (error: Error) => void;
 }

@@ -1,9 +1,10 @@
 /**
- * Runs the core of one replica: gives it messages, ticks and finished writes, and carries out its effects.
+ * Drives the Raft core of one replica. It feeds the core with messages, timer ticks and completed writes, and executes
+ * the resulting effects.
  *
- * Order that the quorum's safety rests on: the quorum state is synced before any message of the same step leaves; an append
- * counts only when it is synced. Of several states to persist in one step only the last is written, since nothing
- * left in between: a lone voter elects itself with a single write.
+ * Safety depends on two ordering rules: the quorum state is fsynced before any message of the same step is sent, and an
+ * append counts only once it is fsynced. If a step persists several states, only the last one is written, because no
+ * message is sent in between. A single voter therefore elects itself with one write.
  */
 
 import { assert, unreachable } from '../base/assert.ts';
@@ -58,11 +59,11 @@ export class NotLeaderError extends Error {
 
 const stopping = (): KafkaError => new KafkaError('BROKER_NOT_AVAILABLE', 'This controller is shutting down.');
 const CHANCES = 1 << 30;
-/** A tick that comes so late says that the process, or the whole machine, did not run. */
+/** A tick that is this late indicates that the process, or the whole machine, was paused. */
 const LATE_MS = 50;
-/** How long a leader that stops waits for the others to hear of it. */
+/** How long a leader that shuts down waits for the responses to its EndQuorumEpoch requests. */
 const RESIGN_GRACE_MS = 500;
-/** A new voter must have had all of the log within this time; Kafka's constant. */
+/** A new voter must have caught up once, and must have fetched within this time. Kafka uses the same value. */
 const CAUGHT_UP_WITHIN_MS = 3_600_000;
 
 export class RaftDriver {
@@ -73,16 +74,16 @@ export class RaftDriver {
   readonly #waitingRequests: WaitingRequests;
   readonly #fetchService: FetchService;
   readonly #ownVoter: OwnVoterUpkeep;
-  /** For the leader. */
+  /** Handles changes to the voter set while this replica is the leader. */
   readonly voterChanges: VoterChanges;
   #core!: RaftCore;
   readonly #delivery: CommitDelivery;
   #leading: LeaderEpoch | null = null;
   #tick: TimerHandle | null = null;
-  /** What was due while the process did not run, and until when it is put off. */
+  /** The deadline that expired while the process was paused, and the time to which it is postponed. */
   #putOff = { deadlineMs: Number.NaN, untilMs: 0 };
   #incoming: { readonly snapshotId: SnapshotId; readonly pieces: Buffer[] } | null = null;
-  /** Requests that tell the others of a resignation. */
+  /** The EndQuorumEpoch requests that announce this leader's resignation. */
   #farewells: Promise<void>[] = [];
   #stopped = false;
 
@@ -110,7 +111,7 @@ export class RaftDriver {
     this.#batches = new EnteredBatches({
       quorum,
       delivery: this.#delivery,
-      // Before the core exists it will be given the last of them.
+      // The core does not exist yet while the log is loading. It is then created with the latest voter set.
       votersChanged: (voters) => this.#core?.setVoters(voters, options.clock.monotonicMs()),
     });
     this.#ownVoter = new OwnVoterUpkeep(options, {
@@ -143,7 +144,7 @@ export class RaftDriver {
     });
   }
 
-  /** Loads snapshot and log. Nothing runs before `start`. */
+  /** Loads the newest snapshot and the log. The replica stays idle until `start` is called. */
   static async open(options: RaftDriverOptions): Promise<RaftDriver> {
     const { log } = options;
     const before: QuorumAt = { offset: -1, voters: options.staticVoters ?? new VoterSet([]), kraftVersion: 0 };
@@ -178,12 +179,12 @@ export class RaftDriver {
     return this.#core.highWatermark;
   }
 
-  /** What the leader says is committed; null while none was heard. */
+  /** The high watermark that the leader has reported, or null if none has reported one yet. */
   get leaderHighWatermark(): Offset | null {
     return this.#core.leaderHighWatermark;
   }
 
-  /** Why this replica has no business in the quorum, a sentence; null: nothing speaks against it. */
+  /** A message that explains why this replica is misconfigured for the quorum, or null if it is not. */
   get problem(): string | null {
     return this.#ownVoter.problem;
   }
@@ -201,18 +202,21 @@ export class RaftDriver {
     return this.#log.endOffset;
   }
 
-  /** Throws what the disk says. */
+  /** Starts the replica. Throws if the quorum state cannot be read or written. */
   start(): void {
     this.#act((moment) => this.#core.start(this.#options.stateStore.read(), moment));
   }
 
-  /** Where the leader listens; null where no other one is known. */
+  /** The leader's address, or null if it is unknown. */
   get leaderAddress(): Address | null {
     const { leaderId } = this;
     return leaderId === null ? null : this.#addressOf(leaderId);
   }
 
-  /** A request of another replica. `senderAddress`: where a new leader says that it listens. Rejects with BROKER_NOT_AVAILABLE. */
+  /**
+   * Handles a request from another replica. `senderAddress` is the endpoint that a new leader announces. Rejects with
+   * BROKER_NOT_AVAILABLE if this replica has stopped.
+   */
   async handle(request: RaftRequest, limits: RequestLimits, senderAddress: Address | null = null): Promise<RaftAnswer> {
     if (this.#stopped) throw stopping();
     if (request.kind === 'beginQuorumEpoch' && request.epoch >= this.#core.epoch) {
@@ -225,7 +229,7 @@ export class RaftDriver {
     return { response, leaderAddress: response.leaderId < 0 ? null : this.#addressOf(response.leaderId) };
   }
 
-  /** What the leader knows of all replicas; null where this one does not lead. */
+  /** Returns the leader's view of all replicas, or null if this replica is not the leader. */
   describe(): QuorumView | null {
     if (this.#leading === null) return null;
     const { self, clock } = this.#options;
@@ -239,7 +243,7 @@ export class RaftDriver {
     });
   }
 
-  /** Writes a snapshot of what is committed, with the last step. The result is false where there is such a snapshot already. */
+  /** Builds a snapshot of committed state, and writes it in the last step. Returns false if it already exists. */
   writeSnapshot(state: StateAt): Steps<boolean> {
     const { endOffset } = state.id;
     assert(endOffset <= this.#core.highWatermark, `the snapshot's end offset ${endOffset} is above the high watermark`);
@@ -247,15 +251,15 @@ export class RaftDriver {
     return writeSnapshotOf(this.#log, state, { quorum, nowMs: this.#options.clock.nowMs() });
   }
 
-  /** Deletes old snapshots, and the log below those that stay, as far as retention allows. */
+  /** Deletes the snapshots that exceed the retention limits, and the log before the oldest remaining snapshot. */
   clean(retention: SnapshotRetention): void {
     const { highWatermark } = this.#core;
     deleteOldSnapshots(this.#log, retention, { highWatermark, nowMs: this.#options.clock.nowMs() });
   }
 
   /**
-   * One batch at the end of the log. `committed` resolves when the high watermark has passed it, before the listener has
-   * it. Throws NotLeaderError.
+   * Appends one batch. `committed` resolves when the high watermark has passed it, before it is delivered to the
+   * listener. Throws NotLeaderError if this replica is not the leader of `leaderEpoch`.
    */
   append(prepared: PreparedRecords, leaderEpoch: LeaderEpoch): RaftAppended {
     if (this.#stopped || this.#leading !== leaderEpoch)
@@ -270,12 +274,12 @@ export class RaftDriver {
     return { baseOffset, lastOffset, committed };
   }
 
-  /** Resolves when the listener has had everything that is committed now. */
+  /** Resolves when the listener has received everything that is currently committed. */
   async delivered(): Promise<void> {
     await this.#delivery.delivered;
   }
 
-  /** Gives up leadership and stops; the log stays open. */
+  /** Resigns the leadership and stops. The log stays open. */
   async stop(): Promise<void> {
     if (this.#stopped) return;
     this.#step((moment) => this.#core.resign(moment));
@@ -287,7 +291,7 @@ export class RaftDriver {
     this.#options.transport?.close();
   }
 
-  /** Ends at once and tells nobody, as when the process is killed. */
+  /** Stops immediately without notifying other replicas, as if the process had been killed. */
   abandon(): void {
     if (this.#stopped) return;
     this.#stopped = true;
@@ -310,8 +314,8 @@ export class RaftDriver {
   // ---- steps
 
   /**
-   * What goes wrong is fatal, whoever made the step: the core has changed, and takes for written what is not. A vote that it remembers,
-   * and the disk does not, would be given again to somebody else after a restart.
+   * Runs one step of the core. Any exception is fatal, because the core has already changed its state and assumes that
+   * it was persisted. For example, a vote that is only in memory could be granted to another candidate after a restart.
    */
   #step(act: (moment: Moment) => readonly RaftEffect[]): void {
     try {
@@ -342,8 +346,9 @@ export class RaftDriver {
   }
 
   /**
-   * Who was itself asleep cannot tell who was silent meanwhile: what the others have sent is still to be read, and they may have slept,
-   * too. Each deadline is put off once, by the time that was slept, or by a fetch timeout where that is shorter.
+   * A process that was paused cannot judge whether its peers were unresponsive: their messages are still unread, and
+   * they may have been paused too. Each deadline is therefore postponed once, by the length of the pause or by the
+   * fetch timeout, whichever is shorter.
    */
   #maybePutOff(deadlineMs: number): boolean {
     const { clock, timeouts } = this.#options;
@@ -437,7 +442,7 @@ export class RaftDriver {
         this.#step((moment) => this.#core.failed(request, to, { moment, why: failureOf(error) }));
       },
     );
-    // What is wrong in a step is fatal to this replica, and to nobody who waits here.
+    // An exception while handling the response is fatal to this replica. No caller is waiting to receive it.
     heard.catch((error: unknown) => this.#fatal(error));
     if (request.kind === 'endQuorumEpoch') this.#farewells.push(heard);
   }
@@ -482,14 +487,14 @@ export class RaftDriver {
     this.#updateOwnVoter();
   }
 
-  /** A leader that moved to another port writes it down itself. */
+  /** If the leader's own endpoints have changed, it appends the updated voter set itself. */
   #updateOwnVoter(): void {
     const own = this.#ownVoter.ifStale();
     if (own === null) return;
     this.#appendQuorumChange({ voters: this.#quorum.voters.with(own) }).catch(() => {});
   }
 
-  /** Resolves when it is committed. */
+  /** Appends a change to the voter set or to kraft.version, and resolves when it is committed. */
   #appendQuorumChange(change: QuorumChange): Promise<void> {
     const leaderEpoch = this.#leading;
     if (leaderEpoch === null || this.#stopped) return Promise.reject(new NotLeaderError('not the quorum leader'));
@@ -587,7 +592,7 @@ export class RaftDriver {
     this.#step(() => this.#core.snapshotInstalled(id));
   }
 
-  // ---- what is committed
+  // ---- committing
 
   #committed(highWatermark: Offset): void {
     this.#delivery.committed(highWatermark);
@@ -596,7 +601,7 @@ export class RaftDriver {
     this.#delivery.schedule();
   }
 
-  /** A leader that is no voter any more leads until that is committed. */
+  /** A leader that was removed from the voter set resigns once that change is committed. */
   #resignIfRemoved(highWatermark: Offset): void {
     if (this.#leading === null || this.#core.isVoter || this.#quorum.offset >= highWatermark) return;
     void Promise.resolve().then(() => {
@@ -604,7 +609,7 @@ export class RaftDriver {
     });
   }
 
-  /** Of what the listener was given. */
+  /** The end offset of what the listener has received. */
   get #deliveredEndOffset(): Offset {
     return this.#delivery.deliveredEndOffset ?? this.#log.endOffset;
   }

@@ -1,6 +1,7 @@
 /**
- * What the log has, as far as this replica goes by it: each batch, when it is loaded, fetched or appended, is told to the listener's
- * delivery, and what it says of the quorum counts at once, committed or not (KIP-853). What is cut from the log is taken back.
+ * Tracks the batches in the log. Each batch that is loaded, fetched or appended is queued for delivery to the listener.
+ * Voter changes take effect immediately, even before they are committed (KIP-853), and are reverted if the log is
+ * truncated.
  */
 
 import { assert } from '../base/assert.ts';
@@ -26,7 +27,7 @@ export class EnteredBatches {
   readonly #votersChanged: (voters: VoterSet) => void;
   readonly #quorumHistory: QuorumHistory;
 
-  /** `quorum`: before the first batch. */
+  /** `quorum` is the state before the first batch. */
   constructor(options: {
     readonly quorum: QuorumAt;
     readonly delivery: CommitDelivery;
@@ -37,22 +38,22 @@ export class EnteredBatches {
     this.#votersChanged = options.votersChanged;
   }
 
-  /** As the newest batch has it. */
+  /** The voters and kraft.version after the newest batch. */
   get quorum(): QuorumAt {
     return this.#quorumHistory.newest;
   }
 
-  /** As it was after everything below `endOffset`. */
+  /** Returns the voters and kraft.version after all batches below `endOffset`. */
   quorumBefore(endOffset: Offset): QuorumAt {
     return this.#quorumHistory.before(endOffset);
   }
 
-  /** As `QuorumHistory.mayVote`. */
+  /** See `QuorumHistory.mayVote`. */
   mayVote(replica: ReplicaKey, highWatermark: Offset): boolean {
     return this.#quorumHistory.mayVote(replica, highWatermark);
   }
 
-  /** Everything in the log that is not in the snapshot that ends at `from`. */
+  /** Loads the batches that follow the snapshot that ends at `from`. */
   async load(log: QuorumLog, from: Offset): Promise<void> {
     let offset = from;
     while (offset < log.endOffset) {
@@ -71,7 +72,7 @@ export class EnteredBatches {
     }
   }
 
-  /** A batch that was read or fetched, and found whole: `ensureValidBatch`. */
+  /** Adds a batch that was loaded or fetched. It must have passed `ensureValidBatch`. */
   enter(batch: Buffer): void {
     const records = readRecords(batch);
     const isControl = header.isControl(header.attributes(batch, 0));
@@ -84,7 +85,7 @@ export class EnteredBatches {
     this.#entered(batch, { origin, change, data });
   }
 
-  /** A leader's own. */
+  /** Adds a control batch that this replica wrote as the leader. */
   enterControl(batch: Buffer, origin: BatchOrigin, change: QuorumChange): void {
     this.#entered(batch, { origin, change, data: [] });
   }
@@ -116,7 +117,7 @@ export class EnteredBatches {
     this.#votersChanged(this.quorum.voters);
   }
 
-  /** A snapshot took the place of all of it. */
+  /** Discards all state, because a snapshot has replaced the log. */
   restart(quorum: QuorumAt): void {
     this.#delivery.clear();
     this.#quorumHistory.restart(quorum);

@@ -1,18 +1,18 @@
-/** Where a follower's log parts from the leader's, and whether the leader still has what it asks for (KIP-595, 630). */
+/** Checks whether a follower's log has diverged from the leader's, or needs a snapshot (KIP-595, KIP-630). */
 import type { EpochEnd, QuorumLogView, SnapshotId } from './quorum-log.ts';
 import type { FetchRequest } from './raft-message.ts';
 
 export type FetchPosition =
   | { readonly kind: 'valid' }
-  /** The follower must not keep more than this. */
+  /** The follower must truncate its log to `end`. */
   | { readonly kind: 'diverging'; readonly end: EpochEnd }
-  /** What it needs is deleted: the snapshot has it. */
+  /** The records that the follower needs have been deleted, so it must fetch the snapshot. */
   | { readonly kind: 'snapshot'; readonly snapshotId: SnapshotId };
 
 export function fetchPosition(log: QuorumLogView, { fetchOffset, lastFetchedEpoch }: FetchRequest): FetchPosition {
   if (fetchOffset === 0 && log.startOffset === 0) return { kind: 'valid' };
   const snapshotIds = log.snapshotIds();
-  // The one that the log begins behind; older ones may have been left over.
+  // Find the snapshot at which the log starts. Older snapshots may not have been deleted yet.
   const oldest = snapshotIds.findLast(({ endOffset }) => endOffset >= log.startOffset);
   const newest = snapshotIds[0];
   const isGone =

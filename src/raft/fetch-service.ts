@@ -1,19 +1,19 @@
-/** A leader's answers with records and with pieces of snapshots; a fetch for which there is no news waits for it. */
+/** Serves records and snapshot chunks on the leader. A fetch waits until there is something new to return. */
 import type { LeaderEpoch } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { QuorumLog } from './quorum-log.ts';
 import type { FetchRequest, FetchResponse, FetchSnapshotRequest, FetchSnapshotResponse } from './raft-message.ts';
 import type { WaitingRequests } from './waiting-requests.ts';
 
-/** Of the log, at a time. */
+/** The maximum size of one read from the log. */
 export const READ_BYTES_MAX = 1024 * 1024;
 
 export interface FetchServiceOptions {
   readonly log: QuorumLog;
   readonly waiting: WaitingRequests;
-  /** This replica leads, in this epoch. */
+  /** Whether this replica is the leader of the given epoch. */
   readonly leads: (leaderEpoch: LeaderEpoch) => boolean;
-  /** Asks the core again what is to be said to a fetch that has waited. */
+  /** Passes a fetch that has waited back to the core, to be evaluated again. */
   readonly resume: (request: FetchRequest) => void;
   readonly failed: (error: unknown) => void;
   readonly logger: Logger;
@@ -30,7 +30,8 @@ export class FetchService {
     const { log, waiting, leads, resume, failed } = this.#options;
     const hasNews = log.endOffset > request.fetchOffset || response.highWatermark > request.highWatermark;
     if (!hasNews && waiting.park(request, () => resume(request))) return;
-    // A read takes its time. Meanwhile another leader may have had the log cut, or what was to be read is deleted behind a snapshot.
+    // The read is asynchronous. Meanwhile this replica may lose the leadership and truncate its log, or the records may
+    // be deleted after a snapshot.
     const isOvertaken = () => !leads(response.epoch) || request.fetchOffset < log.startOffset;
     log.read(request.fetchOffset, Math.min(waiting.maxBytes(request), READ_BYTES_MAX)).then(
       (records) => (isOvertaken() ? resume(request) : waiting.respond(request, { ...response, records })),
@@ -38,12 +39,12 @@ export class FetchService {
     );
   }
 
-  /** There may be news for those who wait for it. */
+  /** Resumes the parked fetches, because there may be new records or a new high watermark. */
   wake(): void {
     const { waiting, resume } = this.#options;
     const fetches = waiting.unpark();
     if (fetches.length === 0) return;
-    // Not within the step that made the news.
+    // Defer to a microtask, so that the core is not re-entered during the current step.
     void Promise.resolve().then(() => {
       for (const request of fetches) resume(request);
     });

@@ -1,4 +1,4 @@
-/** The follower's side of replication, and of whoever looks for a leader: one fetch after the other, and what its answer means. */
+/** The follower's side of replication and leader discovery. It sends one fetch at a time and handles the response. */
 import { assert } from '../base/assert.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import * as header from '../wire/records/record-batch.ts';
@@ -27,14 +27,15 @@ export class FollowerFetches {
     if (kind === 'follower' || kind === 'unattached') this.fetch();
   }
 
-  /** At the leader; where none is known, at any node that may know it. */
+  /** Fetches from the leader or, if the leader is unknown, from any node that may know it. */
   fetch(): void {
     const state = this.#core.state;
     const isFollower = state.kind === 'follower';
     if (this.#core.fetching !== null || this.#core.logChanging) return;
     if (this.#core.retryMs !== Number.POSITIVE_INFINITY) return;
     const { endOffset, syncedEndOffset, lastEpoch } = this.#core.log;
-    // The leader counts what a fetch tells: not before it is synced, when `flushed` comes here again.
+    // The leader treats the fetch offset as an acknowledgement, so the log must be fsynced first. `flushed` calls this
+    // method again.
     if (syncedEndOffset < endOffset) return;
     const to = isFollower ? this.#voterKey(state.leaderId) : null;
     const snapshot = isFollower ? state.snapshot : null;
@@ -124,8 +125,9 @@ export class FollowerFetches {
 }
 
 /**
- * Throws where these cannot be the records that the leader's log had behind the fetch. Who has lost its leadership and had its log cut while it
- * read may send what another leader wrote there; Apache Kafka, which sends a piece of the file as it is by then, also half a batch (KAFKA-18723).
+ * Throws unless the records are a valid continuation of the log at the fetch offset. A leader that loses its leadership
+ * and truncates its log during a read may send records that another leader wrote. Apache Kafka sends a range of the
+ * file as it is at that moment, so it may also send a partial batch (KAFKA-18723).
  */
 export function ensureFetched({ fetchOffset, lastFetchedEpoch, epoch }: FetchRequest, records: Buffer): void {
   let nextOffset = fetchOffset;

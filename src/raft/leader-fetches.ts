@@ -1,4 +1,4 @@
-/** The leader's side of replication: it answers those who copy its log, and learns from what they ask how far they are. */
+/** The leader's side of replication. It responds to fetches, and derives each replica's progress from them. */
 import { unreachable } from '../base/assert.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -23,7 +23,7 @@ export class LeaderFetches {
     this.#core = core;
   }
 
-  /** What it asks for says what it has: the high watermark may follow. */
+  /** The fetch offset acknowledges all earlier records, which may advance the high watermark. */
   fetchRequest(request: FetchRequest, moment: Moment): void {
     const state = this.#core.state;
     if (
@@ -38,7 +38,7 @@ export class LeaderFetches {
     this.serve(request);
   }
 
-  /** Once more for a fetch that waited. */
+  /** Decides how to respond to a fetch. It is called again when a parked fetch is resumed. */
   serve(request: FetchRequest): void {
     const error = isSensible(request) ? this.#leaderProblem(request.epoch) : 'INVALID_REQUEST';
     const response: FetchResponse = {
@@ -90,7 +90,7 @@ export class LeaderFetches {
       this.#core.respond(request, respond('SNAPSHOT_NOT_FOUND'));
       return;
     }
-    // It is alive, however long the snapshot takes.
+    // A snapshot request counts as a fetch, so the replica stays alive however long the download takes.
     if (this.#core.state.kind === 'leader') {
       const { progress } = this.#core.state;
       this.#fetched(progress, request, progress.of(request.from).endOffset, moment);

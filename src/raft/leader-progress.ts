@@ -1,20 +1,21 @@
 /**
- * What a leader knows of the replicas that fetch from it: how far they are, and when they were last heard.
+ * Tracks, on the leader, the log end offset and the last fetch time of each replica.
  *
- *     high watermark = the highest offset that a majority of the voters has synced; the leader counts only while it votes
+ * The high watermark is the highest offset that a majority of the voters has fsynced. The leader counts towards that
+ * majority only while it is a voter.
  */
 import type { Offset } from '../base/flavor.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { NOT_A_REPLICA, type ReplicaKey } from './raft-message.ts';
 import type { VoterSet } from './voter-set.ts';
 
-/** Of one replica; times are those of the core's clock, null where there is none. */
+/** The progress of one replica. Times come from the core's clock, and are null until the event has happened. */
 export interface ReplicaProgress {
   readonly replica: ReplicaKey;
   /** Exclusive; -1 before the first fetch. */
   readonly endOffset: Offset;
   readonly lastFetchMs: number | null;
-  /** When it last had all that the leader had. */
+  /** The last time at which the replica had caught up with the leader's log end offset. */
   readonly lastCaughtUpMs: number | null;
 }
 
@@ -23,11 +24,11 @@ interface Progress {
   endOffset: Offset;
   lastFetchMs: number;
   lastCaughtUpMs: number | null;
-  /** The leader's end at the last fetch: who reaches it was caught up then. */
+  /** The leader's log end offset at the last fetch. A replica that reaches it was caught up as of that fetch. */
   leaderEndOffset: Offset;
 }
 
-/** An observer that was silent for this long is forgotten. Kafka's constant. */
+/** An observer that has not fetched for this long is forgotten. Kafka uses the same value. */
 const OBSERVER_SESSION_MS = 300_000;
 const UNKNOWN: Offset = -1;
 
@@ -41,7 +42,7 @@ export class LeaderProgress {
     this.#startMs = startMs;
   }
 
-  /** A fetch said that `replica` has synced everything below `endOffset`. */
+  /** Records a fetch, which shows that `replica` has fsynced everything below `endOffset`. */
   fetched(
     replica: ReplicaKey,
     endOffset: Offset,
@@ -61,13 +62,16 @@ export class LeaderProgress {
     else if (endOffset >= known.leaderEndOffset) {
       known.lastCaughtUpMs = Math.max(known.lastCaughtUpMs ?? known.lastFetchMs, known.lastFetchMs);
     }
-    // It may fall: a replica without directory ids that lost its disk. The high watermark does not follow it down.
+    // The offset can decrease if a replica without a directory id loses its disk. The high watermark never does.
     known.endOffset = endOffset;
     known.lastFetchMs = nowMs;
     known.leaderEndOffset = leaderEndOffset;
   }
 
-  /** A majority's end; -1 when a majority was not heard yet. `ownEndOffset` is what this replica has synced. */
+  /**
+   * Returns the highest end offset that a majority of the voters has reached, or -1 if no majority has fetched yet.
+   * `ownEndOffset` is this replica's fsynced end offset.
+   */
   majorityEndOffset(voters: VoterSet, ownEndOffset: Offset): Offset {
     const endOffsets = voters.keys.map((voter) =>
       this.#isSelf(voter) ? ownEndOffset : (this.#of(voter)?.endOffset ?? UNKNOWN),
@@ -76,7 +80,7 @@ export class LeaderProgress {
     return endOffsets[voters.majority - 1] ?? UNKNOWN;
   }
 
-  /** Whether a majority, this replica with it while it votes, was heard since `sinceMs`. */
+  /** Whether a majority of the voters has fetched since `sinceMs`. The leader counts itself if it is a voter. */
   heardMajority(voters: VoterSet, sinceMs: number): boolean {
     const heard = voters.keys.filter((voter) => this.#isSelf(voter) || this.#lastHeardMs(voter) > sinceMs);
     return heard.length >= voters.majority;
@@ -87,7 +91,7 @@ export class LeaderProgress {
     return voters.keys.filter((voter) => !this.#isSelf(voter) && (this.#of(voter)?.lastFetchMs ?? -1) <= sinceMs);
   }
 
-  /** Other voters, the one with most of the log first. */
+  /** Returns the other voters in descending order of log end offset. */
   successors(voters: VoterSet): ReplicaKey[] {
     const others = voters.keys.filter((voter) => !this.#isSelf(voter));
     return others.sort((a, b) => (this.#of(b)?.endOffset ?? UNKNOWN) - (this.#of(a)?.endOffset ?? UNKNOWN));
@@ -106,7 +110,7 @@ export class LeaderProgress {
     return [...this.#byKey.values()].filter(({ replica }) => !voters.has(replica.replicaId, replica.directoryId));
   }
 
-  /** Voters had no chance to fetch before this replica led. */
+  /** A voter that has not fetched yet counts as having fetched at the start of this leadership. */
   #lastHeardMs(voter: ReplicaKey): number {
     return this.#of(voter)?.lastFetchMs ?? this.#startMs;
   }
@@ -116,7 +120,7 @@ export class LeaderProgress {
     return replicaId === self.replicaId && matches(directoryId, self.directoryId);
   }
 
-  /** A voter of kraft.version 0 is known by its id alone. */
+  /** With kraft.version 0, a voter has no directory id and is matched by its replica id alone. */
   #of(voter: ReplicaKey): Progress | undefined {
     const exact = this.#byKey.get(keyOf(voter));
     if (exact !== undefined || voter.directoryId !== NO_DIRECTORY) return exact;

@@ -1,4 +1,4 @@
-/** Snapshots of the quorum's log (KIP-630): which one a replica begins with, what a new one holds, and which may go. */
+/** Loads, writes and deletes snapshots of the metadata log (KIP-630). */
 
 import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
@@ -8,11 +8,11 @@ import type { QuorumLog, SnapshotId } from './quorum-log.ts';
 import type { RaftSnapshot } from './raft-listener.ts';
 import { readSnapshotFile, type SnapshotContent, SnapshotError, snapshotFileSteps } from './snapshot-file.ts';
 
-/** The state after everything below `id.endOffset`. */
+/** The metadata state after applying all records below `id.endOffset`. */
 export interface StateAt {
   readonly id: SnapshotId;
   readonly lastContainedLogTimestampMs: number;
-  /** Each may be made when it is asked for. */
+  /** The records may be generated lazily. */
   readonly records: Iterable<Buffer>;
 }
 
@@ -22,8 +22,9 @@ export interface SnapshotRetention {
 }
 
 /**
- * The newest snapshot that can be read; the log is read from `from` on. `snapshot` is null where there is none but that of formatting.
- * Throws SnapshotError where the log begins behind what no snapshot covers.
+ * Loads the newest readable snapshot, and returns the offset `from` at which log replay starts. `snapshot` is null if
+ * there is none besides the bootstrap snapshot. Throws SnapshotError if no snapshot covers the records before the log
+ * start offset.
  */
 export function loadNewestSnapshot(
   log: QuorumLog,
@@ -49,7 +50,7 @@ function refuseGap({ startOffset }: QuorumLog): void {
   );
 }
 
-/** Null for one that cannot be read: an older one, or the whole log, serves as well. */
+/** Returns null for an unreadable snapshot, so that the caller can fall back to an older one or to the whole log. */
 function readUsableSnapshot(log: QuorumLog, id: SnapshotId, logger: Logger): SnapshotContent | null {
   try {
     return readSnapshotFile(log.readSnapshot(id));
@@ -59,7 +60,7 @@ function readUsableSnapshot(log: QuorumLog, id: SnapshotId, logger: Logger): Sna
   }
 }
 
-/** The voters and the version that hold behind a snapshot. */
+/** Returns the voters and kraft.version that are in effect at the end of a snapshot. */
 export function quorumOf(id: SnapshotId, { quorum }: SnapshotContent, before: QuorumAt): QuorumAt {
   return {
     offset: id.endOffset - 1,
@@ -73,7 +74,7 @@ export function newSnapshot(id: SnapshotId, content: SnapshotContent, { kraftVer
   return { id, lastContainedLogTimestampMs, records, kraftVersion };
 }
 
-/** False where there is such a snapshot, or a newer one. The last step writes it. */
+/** Builds a snapshot and writes it in the last step. Returns false if this snapshot or a newer one already exists. */
 export function* writeSnapshotOf(
   log: QuorumLog,
   { id, lastContainedLogTimestampMs, records }: StateAt,
@@ -90,13 +91,13 @@ export function* writeSnapshotOf(
     records,
   });
   yield;
-  // One of the leader's may have come meanwhile.
+  // A snapshot from the leader may have been installed in the meantime.
   if (isKnown()) return false;
   log.writeSnapshot(id, data);
   return true;
 }
 
-/** Deletes old snapshots, and the log below those that stay, as far as retention allows. */
+/** Deletes the snapshots that exceed the retention limits, and the log before the oldest remaining snapshot. */
 export function deleteOldSnapshots(
   log: QuorumLog,
   retention: SnapshotRetention,

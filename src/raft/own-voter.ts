@@ -1,6 +1,6 @@
 /**
- * What a replica that does not lead does for its own entry among the voters (KIP-853), and what it says where it has no business
- * in this quorum.
+ * Keeps a follower's own entry in the voter set up to date (KIP-853), and reports misconfigurations that prevent it
+ * from joining the quorum.
  */
 import type { Timer } from '../base/clock.ts';
 import type { LeaderEpoch } from '../base/flavor.ts';
@@ -13,18 +13,18 @@ import { SUPPORTED_KRAFT_VERSIONS, sameVoter, type VoterEndpoint } from './voter
 
 export interface OwnVoterOptions {
   readonly self: ReplicaKey;
-  /** Where this replica's controller listens; empty where it is none. */
+  /** The endpoints of this replica's controller. Empty if the node is only a broker. */
   readonly endpoints: readonly VoterEndpoint[];
   /** `controller.quorum.auto.join.enable` */
   readonly autoJoin: boolean;
-  /** Between two attempts. */
+  /** The delay between two attempts to change the voter set. */
   readonly requestTimeoutMs: number;
   readonly transport: RaftTransport | null;
   readonly timer: Timer;
   readonly logger: Logger;
 }
 
-/** What it looks at of the driver. */
+/** The parts of the driver's state that this module reads. */
 export interface OwnVoterDriver {
   quorum(): QuorumAt;
   core(): RaftCore;
@@ -35,9 +35,9 @@ export class OwnVoterUpkeep {
   readonly #options: OwnVoterOptions;
   readonly #driver: OwnVoterDriver;
   #asking = false;
-  /** The epoch whose leader knows this replica's directory; with kraft.version 0 the log does not say it. */
+  /** The epoch whose leader has been sent this replica's directory id. With kraft.version 0 the log lacks it. */
   #reportedInEpoch = -1;
-  /** Addresses of other clusters that the log has named. */
+  /** The addresses that have already been logged as belonging to another cluster. */
   readonly #foreigners = new Set<string>();
   #hasSaidDouble = false;
   #problem: string | null = null;
@@ -47,12 +47,12 @@ export class OwnVoterUpkeep {
     this.#driver = driver;
   }
 
-  /** Why this replica has no business in the quorum, a sentence; null: nothing speaks against it. */
+  /** A message that explains why this replica is misconfigured for the quorum, or null if it is not. */
   get problem(): string | null {
     return this.#problem;
   }
 
-  /** Who is of another cluster must be told once; asking on does no harm, and the other side may be mended. */
+  /** Logs a cluster id mismatch once per address. The replica keeps retrying, because the other node may be fixed. */
   sayIfForeign(error: unknown, address: Address | null): void {
     const isForeign = error instanceof QuorumRefusal && error.error === 'INCONSISTENT_CLUSTER_ID';
     if (!isForeign || address === null) return;
@@ -65,7 +65,10 @@ export class OwnVoterUpkeep {
     );
   }
 
-  /** The leader has this replica's id and another disk: this one is nobody's replica. Nor is it told of its own time as the leader. */
+  /**
+   * Logs an error if the leader has this node's id but another directory, which means that two nodes share an id.
+   * Responses that refer to this replica's own earlier leadership are ignored.
+   */
   sayIfDouble({ leaderId, epoch }: RaftResponse): void {
     const { self } = this.#options;
     const core = this.#driver.core();
@@ -83,7 +86,7 @@ export class OwnVoterUpkeep {
     this.#options.logger.error(problem);
   }
 
-  /** A voter that moved says so to the leader, and a controller that would vote asks for it (KIP-853). */
+  /** Sends the leader a voter update if this voter's endpoints have changed, or a request to auto-join (KIP-853). */
   seeTo(): void {
     const { transport, logger, timer, requestTimeoutMs } = this.#options;
     const address = this.#driver.leaderAddress();
@@ -96,7 +99,7 @@ export class OwnVoterUpkeep {
         logger.info('the quorum leader did not apply the voter change; retrying', { error: String(error) }),
       )
       .finally(() => {
-        // Not with each fetch: the record must first come back with one.
+        // Wait before the next attempt, because the new voter record first has to be replicated to this node.
         timer.schedule(requestTimeoutMs, () => {
           this.#asking = false;
         });
@@ -111,7 +114,8 @@ export class OwnVoterUpkeep {
     const { voters, kraftVersion } = this.#driver.quorum();
     if (kraftVersion === 0) return this.#report(transport, address, epoch);
     if (!autoJoin || this.#driver.core().isVoter || endpoints.length === 0) return null;
-    // A disk that is gone votes no more; its successor takes the place afterwards.
+    // If this node's disk was replaced, the old directory's voter is removed first, and a later attempt adds the new
+    // one.
     const before = voters.voter(self.replicaId);
     if (before !== undefined) return transport.removeVoter(address, { ...self, directoryId: before.directoryId });
     const kraftVersions = SUPPORTED_KRAFT_VERSIONS;
@@ -123,7 +127,10 @@ export class OwnVoterUpkeep {
     });
   }
 
-  /** So that the leader can raise the quorum to kraft.version 1. Null where it has been told. */
+  /**
+   * Reports this voter's directory id and supported versions, so that the leader can upgrade to kraft.version 1.
+   * Returns null if this leader already has the report.
+   */
   #report(transport: RaftTransport, address: Address, leaderEpoch: LeaderEpoch): Promise<void> | null {
     const { self, endpoints } = this.#options;
     if (this.#reportedInEpoch === leaderEpoch || endpoints.length === 0 || !this.#driver.core().isVoter) return null;
@@ -131,7 +138,7 @@ export class OwnVoterUpkeep {
     const reported = transport.updateVoter(address, { ...own, kraftVersions: SUPPORTED_KRAFT_VERSIONS }, leaderEpoch);
     return reported
       .catch((error: unknown) => {
-        // A leader that has no use for it (before Apache Kafka 4.1) is not told again.
+        // Leaders before Apache Kafka 4.1 do not support the report, so it is not retried.
         if (!(error instanceof QuorumRefusal && error.error === 'UNSUPPORTED_VERSION')) throw error;
       })
       .then(() => {
@@ -139,7 +146,7 @@ export class OwnVoterUpkeep {
       });
   }
 
-  /** Null where the voter set says of this replica what is true. */
+  /** Returns this replica's corrected voter entry, or null if the voter set is up to date. */
   ifStale(): OwnVoter | null {
     const { self, endpoints } = this.#options;
     const { voters, kraftVersion } = this.#driver.quorum();

@@ -1,6 +1,6 @@
 /**
- * A batch of the leader's before it has its place in the log. Its CRC covers neither offset nor epoch, so that thousands of records can be
- * put together in steps, and appended later in one.
+ * A batch that the leader has built but not yet assigned an offset. The CRC covers neither the offset nor the epoch, so
+ * a batch of thousands of records can be built in time slices and appended later in one step.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Steps } from '../base/steps.ts';
@@ -24,7 +24,7 @@ export function* prepareRecordsInSteps(records: readonly Buffer[], nowMs: number
   return { records, appendTimestampMs: nowMs, batch };
 }
 
-/** Changes the batch. */
+/** Sets the base offset and the leader epoch, modifying the batch in place. */
 export function placedBatch({ batch }: PreparedRecords, baseOffset: Offset, leaderEpoch: LeaderEpoch): Buffer {
   setBaseOffset(batch, 0, baseOffset);
   setPartitionLeaderEpoch(batch, 0, leaderEpoch);

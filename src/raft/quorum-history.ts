@@ -1,11 +1,11 @@
-/** The voters and the kraft.version as each control batch of the log left them: newest last, the newest counts at once. */
+/** The history of the voter set and kraft.version. The newest entry applies even before it is committed. */
 import type { Offset } from '../base/flavor.ts';
 import type { QuorumChange } from './control-records.ts';
 import type { ReplicaKey } from './raft-message.ts';
 import type { VoterSet } from './voter-set.ts';
 
 export interface QuorumAt {
-  /** Of the control batch; -1: the bootstrap snapshot or the configuration. */
+  /** The offset of the control batch, or -1 for the bootstrap snapshot or the static configuration. */
   readonly offset: Offset;
   readonly voters: VoterSet;
   readonly kraftVersion: number;
@@ -23,12 +23,12 @@ export class QuorumHistory {
     return this.#entries.at(-1)!;
   }
 
-  /** As it was after everything below `endOffset`. */
+  /** Returns the entry in effect after all records below `endOffset`. */
   before(endOffset: Offset): QuorumAt {
     return this.#entries.findLast(({ offset }) => offset < endOffset) ?? this.#entries[0]!;
   }
 
-  /** Whether the replica votes, or would if what is not known to be committed were cut from the log. */
+  /** Whether the replica is a voter, or could become one again if uncommitted records were truncated. */
   mayVote({ replicaId, directoryId }: ReplicaKey, highWatermark: Offset): boolean {
     const committed = this.#entries.indexOf(this.before(highWatermark));
     return this.#entries.slice(committed).some(({ voters }) => voters.has(replicaId, directoryId));
@@ -47,7 +47,7 @@ export class QuorumHistory {
     while (this.#entries.length > 1 && this.newest.offset >= endOffset) this.#entries.pop();
   }
 
-  /** A snapshot took the place of all that was before. */
+  /** Discards the history, because a snapshot has replaced the log. */
   restart(first: QuorumAt): void {
     this.#entries = [first];
   }

@@ -1,8 +1,8 @@
-/** What the quorum needs of storage; `quorum/quorum-storage.ts` implements it over a partition log and small files. */
+/** The quorum's storage interface. `quorum/quorum-storage.ts` implements it with a partition log and small files. */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Uuid } from '../base/uuid.ts';
 
-/** Names `<endOffset>-<epoch>.checkpoint`: the state after all records below `endOffset`. */
+/** Identifies the snapshot `<endOffset>-<epoch>.checkpoint`, which holds the state of all records below `endOffset`. */
 export interface SnapshotId {
   /** Exclusive. */
   readonly endOffset: Offset;
@@ -15,40 +15,40 @@ export interface EpochEnd {
   readonly endOffset: Offset;
 }
 
-/** What the core may look at. */
+/** The read-only view of the log that the Raft core uses. */
 export interface QuorumLogView {
   readonly startOffset: Offset;
-  /** Exclusive; counts what is not yet synced. */
+  /** The exclusive end offset, including records that are not fsynced yet. */
   readonly endOffset: Offset;
-  /** Exclusive; what power loss cannot take away. */
+  /** The exclusive end offset of the records that are fsynced and so survive a power loss. */
   readonly syncedEndOffset: Offset;
-  /** Of the last record, or of the snapshot where the log is empty; 0 when there is neither. */
+  /** The epoch of the last record, or of the snapshot if the log is empty. It is 0 if there is neither. */
   readonly lastEpoch: LeaderEpoch;
-  /** The largest epoch not above `leaderEpoch` and where it ends; null when all epochs here are above. */
+  /** Returns the largest epoch that is at most `leaderEpoch`, with its end offset, or null if there is none. */
   endOffsetForEpoch(leaderEpoch: LeaderEpoch): EpochEnd | null;
   /** Complete snapshots, newest first. */
   snapshotIds(): readonly SnapshotId[];
 }
 
 export interface QuorumLog extends QuorumLogView {
-  /** Ready batches with offsets and epochs, in order. Resolves when they are fsynced, which is when they count. */
+  /** Appends batches whose offsets and epochs are already assigned. Resolves when they are fsynced. */
   append(batches: Buffer, leaderEpoch: LeaderEpoch): Promise<void>;
-  /** Whole batches from the one that holds `offset` on; empty at the end of the log. */
+  /** Reads whole batches, starting with the one that contains `offset`. Returns no bytes at the end of the log. */
   read(offset: Offset, maxBytes: number): Promise<Buffer>;
   truncateTo(endOffset: Offset): Promise<void>;
   readSnapshot(id: SnapshotId): Buffer;
-  /** Atomic and synced. */
+  /** Writes the snapshot atomically and fsyncs it. */
   writeSnapshot(id: SnapshotId, data: Buffer): void;
-  /** The log begins at the end of the newest snapshot and is empty. */
+  /** Empties the log and moves its start to the end offset of the newest snapshot. */
   startAnewAtSnapshot(): Promise<void>;
   /** Bytes of the log and of all snapshots. */
   readonly sizeInBytes: number;
   snapshotFacts(id: SnapshotId): { readonly sizeInBytes: number; readonly modifiedMs: number };
-  /** Deletes the oldest snapshot, of at least two, and the segments below the next one's end. */
+  /** Deletes the oldest snapshot, and the segments that the next one covers. There must be at least two snapshots. */
   deleteOldestSnapshot(highWatermark: Offset): void;
 }
 
-/** The `quorum-state` file: what a voter must never forget, or it could vote twice in one epoch. */
+/** The contents of the `quorum-state` file. A voter that lost them could vote twice in one epoch. */
 export interface QuorumState {
   readonly leaderEpoch: LeaderEpoch;
   /** -1 when not known. */

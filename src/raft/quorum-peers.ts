@@ -1,4 +1,4 @@
-/** Where the other replicas listen: the voter set says it, a leader says it of itself, and some servers are asked who leads. */
+/** Finds the addresses of other replicas, from the voter set, the leader's announcements and the bootstrap servers. */
 import type { Random } from '../base/random.ts';
 import type { ReplicaKey } from './raft-message.ts';
 import type { Address } from './raft-transport.ts';
@@ -15,7 +15,7 @@ export interface QuorumPeersOptions {
 
 export class QuorumPeers {
   readonly #options: QuorumPeersOptions;
-  /** The newest leader's own word, by its id. */
+  /** The most recently announced leader address, which takes precedence over the voter set. */
   #leader: { readonly leaderId: number; readonly address: Address } | null = null;
   #turn: number | null = null;
 
@@ -27,20 +27,20 @@ export class QuorumPeers {
     if (address !== null && leaderId !== this.#options.self.replicaId) this.#leader = { leaderId, address };
   }
 
-  /** This replica leads. The one before may listen elsewhere by now: the voter set says it. */
+  /** Called when this replica becomes the leader. The previous leader's announced address may become stale. */
   forgetLeader(): void {
     this.#leader = null;
   }
 
-  /** Null where nobody said it. */
+  /** Returns a replica's address, or null if it is unknown. */
   addressOf(replicaId: number, voters: VoterSet): Address | null {
     if (this.#leader?.leaderId === replicaId) return this.#leader.address;
     return this.#endpointOf(voters.voter(replicaId)?.endpoints ?? []);
   }
 
   /**
-   * One of those who may know the leader, each in its turn; null where there is nobody to ask. The voters are among them: whoever is left out
-   * of them may have been given no bootstrap server but itself.
+   * Returns the next node to query for the leader, in round-robin order, or null if there is none. The voters are
+   * included, because a node that was removed from the voter set may have only itself as a bootstrap server.
    */
   nextToAsk(voters: VoterSet): Address | null {
     const { self, endpoints, bootstrapServers, random } = this.#options;

@@ -1,4 +1,4 @@
-/** The quorum as its leader sees it: what DescribeQuorum tells (KIP-595, 836, 853). */
+/** The leader's view of the quorum, as DescribeQuorum reports it (KIP-595, 836, 853). */
 import type { Clock } from '../base/clock.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { RaftCore } from './raft-core.ts';
@@ -6,12 +6,12 @@ import type { ReplicaKey } from './raft-message.ts';
 import type { VoterSet } from './voter-set.ts';
 
 export interface LeaderView {
-  /** Null: none is known. */
+  /** Null if no leader is known. */
   readonly leaderId: number | null;
   readonly leaderEpoch: LeaderEpoch;
 }
 
-/** One line of DescribeQuorum; times are those of the wall clock, -1 where there is none. */
+/** One replica in a DescribeQuorum response. Timestamps are wall-clock times, or -1 if unknown. */
 export interface ReplicaView {
   readonly replica: ReplicaKey;
   readonly logEndOffset: Offset;
@@ -20,7 +20,7 @@ export interface ReplicaView {
 }
 
 export interface QuorumView extends LeaderView {
-  /** -1 until something of the leader's own epoch is committed. */
+  /** -1 until a record of the leader's own epoch is committed. */
   readonly highWatermark: Offset;
   readonly voters: readonly ReplicaView[];
   readonly observers: readonly ReplicaView[];
@@ -31,7 +31,7 @@ export function viewQuorum(leader: {
   readonly core: RaftCore;
   readonly voters: VoterSet;
   readonly leaderEpoch: LeaderEpoch;
-  /** Of its own log. */
+  /** The leader's log end offset. */
   readonly endOffset: Offset;
   readonly clock: Clock;
 }): QuorumView {

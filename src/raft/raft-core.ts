@@ -1,21 +1,26 @@
 /**
- * The quorum's rules as a state machine: a request, an answer, a tick or a finished write goes in, effects come out as data. It
- * holds no clock, no chance, no disk and no socket; `driver.ts` carries the effects out. Elections and the passage from state to
- * state are here, fetches in `leader-fetches.ts` and `follower-fetches.ts`.
+ * The Raft protocol as a pure state machine. Its inputs are requests, responses, timer ticks and completed writes, and
+ * its outputs are effects as data, which `driver.ts` executes. It uses no clock, randomness, disk or socket. This file
+ * has the elections and state transitions; replication is in `leader-fetches.ts` and `follower-fetches.ts`.
  *
- *     start --> Unattached | Follower | Prospective              (as quorum-state says: who led asks again; a lone voter elects itself)
- *     Unattached, Follower --election or fetch timeout--> Prospective       (a voter; observers look for a leader)
+ *     start --> Unattached | Follower | Prospective  (from quorum-state; a former leader becomes Prospective)
+ *     start --> Candidate --> Leader                 (the only voter elects itself)
+ *     Unattached, Follower --election or fetch timeout--> Prospective  (voters only; observers look for a leader)
  *     Prospective --majority of pre-votes--> Candidate --majority of votes--> Leader
- *     Prospective, Candidate --timeout--> Prospective, after a pause
- *     Leader --resign, or a majority is silent--> Resigned --timeout--> Prospective
- *     any --higher epoch--> Unattached;  any but Leader of this epoch --a leader shows--> Follower
+ *     Prospective, Candidate --timeout--> Prospective, after a backoff
+ *     Leader --resigns, or a majority stops fetching--> Resigned --timeout--> Prospective
+ *     any --higher epoch--> Unattached
+ *     Unattached, Prospective, Candidate --discovers the leader--> Follower
  *
- * An observer is a replica outside the voter set: it is Unattached or Follower and never asks for votes, but while the change that
- * removed it may not be committed.
+ * An observer is a replica outside the voter set. It is Unattached or Follower, and it requests votes only while the
+ * change that removed it from the voter set may be uncommitted.
  *
- * Invariants: the epoch never falls; one vote per epoch, persisted before it is sent; the high watermark never falls, and a
- * leader moves it only past a record of its own epoch (Raft 5.4.2); a fetch tells only what is synced, because the leader
- * counts it; at most one fetch is under way, and an answer to an earlier one changes nothing.
+ * Invariants:
+ * - The epoch never decreases.
+ * - A replica votes at most once per epoch, and persists the vote before sending it.
+ * - The high watermark never decreases, and a leader advances it only past a record of its own epoch (Raft 5.4.2).
+ * - A fetch offset covers only fsynced records, because the leader treats it as an acknowledgement.
+ * - At most one fetch is in flight, and the response to an earlier one changes nothing.
  */
 import { assert, unreachable } from '../base/assert.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
@@ -40,7 +45,10 @@ import {
 import type { AskFailure, Election, Moment, RaftEffect, RaftStateKind } from './raft-state.ts';
 import type { VoterSet } from './voter-set.ts';
 
-/** Of the backoff between elections: voters that see the leader's end at the same moment are spread over it. A vote takes milliseconds. */
+/**
+ * The fraction of the election backoff used as jitter when voters detect a dead leader at the same moment. It can be
+ * small, because a vote takes only milliseconds.
+ */
 const SUCCESSION_SHARE = 0.25;
 
 export class RaftCore {
@@ -74,14 +82,14 @@ export class RaftCore {
     return this.#core.highWatermark;
   }
 
-  /** What the leader says is committed; null while none was heard. */
+  /** The high watermark that the leader has reported, or null if none has reported one yet. */
   get leaderHighWatermark(): Offset | null {
     const state = this.#core.state;
     if (state.kind === 'follower') return state.hasFetched ? state.leaderHighWatermark : null;
     return this.hasCommittedInEpoch ? this.#core.highWatermark : null;
   }
 
-  /** A leader that may change the voters: something of its own epoch is committed. */
+  /** True if this replica is the leader and has committed a record in its epoch, which voter changes require. */
   get hasCommittedInEpoch(): boolean {
     const state = this.#core.state;
     return (
@@ -89,12 +97,12 @@ export class RaftCore {
     );
   }
 
-  /** When the next tick is due; infinite when nothing is awaited. */
+  /** The time at which the next tick is due, or infinity if no timeout is pending. */
   get deadlineMs(): number {
     return Math.min(this.#core.state.deadlineMs, this.#core.retryMs);
   }
 
-  /** Null where this replica does not lead. */
+  /** Returns null if this replica is not the leader. */
   progressOf(replica: ReplicaKey): ReplicaProgress | null {
     return this.#core.state.kind === 'leader' ? this.#core.state.progress.of(replica) : null;
   }
@@ -103,16 +111,16 @@ export class RaftCore {
     return this.#core.state.kind === 'leader' ? this.#core.state.progress.observers(this.#core.voters, nowMs) : [];
   }
 
-  /** The voter set changed: a VotersRecord was appended, which counts from then on, or was truncated away. */
+  /** Updates the voter set after a VotersRecord was appended or truncated. The change applies immediately. */
   setVoters(voters: VoterSet, nowMs: number): void {
     this.#core.voters = voters;
     const { state } = this.#core;
-    // A leader that was the only voter looked after nobody until now.
+    // A leader that was the only voter has no check-quorum timer running yet.
     if (state.kind === 'leader') state.deadlineMs = Math.min(state.deadlineMs, this.#nextCheckMs(nowMs));
   }
 
   start(persisted: QuorumState | null, moment: Moment): readonly RaftEffect[] {
-    // A quorum-state that was lost or copied back must not make this replica older than its own log.
+    // If quorum-state was lost or restored from a backup, the epoch must still be at least the log's last epoch.
     this.#core.epoch = Math.max(persisted?.leaderEpoch ?? 0, this.#core.log.lastEpoch);
     const current = persisted !== null && persisted.leaderEpoch === this.#core.epoch ? persisted : null;
     if (current !== null && current.votedId !== NONE) {
@@ -145,7 +153,7 @@ export class RaftCore {
       case 'prospective':
       case 'candidate':
         this.#becomeProspective(moment);
-        // Those that it asks for votes may all have been replaced.
+        // Also look for a leader, because all the voters that this replica knows may have been replaced.
         if (this.#core.state.kind === 'prospective') this.#fetches.fetch();
         return;
       case 'leader':
@@ -169,7 +177,7 @@ export class RaftCore {
     this.#fetches.maybeFetch();
   }
 
-  /** A request of another replica; the effects hold its response, or say how to make it. */
+  /** Handles a request from another replica. The effects contain the response, or tell the driver how to build it. */
   receive(request: RaftRequest, moment: Moment): readonly RaftEffect[] {
     switch (request.kind) {
       case 'vote':
@@ -193,13 +201,13 @@ export class RaftCore {
     return this.#core.takeEffects();
   }
 
-  /** A fetch that waited for news: what can be said of it now. */
+  /** Evaluates a parked fetch again. */
   resumeFetch(request: FetchRequest): readonly RaftEffect[] {
     this.#leading.serve(request);
     return this.#core.takeEffects();
   }
 
-  /** The response to a request of `ask`. */
+  /** Handles the response to a request from a `send` effect. */
   answered(request: RaftRequest, response: RaftResponse, moment: Moment): readonly RaftEffect[] {
     const isFetch = request === this.#core.fetching;
     if (isFetch) this.#core.fetching = null;
@@ -214,7 +222,7 @@ export class RaftCore {
       this.#leaderShows(leaderId, moment);
     }
     if (request.kind === 'vote' && response.kind === 'vote') this.#voteResponse(request, response, moment);
-    // Who learns of the leader by it has asked again, as its follower: what else it says is too much.
+    // If this response revealed the leader, the replica has already sent a new fetch and ignores the rest of it.
     else if (isFetch && this.#core.fetching === null) {
       if (request.epoch === this.#core.epoch) this.#fetches.answered(request, response, moment);
       else this.#core.retryLater(moment);
@@ -222,7 +230,7 @@ export class RaftCore {
     return this.#core.takeEffects();
   }
 
-  /** A request of `ask` that has no response. */
+  /** Handles the failure of a request from a `send` effect. */
   failed(
     request: RaftRequest,
     to: ReplicaKey | null,
@@ -231,7 +239,8 @@ export class RaftCore {
     const state = this.#core.state;
     if (request === this.#core.fetching) {
       this.#core.fetching = null;
-      // As Apache Kafka says that the snapshot is gone (its answer with SNAPSHOT_NOT_FOUND cannot be encoded): it may name a newer one.
+      // Apache Kafka cannot encode SNAPSHOT_NOT_FOUND, and fails the whole request if the snapshot is gone. Fetch again
+      // to learn of a newer snapshot.
       if (why === 'refused' && state.kind === 'follower') state.snapshot = null;
       if (why === 'down') this.#leaderIsDown(moment);
       this.#core.retryLater(moment);
@@ -255,12 +264,12 @@ export class RaftCore {
     this.#core.state.epochStartOffset = epochStartOffset;
   }
 
-  /** More of the own log is synced. */
+  /** Called when more of the local log has been fsynced. */
   flushed(): readonly RaftEffect[] {
     const state = this.#core.state;
     if (state.kind === 'leader') this.#leading.advanceHighWatermark();
     else {
-      // Not beyond what is here: the rest of it is committed when it has come.
+      // A follower's high watermark is capped at its fsynced end offset, and advances as more records arrive.
       if (state.kind === 'follower') {
         this.#core.setHighWatermark(Math.min(state.leaderHighWatermark, this.#core.log.syncedEndOffset));
       }
@@ -269,21 +278,21 @@ export class RaftCore {
     return this.#core.takeEffects();
   }
 
-  /** What `truncate` asked for is done, and synced. */
+  /** Called when a `truncate` effect has completed and is fsynced. */
   truncated(): readonly RaftEffect[] {
     this.#core.logChanging = false;
     this.#fetches.maybeFetch();
     return this.#core.takeEffects();
   }
 
-  /** What came with `snapshotPiece` is not a whole snapshot. */
+  /** Called when the chunks from the `snapshotPiece` effects do not form a valid snapshot. */
   snapshotRefused(moment: Moment): readonly RaftEffect[] {
     this.#core.logChanging = false;
     this.#core.retryLater(moment);
     return this.#core.takeEffects();
   }
 
-  /** The snapshot of the last `snapshotPiece` has taken the log's place. */
+  /** Called when the downloaded snapshot has replaced the log. */
   snapshotInstalled(snapshotId: SnapshotId): readonly RaftEffect[] {
     this.#core.logChanging = false;
     this.#core.setHighWatermark(snapshotId.endOffset);
@@ -291,7 +300,7 @@ export class RaftCore {
     return this.#core.takeEffects();
   }
 
-  /** Gives leadership up, as a stopping node does, and one that is no voter any more. */
+  /** Resigns the leadership, because the node is shutting down or has been removed from the voter set. */
   resign(moment: Moment): readonly RaftEffect[] {
     if (this.#core.state.kind === 'leader') {
       const preferredSuccessors = this.#core.state.progress.successors(this.#core.voters);
@@ -318,7 +327,7 @@ export class RaftCore {
     const granted = this.#wouldVoteFor(request);
     if (granted && !request.preVote) {
       this.#core.voted = request.from;
-      // A vote given is a promise to wait for its outcome.
+      // Granting a vote restarts the election timeout, to give the candidate time to win.
       this.#core.enter({ kind: 'unattached', deadlineMs: this.#electionDeadline(moment) });
       this.#core.persist();
     }
@@ -334,7 +343,7 @@ export class RaftCore {
       case 'resigned':
         return false;
       case 'follower':
-        // KIP-996: who hears from a leader keeps others from disturbing it.
+        // A follower that is fetching from its leader rejects pre-votes, to avoid a disruptive election (KIP-996).
         return preVote && !this.#core.state.hasFetched;
       case 'candidate':
         return preVote;
@@ -350,7 +359,7 @@ export class RaftCore {
   #voteResponse(request: VoteRequest, response: VoteResponse, moment: Moment): void {
     const state = this.#core.state;
     if (state.kind !== 'prospective' && state.kind !== 'candidate') return;
-    // An answer to the pre-vote says nothing about the vote, and one of an earlier epoch nothing about this one.
+    // Ignore a response from an earlier epoch, or from the other phase of the election (pre-vote or vote).
     if (request.epoch !== this.#core.epoch || request.preVote !== (state.kind === 'prospective')) return;
     const voterId = request.voter?.replicaId ?? NONE;
     if (this.#core.voters.voter(voterId) === undefined) return;
@@ -364,14 +373,14 @@ export class RaftCore {
       state.lostLeaderId !== null &&
       this.#isEnoughToLose(state.rejected.size)
     ) {
-      // A majority hears the leader that this replica did not hear.
+      // A majority can still reach the leader that this replica lost contact with, so it follows that leader again.
       this.#becomeFollower(state.lostLeaderId, moment, true);
     } else this.#maybeLose(moment);
   }
 
   /**
-   * Two that ask for votes at the same moment refuse each other, and the third may be the leader that is gone: there is nothing to wait
-   * for. A pause of chance, so that losers do not meet again.
+   * Ends an election early if it cannot be won, as when two candidates reject each other and the third voter is the
+   * dead leader. The next attempt follows a random backoff, so that the candidates do not collide again.
    */
   #maybeLose({ nowMs, chance }: Moment): void {
     const state = this.#core.state;
@@ -407,22 +416,25 @@ export class RaftCore {
     this.#core.respond(request, { ...this.#core.answer('NONE'), kind: 'epoch' });
   }
 
-  /** The first in line goes at once, the others later and later. */
+  /**
+   * The leader's first preferred successor starts an election immediately. The others wait in proportion to their rank.
+   */
   #succeed(successors: readonly ReplicaKey[], moment: Moment): void {
     const place = successors.findIndex((successor) => isVotedFor(successor, this.#core.self));
     if (place === 0 && !this.#core.logChanging) {
       this.#becomeProspective(moment);
       return;
     }
-    // The leader itself says that it is over: nobody is to be protected from the one in front.
+    // The leader has resigned, so this follower must stop rejecting the pre-votes of the preferred successor.
     if (this.#core.state.kind === 'follower') this.#core.state.hasFetched = false;
     const pauseMs = (Math.max(place, 1) * this.#core.timeouts.electionBackoffMaxMs) / Math.max(successors.length, 1);
     this.#core.state.deadlineMs = Math.min(this.#core.state.deadlineMs, moment.nowMs + pauseMs);
   }
 
   /**
-   * Where this replica has fetched nobody listens any more: the leader's process is over, and need not be waited for. Those who still
-   * hear it protect it, as from any pre-vote. Who knows as much goes a little earlier or later, so that one of them is the first.
+   * Handles a refused connection to the leader. Its process has exited, so there is no need to wait for the fetch
+   * timeout. Followers that can still reach the leader reject the pre-vote as usual. Jitter ensures that one of the
+   * voters that detect the failure starts its election first.
    */
   #leaderIsDown({ nowMs, chance }: Moment): void {
     const state = this.#core.state;
@@ -432,7 +444,7 @@ export class RaftCore {
     state.deadlineMs = Math.min(state.deadlineMs, nowMs + pauseMs);
   }
 
-  /** What others say of a leader is no news to who has just lost it. */
+  /** Whether this replica has just lost contact with that leader. Other replicas' reports of it are then ignored. */
   #isLost(leaderId: number): boolean {
     return this.#core.state.kind === 'prospective' && this.#core.state.lostLeaderId === leaderId;
   }
@@ -450,7 +462,7 @@ export class RaftCore {
       case 'unattached':
       case 'prospective':
       case 'candidate':
-        // It was this replica, in an earlier life, and it leads no more.
+        // This replica led the epoch before it restarted or resigned, and cannot follow itself.
         if (leaderId === this.#core.self.replicaId) return;
         this.#becomeFollower(leaderId, moment, true);
         return;
@@ -490,8 +502,9 @@ export class RaftCore {
   }
 
   /**
-   * After an epoch that this replica led, and in which it must not help anyone else to lead: its vote there is its own. If it was alone for
-   * a moment, or all nodes start at once, it is the one to go on; who hears another leader refuses it.
+   * Runs for election again after an epoch that this replica led. Its vote in that epoch stays its own, so it cannot
+   * help elect a second leader. If it was only briefly isolated, or all nodes restart together, it is the natural
+   * leader. Voters that follow another leader reject its pre-vote.
    */
   #leadAgain(moment: Moment): void {
     this.#core.voted = this.#core.self;
@@ -513,7 +526,7 @@ export class RaftCore {
     const grantingVoterIds = this.#core.state.kind === 'candidate' ? [...this.#core.state.granted] : [];
     const progress = new LeaderProgress(this.#core.self, moment.nowMs);
     this.#core.enter({ kind: 'leader', epochStartOffset: null, progress, deadlineMs: this.#nextCheckMs(moment.nowMs) });
-    // The vote has done its work; the file of a leader names no vote, as Kafka's does.
+    // Clear the vote, because Kafka's quorum-state file does not record one for a leader either.
     this.#core.voted = null;
     this.#core.persist();
     this.#core.effect({ kind: 'becomeLeader', leaderEpoch: this.#core.epoch, grantingVoterIds });
@@ -540,13 +553,13 @@ export class RaftCore {
     this.#fetches.maybeFetch();
   }
 
-  /** Of a leader. */
+  /** Called only on a leader. */
   #becomeResigned(moment: Moment): void {
     this.#core.enter({ kind: 'resigned', deadlineMs: this.#electionDeadline(moment) });
     this.#core.effect({ kind: 'leaderChanged', leaderId: null, leaderEpoch: this.#core.epoch });
   }
 
-  /** A leader that a majority no longer hears steps down, so that clients do not wait for it. */
+  /** Check-quorum: the leader steps down if a majority has stopped fetching, so that clients do not wait for it. */
   #checkMajority(moment: Moment): void {
     if (this.#core.state.kind !== 'leader') return;
     const { progress } = this.#core.state;
@@ -555,12 +568,12 @@ export class RaftCore {
       return;
     }
     this.#core.state.deadlineMs = this.#nextCheckMs(moment.nowMs);
-    // Who does not come may not know of this epoch.
+    // A voter that is not fetching may not know about this epoch, so BeginQuorumEpoch is sent again.
     const sinceMs = moment.nowMs - this.#core.timeouts.fetchTimeoutMs / 2;
     for (const voter of progress.silentVoters(this.#core.voters, sinceMs)) this.#beginEpochAt(voter);
   }
 
-  // ---- bits
+  // ---- helpers
 
   #isAddressee(voter: ReplicaKey | null): boolean {
     return voter === null || isVotedFor(voter, this.#core.self);
@@ -603,7 +616,7 @@ export class RaftCore {
     return this.#core.isOnlyVoter ? Number.POSITIVE_INFINITY : nowMs + this.#core.timeouts.fetchTimeoutMs / 2;
   }
 
-  /** Kafka's factor: a follower that is just late must not end an epoch. */
+  /** The check-quorum timeout. As in Kafka it is 1.5 fetch timeouts, so that a late follower does not end the epoch. */
   #checkQuorumMs(): number {
     return this.#core.timeouts.fetchTimeoutMs * 1.5;
   }
@@ -613,7 +626,7 @@ function isLeaderItself(request: RaftRequest, { kind, error, leaderId }: RaftRes
   return request.kind === 'vote' ? request.voter?.replicaId === leaderId : kind === 'fetch' && error === 'NONE';
 }
 
-/** `named` may lack the directory. */
+/** Whether `named` identifies `replica`. `named` may lack the directory id. */
 function isVotedFor(named: ReplicaKey, replica: ReplicaKey): boolean {
   return sameReplica(named, replica) || (named.replicaId === replica.replicaId && named.directoryId === ZERO_UUID);
 }

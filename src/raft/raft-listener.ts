@@ -1,4 +1,4 @@
-/** Who is told what the quorum has committed, and who leads. */
+/** The interface through which the quorum reports committed records and leader changes. */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { SnapshotId } from './quorum-log.ts';
 import type { LeaderView } from './quorum-view.ts';
@@ -26,15 +26,15 @@ export interface RaftListener {
   handleSnapshot(snapshot: RaftSnapshot): Promise<void>;
   handleCommit(batches: readonly RaftBatch[]): Promise<void>;
   /**
-   * This replica leads `leaderEpoch`, and has handed over everything committed before. Must not wait for appends of its own:
-   * they are handed over only after it.
+   * Called when this replica is the leader of `leaderEpoch` and has delivered everything that was committed earlier. It
+   * must not wait for the delivery of its own appends, because that starts only after it has returned.
    */
   handleLeadership(leaderEpoch: LeaderEpoch): Promise<void>;
   /**
-   * This replica no longer leads. Not awaited: nothing may be appended from now on. `deliveredEndOffset` is the end of what
-   * `handleCommit` was given, which may be less than is committed.
+   * Called synchronously when this replica loses the leadership. Nothing may be appended afterwards.
+   * `deliveredEndOffset` is the end of what `handleCommit` has received, which may be below the high watermark.
    */
   handleLeadershipLost(deliveredEndOffset: Offset): void;
-  /** Another leader, or none. Not awaited. */
+  /** Called synchronously when the leader changes or becomes unknown. */
   handleLeaderChange(leader: LeaderView): void;
 }

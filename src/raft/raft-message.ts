@@ -1,32 +1,35 @@
 /**
- * What replicas of the quorum say to each other, without the wire's wrapping (KIP-595, 630, 853, 996). Each request gets one
- * response, or fails.
+ * The messages that quorum replicas exchange, independent of their wire format (KIP-595, 630, 853, 996). Each request
+ * either gets one response or fails.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { EpochEnd, SnapshotId } from './quorum-log.ts';
 
-/** A replica is its disk: the same id with another directory is another one. ZERO_UUID where it is not known. */
+/**
+ * Identifies a replica. The same id with another directory id is a different replica. `directoryId` is ZERO_UUID if it
+ * is unknown.
+ */
 export interface ReplicaKey {
   readonly replicaId: number;
   readonly directoryId: Uuid;
 }
 
-/** `replicaId` of who only reads and is not followed. */
+/** The `replicaId` of a client that only reads the log. The leader does not track its progress. */
 export const NOT_A_REPLICA = -1;
 
 interface FromReplica {
   readonly from: ReplicaKey;
-  /** The sender's; the request's subject is an election or a leader of this epoch. */
+  /** The sender's current epoch. */
   readonly epoch: LeaderEpoch;
 }
 
 export interface VoteRequest extends FromReplica {
   readonly kind: 'vote';
-  /** Who is asked; null: the sender does not know directories. */
+  /** The voter that the request is addressed to, or null if the sender does not identify it. */
   readonly voter: ReplicaKey | null;
-  /** KIP-996: asks whether a vote would be given; binds nobody. */
+  /** A pre-vote only checks whether a vote would be granted, and is not binding (KIP-996). */
   readonly preVote: boolean;
   readonly lastEpoch: LeaderEpoch;
   /** Exclusive. */
@@ -40,7 +43,7 @@ export interface BeginQuorumEpochRequest extends FromReplica {
 
 export interface EndQuorumEpochRequest extends FromReplica {
   readonly kind: 'endQuorumEpoch';
-  /** Best first. */
+  /** The most up-to-date voter comes first. */
   readonly preferredSuccessors: readonly ReplicaKey[];
 }
 
@@ -48,7 +51,7 @@ export interface FetchRequest extends FromReplica {
   readonly kind: 'fetch';
   readonly fetchOffset: Offset;
   readonly lastFetchedEpoch: LeaderEpoch;
-  /** What the sender knows of it (KIP-1166), so that it is told at once when there is more. */
+  /** The sender's high watermark, so that the leader can respond immediately if its own is higher (KIP-1166). */
   readonly highWatermark: Offset;
 }
 
@@ -67,9 +70,9 @@ export type RaftRequest =
 
 interface FromNode {
   readonly error: ErrorName;
-  /** The responder's. */
+  /** The responder's current epoch. */
   readonly epoch: LeaderEpoch;
-  /** -1 when the responder knows none. */
+  /** -1 if the responder knows no leader. */
   readonly leaderId: number;
 }
 
@@ -78,7 +81,7 @@ export interface VoteResponse extends FromNode {
   readonly granted: boolean;
 }
 
-/** To BeginQuorumEpoch and EndQuorumEpoch. */
+/** The response to BeginQuorumEpoch and EndQuorumEpoch. */
 export interface EpochResponse extends FromNode {
   readonly kind: 'epoch';
 }
@@ -87,9 +90,9 @@ export interface FetchResponse extends FromNode {
   readonly kind: 'fetch';
   readonly highWatermark: Offset;
   readonly logStartOffset: Offset;
-  /** The follower's log parts from the leader's: it must not keep more than this. */
+  /** Set if the follower's log has diverged from the leader's. The follower must truncate to this point. */
   readonly diverging: EpochEnd | null;
-  /** What the follower needs is in the log no more: it must fetch this snapshot. */
+  /** Set if the records that the follower needs have been deleted. The follower must fetch this snapshot. */
   readonly snapshotId: SnapshotId | null;
   readonly records: Buffer;
 }

@@ -1,4 +1,4 @@
-/** What the core is fed with, what it answers with, and the states that it is in. */
+/** The inputs, effects and states of the Raft core. */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { LeaderProgress } from './leader-progress.ts';
 import type { QuorumState, SnapshotId } from './quorum-log.ts';
@@ -12,13 +12,16 @@ import type {
   ReplicaKey,
 } from './raft-message.ts';
 
-/** The time, and the chance that spreads timeouts: a fraction in [0, 1). */
+/** The current time, and a random fraction in [0, 1) that adds jitter to timeouts. */
 export interface Moment {
   readonly nowMs: number;
   readonly chance: number;
 }
 
-/** `refused`: the other side answered, with an error that says nothing of the quorum. `down`: no process listens there. */
+/**
+ * Why a request failed. `refused` means that the peer returned a top-level error without any quorum state. `down` means
+ * that no process is listening at its address.
+ */
 export type AskFailure = 'unanswered' | 'refused' | 'down';
 
 export interface RaftTimeouts {
@@ -33,24 +36,27 @@ export interface RaftTimeouts {
 }
 
 export type RaftEffect =
-  /** Before any message of the same list leaves. */
+  /** The state must be persisted before any message from the same list of effects is sent. */
   | { readonly kind: 'persistQuorumState'; readonly state: QuorumState }
-  /** `to` is null: any node that may know the leader. Ends in `answered` or `failed` with this very request. */
+  /**
+   * Sends a request. If `to` is null, it goes to any node that may know the leader. The driver must then call
+   * `handleResponse` or `failed` with the same request object.
+   */
   | { readonly kind: 'ask'; readonly to: ReplicaKey | null; readonly request: RaftRequest }
   | { readonly kind: 'respond'; readonly request: RaftRequest; readonly response: RaftResponse }
-  /** Answer this fetch with records from `fetchOffset` on. */
+  /** Responds to the fetch with the records from `fetchOffset` onwards. */
   | { readonly kind: 'serveFetch'; readonly request: FetchRequest; readonly response: FetchResponse }
   | {
       readonly kind: 'serveSnapshot';
       readonly request: FetchSnapshotRequest;
       readonly response: FetchSnapshotResponse;
     }
-  /** The first act is to append the LeaderChange record; then `epochStarted`. */
+  /** The driver must first append the LeaderChange record and call `epochStarted`. */
   | { readonly kind: 'becomeLeader'; readonly leaderEpoch: LeaderEpoch; readonly grantingVoterIds: readonly number[] }
   | { readonly kind: 'leaderChanged'; readonly leaderId: number | null; readonly leaderEpoch: LeaderEpoch }
   | { readonly kind: 'appendFetched'; readonly records: Buffer; readonly leaderEpoch: LeaderEpoch }
   | { readonly kind: 'truncate'; readonly endOffset: Offset }
-  /** One more piece of a snapshot; with the last one, `snapshotInstalled` follows when it has taken the log's place. */
+  /** A chunk of a snapshot. After the last one, the driver installs the snapshot and calls `snapshotInstalled`. */
   | {
       readonly kind: 'snapshotPiece';
       readonly snapshotId: SnapshotId;
@@ -58,15 +64,15 @@ export type RaftEffect =
       readonly data: Buffer;
       readonly last: boolean;
     }
-  /** Everything below is committed. */
+  /** All records below `highWatermark` are committed. */
   | { readonly kind: 'committed'; readonly highWatermark: Offset };
 
 export interface Election {
   readonly granted: Set<number>;
   readonly rejected: Set<number>;
-  /** Asked in vain; they are asked again at `retryMs`. */
+  /** The voters that did not respond. Their requests are retried at `retryMs`. */
   readonly unreached: Set<number>;
-  /** Too few are left that could say yes; it ends soon. */
+  /** True if too few voters remain to form a majority, so the election ends early. */
   isLost: boolean;
 }
 
@@ -75,7 +81,7 @@ export type State =
   | ({
       readonly kind: 'prospective';
       deadlineMs: number;
-      /** Whom this replica followed before it got no answer; others may still name it. */
+      /** The leader that this replica followed until it stopped responding. Other replicas may still report it. */
       readonly lostLeaderId: number | null;
     } & Election)
   | ({ readonly kind: 'candidate'; deadlineMs: number } & Election)
@@ -84,7 +90,7 @@ export type State =
       /** Null until the LeaderChange record has its offset. */
       epochStartOffset: Offset | null;
       readonly progress: LeaderProgress;
-      /** When to look at who was silent. */
+      /** The time of the next check that a majority is still fetching. */
       deadlineMs: number;
     }
   | {
@@ -92,7 +98,7 @@ export type State =
       readonly leaderId: number;
       deadlineMs: number;
       hasFetched: boolean;
-      /** What the leader said last. */
+      /** The high watermark in the leader's latest response. */
       leaderHighWatermark: Offset;
       snapshot: { readonly id: SnapshotId; readonly position: number } | null;
     }

@@ -1,4 +1,4 @@
-/** What the quorum needs of the network; `quorum/raft-transport.ts` implements it over connections to other nodes. */
+/** The quorum's network interface. `quorum/raft-transport.ts` implements it with connections to other nodes. */
 import type { ErrorName } from '../wire/errors.ts';
 import type { RaftRequest, RaftResponse, ReplicaKey } from './raft-message.ts';
 import type { VoterEndpoint } from './voter-set.ts';
@@ -10,11 +10,11 @@ export interface Address {
 
 export interface RaftAnswer {
   readonly response: RaftResponse;
-  /** Where the leader that the response names listens; null where it does not say. */
+  /** The address of the leader that the response names, or null if the response does not include it. */
   readonly leaderAddress: Address | null;
 }
 
-/** UpdateRaftVoter (KIP-853). */
+/** A voter's description of itself, as sent in AddRaftVoter and UpdateRaftVoter (KIP-853). */
 export interface OwnVoter {
   readonly voterId: number;
   readonly directoryId: string;
@@ -23,20 +23,20 @@ export interface OwnVoter {
 }
 
 export interface RaftTransport {
-  /** Rejects where there is no answer, or none that can be read. */
+  /** Rejects if there is no response, or if it cannot be decoded. */
   ask(address: Address, request: RaftRequest): Promise<RaftAnswer>;
-  /** Tells the leader where this voter listens. Rejects where that is not done. */
+  /** Reports this voter's endpoints to the leader. Rejects if the update fails. */
   updateVoter(address: Address, voter: OwnVoter, leaderEpoch: number): Promise<void>;
-  /** Asks the leader to count this replica among the voters. Rejects where that is not done. */
+  /** Requests that the leader add this replica to the voter set. Rejects if it is not added. */
   addVoter(address: Address, voter: OwnVoter): Promise<void>;
-  /** Asks the leader to count a replica no longer. Rejects where that is not done. */
+  /** Requests that the leader remove a replica from the voter set. Rejects if it is not removed. */
   removeVoter(address: Address, voter: ReplicaKey): Promise<void>;
-  /** The kraft.version range of the node that listens there. */
+  /** Returns the kraft.version range that the node at this address supports. */
   kraftVersions(address: Address): Promise<{ readonly min: number; readonly max: number }>;
   close(): void;
 }
 
-/** The node that was asked says something of the request as a whole, and nothing of the quorum. */
+/** The peer failed the whole request with a top-level error, so the response has no quorum state. */
 export class QuorumRefusal extends Error {
   override name = 'QuorumRefusal';
   readonly error: ErrorName;

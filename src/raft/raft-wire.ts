@@ -1,9 +1,9 @@
 /**
- * The quorum's messages as Kafka's (KIP-595, 630, 853, 996, 1166), in both directions. Each of Kafka's carries a list of
- * topics, of which the quorum's is the only one.
+ * Converts between the quorum's messages and Kafka's wire format (KIP-595, 630, 853, 996, 1166). Each Kafka message has
+ * a list of topics, which here contains only the metadata topic.
  *
- * Versions below the newest lack directory ids and endpoints, never what the rules need of a cluster without them; Vote before
- * version 2 cannot ask for a pre-vote, and encoding it fails.
+ * Older versions lack directory ids and endpoints, which a quorum with static voters does not need. Vote does not
+ * support pre-votes before version 2, and encoding one in an older version fails.
  */
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../base/uuid.ts';
@@ -47,7 +47,7 @@ import type { VoterEndpoint } from './voter-set.ts';
 export const QUORUM_TOPIC_ID: Uuid = ONE_UUID;
 const QUORUM_PARTITION = 0;
 
-/** What every request of one replica has in common. */
+/** The values that are the same in every request from one replica. */
 export interface RaftSender {
   readonly clusterId: string;
   readonly endpoints: readonly VoterEndpoint[];
@@ -57,9 +57,9 @@ export interface RaftSender {
   readonly fetchSnapshotMaxBytes: number;
 }
 
-// ---- the side that asks
+// ---- sending requests
 
-/** Rejects where there is no answer, or one that says nothing of the quorum. */
+/** Rejects if there is no response, or if the response has a top-level error. */
 export async function askOver(client: NodeClient, request: RaftRequest, sender: RaftSender): Promise<RaftAnswer> {
   switch (request.kind) {
     case 'vote': {
@@ -87,7 +87,7 @@ export async function askOver(client: NodeClient, request: RaftRequest, sender: 
   }
 }
 
-/** Before the answer is due a fetch may have waited, so its time is longer than that of other requests. */
+/** Builds a Fetch request. The field that holds the replica id depends on the version. */
 function fetchOptions(request: FetchRequest, sender: RaftSender): SendOptions<typeof fetchRequest> {
   return {
     body: (apiVersion) => ({
@@ -228,7 +228,7 @@ function addressIn({ nodeEndpoints }: Endpoints, leaderId: number): Address | nu
   return found === undefined ? null : { host: found.host, port: found.port };
 }
 
-/** The one partition of an answer. Throws where the request failed as a whole. */
+/** Returns the only partition of a response. Throws if the request failed as a whole. */
 function only<P extends { readonly leaderId: number }>(
   body: { readonly errorCode: number; readonly topics: readonly { readonly partitions: readonly P[] }[] } & Endpoints,
 ): { readonly partition: P; readonly leaderAddress: Address | null } {
@@ -285,7 +285,7 @@ function snapshotAnswer({ body }: Answer<typeof fetchSnapshotResponse>): RaftAns
   return { response, leaderAddress: addressIn(body, leaderId) };
 }
 
-// ---- the side that is asked; null: the request is not of the quorum's partition
+// ---- receiving requests; each decoder returns null for a partition other than the metadata log
 
 export function voteFrom(body: VoteBody): VoteRequest | null {
   const partition = onlyOf(body.topics);
@@ -331,7 +331,7 @@ export function endQuorumEpochFrom(body: EndQuorumEpochBody): EndQuorumEpochRequ
   };
 }
 
-/** Null: not of the quorum, whose topic is told by its id, from version 13 on. */
+/** Returns null unless the request is for the metadata log. The topic is matched by id, which requires version 13. */
 export function fetchFrom(body: FetchBody, apiVersion: number): FetchRequest | null {
   const [topic] = body.topics;
   const [partition] = topic?.partitions ?? [];
@@ -373,7 +373,7 @@ export function voteBodyOf(response: VoteResponse, address: Address | null): Inp
   };
 }
 
-/** Of BeginQuorumEpoch and EndQuorumEpoch. */
+/** Builds the response to BeginQuorumEpoch or EndQuorumEpoch. */
 export function epochBodyOf(
   response: EpochResponse,
   address: Address | null,
@@ -455,7 +455,7 @@ function partitionOf({ error, leaderId, epoch }: RaftResponse) {
   return { partitionIndex: QUORUM_PARTITION, errorCode: errorCode(error), leaderId, leaderEpoch: epoch };
 }
 
-/** Older versions have no place for them, and their senders know where the voters listen. */
+/** Callers pass null for older versions, which have no endpoints field. Those senders know the voters' addresses. */
 function endpointsOf({ leaderId }: RaftResponse, address: Address | null) {
   return address === null || leaderId < 0 ? {} : { nodeEndpoints: [{ nodeId: leaderId, ...onlyAddress(address) }] };
 }

@@ -1,7 +1,7 @@
 /**
- * What the leader of a quorum with kraft.version 0 knows of the voters beyond their ids and addresses: their directories and the
- * kraft.versions that they support. The configuration does not say it, so each voter reports it to each new leader
- * (UpdateRaftVoter), which keeps it in memory until the quorum is raised to kraft.version 1 and the log can say it.
+ * Holds the directory ids and supported kraft.versions of the voters while the quorum uses kraft.version 0. The static
+ * configuration lacks them, so each voter reports them to each new leader with UpdateRaftVoter. The leader keeps them
+ * in memory until the upgrade to kraft.version 1 writes them to the log.
  */
 import type { LeaderEpoch } from '../base/flavor.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
@@ -10,16 +10,16 @@ import { VoterSet } from './voter-set.ts';
 
 export class ReportedVoters {
   readonly #own: OwnVoter;
-  /** A report is for one leader. */
+  /** The epoch in which the reports were received. They are discarded when it changes. */
   #leaderEpoch: LeaderEpoch = -1;
   #voters = new VoterSet([]);
 
-  /** `own`: of the replica that leads. */
+  /** `own` is the leader's own voter entry. */
   constructor(own: OwnVoter) {
     this.#own = own;
   }
 
-  /** The voters of the configuration, with what was reported in this epoch. */
+  /** Returns the configured voters, updated with the reports received in this epoch. */
   of(configured: VoterSet, leaderEpoch: LeaderEpoch): VoterSet {
     if (this.#leaderEpoch !== leaderEpoch) {
       this.#leaderEpoch = leaderEpoch;
@@ -33,7 +33,7 @@ export class ReportedVoters {
   }
 }
 
-/** Why these voters cannot have a kraft.version yet, in Kafka's words; null where they can. */
+/** Returns the reason why these voters cannot be upgraded to `kraftVersion` yet, or null if they can. */
 export function kraftVersionProblem(voters: VoterSet, kraftVersion: number): string | null {
   const ready = voters.voters.every(
     ({ directoryId, kraftVersions: { min, max } }) =>

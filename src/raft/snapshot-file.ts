@@ -1,9 +1,11 @@
 /**
- * The content of a `.checkpoint` file (KIP-630), of snapshots and of `bootstrap.checkpoint` alike:
+ * The format of a `.checkpoint` file (KIP-630), used for both snapshots and `bootstrap.checkpoint`:
  *
- *     control batch { SnapshotHeader, [KRaftVersion, KRaftVoters] }   batches of metadata records   control batch { SnapshotFooter }
+ *     control batch { SnapshotHeader, [KRaftVersion, KRaftVoters] }
+ *     batches of metadata records
+ *     control batch { SnapshotFooter }
  *
- * Offsets count from 0 through the file; epochs are the snapshot's. Without the footer the file is incomplete.
+ * Offsets start at 0, and every batch has the snapshot's epoch. A file without the footer is incomplete.
  */
 import type { LeaderEpoch } from '../base/flavor.ts';
 import { atOnce, type Steps } from '../base/steps.ts';
@@ -33,7 +35,7 @@ export class SnapshotError extends Error {
   override name = 'SnapshotError';
 }
 
-/** `records` are views into `data`. Throws SnapshotError where the file is cut, or not what it should be. */
+/** The returned `records` are views into `data`. Throws SnapshotError if the file is truncated or malformed. */
 export function readSnapshotFile(data: Buffer): SnapshotContent {
   let lastContainedLogTimestampMs: number | null = null;
   let quorum: QuorumChange = {};
@@ -63,17 +65,17 @@ export function readSnapshotFile(data: Buffer): SnapshotContent {
 }
 
 export interface SnapshotToWrite extends Omit<SnapshotContent, 'records'> {
-  /** Each may be made when it is asked for. */
+  /** The records may be generated lazily. */
   readonly records: Iterable<Buffer>;
   readonly epoch: LeaderEpoch;
   readonly nowMs: number;
 }
 
-/** Most bytes of one batch of records. */
+/** The maximum total size of the record values in one batch. */
 const BATCH_BYTES_MAX = 1024 * 1024;
 const RECORDS_PER_STEP = 500;
 
-/** What is to be one batch. */
+/** The records collected for the next batch. */
 interface Group {
   readonly records: RecordInput[];
   bytes: number;

@@ -1,10 +1,13 @@
 /**
- * Adding, removing and updating voters (KIP-853), by the leader. Each is one VotersRecord, which counts from its append on. So is
- * the step from voters of the configuration (kraft.version 0) to voters of the log (1), with the new version beside it.
+ * Adds, removes and updates voters on the leader (KIP-853). Each change is one VotersRecord, which takes effect as soon
+ * as it is appended. The upgrade from static voters (kraft.version 0) to dynamic ones (1) is also a VotersRecord,
+ * written together with the new version.
  *
- * Invariants: one change at a time, and only after something of the leader's own epoch is committed, so that majorities of
- * two successive voter sets always overlap; a new voter has caught up, so that it does not hold the high watermark back. A leader
- * that removed itself leads until the change is committed.
+ * Invariants:
+ * - Only one change is in progress at a time, and only after the leader has committed a record in its own epoch. The
+ *   majorities of two successive voter sets therefore always overlap.
+ * - A new voter must have caught up, so that it does not stall the high watermark.
+ * - A leader that removes itself keeps leading until the change is committed.
  */
 import { assert } from '../base/assert.ts';
 import type { Timer } from '../base/clock.ts';
@@ -23,26 +26,26 @@ export interface VoterChangeResult {
   readonly message: string | null;
 }
 
-/** What the changes need of the driver. */
+/** The parts of the driver that voter changes use. */
 export interface VoterChangeLeader {
   readonly timer: Timer;
-  /** How long a change may take to be committed where the request does not say. */
+  /** How long a change may take to commit if the request has no timeout. */
   readonly timeoutMs: number;
   /** The listener that every controller must have. */
   readonly listenerName: string;
-  /** This replica's own. */
+  /** This replica's own voter entry. */
   readonly own: OwnVoter;
-  /** Null where this replica does not lead. */
+  /** Returns null if this replica is not the leader. */
   leadership(): {
     readonly leaderEpoch: LeaderEpoch;
     readonly hasCommittedInEpoch: boolean;
     readonly highWatermark: Offset;
     readonly quorum: QuorumAt;
   } | null;
-  /** Whether this observer has had all of the log, not long ago. */
+  /** Whether this observer has caught up with the leader and has fetched recently. */
   isCaughtUp(replica: ReplicaKey): boolean;
   kraftVersions(address: Address): Promise<{ readonly min: number; readonly max: number }>;
-  /** Resolves when it is committed; rejects when leadership is lost. */
+  /** Resolves when the change is committed, and rejects if the leadership is lost. */
   append(change: QuorumChange): Promise<void>;
 }
 
@@ -61,7 +64,7 @@ export class VoterChanges {
     this.#reported = new ReportedVoters(leader.own);
   }
 
-  /** `ackWhenCommitted` false: answered when the record is appended. */
+  /** Adds a voter. If `ackWhenCommitted` is false, this resolves as soon as the record is appended. */
   async add(
     voter: OwnVoter,
     options: { readonly timeoutMs: number; readonly ackWhenCommitted: boolean },
@@ -100,7 +103,7 @@ export class VoterChanges {
             `uses ${kraftVersion}.`,
         );
       }
-      // Time has passed: another may lead by now, or may have led and changed the voters.
+      // During the await, another replica may have become the leader and changed the voters.
       if (this.#leader.leadership()?.leaderEpoch !== leaderEpoch) return notLeader;
       if (!this.#leader.isCaughtUp({ replicaId: voter.voterId, directoryId: voter.directoryId })) {
         return failed(
@@ -130,7 +133,7 @@ export class VoterChanges {
     });
   }
 
-  /** A voter tells where it listens now, and what it supports. Answered when the record is appended, where there is one. */
+  /** Updates a voter's endpoints and supported versions. It resolves without waiting for the record to be committed. */
   async update(voter: OwnVoter): Promise<VoterChangeResult> {
     const { min, max } = voter.kraftVersions;
     if (this.#leader.leadership() === null) return notLeader;
@@ -151,7 +154,7 @@ export class VoterChanges {
     });
   }
 
-  /** Null where this replica leads and `raiseKraftVersion` would do it; nothing is to be done for the version of now. */
+  /** Returns the reason why `raiseKraftVersion` would fail, or null if it would succeed or has nothing to do. */
   kraftVersionProblem(kraftVersion: number): string | null {
     const leadership = this.#leader.leadership();
     if (leadership === null) return 'the leader of the quorum has changed';
@@ -160,13 +163,13 @@ export class VoterChanges {
     return kraftVersionProblem(this.#reported.of(quorum.voters, leaderEpoch), kraftVersion);
   }
 
-  /** From 0 to 1: appends both records. There must be no problem. */
+  /** Upgrades kraft.version from 0 to 1 by appending both control records. `kraftVersionProblem` must return null. */
   raiseKraftVersion(kraftVersion: number): void {
     const leadership = this.#leader.leadership();
     if (leadership === null || kraftVersion === leadership.quorum.kraftVersion) return;
     assert(this.kraftVersionProblem(kraftVersion) === null, `kraft.version ${kraftVersion} is not possible yet`);
     const voters = this.#reported.of(leadership.quorum.voters, leadership.leaderEpoch);
-    // Whether it is committed is seen by the records that follow it.
+    // The result is not awaited, because committing any later record also commits this one.
     this.#leader.append({ kraftVersion, voters }).catch(() => {});
   }
 
@@ -181,7 +184,7 @@ export class VoterChanges {
     if (!hasCommittedInEpoch) {
       return failed('REQUEST_TIMED_OUT', 'The new leader has not committed a record in its epoch yet. Retry later.');
     }
-    // Without voters in the log only what the leader keeps in memory can change.
+    // With static voters only updates are possible, and the leader keeps those in memory.
     if (quorum.kraftVersion < 1 && doing !== 'updating') {
       const feature = `kraft.version is ${quorum.kraftVersion}`;
       return failed(

@@ -1,4 +1,7 @@
-/** Who votes (KIP-853). With kraft.version 0 the configuration says it, with 1 the newest VotersRecord of the log. */
+/**
+ * The voter set (KIP-853). It comes from the configuration with kraft.version 0, and from the newest VotersRecord in
+ * the log with kraft.version 1.
+ */
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { VotersRecord, votersRecord } from '../wire/schema/voters-record.ts';
 import type { InputOf } from '../wire/schema.ts';
@@ -12,13 +15,13 @@ export interface VoterEndpoint {
 
 export interface Voter {
   readonly voterId: number;
-  /** ZERO_UUID where it is not known (kraft.version 0). */
+  /** ZERO_UUID if it is unknown (kraft.version 0). */
   readonly directoryId: Uuid;
   readonly endpoints: readonly VoterEndpoint[];
   readonly kraftVersions: { readonly min: number; readonly max: number };
 }
 
-/** What a voter of this release supports. */
+/** The kraft.version range that this release supports. */
 export const SUPPORTED_KRAFT_VERSIONS = { min: 0, max: 1 } as const;
 
 export class VoterSet {
@@ -58,12 +61,12 @@ export class VoterSet {
     return this.voters.map((voter) => voter.voterId);
   }
 
-  /** With ZERO_UUID where the directory is not known. */
+  /** The voters' replica keys, with ZERO_UUID for an unknown directory id. */
   get keys(): ReplicaKey[] {
     return this.voters.map(({ voterId, directoryId }) => ({ replicaId: voterId, directoryId }));
   }
 
-  /** More than half. */
+  /** The smallest number of voters that forms a majority. */
   get majority(): number {
     return Math.floor(this.voters.length / 2) + 1;
   }
@@ -72,23 +75,25 @@ export class VoterSet {
     return this.voters.find((voter) => voter.voterId === voterId);
   }
 
-  /** The same id with another directory is another replica: one that lost its disk must not vote as if it had not. */
+  /**
+   * The directory id must match too, because a replica that has lost its disk must not vote as if it still had its log.
+   */
   has(voterId: number, directoryId: Uuid): boolean {
     const voter = this.voter(voterId);
     return voter !== undefined && (voter.directoryId === directoryId || voter.directoryId === ZERO_UUID);
   }
 
-  /** A copy with one more. */
+  /** Returns a copy with the voter added. */
   adding(voter: Voter): VoterSet {
     return new VoterSet([...this.voters, voter]);
   }
 
-  /** A copy with one less. */
+  /** Returns a copy with the voter removed. */
   removing(voterId: number): VoterSet {
     return new VoterSet(this.voters.filter((voter) => voter.voterId !== voterId));
   }
 
-  /** A copy in which `voter` takes the place of the one with its id. */
+  /** Returns a copy in which `voter` replaces the voter with the same id. */
   with(voter: Voter): VoterSet {
     return new VoterSet(this.voters.map((other) => (other.voterId === voter.voterId ? voter : other)));
   }

@@ -1,18 +1,18 @@
-/** Requests of other replicas that are not answered yet, and fetches that wait for news among them. */
+/** Tracks the requests from other replicas that await a response, including fetches parked until there is new data. */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { FetchRequest, RaftRequest, RaftResponse } from './raft-message.ts';
 
 export interface RequestLimits {
-  /** How long a fetch may wait for news. */
+  /** How long a fetch may wait for new data. */
   readonly maxWaitMs: number;
-  /** Most bytes of records or of a piece of a snapshot. */
+  /** The maximum size of the records or of the snapshot chunk in the response. */
   readonly maxBytes: number;
 }
 
 interface Waiting {
   readonly limits: RequestLimits;
   readonly resolve: (response: RaftResponse) => void;
-  /** Null: not parked, or its time is over. */
+  /** The timer for `maxWaitMs`. It is null until the request is first parked. */
   timeout: TimerHandle | null;
   parked: boolean;
   over: boolean;
@@ -43,7 +43,9 @@ export class WaitingRequests {
     waiting?.resolve(response);
   }
 
-  /** False where the fetch must be answered now; else `resume` is called when its time is over. */
+  /**
+   * Parks a fetch, and calls `resume` when its wait time expires. Returns false if it must get a response immediately.
+   */
   park(request: FetchRequest, resume: () => void): boolean {
     const waiting = this.#waiting.get(request);
     if (waiting === undefined || waiting.over) return false;
@@ -56,7 +58,7 @@ export class WaitingRequests {
     return true;
   }
 
-  /** The parked fetches, which may be parked again. */
+  /** Unparks and returns all parked fetches. They may be parked again. */
   unpark(): FetchRequest[] {
     const fetches: FetchRequest[] = [];
     for (const [request, waiting] of this.#waiting) {

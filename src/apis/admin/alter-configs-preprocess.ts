@@ -1,7 +1,7 @@
 /**
- * What AlterConfigs and IncrementalAlterConfigs have in common: the broker judges a request before the controller sees
- * it, because only the broker knows its own static configuration; what is left goes to the controller, and the answers
- * come back in the order of the request.
+ * Code shared by AlterConfigs and IncrementalAlterConfigs. The broker validates a request first, because only the
+ * broker knows its own static configuration. The resources that pass go to the controller, and the results are returned
+ * in request order.
  */
 import { ConfigError } from '../../config/config-key.ts';
 import { configResourceType } from '../../config/config-resource.ts';
@@ -14,7 +14,7 @@ export interface ResourceName {
   readonly resourceName: string;
 }
 
-/** The controller's verdict on one resource. */
+/** The controller's result for one resource. */
 export interface AlterConfigsResult extends ResourceName {
   readonly error: ErrorName;
   readonly message: string | null;
@@ -33,7 +33,7 @@ export function invalidRequest(message: string): Problem {
   return { error: 'INVALID_REQUEST', message };
 }
 
-/** Resources that come twice are refused both. */
+/** Returns every occurrence of the resources that are listed more than once. All of them are rejected. */
 export function repeatedResources(resources: readonly ResourceName[]): ReadonlySet<ResourceName> {
   const seen = new Map<string, ResourceName>();
   const repeated = new Set<ResourceName>();
@@ -50,7 +50,7 @@ export const repeatedResourceProblem: Problem = invalidRequest(
   'The request lists this resource more than once. List it once.',
 );
 
-/** `needsValue`: whether a null value is wrong for this change. */
+/** Checks for duplicate keys, and for a null value in a change for which `needsValue` returns true. */
 export function configsProblem<T extends NamedValue>(
   configs: readonly T[],
   needsValue: (config: T) => boolean,
@@ -65,7 +65,7 @@ export function configsProblem<T extends NamedValue>(
   );
 }
 
-/** A broker judges changes of its own configs and of the cluster default, not those of other brokers. */
+/** A broker accepts changes to its own configs and to the cluster default, but not to another broker's. */
 export function brokerNameProblem(brokerConfig: DynamicBrokerConfig, name: string): Problem | null {
   if (name === '') return null;
   return loggerNameProblem(brokerConfig, name);
@@ -88,7 +88,7 @@ export function brokerConfigsProblem(
     brokerConfig.validate(configs, name === '' ? 'clusterDefault' : 'broker');
     return null;
   } catch (error) {
-    // INVALID_CONFIG would fit better, but Kafka's tools have met INVALID_REQUEST here since KIP-226 (KAFKA-13609).
+    // INVALID_CONFIG would fit better, but Kafka has returned INVALID_REQUEST here since KIP-226 (KAFKA-13609).
     if (error instanceof ConfigError) return invalidRequest(error.message);
     throw error;
   }
@@ -102,7 +102,7 @@ export function isStoredResourceType(resourceType: number): boolean {
   );
 }
 
-/** Answers in the order of the request: what was refused here, then what the controller said. */
+/** Merges the broker's rejections with the controller's results, in request order. */
 export function assemble<R extends ResourceName>(
   resources: readonly R[],
   refused: ReadonlyMap<R, Problem | null>,

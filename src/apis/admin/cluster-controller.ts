@@ -1,7 +1,7 @@
 /**
- * What the APIs of the cluster's administration need of the active controller; `node.ts` plugs it in. Each command resolves
- * when its records are committed and this node shows their effect, and rejects with a KafkaError when there is no active
- * controller here, or when `timeoutMs` is over.
+ * The controller operations that the cluster admin APIs use. Each command resolves when its records are committed and
+ * visible in this node's metadata. It rejects with a KafkaError if this node is not the active controller, or if
+ * `timeoutMs` expires.
  */
 import type { CommandTable } from '../../controller/commands.ts';
 

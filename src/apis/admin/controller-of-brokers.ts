@@ -1,4 +1,4 @@
-/** What brokers ask of the controller on its own listener. Rejects with NOT_CONTROLLER where it is not the active one. */
+/** The controller operations that brokers call. They reject with NOT_CONTROLLER on a standby controller. */
 import type { Controller } from '../../controller/controller.ts';
 
 export type ControllerOfBrokers = Pick<

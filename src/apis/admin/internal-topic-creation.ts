@@ -1,6 +1,6 @@
 /**
- * Creates the coordinators' internal topics when they are first needed, with the settings that the broker's configuration
- * gives them. Requests that need the same topic share one creation.
+ * Creates the coordinators' internal topics on first use, with the settings from the broker's configuration. Concurrent
+ * requests for the same topic share one creation.
  */
 import { errorName, KafkaError } from '../../wire/errors.ts';
 import type { InternalTopics } from '../find-coordinator.ts';
@@ -9,14 +9,14 @@ import type { TopicController } from './topic-controller.ts';
 
 export interface InternalTopicSettings {
   readonly numPartitions: number;
-  /** Asked anew each time: the developer profile takes what the cluster can hold. */
+  /** Evaluated on each attempt, because the developer profile adapts it to the number of brokers. */
   readonly replicationFactor: () => number;
   readonly configs: Readonly<Record<string, string>>;
 }
 
 const creationTimeoutMs = 10_000;
 
-/** Configs of `__consumer_offsets`, beside the defaults. */
+/** The config overrides of `__consumer_offsets`. */
 export function offsetsTopicConfigs(segmentBytes: number): Readonly<Record<string, string>> {
   return {
     'cleanup.policy': 'compact',
@@ -25,7 +25,7 @@ export function offsetsTopicConfigs(segmentBytes: number): Readonly<Record<strin
   };
 }
 
-/** Configs of `__transaction_state`, beside the defaults. */
+/** The config overrides of `__transaction_state`. */
 export function transactionTopicConfigs(options: {
   readonly segmentBytes: number;
   readonly minInsyncReplicas: number;
@@ -78,7 +78,7 @@ export class InternalTopicCreation implements InternalTopics {
       context,
     );
     const error = errorName(result?.errorCode ?? 0);
-    // Another broker, or a request through another one, may have been faster.
+    // Another broker may have created the topic first.
     if (error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS') {
       throw new KafkaError(error, result?.errorMessage ?? undefined);
     }

@@ -1,15 +1,15 @@
 /**
- * Log levels while the broker runs (KIP-412): what the two IncrementalAlterConfigs and DescribeConfigs need to know of the
- * logger, and the rules for changing a level. Logger names are our folders and `root`.
+ * Dynamic log levels (KIP-412): the logger interface that IncrementalAlterConfigs and DescribeConfigs use, and the
+ * rules for changing a level. The loggers are `root` and one per source folder.
  */
 import { configOperation } from '../../config/incremental-configs.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 
 export interface LoggerLevels {
-  /** Each logger with its level in Kafka's words: TRACE, DEBUG, INFO, WARN, ERROR, FATAL. */
+  /** Maps each logger to its level, using Kafka's names: TRACE, DEBUG, INFO, WARN, ERROR, FATAL. */
   levels(): ReadonlyMap<string, string>;
   setLevel(logger: string, level: string): void;
-  /** The logger follows `root` again. */
+  /** Makes the logger inherit the level of `root` again. */
   unsetLevel(logger: string): void;
 }
 
@@ -27,7 +27,7 @@ export interface Problem {
 const rootLogger = 'root';
 const validLevels: readonly string[] = ['DEBUG', 'ERROR', 'FATAL', 'INFO', 'TRACE', 'WARN'];
 
-/** Judges all changes, then makes them, or none. */
+/** Validates all changes first, and applies either all of them or none. */
 export function alterLoggerLevels(
   loggers: LoggerLevels,
   changes: readonly LoggerChange[],
@@ -81,7 +81,7 @@ function invalidRequest(message: string): Problem {
   return { error: 'INVALID_REQUEST', message };
 }
 
-/** The name of a broker resource as a number; null when it is none. */
+/** Parses the name of a broker resource. Returns null if it is not a 32-bit integer. */
 export function parseNodeId(name: string): number | null {
   return /^[+-]?[0-9]{1,10}$/.test(name) && Math.abs(Number(name)) < 2 ** 31 ? Number(name) : null;
 }

@@ -1,6 +1,4 @@
-/**
- * What the topic APIs need of the active controller, wherever it is; `node.ts` plugs a local or a remote one in.
- */
+/** The controller operations that the topic APIs use. The active controller may be local or remote. */
 import type { Uuid } from '../../base/uuid.ts';
 import type { MutationQuota } from '../../controller/mutation-quota.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
@@ -19,19 +17,19 @@ export interface TopicError {
   readonly message: string | null;
 }
 
-/** What a broker answers about topics that another node has just created or deleted. */
+/** Waits until this broker's metadata reflects topics that a remote controller has just created or deleted. */
 export interface ShownTopics {
-  /** Resolves when it holds of the image that answers are made from, or that takes too long. */
+  /** Resolves when `isShown` is true for the image that responses are built from, or after a timeout. */
   untilShown(isShown: (image: MetadataImage) => boolean): Promise<void>;
 }
 
 /**
- * Each command resolves when its records are committed *and* the effect can be relied on from this broker: the leaders of
- * new partitions serve requests, a deleted topic is gone from every answer, or `timeoutMs` has passed. A command that
- * fails as a whole (no controller, time-out) rejects with a KafkaError.
+ * Each command resolves when its records are committed *and* its effect is visible on this broker, or `timeoutMs` has
+ * passed. Visible means that the leaders of new partitions serve requests, and that no response lists a deleted topic.
+ * A command that fails as a whole (no controller, timeout) rejects with a KafkaError.
  */
 export interface TopicController {
-  /** One result per topic, in the order of `topics`; configs of the result as Kafka lists them. */
+  /** Returns one result per topic, in the order of `topics`. Each result lists the configs as Kafka does. */
   createTopics(
     command: {
       readonly topics: readonly CreatableTopic[];
@@ -42,7 +40,7 @@ export interface TopicController {
     context: RequestContext,
   ): Promise<readonly CreatableTopicResult[]>;
 
-  /** One result per topic id; NONE where the topic is deleted. */
+  /** Returns one result per topic id, with NONE if the topic was deleted. */
   deleteTopics(
     command: {
       readonly topicIds: readonly Uuid[];

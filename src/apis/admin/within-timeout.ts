@@ -1,7 +1,10 @@
 import type { Timer } from '../../base/clock.ts';
 import { KafkaError } from '../../wire/errors.ts';
 
-/** As in Kafka: what has no time is not begun, and what has begun goes on when the client no longer waits for it. */
+/**
+ * Runs a command with a timeout. As in Kafka, the command does not start if the timeout is not positive, and it keeps
+ * running after the timeout has expired.
+ */
 export function withinTimeout<T>(timer: Timer, timeoutMs: number, command: () => Promise<T>): Promise<T> {
   if (timeoutMs <= 0) return Promise.reject(new KafkaError('REQUEST_TIMED_OUT'));
   return new Promise((resolve, reject) => {

@@ -1,14 +1,19 @@
 /**
- * Client quotas as the broker enforces them: who is meant by a request, what it may use, and how long its connection is held
- * up when it used more (KIP-13, 55, 124, 219, 599).
+ * Enforces client quotas (KIP-13, 55, 124, 219, 599). This module finds the quota that applies to a request, records
+ * the usage, and computes the throttle time.
  *
- * The quota of a connection is that of the first of these that has one; all clients that it stands for share it, unless it
- * names what tells them apart (in brackets):
+ * The first of these entities that has a quota applies. All clients that match it share the quota, except that usage is
+ * tracked separately for each value of what is in parentheses:
+ * 1. user and client id
+ * 2. user and default client id (client id)
+ * 3. user
+ * 4. default user and client id (user)
+ * 5. default user and default client id (both)
+ * 6. default user (user)
+ * 7. client id
+ * 8. default client id (client id)
  *
- *     user and client id · user, default client id (client id) · user · default user, client id (user) · default user and
- *     client id (both) · default user (user) · client id · default client id (client id)
- *
- * Clients without a quota are not measured. Each kind of quota has a table of its own.
+ * Clients without a quota are not measured. Each kind of quota has its own table.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { MutationQuota } from '../../controller/mutation-quota.ts';
@@ -28,9 +33,9 @@ export interface ClientQuotasOptions {
 
 export type TimeQuota = Pick<ClientQuotas, 'chargeTime' | 'measuresTime'>;
 
-/** A quota that one request draws on. */
+/** The controller mutation quota as it applies to one request. */
 export interface RequestMutationQuota extends MutationQuota {
-  /** How long the client has to wait, as of now. */
+  /** Returns the remaining throttle time. */
   throttleTimeMs(): number;
 }
 
@@ -53,24 +58,24 @@ export class ClientQuotas {
     this.#mutation = new QuotaTable('controller_mutation_rate', () => new TokenBucket(options.controllerWindow));
   }
 
-  /** Takes over what the metadata says now; what was used so far still counts. */
+  /** Applies the quotas from the current metadata. The usage recorded so far is kept. */
   update(quotas: Iterable<ClientQuotaImage>): void {
     const all = [...quotas];
     for (const table of [this.#produce, this.#fetch, this.#request, this.#mutation]) table.update(all);
   }
 
-  /** Some client has a quota of time. */
+  /** True if any client has a `request_percentage` quota. */
   get measuresTime(): boolean {
     return this.#request.inUse;
   }
 
-  /** Charges the time that the event loop has spent on the request, once; how long the client has to wait for it. */
+  /** Charges the event-loop time spent on the request, at most once per request. Returns the throttle time. */
   chargeTime(context: RequestContext): number {
     const { usage } = context;
     if (usage.timeCharged || !this.#request.inUse) return 0;
     usage.timeCharged = true;
     const percentOfSecond = (usage.busyMs() / 1000) * PERCENT;
-    // One window at most, as this quota is for fairness and not for a budget.
+    // The throttle time is capped at one quota window, because this quota exists for fairness, not as a budget.
     return Math.min(this.#charge(this.#request, context, percentOfSecond), this.#options.window.sampleMs);
   }
 
@@ -82,12 +87,12 @@ export class ClientQuotas {
     return this.#charge(this.#fetch, context, bytes);
   }
 
-  /** Takes back what was charged for an answer that is not given. */
+  /** Refunds the bytes that were charged for a response that is not sent. */
   refundFetched(context: RequestContext, bytes: number): void {
     this.#fetch.of(context, this.#nowMs())?.usage.record(-bytes, this.#nowMs());
   }
 
-  /** The most that one answer may hold without being late for certain. */
+  /** Returns the size above which a fetch response would always be throttled. */
   fetchBytesMax(context: RequestContext): number {
     const found = this.#fetch.of(context, this.#nowMs());
     if (found === null) return Number.POSITIVE_INFINITY;
@@ -95,7 +100,10 @@ export class ClientQuotas {
     return Math.floor(found.limit * (sampleCount - 1) * (sampleMs / 1000));
   }
 
-  /** `strict`: once it is exceeded, nothing more is done. Older versions of a request cannot be told so: they only wait. */
+  /**
+   * With `strict`, mutations are rejected while the quota is exceeded. Older request versions have no error code for
+   * that, so their mutations are applied and the client is only throttled.
+   */
   mutations(context: RequestContext, strict: boolean): RequestMutationQuota {
     const { clock } = this.#options;
     const nowMs = () => Math.floor(clock.monotonicMs());
@@ -116,7 +124,7 @@ export class ClientQuotas {
   }
 }
 
-/** For requests of other nodes, which are no clients. */
+/** Used for requests from other nodes, to which client quotas do not apply. */
 export const noTimeQuota: TimeQuota = { measuresTime: false, chargeTime: () => 0 };
 
 class Mutations implements RequestMutationQuota {
@@ -134,7 +142,7 @@ class Mutations implements RequestMutationQuota {
   take(partitionCount: number): boolean {
     const { usage, limit } = this.#quota;
     const nowMs = this.#nowMs();
-    // Strict: a debt forbids. Otherwise it only grows.
+    // A strict quota rejects the mutation while the bucket is in debt. Otherwise the debt keeps growing.
     if (!this.#strict) usage.take(partitionCount, limit, nowMs);
     const delayMs = usage.delayMs(limit, nowMs);
     if (delayMs > 0) this.#untilMs = nowMs + delayMs;
@@ -154,13 +162,13 @@ interface Quota<Usage> {
   readonly limit: number;
 }
 
-/** Clients whose ids begin with as many equal characters share what they use: an id may have 32 KB. */
+/** Usage is keyed by a client id prefix of this length, because an id may be 32 KB long. */
 const CLIENT_ID_LENGTH_MAX = 1000;
 const NOBODY = '';
 const DEFAULT = '\u0000';
 const SEPARATOR = '\u0001';
 
-/** The quotas of one kind, by entity, and what those who have one have used. */
+/** The quotas of one kind by entity, and the usage of the clients that they apply to. */
 class QuotaTable<Usage extends { readonly lastEventMs: number }> {
   readonly #key: string;
   #limits = new Map<string, number>();
@@ -183,11 +191,11 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
     }
   }
 
-  /** Null: no quota. */
+  /** Returns the quota that applies to the request, or null if there is none. */
   of({ connection: { principal }, clientId }: RequestContext, nowMs: number): Quota<Usage> | null {
     if (this.#limits.size === 0) return null;
     const user = principal.slice(principal.indexOf(':') + 1);
-    // A client without an id is the client with an empty one.
+    // A missing client id counts as an empty one.
     return this.#find(user, clientId ?? '', nowMs);
   }
 
@@ -207,7 +215,7 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
     );
   }
 
-  /** The quota of an entity, and the usage of those who share it. */
+  /** Returns an entity's limit, with the usage that is tracked for `user` and `client`. */
   #quota(entityUser: string, entityClient: string, user: string, client: string, nowMs: number): Quota<Usage> | null {
     const limit = this.#limits.get(entityKey(entityUser, entityClient));
     if (limit === undefined) return null;
@@ -215,7 +223,7 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
   }
 }
 
-/** '' where the entity is not of that type. */
+/** Returns the entity's name for this entity type, or '' if it has no part of that type. */
 function nameOf(entity: readonly QuotaEntityPart[], entityType: string): string {
   const part = entity.find((each) => each.entityType === entityType);
   return part === undefined ? NOBODY : (part.entityName ?? DEFAULT);

@@ -1,13 +1,17 @@
 /**
- * The one loop over requests: header, one look-up in the table, body, handler, response.
+ * Dispatches a request: decodes its header, looks up its API, decodes its body, calls the handler and encodes the
+ * response.
  *
  *   frame -> header -> table[apiKey] -> body -> handle() -> response frame
  *                  \-> unknown API, version or undecodable bytes: the connection closes with a reason
  *
- * Invariants: nothing thrown here leaves this file; what a handler answers at once leaves at once, without a promise
- * between, unless the message is so large that it is decoded or encoded in time slices (large-messages.ts);
- * a request that is answered with UNKNOWN_SERVER_ERROR was logged with what it asked. What an answer says of
- * throttling is the longest of the handler's own quota and that of the request's time, and `net` holds the connection up so long.
+ * Invariants:
+ * - No exception escapes from this module.
+ * - A synchronous handler's response is returned synchronously, unless the message is large enough to be decoded or
+ *   encoded in time slices (large-messages.ts).
+ * - A request that fails with an unexpected exception is logged with its content.
+ * - The throttle time in a response is the larger of those from the handler's own quota and from the request time
+ *   quota. `net` mutes the connection for that long.
  */
 
 import { inspect } from 'node:util';
@@ -36,22 +40,22 @@ import { RequestUsage } from './request-usage.ts';
 import { errorCodesOf } from './response-errors.ts';
 import type { ResponseObserver } from './response-observer.ts';
 
-/** A handler whose message types only `serve` knows, so that handlers of all APIs fit one table. */
+/** A handler with its message types hidden behind `serve`, so that all handlers fit in one table. */
 export interface Api {
   readonly apiKey: number;
   /** `Produce`, `Fetch`, … */
   readonly name: string;
   readonly versions: VersionRange;
   readonly advertised: VersionRange;
-  /** First version with request header 2; infinite where there is none. */
+  /** The first version that uses request header v2, or infinity if there is none. */
   readonly flexibleFrom: number;
   serve(reader: Reader, context: RequestContext, surroundings: Surroundings): Reply | Promise<Reply>;
 }
 
-/** The table by API key, in the order in which ApiVersions tells it. */
+/** The APIs by key, in the order in which ApiVersions lists them. */
 export type ApiTable = ReadonlyMap<number, Api>;
 
-/** Ascending by API key, as Kafka lists them. */
+/** Builds a table in ascending order of API key, which is the order that Kafka lists them in. */
 export function apiTableOf(apis: readonly Api[]): ApiTable {
   const table = new Map<number, Api>();
   for (const api of [...apis].sort((a, b) => a.apiKey - b.apiKey)) {
@@ -63,12 +67,12 @@ export function apiTableOf(apis: readonly Api[]): ApiTable {
 
 export interface Surroundings {
   readonly quotas: TimeQuota;
-  /** Null: nobody looks. */
+  /** Null if requests are not monitored. */
   readonly monitor: RequestMonitor | null;
-  /** Null: every message is decoded and encoded in one piece. */
+  /** If null, messages are never decoded or encoded in time slices. */
   readonly turns: Turns | null;
   readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
-  /** Where unexpected exceptions go. */
+  /** Reports an exception that is not a KafkaError. */
   unexpected(error: unknown, apiName: string, request: unknown, context: RequestContext): void;
 }
 
@@ -78,11 +82,11 @@ export interface DispatchOptions {
   readonly quotas: TimeQuota;
   readonly logger: Logger;
   readonly monitor?: RequestMonitor;
-  /** By API key; each sees the responses of its API before they are encoded. */
+  /** The observers by API key. Each sees the responses of its API before they are encoded. */
   readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
-  /** The requests' budget, for very large messages. */
+  /** The time budget of requests, used to time-slice very large messages. */
   readonly turns?: Turns;
-  /** A broken invariant came up in a handler: the node should stop (STYLE, Errors). */
+  /** Called when an assertion fails in a handler. The node should stop. */
   readonly onBrokenInvariant?: (error: AssertionError) => void;
 }
 
@@ -90,7 +94,7 @@ const UNEXPECTED_ERROR_MESSAGE = "The request failed with an internal error. See
 const HEADER_START_BYTES = 8;
 const LOGGED_REQUEST_LENGTH = 2000;
 
-/** The function that `net` calls with each frame. It neither throws nor rejects. */
+/** Returns the function that `net` calls with each frame. That function neither throws nor rejects. */
 export function createDispatch(
   options: DispatchOptions,
 ): (frame: Buffer, connection: ConnectionContext) => Reply | Promise<Reply> {
@@ -124,7 +128,8 @@ export function createDispatch(
     if (api === undefined)
       return { close: `unknown API key ${apiKey} (version ${apiVersion}), perhaps not a Kafka client` };
     if (apiVersion < api.versions.min || apiVersion > api.versions.max) {
-      // A client asks for versions in the newest one it knows, so this one API answers what it cannot read (KIP-511).
+      // A client sends ApiVersions in the newest version that it knows, so an unsupported version of this API gets a
+      // response instead of a disconnect (KIP-511).
       if (apiKey === apiVersionsRequest.apiKey) {
         return encodeResponse(
           apiVersionsResponse,
@@ -169,7 +174,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
   const flexibleFrom = flexible.max < flexible.min ? Number.POSITIVE_INFINITY : flexible.min;
   if (request.apiKey === undefined) throw new Error(`${request.name} has no API key`);
   const apiKey = request.apiKey;
-  // ApiVersions always answers with header 0: the client does not know yet what the broker can read.
+  // ApiVersions always uses response header v0, because the client does not know the broker's versions yet.
   const responseHeaderVersion = (version: number): number =>
     apiKey !== apiVersionsRequest.apiKey && version >= flexibleFrom ? 1 : 0;
 
@@ -189,7 +194,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     const { throttleTimeMs } = usage;
     if (times !== null && times !== undefined) times.throttleMs = throttleTimeMs;
     if (body === null) return throttleTimeMs === 0 ? null : { throttled: null, throttleTimeMs };
-    // Responses that have no such field are sent without.
+    // The encoder ignores the throttle time if the response has no such field.
     const told = throttleTimeMs === 0 ? body : { ...body, throttleTimeMs };
     const headerVersion = responseHeaderVersion(apiVersion);
     if (!isSliceable || turns === null || !isLargeResponse(told, usage)) {
@@ -302,7 +307,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
       const { turns } = surroundings;
       let body: ValueOf<Req> | Promise<ValueOf<Req>>;
       try {
-        // Bytes behind the body are ignored, as in Kafka: librdkafka sends some with Metadata.
+        // Bytes after the body are ignored, as in Kafka, because librdkafka sends some with Metadata.
         body =
           isSliceable && turns !== null && isLargeRequest(usage)
             ? inTurns(usage.charged(decodeInSteps(request, apiVersion, reader)), turns)
@@ -323,7 +328,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
   };
 }
 
-/** A whole frame: int32 size, header, body. Record batches stay the slices they are. */
+/** Encodes a complete frame: int32 size, header and body. Record batches are referenced, not copied. */
 function encodeResponse<Res extends MessageSchema>(
   schema: Res,
   version: number,
@@ -362,13 +367,13 @@ function endFrame(writer: Writer): Buffer[] {
   return chunks;
 }
 
-/** What the schema offers without `unstable.api.versions.enable`. */
+/** Returns the versions that Kafka supports when `unstable.api.versions.enable` is off. */
 function stableVersions(schema: MessageSchema): VersionRange {
   const { min, max } = parseVersions(schema.versions);
   return schema.latestVersionUnstable ? { min, max: max - 1 } : { min, max };
 }
 
-/** The request for the log, at a length that a log can bear; bytes and long lists are cut. */
+/** Formats a request for the log, truncating long strings and lists. */
 function requestText(request: unknown): string {
   const text = inspect(request, {
     depth: 6,

@@ -1,7 +1,7 @@
 /**
- * Sends on to the active controller what clients ask this broker and only the controller can decide (KIP-590): the request as
- * it came, in an Envelope with who asked. While no controller answers, or the one that was asked is no longer the active one,
- * whichever is active then is asked until `timeoutMs` is over.
+ * Forwards client requests that only the active controller can handle (KIP-590). The request is sent unchanged, in an
+ * Envelope with the client's identity. If no controller responds, or the controller is not the active one, the request
+ * is retried on the current active controller until `timeoutMs` expires.
  */
 
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -38,7 +38,7 @@ const RETRY_MS = 50;
 const PRINCIPAL_VERSION = 0;
 const VERSION_BYTES = 2;
 
-/** On whose behalf the controller is asked: it draws on that client's quotas. */
+/** The client on whose behalf a request is forwarded. The controller charges that client's quotas. */
 export type AskingClient = Pick<RequestContext, 'clientId' | 'correlationId'> & {
   readonly connection: Pick<RequestContext['connection'], 'principal' | 'clientAddress'>;
 };
@@ -79,13 +79,13 @@ export class ForwardedRequests implements Forwarding {
     body: ValueOf<Req>,
     context: RequestContext,
   ): Promise<InputOf<Res>> {
-    // What was decoded can be encoded: a field that the version lacks has its default.
+    // The cast is safe: a decoded request can be encoded again, because absent fields hold their defaults.
     const answer = await this.ask(exchange, context.apiVersion, body as unknown as InputOf<Req>, context);
-    // The other way round: what an answer must have, it has.
+    // Likewise, a decoded response has every field that the encoder requires.
     return answer as unknown as InputOf<Res>;
   }
 
-  /** As `forward`: what the broker itself wants, on its own or on behalf of a client whose request is another one. */
+  /** Like `forward`, but for a request that the broker builds itself, optionally on behalf of a client. */
   async ask<Req extends MessageSchema, Res extends MessageSchema>(
     exchange: Exchange<Req, Res>,
     apiVersion: number,
@@ -100,7 +100,7 @@ export class ForwardedRequests implements Forwarding {
     return decodeResponse(exchange, apiVersion, answer);
   }
 
-  /** Rejects with NOT_CONTROLLER also where none is known, or it cannot be reached. */
+  /** Rejects with NOT_CONTROLLER also if the active controller is unknown or unreachable. */
   async #send(body: InputOf<typeof envelopeRequest>): Promise<Buffer> {
     const exchange = { request: envelopeRequest, response: envelopeResponse };
     const answer = await this.#options.channel.send(exchange, { body }).catch((error: unknown) => {
@@ -147,7 +147,7 @@ function decodeResponse<Req extends MessageSchema, Res extends MessageSchema>(
   return decodeFrom(response, apiVersion, reader);
 }
 
-/** As Apache Kafka's brokers write it: a version, then the message. */
+/** Serializes a principal as Apache Kafka's brokers do: an int16 version, followed by the message. */
 function encodePrincipal(principal: string): Buffer {
   const colon = principal.indexOf(':');
   const [type, name] = [principal.slice(0, colon), principal.slice(colon + 1)];
@@ -158,7 +158,7 @@ function encodePrincipal(principal: string): Buffer {
 }
 
 function encodeAddress(address: string): Buffer {
-  // An IPv4 address may come as one of IPv6 (`::ffff:127.0.0.1`).
+  // An IPv4 address may be in IPv4-mapped IPv6 form (`::ffff:127.0.0.1`).
   const ipv4 = /^(?:::ffff:)?(\d+\.\d+\.\d+\.\d+)$/.exec(address)?.[1];
   if (ipv4 !== undefined) return Buffer.from(ipv4.split('.').map(Number));
   const bytes = Buffer.alloc(16);

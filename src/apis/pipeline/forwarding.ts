@@ -1,7 +1,7 @@
 /**
- * What only the active controller can decide goes to it, wherever it is (KIP-590): here it is handled where the active
- * controller is of this process, and sent on in an Envelope where it is not. Who ceases to be the active controller before its
- * answer is committed has not answered; the next one is asked.
+ * Routes requests that only the active controller can handle (KIP-590). A request is handled locally if the active
+ * controller is in this process, and forwarded in an Envelope otherwise. If the controller loses its leadership before
+ * the result is committed, the request is retried on its successor.
  */
 import { errorCode, KafkaError } from '../../wire/errors.ts';
 import { describeQuorumRequest } from '../../wire/schema/describe-quorum.ts';
@@ -11,11 +11,14 @@ import { errorCodesOf } from './response-errors.ts';
 
 export interface Forwarding {
   /**
-   * `here` where the active controller is of this process, else `elsewhere`; again while they reject with NOT_CONTROLLER.
-   * Rejects with REQUEST_TIMED_OUT when no controller has answered in time.
+   * Calls `here` if the active controller is in this process, and `elsewhere` otherwise. Retries as long as they reject
+   * with NOT_CONTROLLER, and rejects with REQUEST_TIMED_OUT if no controller responds in time.
    */
   atActiveController<T>(ways: { readonly here: () => Promise<T>; readonly elsewhere: () => Promise<T> }): Promise<T>;
-  /** Asks the active controller of another process, once. Rejects with KafkaError, NOT_CONTROLLER where there is none. */
+  /**
+   * Makes one attempt to send the request to a remote active controller. Rejects with a KafkaError, which is
+   * NOT_CONTROLLER if there is no such controller.
+   */
   forward<Req extends MessageSchema, Res extends MessageSchema>(
     exchange: { readonly request: Req; readonly response: Res },
     body: ValueOf<Req>,
@@ -23,7 +26,7 @@ export interface Forwarding {
   ): Promise<InputOf<Res>>;
 }
 
-/** `answered` runs before the client hears the answer of a controller elsewhere. */
+/** Wraps a handler with forwarding. `beforeResponse` is awaited before a remote controller's response is returned. */
 export function forwarded<Req extends MessageSchema, Res extends MessageSchema>(
   handler: Handler<Req, Res>,
   forwarding: Forwarding,
@@ -38,7 +41,7 @@ export function forwarded<Req extends MessageSchema, Res extends MessageSchema>(
         elsewhere: async () => {
           const answer = await forwarding.forward(handler, request, context);
           await answered(request, answer);
-          // The controller counts what is changed; the client waits for it here (KIP-599).
+          // The controller tracks the mutation quota, but this broker throttles the client (KIP-599).
           if ('throttleTimeMs' in answer) context.usage.throttleTimeMs = Number(answer.throttleTimeMs);
           return answer;
         },
@@ -47,14 +50,14 @@ export function forwarded<Req extends MessageSchema, Res extends MessageSchema>(
 }
 
 /**
- * Fails with NOT_CONTROLLER, and then has no answer, where the answer says so of anything in it: that is for whoever sent the
- * request on, not for the client.
+ * Wraps a handler so that NOT_CONTROLLER anywhere in its response fails the whole request, without a response. That
+ * error is meant for the forwarding broker, which retries, and not for the client.
  */
 export function ofActiveController<Req extends MessageSchema, Res extends MessageSchema>(
   handler: Handler<Req, Res>,
 ): Handler<Req, Res> {
   const errorCodes = errorCodesOf(handler.response);
-  // The quorum's leader is the active controller, and this API has the quorum's words for it.
+  // DescribeQuorum reports a standby controller with the quorum's error code, NOT_LEADER_OR_FOLLOWER.
   const refusal = errorCode(
     handler.request.apiKey === describeQuorumRequest.apiKey ? 'NOT_LEADER_OR_FOLLOWER' : 'NOT_CONTROLLER',
   );

@@ -1,6 +1,7 @@
 /**
- * Decides which requests are decoded, and which responses encoded, in time slices. The generators that do so are slower than the plain
- * codecs, so they are used only for messages that would otherwise block the event loop for several milliseconds.
+ * Decides which requests are decoded, and which responses are encoded, in time slices. The generators that do so are
+ * slower than the plain codecs, so they are used only for messages that would otherwise block the event loop for
+ * several milliseconds.
  */
 import { fetchRequest } from '../../wire/schema/fetch.ts';
 import { produceRequest } from '../../wire/schema/produce.ts';
@@ -10,8 +11,9 @@ const LARGE_REQUEST_BYTES = 128 * 1024;
 const LARGE_RESPONSE_ELEMENTS = 2000;
 
 /**
- * Produce and Fetch are large because of their records, which the codecs do not look into. Pipelined Produce requests must also reach
- * their handler in the order of arrival, and a Fetch response refers to memory of the log's tail cache.
+ * Produce and Fetch are never time-sliced, because their size comes from records, which the codecs do not parse.
+ * Pipelined Produce requests must also reach their handler in arrival order, and a Fetch response refers to memory in
+ * the log's tail cache.
  */
 export function mayBeTimeSliced(apiKey: number): boolean {
   return apiKey !== produceRequest.apiKey && apiKey !== fetchRequest.apiKey;
@@ -21,7 +23,10 @@ export function isLargeRequest(usage: RequestUsage): boolean {
   return usage.requestSize >= LARGE_REQUEST_BYTES;
 }
 
-/** An estimate that does not walk the response: nested elements show in the request's size, or in what the handler has counted. */
+/**
+ * Estimates the size without traversing the response. Nested elements are inferred from the size of the request, or
+ * from the number of entries that the handler has counted.
+ */
 export function isLargeResponse(response: Readonly<Record<string, unknown>>, usage: RequestUsage): boolean {
   if (isLargeRequest(usage) || usage.answeredCount >= LARGE_RESPONSE_ELEMENTS) return true;
   for (const name in response) {

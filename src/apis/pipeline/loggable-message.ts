@@ -1,16 +1,18 @@
-/** Requests and responses as the log may show them: bytes by their size, lists at a bearable length, secrets not at all. */
+/**
+ * Prepares messages for the log. Bytes are replaced by their size, long lists are truncated, and secrets are hidden.
+ */
 import { findKey, isSensitive } from '../../config/config-key.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import { configTables } from '../../config/config-validator.ts';
 
 const ELEMENTS_MAX = 100;
 const TEXT_LENGTH_MAX = 1000;
-/** Kafka's word for a value that is not shown. */
+/** The placeholder that Kafka shows for a secret value. */
 const HIDDEN = '[hidden]';
 
 type Loggable = string | number | boolean | null | readonly Loggable[] | { readonly [name: string]: Loggable };
 
-/** A decoded message, or one that is to be encoded, as plain JSON. */
+/** Converts a request or a response to plain JSON. */
 export function loggableMessage(apiName: string, message: unknown): Loggable {
   const shown = loggable(message);
   return apiName === 'AlterConfigs' || apiName === 'IncrementalAlterConfigs' ? withoutSecrets(shown) : shown;
@@ -34,7 +36,7 @@ function loggable(value: unknown): Loggable {
   );
 }
 
-/** Values of settings that are passwords, or that nobody knows and that may be one. */
+/** Hides the values of password configs, and of unknown configs, which may be passwords. */
 function withoutSecrets(message: Loggable): Loggable {
   if (!isObject(message) || !Array.isArray(message['resources'])) return message;
   return {

@@ -1,6 +1,6 @@
 /**
- * Reports rejected requests about groups, transactions and configs, with the setting involved. Errors that are part of a protocol's
- * normal course, such as MEMBER_ID_REQUIRED or NOT_COORDINATOR, are not reported.
+ * Reports rejected requests about groups, transactions and configs, with the setting involved. Errors that are part of
+ * normal protocol operation, such as MEMBER_ID_REQUIRED or NOT_COORDINATOR, are not reported.
  */
 import type { EventSink } from '../../base/event-log.ts';
 import { type ErrorName, errorCode, errorName } from '../../wire/errors.ts';
@@ -137,7 +137,7 @@ export function rejectionObservers({ events, limitOf }: RejectionServices): (rea
 
 const LOGGED_PROTOCOLS_MAX = 10;
 
-/** The errors that both group protocols have. */
+/** Explains the errors that the classic and consumer group protocols share. */
 function explainMembership(error: ErrorName, instanceId: string | null): Explanation | null {
   if (error === 'INVALID_GROUP_ID') return ['its group id is invalid', { setting: 'group.id' }];
   if (error !== 'FENCED_INSTANCE_ID' && error !== 'UNRELEASED_INSTANCE_ID') return null;

@@ -1,6 +1,6 @@
 /**
- * Looks at requests on their way through dispatch, for the metrics and for the request log (Kafka's
- * `kafka.request.logger`: one line for each request that is done, at DEBUG). Where nobody looks a request costs one question.
+ * Observes requests in dispatch, for the request metrics and the request log. Like Kafka's `kafka.request.logger`, the
+ * log has one DEBUG line per completed request. If both are disabled, the cost per request is a single check.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -14,9 +14,9 @@ export interface RequestMonitorOptions {
   readonly clock: Clock;
   /** Null while metrics are off. */
   readonly metrics: RequestMetricsTable | null;
-  /** Named `request`. */
+  /** The logger named `request`. */
   readonly logger: Logger;
-  /** Whether the request log is wanted now. */
+  /** Whether the request log is currently enabled. */
   readonly logs: () => boolean;
 }
 
@@ -29,7 +29,7 @@ export class RequestMonitor {
     this.#options = options;
   }
 
-  /** Null: nobody looks at this request. */
+  /** Starts timing a request. Returns null if both the metrics and the request log are disabled. */
   begin(apiName: string, apiVersion: number, requestBytes: number): RequestTimes | null {
     const { metrics, clock, logs } = this.#options;
     if (metrics === null && !logs()) return null;
@@ -41,13 +41,13 @@ export class RequestMonitor {
     });
   }
 
-  /** Counted under `name` too. */
+  /** Also records the request in the metrics called `name`, such as FetchConsumer. */
   alsoAs(name: string, context: RequestContext): void {
     const { metrics } = this.#options;
     if (metrics !== null) context.times?.alsoAs(metrics.of(name));
   }
 
-  /** The request as it was asked: a handler may change what it was given. */
+  /** Captures the request for the request log before the handler runs, because a handler may modify it. */
   decoded(api: { readonly apiKey: number; readonly name: string }, request: unknown, context: RequestContext): void {
     const { times } = context;
     if (times === null || times === undefined || !this.#options.logs()) return;
@@ -97,7 +97,7 @@ export class RequestMonitor {
   }
 }
 
-/** To microseconds, as Kafka's log has them. */
+/** Rounds to microseconds, the precision of Kafka's request log. */
 function rounded(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }

@@ -1,19 +1,22 @@
-/** What one request has cost so far, and how long its connection is held up for it. */
+/** Tracks the resources that one request has used, and the resulting throttle time. */
 import type { Clock } from '../../base/clock.ts';
 import type { Steps } from '../../base/steps.ts';
 import { KafkaError } from '../../wire/errors.ts';
 
-/** Configs, offsets, members and the like. A request of few bytes can ask for any number, by naming one thing again and again. */
+/**
+ * The maximum number of entries (configs, offsets, members and so on) in a response. Without a limit, a small request
+ * could produce a huge response by listing the same resource many times.
+ */
 const ANSWERED_MAX = 1_000_000;
 
 export class RequestUsage {
-  /** Of the whole request, header included. */
+  /** The size of the whole request in bytes, including its header. */
   readonly requestSize: number;
-  /** Told to the client, and the time for which its connection is not read after the answer (KIP-219). */
+  /** Reported to the client. The connection is also muted for this long after the response (KIP-219). */
   throttleTimeMs = 0;
-  /** The time was charged, or is none of a client's. */
+  /** True if the request's time has been charged to a quota, or is exempt from client quotas. */
   timeCharged = false;
-  /** Null: nobody has a quota of time, and it is not taken. */
+  /** Null if no client has a request time quota, in which case time is not measured. */
   readonly #clock: Clock | null;
   #busyMs = 0;
   #answered = 0;
@@ -26,7 +29,7 @@ export class RequestUsage {
     this.#busySinceMs = clock === null ? null : clock.monotonicMs();
   }
 
-  /** Counts what the answer tells, before it is complete. Throws KafkaError where that is more than one answer may hold. */
+  /** Counts entries while the response is being built. Throws a KafkaError if the total exceeds the limit. */
   answers(count: number): void {
     this.#answered += count;
     if (this.#answered <= ANSWERED_MAX) return;
@@ -36,12 +39,12 @@ export class RequestUsage {
     );
   }
 
-  /** The sum of what `answers` has counted. */
+  /** The total that `addResponseEntries` has counted. */
   get answeredCount(): number {
     return this.#answered;
   }
 
-  /** The same steps, of which those in later event-loop iterations count towards `busyMs` too. */
+  /** Wraps `steps` so that steps in later event-loop iterations also count towards `busyMs`. */
   charged<Result>(steps: Steps<Result>): Steps<Result> {
     return this.#clock === null ? steps : this.#charged(steps);
   }
@@ -57,19 +60,19 @@ export class RequestUsage {
     }
   }
 
-  /** Time in which the event loop did nothing else. */
+  /** Returns the event-loop time spent on this request, excluding waits. */
   busyMs(): number {
     if (this.#clock === null || this.#busySinceMs === null) return this.#busyMs;
     return this.#busyMs + this.#clock.monotonicMs() - this.#busySinceMs;
   }
 
-  /** The handler waits. */
+  /** Stops measuring time while the handler waits. */
   pause(): void {
     this.#busyMs = this.busyMs();
     this.#busySinceMs = null;
   }
 
-  /** It goes on. */
+  /** Resumes measuring time after a wait. */
   resume(): void {
     if (this.#clock !== null) this.#busySinceMs = this.#clock.monotonicMs();
   }

@@ -1,7 +1,7 @@
-/** Finds the error codes in responses, wherever the schema has them; for the count of errors by API. */
+/** Finds the error codes at every level of a response, for the error metrics of each API. */
 import type { Fields, MessageSchema, Type } from '../../wire/schema.ts';
 
-/** Calls `count` with each code of a response; a field that was left out has its default, no error. */
+/** Calls `count` with each error code in a response. An omitted field counts as NONE, its default. */
 export type ErrorCodes = (response: object, count: (code: number) => void) => void;
 
 interface Branch {
@@ -16,11 +16,11 @@ interface Errors {
 }
 
 export function errorCodesOf(schema: MessageSchema): ErrorCodes {
-  /** Undefined: nobody has asked yet. */
+  /** Computed on first use. */
   let errors: Errors | null | undefined;
   return (response, count) => {
     if (errors === undefined) errors = errorsIn(schema.fields);
-    if (errors !== null) walk(errors, response as Readonly<Record<string, unknown>>, count); // a message is one
+    if (errors !== null) walk(errors, response as Readonly<Record<string, unknown>>, count);
   };
 }
 
@@ -41,7 +41,7 @@ function walk(errors: Errors, value: Readonly<Record<string, unknown>>, count: (
   for (const { field, isArray, errors: inner } of errors.branches) {
     const child = value[field];
     if (child === null || child === undefined) continue;
-    // The schema says which of the two it is.
+    // The schema determines whether the field is an array or a struct, so the casts are safe.
     if (isArray)
       for (const element of child as readonly Readonly<Record<string, unknown>>[]) walk(inner, element, count);
     else walk(inner, child as Readonly<Record<string, unknown>>, count);

@@ -1,4 +1,7 @@
-/** Lets the log see a request together with its response, on the node that the client talks to and so once per cluster. */
+/**
+ * An observer sees a request together with its response, in order to log events. Observers run only on the node that
+ * the client is connected to, so each event is logged once per cluster.
+ */
 import type { BrokerEvent } from '../../base/event-log.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
@@ -6,7 +9,7 @@ import type { RequestContext } from '../handler.ts';
 
 export type ResponseObserver = (request: unknown, response: unknown, context: RequestContext) => void;
 
-/** An entry of the map, by API key, that dispatch takes. */
+/** Builds an entry for the map of observers by API key that dispatch takes. */
 export function observerOf<Req extends MessageSchema, Res extends MessageSchema>(
   request: Req,
   _response: Res,
@@ -16,7 +19,7 @@ export function observerOf<Req extends MessageSchema, Res extends MessageSchema>
   return [request.apiKey ?? -1, observe as ResponseObserver];
 }
 
-/** Who sent a request. */
+/** The client that sent a request. */
 export interface Client {
   readonly clientId: string | null;
   readonly connection: { readonly clientAddress: string };
@@ -29,9 +32,9 @@ export function clientFields({ clientId, connection }: Client): Readonly<Record<
 export interface Rejection {
   readonly message: string;
   readonly error: ErrorName;
-  /** The topic, group or transactional id, as the field that names it. */
+  /** The log field that names the topic, group or transactional id. */
   readonly subject: Readonly<Record<string, unknown>>;
-  /** The setting involved, its value and what the client asked for. */
+  /** The setting involved, its value, and the value that the client requested. */
   readonly details?: Readonly<Record<string, unknown>> | undefined;
 }
 

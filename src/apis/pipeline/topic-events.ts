@@ -15,7 +15,10 @@ export interface TopicEventServices {
   readonly image: () => MetadataImage;
 }
 
-/** Applications create and delete topics without checking first, and they retry when no controller responds. */
+/**
+ * These errors are not logged. Applications create and delete topics without checking first, and they retry when no
+ * controller responds.
+ */
 const routineErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'TOPIC_ALREADY_EXISTS',
   'UNKNOWN_TOPIC_OR_PARTITION',
@@ -65,7 +68,7 @@ export function topicObservers(services: TopicEventServices): (readonly [number,
   ];
 }
 
-/** Reports the topics that a client wanted to have created implicitly and that cannot be. */
+/** Reports the topics that a client wanted to have auto-created, but that cannot be created. */
 export function metadataObserver(
   events: EventSink,
   isAutoCreationEnabled: () => boolean,
@@ -87,7 +90,10 @@ export function metadataObserver(
   });
 }
 
-/** `implicit`: a client used a topic that did not exist. `broker`: an internal topic, or one that the configuration lists. */
+/**
+ * The cause is `implicit` if a client used a topic that did not exist, and `broker` for an internal topic or one that
+ * the configuration lists.
+ */
 export type CreationOrigin =
   | { readonly cause: 'request' | 'implicit'; readonly client: Client }
   | { readonly cause: 'broker' };
@@ -105,7 +111,7 @@ export function reportCreation(
     if (error === 'NONE') {
       if (origin.cause !== 'broker' || !isInternalTopic(topic)) reportCreated(services, topic, origin);
     } else if (origin.cause === 'broker') {
-      // A topic of the configuration that cannot be created stops the start with its own message.
+      // If a topic listed in the configuration cannot be created, startup fails with its own message.
       if (error === 'INVALID_REPLICATION_FACTOR') reportTooFewBrokers(services, topic, factors.get(topic) ?? 0);
     } else if (!routineErrors.has(error)) {
       const usesDefault = error === 'INVALID_REPLICATION_FACTOR' && factors.get(topic) === BROKER_DEFAULT;
@@ -118,7 +124,7 @@ export function reportCreation(
 }
 
 function reportCreated({ events, image }: TopicEventServices, topic: string, origin: CreationOrigin): void {
-  // Responses before version 5 do not have these numbers.
+  // The partition count and replication factor come from the image, because responses before v5 lack them.
   const partitions = image().topicsByName.get(topic)?.partitions;
   const implicit = origin.cause === 'implicit';
   events.report({

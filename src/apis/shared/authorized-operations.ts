@@ -1,6 +1,6 @@
 /**
- * Answers to "what may I do here?" (KIP-430): one bit per ACL operation, the bit's number being the operation's code.
- * Without an authorizer everything that makes sense for the resource is allowed.
+ * The bit fields of authorized operations (KIP-430), in which the bit index is the code of an ACL operation. Without an
+ * authorizer, every operation that applies to the resource is allowed.
  */
 import { KafkaError } from '../../wire/errors.ts';
 
@@ -15,7 +15,7 @@ const DESCRIBE_CONFIGS = 1 << 10;
 const ALTER_CONFIGS = 1 << 11;
 const IDEMPOTENT_WRITE = 1 << 12;
 
-/** What the field holds where nobody asked. */
+/** The value of the field if the client did not request the authorized operations. */
 export const OPERATIONS_NOT_ASKED = -2147483648;
 
 export const ALL_TOPIC_OPERATIONS =
@@ -24,7 +24,7 @@ export const ALL_GROUP_OPERATIONS = READ | DELETE | DESCRIBE | DESCRIBE_CONFIGS 
 export const ALL_CLUSTER_OPERATIONS =
   CREATE | ALTER | DESCRIBE | CLUSTER_ACTION | DESCRIBE_CONFIGS | ALTER_CONFIGS | IDEMPOTENT_WRITE;
 
-/** What every question about ACLs is answered with. */
+/** Returns a `handle` function that fails every ACL request with SECURITY_DISABLED. */
 export function withoutAuthorizer(message: string): () => never {
   return () => {
     throw new KafkaError('SECURITY_DISABLED', message);

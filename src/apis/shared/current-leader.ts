@@ -1,6 +1,6 @@
 /**
- * The hint that comes with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH (KIP-951): who leads now and where, so that
- * the client needs no Metadata request.
+ * Builds the leader hint that accompanies NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH (KIP-951). It names the
+ * current leader and its endpoint, which saves the client a Metadata request.
  */
 import type { InputOf } from '../../wire/codec.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
@@ -19,7 +19,7 @@ export class CurrentLeaders {
     this.#connection = connection;
   }
 
-  /** Both -1 where the metadata knows none. The leader's endpoint is noted for `endpoints`. */
+  /** Returns the leader and its epoch, or -1 for both if unknown. Also adds the leader's endpoint to `endpoints`. */
   find(topic: string, partition: number): { leaderId: number; leaderEpoch: number } {
     const { image } = this.#metadata;
     const known = image.topicsByName.get(topic)?.partitions.get(partition);

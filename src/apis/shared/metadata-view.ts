@@ -1,19 +1,18 @@
-/**
- * What handlers see of the cluster's metadata: the newest image this broker has applied, and who answers.
- */
+/** The handlers' view of the cluster metadata: the latest image that this broker has applied, and its own identity. */
 import { isOnlineDirectory, UNASSIGNED_DIRECTORY } from '../../metadata/directory-id.ts';
 import type { BrokerImage, MetadataImage, PartitionImage } from '../../metadata/metadata-image.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 
 export interface MetadataView {
-  /** Immutable; take it once per request. */
+  /** The image is immutable. Read this property once per request. */
   readonly image: MetadataImage;
   readonly clusterId: string;
-  /** The node that answers. */
+  /** The id of this broker. */
   readonly brokerId: number;
   /**
-   * Nobody configured `advertised.listeners` (developer profile): the answering node is given as the address and port
-   * that the client itself dialled, which is known to work; the brokers beside it on the same machine, too, as that address.
+   * True if `advertised.listeners` is not configured (developer profile). This broker then advertises the address and
+   * port that the client connected to, which are known to work. Other brokers on the same host are advertised with that
+   * address too.
    */
   readonly advertisesDialledAddress: boolean;
 }
@@ -23,7 +22,7 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** Where this client reaches a broker: the endpoint of the listener it came in by. Null where the broker has none. */
+/** Returns a broker's endpoint for the listener that the client connected through, or null if it has none. */
 export function endpointFor(broker: BrokerImage, view: MetadataView, connection: ConnectionContext): Endpoint | null {
   const listener = listenerOf(broker, connection.listenerName);
   if (listener === null) return null;
@@ -31,14 +30,14 @@ export function endpointFor(broker: BrokerImage, view: MetadataView, connection:
   if (!view.advertisesDialledAddress) return { host, port };
   const { localHost, localPort } = connection;
   if (broker.brokerId === view.brokerId) return { host: localHost, port: localPort };
-  // Whichever broker a client asks, each has the same address: kafkajs and librdkafka leave a broker whose address has changed, with
-  // everything that is under way.
+  // Every broker must advertise the same address for a given broker. If the address changes, kafkajs and librdkafka
+  // disconnect and abandon their in-flight requests.
   const own = view.image.brokers.get(view.brokerId);
   const isBeside = own !== undefined && listenerOf(own, connection.listenerName)?.host === host;
   return { host: isBeside ? localHost : host, port };
 }
 
-/** Brokers that take requests, with the endpoint this client can reach; others are left out. */
+/** Returns the unfenced brokers that have an endpoint for the client's listener. */
 export function aliveBrokers(
   view: MetadataView,
   connection: ConnectionContext,
@@ -53,8 +52,9 @@ export function aliveBrokers(
 }
 
 /**
- * The "controller" that clients are told: clients cannot reach a KRaft controller, so Kafka names a random broker that
- * forwards (KIP-590). Here the answering broker names itself while it is alive; -1 where no broker is.
+ * Returns the controller id to report to clients. They cannot reach a KRaft controller, so Kafka reports a random
+ * broker, which forwards their requests (KIP-590). This broker reports itself unless it is fenced. The result is -1 if
+ * all brokers are fenced.
  */
 export function controllerIdForClients(view: MetadataView): number {
   const { image, brokerId } = view;
@@ -63,9 +63,9 @@ export function controllerIdForClients(view: MetadataView): number {
   return -1;
 }
 
-/** What Metadata and DescribeTopicPartitions tell of one partition's replicas, seen from one listener. */
+/** A partition's replicas as Metadata and DescribeTopicPartitions report them on one listener. */
 export interface PartitionView {
-  /** -1 where the leader cannot be reached. */
+  /** -1 if the leader cannot be reached. */
   readonly leaderId: number;
   /** The leader is registered but has no listener of this name. */
   readonly leaderLacksListener: boolean;
@@ -93,7 +93,7 @@ export function viewPartition(partition: PartitionImage, image: MetadataImage, l
   };
 }
 
-/** Replicas on brokers that are alive and have the listener: what Metadata version 0 lists. */
+/** Returns the replicas on unfenced brokers that have the listener. Metadata v0 lists only these. */
 export function aliveReplicas(brokerIds: readonly number[], image: MetadataImage, listenerName: string): number[] {
   return brokerIds.filter((brokerId) => {
     const broker = image.brokers.get(brokerId);

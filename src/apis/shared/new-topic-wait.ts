@@ -1,9 +1,10 @@
 /**
- * Holds a Produce request briefly for partitions that this broker has not heard of yet.
+ * Briefly delays a Produce request for partitions that this broker does not know yet.
  *
- * In a cluster, a client can learn of a new topic from one broker before the leader has applied it, and more often than with Apache
- * Kafka, because the Metadata request that creates a topic already returns it. When kafkajs retries the rejected part of a `send`, it
- * partitions keyless records again and drops those that now belong to a broker that has responded.
+ * In a cluster, a client can learn of a new topic from one broker before the leader has applied it. This happens more
+ * often than with Apache Kafka, because the Metadata request that creates a topic already returns it. When kafkajs
+ * retries the rejected part of a `send`, it partitions keyless records again and drops those that then belong to a
+ * broker that has already responded.
  */
 import type { Timer } from '../../base/clock.ts';
 import type { AppendEntry } from '../../replication/append-records.ts';
@@ -14,12 +15,15 @@ const CHECK_INTERVAL_MS = 10;
 
 export interface NewTopicWaitOptions {
   readonly partitions: PartitionLookup;
-  /** A broker that is alone knows every topic that it has told a client of. */
+  /** A single broker never needs to wait, because it knows every topic that it has reported to a client. */
   readonly hasPeers: () => boolean;
   readonly timer: Timer;
 }
 
-/** Returns undefined if there is nothing to wait for. The promise resolves when all partitions are known or the time is up. */
+/**
+ * Returns undefined if there is nothing to wait for. Otherwise the promise resolves when all partitions are known or
+ * the wait times out.
+ */
 export function waitForNewTopics(
   { partitions, hasPeers, timer }: NewTopicWaitOptions,
   entries: readonly AppendEntry[],

@@ -1,12 +1,12 @@
 /**
- * Asks the transaction coordinator before a transactional batch may open a transaction in a partition (KIP-890). Without
- * it a batch that comes late, after its transaction has ended, would open one that nobody ever ends.
+ * Checks with the transaction coordinator before a batch may open a transaction in a partition (KIP-890). Without this
+ * check, a batch that arrives after its transaction has ended would open a hanging transaction.
  *
  *     Produce up to v10    the partition must have been added     otherwise INVALID_TXN_STATE
  *     Produce v11          the same                               otherwise TRANSACTION_ABORTABLE
- *     Produce v12 on       the partition is added by the way
+ *     Produce v12 and up   the partition is added implicitly
  *
- * A transaction that is open in the partition was verified when it began: its batches are not asked about.
+ * Later batches of an open transaction are not checked, because it was verified when it began.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts';
@@ -43,7 +43,7 @@ export class ProduceVerification {
     this.#services = services;
   }
 
-  /** The entries with what was found out about them; the same ones, at once, where there is nothing to ask. */
+  /** Returns the entries with their verification results. It returns synchronously if the coordinator is not needed. */
   verify(
     transactionalId: string | null,
     produceVersion: number,
@@ -51,7 +51,7 @@ export class ProduceVerification {
   ): readonly AppendEntry[] | Promise<readonly AppendEntry[]> {
     const { transactionSettings, partitions } = this.#services;
     if (transactionalId === null) return entries;
-    // Adding is not verifying: without it the partition would never hear of the transaction's end.
+    // Adding happens even if verification is disabled, or the partition would never get the transaction's marker.
     const adds = produceVersion >= firstVersionThatAddsPartitions;
     if (!adds && !transactionSettings.verificationEnabled()) return entries;
     const starts = partitions.startTransactionVerification(entries, adds);
@@ -80,7 +80,9 @@ export class ProduceVerification {
     };
   }
 
-  /** The transaction before may still wait for its markers, which takes milliseconds: worth waiting for here. */
+  /**
+   * Retries CONCURRENT_TRANSACTIONS here, because the previous transaction's markers take only milliseconds to write.
+   */
   async #add(
     producer: Parameters<TransactionCoordinator['verifyPartitions']>[0],
   ): Promise<(entry: AppendEntry) => ErrorName> {
@@ -131,7 +133,8 @@ function withVerification(
     case 'not-transactional':
       return entry;
     case 'failed':
-      // By the time of the append the partition may have come here: it would be in a transaction of which the coordinator knows nothing.
+      // This broker may become the partition's leader before the append. The batch must still fail, or it would open a
+      // transaction that the coordinator does not know about.
       return { ...entry, verification: { kind: 'refused', error: start.error, message: null } };
     case 'ongoing':
       return { ...entry, verification: { kind: 'verified', guard: start.guard } };
@@ -141,7 +144,10 @@ function withVerification(
   }
 }
 
-/** What a producer understands; NOT_ENOUGH_REPLICAS makes every producer try again without asking for metadata first. */
+/**
+ * Maps a coordinator error to one that producers understand. NOT_ENOUGH_REPLICAS makes every producer retry without
+ * refreshing its metadata.
+ */
 function refusal(error: ErrorName, produceVersion: number): TransactionVerification {
   switch (error) {
     case 'PRODUCER_FENCED':

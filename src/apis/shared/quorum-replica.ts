@@ -1,4 +1,4 @@
-/** What the quorum's APIs need of this node's replica; `node.ts` plugs the driver in. */
+/** The interface through which the quorum APIs use this node's Raft driver. */
 
 import type { QuorumView } from '../../raft/quorum-view.ts';
 import type {
@@ -17,9 +17,9 @@ import type { RequestContext } from '../handler.ts';
 
 export interface QuorumReplica {
   readonly clusterId: string;
-  /** Rejects where this replica stops. */
+  /** Rejects if this replica is shutting down. */
   handle(request: RaftRequest, limits: RequestLimits, senderAddress?: Address | null): Promise<RaftAnswer>;
-  /** Null where this replica does not lead. */
+  /** Returns null if this replica is not the leader. */
   describe(): QuorumView | null;
   readonly voters: VoterSet;
   readonly leaderId: number | null;
@@ -39,10 +39,10 @@ export interface QuorumServices {
   readonly quorum: QuorumReplica;
 }
 
-/** Answered at once. */
+/** The limits for requests that neither wait nor return records. */
 export const NO_LIMITS: RequestLimits = { maxWaitMs: 0, maxBytes: 0 };
 
-/** INCONSISTENT_CLUSTER_ID for another cluster's; a request may leave it out. */
+/** Returns INCONSISTENT_CLUSTER_ID if the request names another cluster. A request may omit the cluster id. */
 export function clusterProblem(clusterId: string | null, { quorum }: QuorumServices): ErrorName {
   return clusterId === null || clusterId === quorum.clusterId ? 'NONE' : 'INCONSISTENT_CLUSTER_ID';
 }
@@ -51,7 +51,7 @@ export function clusterProblemMessage(clusterId: string | null, { quorum }: Quor
   return `The request is for cluster "${clusterId}", but this is cluster "${quorum.clusterId}". Check the address and the cluster id.`;
 }
 
-/** A leader begins or ends its epoch. `from` is null where the body names another partition than the quorum's. */
+/** Handles BeginQuorumEpoch and EndQuorumEpoch. `from` returns null for a partition other than the metadata log. */
 export async function handleLeaderEpoch<Body extends LeaderEpochBody>(
   body: Body,
   from: (body: Body) => BeginQuorumEpochRequest | EndQuorumEpochRequest | null,

@@ -1,12 +1,13 @@
 /**
  * Keeps a pipelining producer's second batch from overtaking its first one.
  *
- * A log accepts any sequence from a producer that it does not know. If the first batch is rejected with a retriable error, as when
- * the leader has not yet heard of a new topic, and the second one is appended a moment later, every retry of the first is out of
- * order, and its records fail after `delivery.timeout.ms` (KAFKA-15591). So the batches that directly follow a rejected first batch
- * on its connection are rejected too, each once, and the producer retries all of them in order.
+ * A log accepts any sequence number from an unknown producer. Suppose that the first batch is rejected with a retriable
+ * error, for example because the leader does not know a new topic yet, and the second one is appended a moment later.
+ * Every retry of the first batch is then out of order, and its records fail after `delivery.timeout.ms` (KAFKA-15591).
+ * The batches that directly follow a rejected first batch on its connection are therefore rejected too, once each, and
+ * the producer retries all of them in order.
  *
- * Nothing else may be rejected: see `rewindsWholeRequest`.
+ * No other batch may be rejected; see `rewindsWholeRequest`.
  */
 import type { AppendEntry } from '../../replication/append-records.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
@@ -22,7 +23,7 @@ const RETRIED_ERRORS: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'NOT_ENOUGH_REPLICAS',
   'KAFKA_STORAGE_ERROR',
 ]);
-/** Beyond this the oldest entry is dropped. */
+/** The oldest entry is evicted when a connection exceeds this limit. */
 const PARTITIONS_PER_CONNECTION_MAX = 1000;
 const TOPIC_NAME_LENGTH_MAX = 249;
 
@@ -32,10 +33,10 @@ const REJECTION: AppendEntry['rejection'] = {
 };
 
 export class RejectedFirstBatches {
-  /** By producer and partition, the sequence that follows the last rejected batch. */
+  /** The sequence number that follows the last rejected batch, by connection, producer and partition. */
   readonly #nextSequences = new WeakMap<ConnectionContext, Map<string, number>>();
 
-  /** Call this as soon as an entry has failed without being appended, before the connection's next request is screened. */
+  /** Call this as soon as an entry fails without being appended, before the connection's next request is screened. */
   rejected(connection: ConnectionContext, entry: AppendEntry, error: ErrorName): void {
     const key = RETRIED_ERRORS.has(error) ? keyOf(entry) : null;
     if (key === null) return;

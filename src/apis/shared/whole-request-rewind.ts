@@ -1,15 +1,16 @@
 /**
  * Protects kafkajs from errors that Apache Kafka would not return.
  *
- * When one partition of a Produce request fails, kafkajs rewinds the sequences of all partitions in the request. Its next batch to
- * a partition that was appended then looks like a duplicate, and is acknowledged without being stored. An error of Ottla's own must
- * therefore either spare such a client or fail the whole request before anything is appended.
+ * When one partition of a Produce request fails, kafkajs rewinds the sequence numbers of all partitions in the request.
+ * Its next batch to a partition that was appended then looks like a duplicate, and is acknowledged without being
+ * stored. An error that is specific to Ottla must therefore either not apply to such a client, or fail the whole
+ * request before anything is appended.
  */
 import type { AppendEntry } from '../../replication/append-records.ts';
 import { DECOMPRESSED_SIZE_MAX } from '../../wire/records/compression.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 
-/** kafkajs sends no later version. */
+/** The highest Produce version that kafkajs sends. */
 const LAST_REWINDING_VERSION = 7;
 const GZIP_TRAILER_SIZE = 8;
 
@@ -18,21 +19,21 @@ const TOO_LARGE: AppendEntry['rejection'] = {
   message: `A batch of the request takes more than ${DECOMPRESSED_SIZE_MAX} bytes uncompressed.`,
 };
 
-/** Whether the client may be one that rewinds. */
+/** Whether the client may be kafkajs, which rewinds the sequence numbers of the whole request after an error. */
 export function rewindsWholeRequest(produceVersion: number): boolean {
   return produceVersion <= LAST_REWINDING_VERSION;
 }
 
-/** Returns the entries, all rejected if one is an idempotent batch that will exceed the limit on decompressed size. */
+/** Rejects all entries if any of them is an idempotent batch that will exceed the limit on decompressed size. */
 export function rejectAllIfOneIsTooLarge(entries: readonly AppendEntry[]): readonly AppendEntry[] {
   if (entries.length <= 1 || !entries.some(announcesTooLargeSize)) return entries;
   return entries.map((entry) => ({ ...entry, rejection: TOO_LARGE }));
 }
 
-/** Returns the reason for each batch for which the broker has no room, or null if it has room for all. */
+/** Returns a rejection reason (or null) for each batch, or null if the broker has capacity for all of them. */
 export type Admit = (entries: readonly AppendEntry[], isIdempotent: boolean) => readonly (string | null)[] | null;
 
-/** Returns the entries, with a rejection on those for which there is no room; on all of them if the client may rewind. */
+/** Rejects the entries that are not admitted. If the client may rewind, one such entry rejects all of them. */
 export function rejectWithoutRoom(
   entries: readonly AppendEntry[],
   admit: Admit,
@@ -47,7 +48,10 @@ export function rejectWithoutRoom(
   });
 }
 
-/** gzip, the only codec that kafkajs ships, ends with the decompressed size. Validation enforces the limit if that size is false. */
+/**
+ * Reads the decompressed size from the trailer of a gzip batch; gzip is the only codec that kafkajs ships. If the
+ * trailer is wrong, batch validation still enforces the limit.
+ */
 function announcesTooLargeSize({ records }: AppendEntry): boolean {
   if (!isIdempotentBatch(records) || batch.compressionType(batch.attributes(records, 0)) !== 'gzip') return false;
   if (records.length < batch.recordsPosition(0) + GZIP_TRAILER_SIZE) return false;
