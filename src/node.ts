@@ -164,7 +164,7 @@ export class Node {
       kill: () => brokerServer.stop(0),
     });
     // Leadership moves to other brokers while this one still serves. A sole voter closes its connections first.
-    if (!quorum.isLone) role?.addControlledShutdown();
+    if (!quorum.isSoleVoter) role?.addControlledShutdown();
     this.#logServing(startMs);
   }
 

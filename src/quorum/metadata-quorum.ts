@@ -179,14 +179,14 @@ export class MetadataQuorum {
   }
 
   /** Whether this node is the only voter, so that its controller is always the active one. */
-  get isLone(): boolean {
+  get isSoleVoter(): boolean {
     const { nodeId, directoryId } = this.#options;
     return this.#driver.voters.voters.length === 1 && this.#driver.voters.has(nodeId, directoryId);
   }
 
   /** Whether the cluster has other voters or brokers, which may depend on this node's votes and replicas. */
   get hasOtherNodes(): boolean {
-    return !this.isLone || [...this.image.brokers.keys()].some((id) => id !== this.#options.nodeId);
+    return !this.isSoleVoter || [...this.image.brokers.keys()].some((id) => id !== this.#options.nodeId);
   }
 
   /** It is null while the leader or its address is unknown. */
@@ -300,7 +300,7 @@ export class MetadataQuorum {
     });
     const driver = this.#driver;
     this.#loader.addListener(() => this.#registrations.check());
-    if (!this.isLone) {
+    if (!this.isSoleVoter) {
       driver.start();
       return;
     }
@@ -329,7 +329,7 @@ export class MetadataQuorum {
   /** Registers this controller and keeps it registered. Unless it is the sole voter, this runs in the background. */
   async registerController(): Promise<void> {
     if (!this.#options.isController) return;
-    if (this.isLone) {
+    if (this.isSoleVoter) {
       const result = await this.#controller.registerController(this.#registrations.registration);
       // An old metadata.version does not support controller registration and does not need it.
       if (result.error !== 'UNSUPPORTED_VERSION') throwIfFailed(result);
