@@ -155,7 +155,7 @@ export class LeaderEpochCache {
   }
 
   /** Forces the next `persist` to rewrite the file, even if the entries have not changed. */
-  fileIsBroken(): void {
+  markDirty(): void {
     this.#dirty = true;
   }
 

@@ -33,7 +33,7 @@ export interface LogEnvironment {
   /**
    * Reserves disk space before records are written. Throws ENOSPC if only the space for the broker's own files is left.
    */
-  takeRoom(bytes: number, log: TopicPartition): void;
+  reserveSpace(bytes: number, log: TopicPartition): void;
   /** Reports that the log's writes are paused for lack of disk space or file descriptors, or (with null) resumed. */
   writesHeld(log: TopicPartition, error: StorageError | null): void;
   /** Makes the folders of new logs durable, with one sync for all folders created since the last call. */

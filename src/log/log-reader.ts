@@ -142,13 +142,13 @@ function scan(
   files: OpenFiles,
   segment: LogSegment,
   from: number,
-  look: (buffer: Buffer, position: number) => FoundRecord | null,
+  match: (buffer: Buffer, position: number) => FoundRecord | null,
 ): FoundRecord | null {
   let found: FoundRecord | null = null;
   const handle = files.acquire(segment.file);
   try {
     scanBatches(handle, from, segment.writtenSize, (buffer, position) => {
-      found = look(buffer, position);
+      found = match(buffer, position);
       return found === null;
     });
   } finally {

@@ -91,11 +91,11 @@ export class LogReads {
     return this.#search(() => this.#log.segments.abortedTransactions(fetchOffset, endOffset));
   }
 
-  #search<Found>(look: () => Found): Found {
+  #search<Found>(find: () => Found): Found {
     const log = this.#log;
     if (log.offline) throw log.writer.failure ?? new StorageError(`${log.name} is closed`);
     try {
-      return look();
+      return find();
     } catch (error) {
       if (error instanceof PackageLoadError) throw error;
       throw new StorageError(this.#failed(error, {}), { cause: error });

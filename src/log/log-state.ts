@@ -47,7 +47,7 @@ export class LogState {
   truncations = 0;
   closed = false;
   /** Whether a shortage of disk space or file descriptors has been logged since the last successful append. */
-  isShort = false;
+  isShortageLogged = false;
   /** The number of moves to other directories in progress. The log is not compacted while there is one. */
   cleaningPauses = 0;
   /** Aborts the running compaction and discards its remaining output. Null if none is running. */
@@ -87,7 +87,7 @@ export class LogState {
    * Called after a file was created, so that the next sync includes the folder and `partition.metadata`. The topic id
    * is not synced while the log is empty, but records could not be matched to a topic without it.
    */
-  fileMade(): void {
+  fileCreated(): void {
     this.writer.addUnsyncedPath(`${this.directory}/${PARTITION_METADATA}`);
     this.writer.addUnsyncedPath(this.directory);
   }
@@ -125,8 +125,8 @@ export class LogState {
    */
   diskFailed(error: unknown): void {
     if (!isShortage(error)) this.writer.fail(error);
-    else if (!this.isShort) {
-      this.isShort = true;
+    else if (!this.isShortageLogged) {
+      this.isShortageLogged = true;
       this.environment.logger.warn('a log operation failed: no disk space or file descriptors left', {
         log: this.name,
         error,

@@ -39,7 +39,7 @@ export interface TailBlock extends Lender {
   /**
    * Whether the memory must never be reused, because the cache does not own it or a slice of it will not be returned.
    */
-  isGivenAway: boolean;
+  isShared: boolean;
 }
 
 /**
@@ -161,7 +161,7 @@ export class LogTail {
       endOffset: nextOffset,
       hintOffset: logEndOffset,
       hintPosition: 0,
-      isGivenAway: !copied,
+      isShared: !copied,
       lentParts: 0,
     };
     this.#blocks.push(block);
@@ -184,7 +184,7 @@ export class LogTail {
     if (block === undefined || block.endOffset > this.#writtenEndOffset) return false;
     this.#blocks.shift();
     this.#forget(block);
-    if (!block.isGivenAway && block.lentParts === 0) this.#budget.give(block.buffer);
+    if (!block.isShared && block.lentParts === 0) this.#budget.give(block.buffer);
     return true;
   }
 
@@ -256,7 +256,7 @@ export class LogTail {
     if (pieces !== null) return joined(pieces, total, buffers);
     if (lender === null) return only;
     if (only.length <= COPIED_READ_SIZE_MAX) return Buffer.from(only);
-    if (buffers === undefined) lender.isGivenAway = true;
+    if (buffers === undefined) lender.isShared = true;
     else buffers.lend(only, lender);
     return only;
   }

@@ -149,17 +149,17 @@ function validate(records: Buffer, baseOffset: number, nowMs: number, options: V
   const isPlain = source === 'none';
   const bytes = isPlain ? batch : recordBytes(batch, 0);
   const recordsStart = isPlain ? header.recordsPosition(0) : 0;
-  const walk = new RecordWalk(batch, nowMs, options, !isPlain || target !== 'none', inPlace);
-  const recordErrors = walk.run(bytes, recordsStart);
+  const validator = new RecordValidator(batch, nowMs, options, !isPlain || target !== 'none', inPlace);
+  const recordErrors = validator.run(bytes, recordsStart);
   if (recordErrors !== null) return recordErrors;
-  const lastOffset = baseOffset + walk.count - 1;
+  const lastOffset = baseOffset + validator.count - 1;
 
   const stored = inPlace
-    ? patch(batch, lastOffset, walk.maxTimestamp, nowMs, options)
+    ? patch(batch, lastOffset, validator.maxTimestamp, nowMs, options)
     : rebuild(
         batch,
         bytes,
-        { recordsStart, baseOffset, lastOffset, nowMs, maxTimestamp: walk.maxTimestamp, target },
+        { recordsStart, baseOffset, lastOffset, nowMs, maxTimestamp: validator.maxTimestamp, target },
         options,
       );
   if (!inPlace && options.origin !== 'raft-leader' && stored.length > options.maxMessageBytes) {
@@ -171,8 +171,8 @@ function validate(records: Buffer, baseOffset: number, nowMs: number, options: V
     records: stored,
     baseOffset,
     lastOffset,
-    recordCount: walk.count,
-    maxTimestampMs: logAppendTime ? nowMs : walk.maxTimestamp,
+    recordCount: validator.count,
+    maxTimestampMs: logAppendTime ? nowMs : validator.maxTimestamp,
     logAppendTimeMs: logAppendTime ? nowMs : header.NO_TIMESTAMP,
     producerId: header.producerId(stored, 0),
     producerEpoch: header.producerEpoch(stored, 0),
@@ -238,7 +238,7 @@ function targetCompression(options: ValidationOptions, source: CompressionType):
 }
 
 /** Validates the structure, keys and timestamps of the records in one batch. */
-class RecordWalk {
+class RecordValidator {
   readonly count: number;
   /** -1 if no record has a timestamp. */
   maxTimestamp: Long = header.NO_TIMESTAMP;

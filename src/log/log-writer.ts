@@ -192,8 +192,8 @@ export class LogWriter {
   /** Resolves when everything appended so far is in the file, or when writes are paused. */
   async settled(): Promise<void> {
     const last = this.#queue.at(-1) ?? this.#current;
-    const isUnderWay = () => last !== null && (last === this.#current || this.#queue.includes(last));
-    while (this.#retryTimer === null && isUnderWay()) {
+    const isInFlight = () => last !== null && (last === this.#current || this.#queue.includes(last));
+    while (this.#retryTimer === null && isInFlight()) {
       await new Promise<void>((resolve) => this.#writeWaiters.push(resolve));
     }
   }
@@ -213,7 +213,7 @@ export class LogWriter {
       try {
         // The metadata log may use the reserved disk space.
         if (this.#topicPartition.topic !== CLUSTER_METADATA_TOPIC)
-          this.#environment.takeRoom(group.size, this.#topicPartition);
+          this.#environment.reserveSpace(group.size, this.#topicPartition);
         if (group.segment === this.#syncBefore) this.#syncEarlier(group.segment);
         const handle = this.#environment.files.acquire(group.segment.file);
         acquired = true;
@@ -329,7 +329,7 @@ export class LogWriter {
   }
 
   /** Records that the log's folder was just created, so that the next sync makes it durable. */
-  folderMade(): void {
+  folderCreated(): void {
     this.#folderUnsynced = true;
   }
 

@@ -21,7 +21,7 @@ import type { Uuid } from '../base/uuid.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import type { CleanablePart } from './cleaner/cleanable-part.ts';
-import type { CleanedGroup, CompactionSegment, LastOfProducer } from './cleaner/compaction.ts';
+import type { CleanedGroup, CompactionSegment, ProducerLastBatch } from './cleaner/compaction.ts';
 import { cleanablePart, compactionSegments, replaceSegments } from './cleaner/log-cleaning.ts';
 import type { EpochEntry } from './directory/checkpoint-file.ts';
 import type { LogConfig } from './log-config.ts';
@@ -267,7 +267,7 @@ export class PartitionLog {
     const segment = this.#state.segments.active;
     if (!segment.hasFile) {
       segment.makeFile();
-      this.#state.fileMade();
+      this.#state.fileCreated();
     }
     segment.loadIndexes();
     const position = segment.size;
@@ -277,7 +277,7 @@ export class PartitionLog {
       const aborted = this.#state.producerState.update(bytes, at);
       if (aborted !== null) segment.transactionIndex.append(aborted);
     }
-    this.#state.isShort = false;
+    this.#state.isShortageLogged = false;
     this.#state.logEndOffset = nextOffset;
     this.#state.sizeInBytes += bytes.length;
     return this.#state.writer.append(segment, position, block, bytes.length, nextOffset);
@@ -366,8 +366,8 @@ export class PartitionLog {
   }
 
   /** Locates the last batch of each active producer. Compaction keeps these, so that loading can rebuild the state. */
-  lastOfProducers(): LastOfProducer[] {
-    const found: LastOfProducer[] = [];
+  producerLastBatches(): ProducerLastBatch[] {
+    const found: ProducerLastBatch[] = [];
     for (const { producerId, producerEpoch, lastDataOffset } of this.#state.producerState.producers()) {
       found.push({ producerId, producerEpoch, lastDataOffset });
     }
@@ -596,7 +596,7 @@ export class PartitionLog {
       if (this.#state.writer.held !== null) this.#state.writer.fail(this.#state.writer.held);
     }
     await this.#state.writer.drained();
-    if (this.#isAsFound()) {
+    if (this.#hasNothingToPersist()) {
       this.#state.closed = true;
       this.#state.writer.cancelFlushTimer();
       this.#state.segments.closeFiles();
@@ -622,7 +622,7 @@ export class PartitionLog {
   }
 
   /** Whether closing has nothing to write or sync, because everything is on disk or the log never had a record. */
-  #isAsFound(): boolean {
+  #hasNothingToPersist(): boolean {
     if (this.#state.leaderEpochs.isDirty) return false;
     // A power loss may remove a folder without records. The next start creates it again.
     if (!this.#state.segments.active.hasFile) return true;
@@ -659,8 +659,8 @@ export class PartitionLog {
 
   /** Called by the log directory for a new log, so that the first sync includes the folder and its first files. */
   created(): void {
-    this.#state.fileMade();
-    this.#state.writer.folderMade();
+    this.#state.fileCreated();
+    this.#state.writer.folderCreated();
   }
 
   #heldBack(reason: StorageError): FailedAppend {

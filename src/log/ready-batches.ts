@@ -3,7 +3,7 @@
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import * as batch from '../wire/records/record-batch.ts';
-import { isBehindWideGap, RELATIVE_OFFSET_MAX } from './segment/log-segment.ts';
+import { isAfterWideGap, RELATIVE_OFFSET_MAX } from './segment/log-segment.ts';
 
 export interface ReadyBatches {
   readonly kind: 'ready';
@@ -68,7 +68,7 @@ export function checkReadyBatches(
     const lastOffset = batch.lastOffset(records, end);
     if (end === 0) {
       firstOffset = baseOffset;
-      segmentStart = isBehindWideGap(logEndOffset, lastOffset) ? firstOffset : logEndOffset;
+      segmentStart = isAfterWideGap(logEndOffset, lastOffset) ? firstOffset : logEndOffset;
     } else if (lastOffset - segmentStart > RELATIVE_OFFSET_MAX) break;
     nextOffset = batch.nextOffset(records, end);
     recordCount += batch.recordCount(records, end);

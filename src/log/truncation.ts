@@ -38,7 +38,7 @@ export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
   };
   await change(log, prepare, () => {
     if (offset <= log.segments.firstBaseOffset) {
-      startAnew(log, offset);
+      resetLog(log, offset);
       return;
     }
     log.abortCleaning();
@@ -69,11 +69,11 @@ export async function truncateFullyAndStartAt(log: LogState, offset: Offset): Pr
     lowerRecoveryPoint(log, Math.min(offset, log.segments.firstBaseOffset));
     tryNewSegment(log, offset);
   };
-  await change(log, prepare, () => startAnew(log, offset));
+  await change(log, prepare, () => resetLog(log, offset));
   await log.writer.sync();
 }
 
-function startAnew(log: LogState, offset: Offset): void {
+function resetLog(log: LogState, offset: Offset): void {
   log.abortCleaning();
   const isLower = offset < log.logStartOffset;
   removeSegments(log, log.segments.takeAll());

@@ -7,7 +7,7 @@ import type { CompactionRunner, RunningCompaction, RunOptions } from '../log/cle
 import { errorOf, type ThrownInThread, thrownInThread } from './worker-error.ts';
 import { workerOptions } from './worker-options.ts';
 
-export interface CompactionOrder {
+export interface CompactionWorkerData {
   readonly job: CompactionJob;
   /**
    * One float64 with the I/O limit in bytes per second. It is shared memory, because a busy thread reads no messages.
@@ -15,7 +15,7 @@ export interface CompactionOrder {
   readonly limit: SharedArrayBuffer;
 }
 
-export type CompactionNews =
+export type CompactionMessage =
   | Extract<CompactionStep, { kind: 'cleaned' }>
   | { readonly kind: 'done'; readonly result: CompactionResult }
   | { readonly kind: 'failed'; readonly error: ThrownInThread };
@@ -27,7 +27,7 @@ export class CompactionThread implements CompactionRunner {
   start(job: CompactionJob, { bytesPerSecond, onGroup }: RunOptions): RunningCompaction {
     const limit = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
     limit[0] = bytesPerSecond;
-    const workerData: CompactionOrder = { job, limit: limit.buffer };
+    const workerData: CompactionWorkerData = { job, limit: limit.buffer };
     const { Worker } = process.getBuiltinModule('node:worker_threads');
     const worker = new Worker(new URL('./compaction-worker.js', import.meta.url), { ...workerOptions(), workerData });
     let aborted = false;
@@ -35,11 +35,11 @@ export class CompactionThread implements CompactionRunner {
       let result: CompactionResult | null = null;
       let failure: Error | null = null;
       // The message type is safe to assume, because compaction-worker.ts sends nothing else.
-      worker.on('message', (news: CompactionNews) => {
+      worker.on('message', (message: CompactionMessage) => {
         if (aborted) return;
-        if (news.kind === 'cleaned') onGroup(news.group);
-        else if (news.kind === 'done') result = news.result;
-        else failure = errorOf(news.error);
+        if (message.kind === 'cleaned') onGroup(message.group);
+        else if (message.kind === 'done') result = message.result;
+        else failure = errorOf(message.error);
       });
       worker.on('error', (error: unknown) => {
         // This is a failure of the thread, not of the disk, so it must not take the directory offline.

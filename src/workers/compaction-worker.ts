@@ -3,28 +3,28 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { systemClock } from '../base/system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { compact } from '../log/cleaner/compaction.ts';
-import type { CompactionNews, CompactionOrder } from './compaction-thread.ts';
+import type { CompactionMessage, CompactionWorkerData } from './compaction-thread.ts';
 import { thrownInThread } from './worker-error.ts';
 
 const SLEEP_MS_MAX = 100;
 const sleeper = new Int32Array(new SharedArrayBuffer(4));
 
-function tell(news: CompactionNews): void {
-  parentPort?.postMessage(news);
+function post(message: CompactionMessage): void {
+  parentPort?.postMessage(message);
 }
 
-function run({ job, limit }: CompactionOrder): void {
+function run({ job, limit }: CompactionWorkerData): void {
   const bytesPerSecond = new Float64Array(limit);
   /** The time at which the I/O done so far is within the rate limit. */
   let dueMs = systemClock.monotonicMs();
-  const walk = compact(new NodeFileSystem(), job);
-  for (let step = walk.next(); ; step = walk.next()) {
+  const steps = compact(new NodeFileSystem(), job);
+  for (let step = steps.next(); ; step = steps.next()) {
     if (step.done === true) {
-      tell({ kind: 'done', result: step.value });
+      post({ kind: 'done', result: step.value });
       return;
     }
     if (step.value.kind === 'cleaned') {
-      tell(step.value);
+      post(step.value);
       continue;
     }
     // Cap the unused allowance, so that a period with a high limit or none does not permit a burst later.
@@ -40,7 +40,7 @@ function run({ job, limit }: CompactionOrder): void {
 }
 
 try {
-  run(workerData as CompactionOrder); // compaction-thread.ts sends nothing else
+  run(workerData as CompactionWorkerData); // compaction-thread.ts sends nothing else
 } catch (error) {
-  tell({ kind: 'failed', error: thrownInThread(error) });
+  post({ kind: 'failed', error: thrownInThread(error) });
 }

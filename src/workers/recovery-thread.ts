@@ -13,7 +13,7 @@ import { workerOptions } from './worker-options.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
-export type RecoveryNews =
+export type RecoveryMessage =
   | { readonly kind: 'progress'; readonly progress: RecoveryProgress }
   | { readonly kind: 'log'; readonly level: LogLevel; readonly message: string; readonly fields: object | undefined }
   | { readonly kind: 'done'; readonly recovered: RecoveredLog }
@@ -29,7 +29,7 @@ export function recoveryThreads(count: () => number): RecoveryThreads {
   return { count, logBytesMin: LOG_BYTES_MIN, bytesMin: BYTES_MIN, newThread };
 }
 
-interface Order {
+interface PendingJob {
   readonly onProgress: (progress: RecoveryProgress) => void;
   readonly resolve: (recovered: RecoveredLog) => void;
   readonly reject: (error: Error) => void;
@@ -39,7 +39,7 @@ class WorkerRecovery implements RecoveryThread {
   readonly #logger: Logger;
   /** Null before the first job and after the thread has exited. */
   #worker: Worker | null = null;
-  #order: Order | null = null;
+  #pendingJob: PendingJob | null = null;
   /** The error that is making the thread exit. */
   #failure: Error | null = null;
 
@@ -50,7 +50,7 @@ class WorkerRecovery implements RecoveryThread {
   recover(job: RecoveryJob, onProgress: (progress: RecoveryProgress) => void): Promise<RecoveredLog> {
     return new Promise((resolve, reject) => {
       this.#worker ??= this.#start();
-      this.#order = { onProgress, resolve, reject };
+      this.#pendingJob = { onProgress, resolve, reject };
       this.#worker.postMessage(job);
     });
   }
@@ -64,7 +64,7 @@ class WorkerRecovery implements RecoveryThread {
     const threads = process.getBuiltinModule('node:worker_threads');
     const worker = new threads.Worker(new URL('./recovery-worker.js', import.meta.url), workerOptions());
     // The message type is safe to assume, because recovery-worker.ts sends nothing else.
-    worker.on('message', (news: RecoveryNews) => this.#heard(news, worker));
+    worker.on('message', (message: RecoveryMessage) => this.#onMessage(message, worker));
     worker.on('error', (error: unknown) => {
       // This is a failure of the thread, not of the disk, so it must not take the directory offline.
       this.#failure = new Error(errorMessage(error));
@@ -72,35 +72,35 @@ class WorkerRecovery implements RecoveryThread {
     // Reject only on exit, when the thread can no longer write.
     worker.on('exit', () => {
       this.#worker = null;
-      this.#takeOrder()?.reject(this.#failure ?? new Error('the recovery thread ended early'));
+      this.#takePendingJob()?.reject(this.#failure ?? new Error('the recovery thread ended early'));
     });
     return worker;
   }
 
-  #heard(news: RecoveryNews, worker: Worker): void {
-    switch (news.kind) {
+  #onMessage(message: RecoveryMessage, worker: Worker): void {
+    switch (message.kind) {
       case 'progress':
-        this.#order?.onProgress(news.progress);
+        this.#pendingJob?.onProgress(message.progress);
         return;
       case 'log':
-        this.#logger[news.level](news.message, news.fields);
+        this.#logger[message.level](message.message, message.fields);
         return;
       case 'done':
-        this.#takeOrder()?.resolve(news.recovered);
+        this.#takePendingJob()?.resolve(message.recovered);
         return;
       case 'failed':
         // Terminate the thread, because the failed job may have left files open.
-        this.#failure = errorOf(news.error);
+        this.#failure = errorOf(message.error);
         void worker.terminate();
         return;
       default:
-        news satisfies never;
+        message satisfies never;
     }
   }
 
-  #takeOrder(): Order | null {
-    const order = this.#order;
-    this.#order = null;
-    return order;
+  #takePendingJob(): PendingJob | null {
+    const pendingJob = this.#pendingJob;
+    this.#pendingJob = null;
+    return pendingJob;
   }
 }

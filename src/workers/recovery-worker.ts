@@ -3,38 +3,38 @@ import { parentPort } from 'node:worker_threads';
 import type { Logger } from '../base/logger.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { type RecoveryJob, recoverLog } from '../log/recovery/log-recovery.ts';
-import type { LogLevel, RecoveryNews } from './recovery-thread.ts';
+import type { LogLevel, RecoveryMessage } from './recovery-thread.ts';
 import { thrownInThread } from './worker-error.ts';
 
 const fileSystem = new NodeFileSystem();
 
-function tell(news: RecoveryNews): void {
-  parentPort?.postMessage(news);
+function post(message: RecoveryMessage): void {
+  parentPort?.postMessage(message);
 }
 
-const teller =
+const forwarder =
   (level: LogLevel) =>
   (message: string, fields?: object): void =>
-    tell({ kind: 'log', level, message, fields });
+    post({ kind: 'log', level, message, fields });
 
 /** Forwards log lines to the main thread's logger. */
 const logger: Logger = {
   trace() {},
-  debug: teller('debug'),
-  info: teller('info'),
-  warn: teller('warn'),
-  error: teller('error'),
+  debug: forwarder('debug'),
+  info: forwarder('info'),
+  warn: forwarder('warn'),
+  error: forwarder('error'),
   child: () => logger,
 };
 
 function recover(job: RecoveryJob): void {
-  const walk = recoverLog(fileSystem, logger, job);
-  for (let step = walk.next(); ; step = walk.next()) {
+  const steps = recoverLog(fileSystem, logger, job);
+  for (let step = steps.next(); ; step = steps.next()) {
     if (step.done === true) {
-      tell({ kind: 'done', recovered: step.value });
+      post({ kind: 'done', recovered: step.value });
       return;
     }
-    tell({ kind: 'progress', progress: step.value });
+    post({ kind: 'progress', progress: step.value });
   }
 }
 
@@ -42,6 +42,6 @@ parentPort?.on('message', (job: RecoveryJob) => {
   try {
     recover(job);
   } catch (error) {
-    tell({ kind: 'failed', error: thrownInThread(error) });
+    post({ kind: 'failed', error: thrownInThread(error) });
   }
 });

@@ -18,18 +18,14 @@ export interface BatchRule {
   /** Whether the batch is kept as an empty batch if no record remains, because its header is still needed. */
   readonly keepEmpty: boolean;
   /** Whether the batch is a transaction marker whose transaction has no batches left. */
-  readonly markerMayGo: boolean;
+  readonly isMarkerObsolete: boolean;
 }
 
 export interface RecordRule {
   readonly nowMs: number;
   readonly deleteRetentionMs: Long;
   /** Returns whether a record of a data batch is the latest for its key. `compactBatch` handles tombstone expiry. */
-  readonly isLatest: (
-    records: Buffer,
-    cursor: RecordCursor,
-    offset: number,
-  ) => 'latest' | 'superseded' | 'not-looked-at';
+  readonly isLatest: (records: Buffer, cursor: RecordCursor, offset: number) => 'latest' | 'superseded' | 'unmapped';
 }
 
 const EMPTY = Buffer.alloc(0);
@@ -48,7 +44,7 @@ export function compactBatch(buffer: Buffer, position: number, batchRule: BatchR
   const cursor = new RecordCursor(records, 0, records.length);
   const baseOffset = batch.baseOffset(buffer, position);
   const isControl = batch.isControl(attributes);
-  const tombstonesMayGo = deleteHorizonMs !== null && rule.nowMs >= deleteHorizonMs;
+  const tombstonesExpired = deleteHorizonMs !== null && rule.nowMs >= deleteHorizonMs;
   const kept = new Uint8Array(recordCount);
   let keptCount = 0;
   let hasTombstone = false;
@@ -58,7 +54,7 @@ export function compactBatch(buffer: Buffer, position: number, batchRule: BatchR
     let stays = isControl;
     if (!isControl) {
       const found = rule.isLatest(records, cursor, baseOffset + cursor.offsetDelta);
-      stays = found === 'not-looked-at' || (found === 'latest' && !(isTombstone && tombstonesMayGo));
+      stays = found === 'unmapped' || (found === 'latest' && !(isTombstone && tombstonesExpired));
     }
     if (!stays) continue;
     kept[i] = 1;
@@ -68,7 +64,7 @@ export function compactBatch(buffer: Buffer, position: number, batchRule: BatchR
   ensureNoneRemaining(cursor);
 
   if (keptCount === 0) return batchRule.keepEmpty ? emptied(buffer, position) : EMPTY;
-  const needsHorizon = deleteHorizonMs === null && (hasTombstone || batchRule.markerMayGo);
+  const needsHorizon = deleteHorizonMs === null && (hasTombstone || batchRule.isMarkerObsolete);
   const horizonMs = needsHorizon ? newDeleteHorizon(rule) : deleteHorizonMs;
   if (keptCount === recordCount && horizonMs === deleteHorizonMs) {
     return buffer.subarray(position, position + batch.sizeInBytes(buffer, position));

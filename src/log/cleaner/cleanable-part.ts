@@ -15,7 +15,7 @@ export interface CleanablePart {
   readonly firstDirtyOffset: Offset;
   readonly firstUncleanableOffset: Offset;
   /** Whether the cleaner checkpoint lies outside the log's current offset range. */
-  readonly checkpointIsWrong: boolean;
+  readonly isCheckpointInvalid: boolean;
   /** 0 to 1. */
   readonly dirtyRatio: number;
   readonly isDue: boolean;
@@ -32,8 +32,8 @@ export function cleanablePart(input: {
 }): CleanablePart {
   const { segments, config, logStartOffset, logEndOffset, lastStableOffset, nowMs } = input;
   const checkpointOffset = input.checkpointOffset ?? logStartOffset;
-  const checkpointIsWrong = checkpointOffset < logStartOffset || checkpointOffset > logEndOffset;
-  const firstDirtyOffset = checkpointIsWrong ? logStartOffset : checkpointOffset;
+  const isCheckpointInvalid = checkpointOffset < logStartOffset || checkpointOffset > logEndOffset;
+  const firstDirtyOffset = isCheckpointInvalid ? logStartOffset : checkpointOffset;
 
   let uncleanable = Math.min(lastStableOffset, segments.active.baseOffset);
   if (config.minCompactionLagMs > 0) {
@@ -62,11 +62,11 @@ export function cleanablePart(input: {
   };
   const isDue =
     totalBytes > 0 &&
-    (dirtyRatio > config.minCleanableDirtyRatio || (cleanableBytes > 0 && untilIsPast(input) && isOverdue()));
-  return { firstDirtyOffset, firstUncleanableOffset, checkpointIsWrong, dirtyRatio, isDue };
+    (dirtyRatio > config.minCleanableDirtyRatio || (cleanableBytes > 0 && hasMaxCompactionLag(input) && isOverdue()));
+  return { firstDirtyOffset, firstUncleanableOffset, isCheckpointInvalid, dirtyRatio, isDue };
 }
 
 /** Most topics set no `max.compaction.lag.ms`, and this check avoids reading timestamps from their segment files. */
-function untilIsPast({ config, nowMs }: { readonly config: LogConfig; readonly nowMs: number }): boolean {
+function hasMaxCompactionLag({ config, nowMs }: { readonly config: LogConfig; readonly nowMs: number }): boolean {
   return config.maxCompactionLagMs < nowMs;
 }

@@ -17,7 +17,7 @@ import type { FileSystem } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import { RecordCursor } from '../../wire/records/record-cursor.ts';
 import { recordBytes } from '../../wire/records/records.ts';
-import { COMPACTIONS_LEAVE, DiskRoom } from '../directory/reserved-space.ts';
+import { COMPACTION_RESERVE_FRACTION, DiskSpaceGuard } from '../directory/reserved-space.ts';
 import { CLEANED_SUFFIX, LOG_SUFFIX, segmentFileName } from '../log-files.ts';
 import { scanBatches } from '../segment/batch-scanner.ts';
 import { LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log-segment.ts';
@@ -36,7 +36,7 @@ export interface CompactionSegment {
 }
 
 /** Locates the last batch or marker of an active producer. Compaction keeps it to preserve the producer's state. */
-export interface LastOfProducer {
+export interface ProducerLastBatch {
   readonly producerId: number;
   readonly producerEpoch: number;
   /** -1 if no data batch of this epoch is known. */
@@ -53,7 +53,7 @@ export interface CompactionJob {
   readonly firstUncleanableOffset: Offset;
   /** All aborted transactions that overlap the segments. */
   readonly abortedTransactions: readonly AbortedTransaction[];
-  readonly producers: readonly LastOfProducer[];
+  readonly producers: readonly ProducerLastBatch[];
   readonly segmentBytes: number;
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
@@ -98,11 +98,11 @@ class CompactionRun {
   readonly #fileSystem: FileSystem;
   readonly #job: CompactionJob;
   readonly #files: OpenFiles;
-  readonly #room: DiskRoom;
+  readonly #diskSpace: DiskSpaceGuard;
   readonly #map: KeyOffsetMap;
   /** The last offset (inclusive) whose key has been put into the map. */
   #latestOffset: Offset = -1;
-  readonly #producers: ReadonlyMap<number, LastOfProducer>;
+  readonly #producers: ReadonlyMap<number, ProducerLastBatch>;
   #bytesRead = 0;
   #bytesWritten = 0;
 
@@ -110,7 +110,7 @@ class CompactionRun {
     this.#fileSystem = fileSystem;
     this.#job = job;
     this.#files = new OpenFiles(fileSystem, 4);
-    this.#room = new DiskRoom(() => fileSystem.volumeSize(job.directory), COMPACTIONS_LEAVE);
+    this.#diskSpace = new DiskSpaceGuard(() => fileSystem.volumeSize(job.directory), COMPACTION_RESERVE_FRACTION);
     // Allocate no more slots than there can be keys, because most logs need only a small part of the buffer.
     const keysMax = job.firstUncleanableOffset - job.firstDirtyOffset;
     const slotsNeeded = Math.ceil(keysMax / job.dedupeBufferLoadFactor) + 2;
@@ -182,7 +182,7 @@ class CompactionRun {
       1,
       Math.min(Math.floor(this.#map.slotCount * this.#job.dedupeBufferLoadFactor), this.#map.slotCount - 1),
     );
-    const walk = this.#walk(segment, (buffer, position) => {
+    const scan = this.#scan(segment, (buffer, position) => {
       if (batch.lastOffset(buffer, position) < this.#job.firstDirtyOffset) return true;
       const discarded = transactions.mayDiscard(buffer, position);
       const isControl = batch.isControl(batch.attributes(buffer, position));
@@ -193,7 +193,7 @@ class CompactionRun {
       this.#latestOffset = Math.max(this.#latestOffset, batch.lastOffset(buffer, position));
       return true;
     });
-    for (const bytes of walk) {
+    for (const bytes of scan) {
       yield { kind: 'io', bytes };
       if (full) return true;
     }
@@ -229,14 +229,14 @@ class CompactionRun {
       nowMs,
       deleteRetentionMs,
       isLatest: (records, cursor, offset) => {
-        if (offset > this.#latestOffset) return 'not-looked-at';
+        if (offset > this.#latestOffset) return 'unmapped';
         if (cursor.keySize < 0) return 'superseded';
         return offset >= this.#map.get(records, cursor.keyPosition, cursor.keySize) ? 'latest' : 'superseded';
       },
     };
     let output: Buffer[] = [];
     let outputSize = 0;
-    const walk = this.#walk(segment, (buffer, position) => {
+    const scan = this.#scan(segment, (buffer, position) => {
       const bytes = compactBatch(buffer, position, this.#batchRule(buffer, position, transactions), rule);
       if (bytes.length > 0) {
         target.enter(bytes, 0, indexIntervalBytes);
@@ -245,7 +245,7 @@ class CompactionRun {
       }
       return true;
     });
-    for (const bytes of walk) {
+    for (const bytes of scan) {
       this.#write(target, output, outputSize);
       yield { kind: 'io', bytes: bytes + outputSize };
       output = [];
@@ -261,14 +261,14 @@ class CompactionRun {
     return {
       discardRecords: mayDiscard && (!isControl || horizonPassed),
       keepEmpty:
-        this.#isLastOfProducer(buffer, position, isControl) ||
+        this.#isProducerLastBatch(buffer, position, isControl) ||
         // Keep the last batch of the range, or the log would seem to end earlier if all later segments were lost.
         batch.nextOffset(buffer, position) === this.#job.firstUncleanableOffset,
-      markerMayGo: mayDiscard && isControl,
+      isMarkerObsolete: mayDiscard && isControl,
     };
   }
 
-  #isLastOfProducer(buffer: Buffer, position: number, isControl: boolean): boolean {
+  #isProducerLastBatch(buffer: Buffer, position: number, isControl: boolean): boolean {
     const producer = this.#producers.get(batch.producerId(buffer, position));
     if (producer === undefined) return false;
     if (producer.lastDataOffset >= 0) return batch.lastOffset(buffer, position) === producer.lastDataOffset;
@@ -277,7 +277,7 @@ class CompactionRun {
 
   #write(target: LogSegment, output: readonly Buffer[], size: number): void {
     if (size === 0) return;
-    this.#room.take(size);
+    this.#diskSpace.take(size);
     const handle = this.#files.acquire(target.file);
     try {
       handle.writevSync(output, target.writtenSize);
@@ -298,7 +298,7 @@ class CompactionRun {
   }
 
   /** Calls `visit` for each batch of a segment until it returns false. Yields the size of each chunk that it read. */
-  *#walk(
+  *#scan(
     segment: CompactionSegment,
     visit: (buffer: Buffer, position: number) => boolean,
   ): Generator<number, void, void> {

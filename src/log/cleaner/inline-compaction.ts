@@ -17,14 +17,14 @@ export class InlineCompaction implements CompactionRunner {
   start(job: CompactionJob, options: RunOptions): RunningCompaction {
     const { onGroup } = options;
     let { bytesPerSecond } = options;
-    const walk = compact(this.#fileSystem, job);
+    const steps = compact(this.#fileSystem, job);
     let abort = () => {};
-    let goOn = () => {};
+    let resume = () => {};
     let aborted = false;
     const done = new Promise<CompactionResult | null>((resolve, reject) => {
-      const turn = () => {
+      const runStep = () => {
         try {
-          const step = walk.next();
+          const step = steps.next();
           if (step.done === true) {
             ended = true;
             resolve(step.value);
@@ -40,11 +40,11 @@ export class InlineCompaction implements CompactionRunner {
       let timer: TimerHandle | null = null;
       const wait = (delayMs: number) => {
         timer?.cancel();
-        if (!aborted) timer = this.#timer.schedule(delayMs, turn);
+        if (!aborted) timer = this.#timer.schedule(delayMs, runStep);
       };
       wait(0);
       let ended = false;
-      goOn = () => {
+      resume = () => {
         if (!ended) wait(0);
       };
       abort = () => {
@@ -52,7 +52,7 @@ export class InlineCompaction implements CompactionRunner {
         timer?.cancel();
         try {
           // Throwing into the generator makes it close its files.
-          walk.throw(new Error('aborted'));
+          steps.throw(new Error('aborted'));
         } catch {
           resolve(null);
         }
@@ -64,7 +64,7 @@ export class InlineCompaction implements CompactionRunner {
       limit: (limit) => {
         if (limit === bytesPerSecond) return;
         bytesPerSecond = limit;
-        goOn();
+        resume();
       },
     };
   }

@@ -98,7 +98,7 @@ export class LogCleaner {
   readonly #uncleanable = new WeakMap<PartitionLog, LogConfig>();
   #timer: TimerHandle | null = null;
   #running: { readonly compaction: RunningCompaction; readonly log: PartitionLog } | null = null;
-  #round: Promise<void> | null = null;
+  #currentPass: Promise<void> | null = null;
   #stopped = false;
   #cleanings = 0;
   #bytesFreed = 0;
@@ -114,7 +114,7 @@ export class LogCleaner {
   }
 
   /** Counters since the start, and the current number of uncleanable logs. */
-  get figures(): { readonly cleanings: number; readonly bytesFreed: number; readonly uncleanable: number } {
+  get stats(): { readonly cleanings: number; readonly bytesFreed: number; readonly uncleanable: number } {
     let uncleanable = 0;
     for (const log of this.#directory.logs()) if (this.#isUncleanable(log)) uncleanable++;
     return { cleanings: this.#cleanings, bytesFreed: this.#bytesFreed, uncleanable };
@@ -132,7 +132,7 @@ export class LogCleaner {
   /** Aborts the running compaction, waits for it to end, and starts no more. */
   async stop(): Promise<void> {
     this.abandon();
-    await this.#round;
+    await this.#currentPass;
   }
 
   /** Like `stop`, but does not wait for the runner to end. */
@@ -170,7 +170,7 @@ export class LogCleaner {
     if (this.#stopped) return;
     this.#timer = this.#directory.timer.schedule(delayMs, () => {
       this.#timer = null;
-      this.#round = this.cleanOne().then(
+      this.#currentPass = this.cleanOne().then(
         (cleaned) => this.#wait(cleaned ? 0 : this.#options.settings().backoffMs),
         (error: unknown) => this.#directory.storageFailed(error),
       );
@@ -255,7 +255,7 @@ export class LogCleaner {
       const name = partitionDirectoryName(log.topicPartition.topic, log.topicPartition.partition);
       const part = log.cleanablePart(this.#checkpoints.get(name) ?? null, highWatermark);
       if (part === null) continue;
-      if (part.checkpointIsWrong) this.#checkpoints.set(name, part.firstDirtyOffset);
+      if (part.isCheckpointInvalid) this.#checkpoints.set(name, part.firstDirtyOffset);
       if (part.isDue && (most === null || part.dirtyRatio > most.part.dirtyRatio)) most = { log, highWatermark, part };
     }
     return most;
@@ -332,7 +332,7 @@ function compactionJob(due: DueLog, settings: CleanerSettings, nowMs: number, ha
     firstDirtyOffset: part.firstDirtyOffset,
     firstUncleanableOffset: part.firstUncleanableOffset,
     abortedTransactions: log.abortedTransactions(segments[0]?.baseOffset ?? 0, part.firstUncleanableOffset),
-    producers: log.lastOfProducers(),
+    producers: log.producerLastBatches(),
     segmentBytes: config.segmentBytes,
     segmentIndexBytes: config.segmentIndexBytes,
     indexIntervalBytes: config.indexIntervalBytes,

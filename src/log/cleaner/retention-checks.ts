@@ -22,25 +22,25 @@ export interface RetentionOptions {
   readonly turns: Turns;
 }
 
-interface RetentionRoundsOptions extends RetentionOptions {
+interface RetentionChecksOptions extends RetentionOptions {
   readonly timer: Timer;
   readonly logger: Logger;
   readonly logs: () => Iterable<PartitionLog>;
   /** Returns false for compacted logs, whose retention is applied by the cleaner. */
-  readonly isOurs: (log: PartitionLog) => boolean;
+  readonly appliesTo: (log: PartitionLog) => boolean;
 }
 
-export class RetentionRounds {
-  readonly #rounds: readonly Rounds[];
+export class RetentionChecks {
+  readonly #checks: readonly PeriodicCheck[];
 
-  constructor(options: RetentionRoundsOptions) {
+  constructor(options: RetentionChecksOptions) {
     const { timer, turns, logs, checkIntervalMs, initialDelayMs, producerExpirationCheckIntervalMs } = options;
-    this.#rounds = [
-      new Rounds({
+    this.#checks = [
+      new PeriodicCheck({
         ...{ timer, turns, logs, initialDelayMs, intervalMs: checkIntervalMs },
         visit: (log) => deleteOldSegments(log, options),
       }),
-      new Rounds({
+      new PeriodicCheck({
         ...{ timer, turns, logs, initialDelayMs: producerExpirationCheckIntervalMs },
         intervalMs: producerExpirationCheckIntervalMs,
         visit: (log) => {
@@ -52,16 +52,19 @@ export class RetentionRounds {
   }
 
   start(): void {
-    for (const rounds of this.#rounds) rounds.start();
+    for (const check of this.#checks) check.start();
   }
 
   stop(): void {
-    for (const rounds of this.#rounds) rounds.stop();
+    for (const check of this.#checks) check.stop();
   }
 }
 
-function* deleteOldSegments(log: PartitionLog, { highWatermark, isOurs, logger }: RetentionRoundsOptions): Steps<void> {
-  if (!isOurs(log) || highWatermark(log) === null) return;
+function* deleteOldSegments(
+  log: PartitionLog,
+  { highWatermark, appliesTo, logger }: RetentionChecksOptions,
+): Steps<void> {
+  if (!appliesTo(log) || highWatermark(log) === null) return;
   const segmentCount = yield* log.deleteOldSegmentsInSteps(() => highWatermark(log));
   if (segmentCount === 0) return;
   const { topic, partition } = log.topicPartition;
@@ -72,7 +75,7 @@ function* deleteOldSegments(log: PartitionLog, { highWatermark, isOurs, logger }
   });
 }
 
-interface RoundsOptions {
+interface PeriodicCheckOptions {
   readonly timer: Timer;
   readonly initialDelayMs: number;
   readonly intervalMs: number;
@@ -82,12 +85,12 @@ interface RoundsOptions {
   readonly visit: (log: PartitionLog) => Iterable<void>;
 }
 
-class Rounds {
-  readonly #options: RoundsOptions;
+class PeriodicCheck {
+  readonly #options: PeriodicCheckOptions;
   #timer: TimerHandle | null = null;
   #stopped = false;
 
-  constructor(options: RoundsOptions) {
+  constructor(options: PeriodicCheckOptions) {
     this.#options = options;
   }
 

@@ -69,7 +69,7 @@ export class OffsetCheckpoint {
   readonly #file: ReplacedFile;
   #offsets: ReadonlyMap<string, Offset>;
   /** The offsets of a write that is not known to have succeeded. The file holds either these or `#offsets`. */
-  #underWay: ReadonlyMap<string, Offset> | null = null;
+  #inFlight: ReadonlyMap<string, Offset> | null = null;
 
   constructor(fileSystem: FileSystem, path: string, offsets: ReadonlyMap<string, Offset>) {
     this.#file = new ReplacedFile(fileSystem, path);
@@ -83,37 +83,37 @@ export class OffsetCheckpoint {
 
   /** Returns the `wanted` entries of the write in flight, or of the file if there is none. */
   latest(wanted: (key: string) => boolean): Map<string, Offset> {
-    return new Map([...(this.#underWay ?? this.#offsets)].filter(([key]) => wanted(key)));
+    return new Map([...(this.#inFlight ?? this.#offsets)].filter(([key]) => wanted(key)));
   }
 
   /** Whether the file may contain an entry for `key`. */
   mayHave(key: string): boolean {
-    return this.#offsets.has(key) || this.#underWay?.has(key) === true;
+    return this.#offsets.has(key) || this.#inFlight?.has(key) === true;
   }
 
   /** Writes the file asynchronously. A later write may supersede this one. */
   async write(offsets: ReadonlyMap<string, Offset>): Promise<void> {
     if (this.holds(offsets)) return;
-    this.#underWay = offsets;
+    this.#inFlight = offsets;
     if (!(await this.#file.write(renderOffsets(offsets)))) return;
     // A later write finished while the directory was being synced.
-    if (this.#underWay === null) return;
+    if (this.#inFlight === null) return;
     this.#offsets = offsets;
-    if (this.#underWay === offsets) this.#underWay = null;
+    if (this.#inFlight === offsets) this.#inFlight = null;
   }
 
   /** Writes the file synchronously. */
   writeNow(offsets: ReadonlyMap<string, Offset>): void {
     if (this.holds(offsets)) return;
-    this.#underWay = offsets;
+    this.#inFlight = offsets;
     this.#file.writeNow(renderOffsets(offsets));
     this.#offsets = offsets;
-    this.#underWay = null;
+    this.#inFlight = null;
   }
 
   /** Completes the write in flight synchronously. */
   settle(): void {
-    if (this.#underWay !== null) this.writeNow(this.#underWay);
+    if (this.#inFlight !== null) this.writeNow(this.#inFlight);
   }
 
   /** Cancels the write in flight. Its offsets reach the file only if `settle` is called. */
@@ -123,7 +123,7 @@ export class OffsetCheckpoint {
 
   /** Whether the file durably holds exactly these offsets, with no write in flight. */
   holds(offsets: ReadonlyMap<string, Offset>): boolean {
-    if (this.#underWay !== null || this.#offsets.size !== offsets.size) return false;
+    if (this.#inFlight !== null || this.#offsets.size !== offsets.size) return false;
     for (const [key, offset] of offsets) if (this.#offsets.get(key) !== offset) return false;
     return true;
   }

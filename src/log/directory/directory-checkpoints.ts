@@ -65,7 +65,7 @@ export class DirectoryCheckpoints {
   /** The write that has not started yet, which new callers share. */
   #queuedSave: Promise<void> | null = null;
   /** A shortage has been logged, and no checkpoint has succeeded since. */
-  #isShort = false;
+  #isShortageLogged = false;
   /** False until the logs are loaded. Until then no file is written, because its entries would be lost. */
   #begun = false;
   #ended = false;
@@ -161,9 +161,9 @@ export class DirectoryCheckpoints {
     if (isShortage(error)) {
       // A shortage only delays the checkpoint, and checkpoints are allowed to lag.
       const { logger, path, recoveryPointCheckpointIntervalMs } = this.#options;
-      if (!this.#isShort)
+      if (!this.#isShortageLogged)
         logger.warn('checkpoint postponed: no disk space or file descriptors left', { directory: path, error });
-      this.#isShort = true;
+      this.#isShortageLogged = true;
       this.later(this.#current().unsaved.length > 0 ? LOG_START_RETRY_MS : recoveryPointCheckpointIntervalMs);
     } else {
       this.#options.onFailure(error);
@@ -192,7 +192,7 @@ export class DirectoryCheckpoints {
     if (this.#queuedSave !== null) return this.#queuedSave;
     this.#lastSave = this.#lastSave.then(() => {
       this.#queuedSave = null;
-      return this.#writeBeside();
+      return this.#writeAsync();
     });
     this.#queuedSave = this.#lastSave;
     return this.#lastSave;
@@ -213,7 +213,7 @@ export class DirectoryCheckpoints {
     this.write();
   }
 
-  async #writeBeside(): Promise<void> {
+  async #writeAsync(): Promise<void> {
     if (!this.#begun || this.#ended) return;
     const current = this.#current();
     const results = await Promise.allSettled([
@@ -222,7 +222,7 @@ export class DirectoryCheckpoints {
     ]);
     this.#confirmLogStartOffsets(current);
     const failures = results.filter((result) => result.status === 'rejected');
-    if (failures.length === 0) this.#isShort = false;
+    if (failures.length === 0) this.#isShortageLogged = false;
     for (const { reason } of failures) this.#failed(reason);
   }
 

@@ -183,13 +183,13 @@ export class LogDirectories {
     );
     const assignedOf = ({ topicPartition: { topic, partition }, topicId }: PartitionLog): Uuid =>
       wantedOf({ topic, partition, topicId, isFuture: false })?.directoryId ?? ZERO_UUID;
-    this.#resolveTwins(assignedOf);
+    this.#resolveDuplicateLogs(assignedOf);
     for (const directory of this.live) {
       for (const future of [...directory.futureLogs()]) this.#settleFuture(directory, future, assignedOf(future));
     }
   }
 
-  #resolveTwins(assignedOf: (log: PartitionLog) => Uuid): void {
+  #resolveDuplicateLogs(assignedOf: (log: PartitionLog) => Uuid): void {
     const owners = new Map<string, LogDirectory>();
     for (const directory of this.live) {
       for (const log of [...directory.logs()]) {
@@ -332,7 +332,7 @@ export class LogDirectories {
     const preferred = this.directory(this.#preferredPaths.get(name) ?? '');
     const isAssigned = !RESERVED_DIRECTORY_IDS.includes(directoryId);
     const target = preferred ?? (isAssigned ? named : undefined) ?? this.#emptiest();
-    for (const directory of this.live) if (directory !== target) directory.madeElsewhere(topic, partition);
+    for (const directory of this.live) if (directory !== target) directory.logCreatedElsewhere(topic, partition);
     const log = target.createLog(options);
     this.#preferredPaths.delete(name);
     return log;

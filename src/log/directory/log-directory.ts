@@ -29,7 +29,7 @@ import {
 import { makeDirectoryDurable } from '../../io/make-directory.ts';
 import { type CleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
 import { MemoryRetention } from '../cleaner/memory-retention.ts';
-import { type RetentionOptions, RetentionRounds } from '../cleaner/retention-checks.ts';
+import { RetentionChecks, type RetentionOptions } from '../cleaner/retention-checks.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
 import { holdsLog, LOCK_FILE, parseDirectoryName, partitionDirectoryName, renamedDirectoryName } from '../log-files.ts';
@@ -37,7 +37,7 @@ import { TailBudget } from '../log-tail.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { AppendAdmission, type IncomingBatch } from '../producers/append-admission.ts';
 import { type LoadedLog, type LogLoaderOptions, loadLog } from '../recovery/log-loader.ts';
-import { type FoundFolder, LogsOpening } from '../recovery/log-opener.ts';
+import { type FoundFolder, LogOpener } from '../recovery/log-opener.ts';
 import type { RecoveryThreads } from '../recovery/log-recovery.ts';
 import { OpenFiles } from '../segment/open-files.ts';
 import { SegmentWrites, type SegmentWritesOptions } from '../segment/segment-writes.ts';
@@ -60,7 +60,7 @@ import {
 import { checkFolder, FolderTakenError } from './folder-claim.ts';
 import type { MemoryLimit } from './memory-limit.ts';
 import { PendingRemovals } from './pending-removals.ts';
-import { APPENDS_LEAVE, DiskRoom } from './reserved-space.ts';
+import { APPEND_RESERVE_FRACTION, DiskSpaceGuard } from './reserved-space.ts';
 
 export type { RetentionOptions };
 export { LogDirectoryLockedError };
@@ -141,9 +141,9 @@ export class LogDirectory {
   /** From `meta.properties`. */
   #directoryId: Uuid = ZERO_UUID;
   #metadataLog: PartitionLog | null = null;
-  readonly #room = new DiskRoom(() => this.volumeSize(), APPENDS_LEAVE);
+  readonly #diskSpace = new DiskSpaceGuard(() => this.volumeSize(), APPEND_RESERVE_FRACTION);
   /** The number of log folders created, and how many of them are known to be durable. */
-  #foldersMade = 0;
+  #foldersCreated = 0;
   #foldersSynced = 0;
   readonly #admission: AppendAdmission;
   /** Logs whose writes wait for free space, with the reason, by `topic-partition`. */
@@ -151,8 +151,8 @@ export class LogDirectory {
   readonly #checkpoints: DirectoryCheckpoints;
   readonly #pendingRemovals: PendingRemovals;
   /** Null until `loadLogs` is called. */
-  #opening: LogsOpening | null = null;
-  #retention: RetentionRounds | null = null;
+  #opener: LogOpener | null = null;
+  #retention: RetentionChecks | null = null;
   #memoryRetention: MemoryRetention | null = null;
   #cleaner: LogCleaner | null = null;
   #failure: StorageError | null = null;
@@ -178,7 +178,7 @@ export class LogDirectory {
     this.#admission = new AppendAdmission({
       path: options.path,
       volumeSize: () => this.volumeSize(),
-      bytesInFlight: () => writes.bytesUnderWay,
+      bytesInFlight: () => writes.bytesInFlight,
       clock: options.clock,
       logger: options.logger,
     });
@@ -196,9 +196,9 @@ export class LogDirectory {
       endOfTurn: options.endOfTurn ?? microtask,
       producerIdExpirationMs: options.producerIdExpirationMs,
       storageFailed: (error) => this.#goOffline(error),
-      takeRoom: (bytes, log) => {
+      reserveSpace: (bytes, log) => {
         this.checkMemoryRetention(log);
-        this.#room.take(bytes, writes.bytesUnderWay);
+        this.#diskSpace.take(bytes, writes.bytesInFlight);
       },
       writesHeld: (log, error) => this.#writesHeld(log, error),
       syncFolders: () => this.#syncFolders(),
@@ -247,8 +247,8 @@ export class LogDirectory {
   }
 
   /** The cleaner's counters since the start. */
-  get cleaning(): LogCleaner['figures'] {
-    return this.#cleaner?.figures ?? { cleanings: 0, bytesFreed: 0, uncleanable: 0 };
+  get cleaning(): LogCleaner['stats'] {
+    return this.#cleaner?.stats ?? { cleanings: 0, bytesFreed: 0, uncleanable: 0 };
   }
 
   /** ZERO_UUID until `identify`. */
@@ -275,7 +275,7 @@ export class LogDirectory {
    * Drops stale checkpoint entries when a log of this name is created in another directory. Never throws: if the write
    * fails, the entries remain.
    */
-  madeElsewhere(topic: string, partition: number): void {
+  logCreatedElsewhere(topic: string, partition: number): void {
     if (this.#failure === null) this.#checkpoints.tryToForget(partitionDirectoryName(topic, partition));
   }
 
@@ -295,8 +295,8 @@ export class LogDirectory {
       if (this.#cleanShutdownBrokerEpoch !== null) removeCleanShutdownMarker(fileSystem, this.path);
       const names = fileSystem.list(this.path);
       const find = (name: string) => this.#findLog(name, configOf);
-      this.#opening = new LogsOpening({ path: this.path, clock, timer, logger, names, find, recovery });
-      await this.#opening.run();
+      this.#opener = new LogOpener({ path: this.path, clock, timer, logger, names, find, recovery });
+      await this.#opener.run();
       // Sync the recovered logs, so that a power loss can neither remove records that a consumer has read (KAFKA-10101)
       // nor restore truncated ones.
       const afterCrash = this.#cleanShutdownBrokerEpoch === null;
@@ -345,9 +345,9 @@ export class LogDirectory {
       opened: (loaded) => {
         const logs = isFuture ? this.#futureLogs : this.#logs;
         const key = partitionDirectoryName(topic, partition);
-        const twin = logs.get(key);
-        if (twin !== undefined) {
-          throw new Error(`${directory} and ${twin.directory} hold the same partition. Move one of them away.`);
+        const duplicate = logs.get(key);
+        if (duplicate !== undefined) {
+          throw new Error(`${directory} and ${duplicate.directory} hold the same partition. Move one of them away.`);
         }
         logs.set(key, this.#newLog(directory, found, loaded));
       },
@@ -365,7 +365,7 @@ export class LogDirectory {
     const existed = fileSystem.exists(directory);
     if (!existed) {
       fileSystem.makeDirectory(directory);
-      this.#foldersMade++;
+      this.#foldersCreated++;
     }
     if (readPartitionMetadata(fileSystem, directory) === null) {
       writePartitionMetadata(fileSystem, directory, ONE_UUID);
@@ -486,7 +486,7 @@ export class LogDirectory {
       existed = hasFinalName && folder === name;
       this.#checkpoints.forget(name);
       this.#options.fileSystem.makeDirectory(directory);
-      this.#foldersMade++;
+      this.#foldersCreated++;
       writePartitionMetadata(this.#options.fileSystem, directory, options.topicId);
       const log = this.#load(directory, options, true);
       log.created();
@@ -501,7 +501,7 @@ export class LogDirectory {
   }
 
   #syncFolders(): void {
-    const made = this.#foldersMade;
+    const made = this.#foldersCreated;
     if (made === this.#foldersSynced) return;
     this.fileSystem.syncDirectory(this.path);
     this.#foldersSynced = made;
@@ -594,7 +594,7 @@ export class LogDirectory {
     } catch (error) {
       throw this.#goOffline(error);
     }
-    this.#foldersMade++;
+    this.#foldersCreated++;
     log.created();
     try {
       this.#syncFolders();
@@ -621,8 +621,8 @@ export class LogDirectory {
     const { logger, timer } = this.#options;
     // The cleaner applies retention to compacted logs between compactions. With `log.cleaner.enable=false` they get no
     // retention, as in Kafka.
-    const isOurs = (log: PartitionLog) => !log.config.cleanupPolicy.compact;
-    this.#retention = new RetentionRounds({ ...options, timer, logger, isOurs, logs: () => this.#logs.values() });
+    const appliesTo = (log: PartitionLog) => !log.config.cleanupPolicy.compact;
+    this.#retention = new RetentionChecks({ ...options, timer, logger, appliesTo, logs: () => this.#logs.values() });
     this.#retention.start();
     const { memoryLimit } = this.#options;
     if (memoryLimit === undefined) return;
@@ -698,7 +698,7 @@ export class LogDirectory {
       reason: error.message,
     });
     this.#stopTimers();
-    this.#opening?.abandon();
+    this.#opener?.abandon();
     this.#cleaner?.abandon();
     for (const log of this.#everyLog()) log.stop(error);
     this.#metadataLog?.stop(error);
@@ -715,7 +715,7 @@ export class LogDirectory {
     this.#closed = true;
     this.#stopTimers();
     try {
-      await this.#opening?.stop();
+      await this.#opener?.stop();
       await this.#cleaner?.stop();
       const logs = [...this.#everyLog()];
       if (this.#metadataLog !== null) logs.push(this.#metadataLog);
@@ -741,7 +741,7 @@ export class LogDirectory {
     if (this.#closed) return;
     this.#closed = true;
     this.#stopTimers();
-    this.#opening?.abandon();
+    this.#opener?.abandon();
     this.#cleaner?.abandon();
     const error = new StorageError('the log directory was abandoned');
     for (const log of this.#everyLog()) log.stop(error);

@@ -13,46 +13,46 @@ const RESERVE_BYTES_MAX = 64 * 1024 * 1024;
  * Other programs write to the disk too, so the free space is measured again after this fraction of it has been used, or
  * after UNCHECKED_BYTES_MAX if that is less.
  */
-const UNSEEN_PART = 1 / 16;
-const UNSEEN_BYTES_MAX = 64 * 1024 * 1024;
+const UNCHECKED_FRACTION = 1 / 16;
+const UNCHECKED_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The fractions of `copyReserve` that appends and compactions leave free. */
-export const APPENDS_LEAVE = 1 / 2;
-export const COMPACTIONS_LEAVE = 1 / 4;
+export const APPEND_RESERVE_FRACTION = 1 / 2;
+export const COMPACTION_RESERVE_FRACTION = 1 / 4;
 
 /** Returns the number of bytes that moves between log directories leave free. */
 export function copyReserve({ totalBytes }: Pick<VolumeSize, 'totalBytes'>): number {
   return Math.min(RESERVE_BYTES_MAX, Math.max(RESERVE_BYTES_MIN, totalBytes / 100));
 }
 
-export class DiskRoom {
+export class DiskSpaceGuard {
   readonly #volumeSize: () => VolumeSize | null;
-  readonly #leave: number;
+  readonly #reserveFraction: number;
   /** The number of bytes that may be written before the free space is measured again. */
-  #seenBytes = 0;
+  #allowanceBytes = 0;
 
   /** `volumeSize` returns null if the size is not available. */
-  constructor(volumeSize: () => VolumeSize | null, leave: number) {
+  constructor(volumeSize: () => VolumeSize | null, reserveFraction: number) {
     this.#volumeSize = volumeSize;
-    this.#leave = leave;
+    this.#reserveFraction = reserveFraction;
   }
 
   /**
-   * Reserves space before records are written, and throws ENOSPC if there is not enough. `bytesUnderWay` counts earlier
+   * Reserves space before records are written, and throws ENOSPC if there is not enough. `bytesInFlight` counts earlier
    * writes that have not reached the disk yet.
    */
-  take(bytes: number, bytesUnderWay = 0): void {
-    this.#seenBytes -= bytes;
-    if (this.#seenBytes < 0) this.#look(bytes + bytesUnderWay);
+  take(bytes: number, bytesInFlight = 0): void {
+    this.#allowanceBytes -= bytes;
+    if (this.#allowanceBytes < 0) this.#measure(bytes + bytesInFlight);
   }
 
-  #look(bytes: number): void {
+  #measure(bytes: number): void {
     const volume = this.#volumeSize();
-    this.#seenBytes = UNSEEN_BYTES_MAX;
+    this.#allowanceBytes = UNCHECKED_BYTES_MAX;
     if (volume === null || volume.totalBytes <= 0) return;
-    const room = volume.freeBytes - copyReserve(volume) * this.#leave - bytes;
-    this.#seenBytes = Math.min(UNSEEN_BYTES_MAX, Math.max(0, room) * UNSEEN_PART);
-    if (room >= 0) return;
+    const availableBytes = volume.freeBytes - copyReserve(volume) * this.#reserveFraction - bytes;
+    this.#allowanceBytes = Math.min(UNCHECKED_BYTES_MAX, Math.max(0, availableBytes) * UNCHECKED_FRACTION);
+    if (availableBytes >= 0) return;
     throw Object.assign(new Error(`ENOSPC: only ${volume.freeBytes} bytes are left on the disk`), { code: 'ENOSPC' });
   }
 }

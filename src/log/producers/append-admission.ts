@@ -12,10 +12,10 @@ import type { VolumeSize } from '../../io/file-system.ts';
 import { copyReserve } from '../directory/reserved-space.ts';
 
 /**
- * The fraction of `copyReserve` that stays free. The margin over `APPENDS_LEAVE` is for admitted batches that are still
- * queued.
+ * The fraction of `copyReserve` that stays free. The margin over `APPEND_RESERVE_FRACTION` is for admitted
+ * batches that are still queued.
  */
-const ADMISSION_LEAVES = 3 / 4;
+const ADMISSION_RESERVE_FRACTION = 3 / 4;
 /** Other programs fill the disk too, so a measurement expires by time. */
 const MEASUREMENT_MS = 100;
 /**
@@ -83,6 +83,7 @@ export class AppendAdmission {
       return;
     }
     this.#freeBytes = volume.freeBytes;
-    this.#admissibleBytes = volume.freeBytes - copyReserve(volume) * ADMISSION_LEAVES - this.#options.bytesInFlight();
+    this.#admissibleBytes =
+      volume.freeBytes - copyReserve(volume) * ADMISSION_RESERVE_FRACTION - this.#options.bytesInFlight();
   }
 }

@@ -45,8 +45,8 @@ import {
   readProducerSnapshot,
 } from '../producers/producer-snapshot.ts';
 import { ProducerState, type ProducerStateContent } from '../producers/producer-state.ts';
-import { PIECE_SIZE, scanBatches } from '../segment/batch-scanner.ts';
-import { isBehindWideGap, LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log-segment.ts';
+import { CHUNK_SIZE, scanBatches } from '../segment/batch-scanner.ts';
+import { isAfterWideGap, LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log-segment.ts';
 import { CorruptFileError, CorruptIndexError, UnsupportedFormatError } from '../storage-error.ts';
 import { isOldRecord } from './old-format.ts';
 
@@ -162,7 +162,7 @@ class LogLoader {
       logger.warn('rebuilding a corrupt leader epoch checkpoint', { reason: error.message });
       this.#epochsLost = true;
       const epochs = new LeaderEpochCache(fileSystem, path, false);
-      epochs.fileIsBroken();
+      epochs.markDirty();
       return epochs;
     }
   }
@@ -327,7 +327,7 @@ class LogLoader {
           broken ??= this.#segments.length - 1;
         }
         const hasTransactionIndex = names.has(segmentFileName(offset, TRANSACTION_INDEX_SUFFIX));
-        if (hasTransactionIndex && !this.#transactionIndexIsSound(segment)) broken ??= this.#segments.length - 1;
+        if (hasTransactionIndex && !this.#isTransactionIndexValid(segment)) broken ??= this.#segments.length - 1;
       } else if (
         SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix)) &&
         !names.has(segmentFileName(offset, LOG_SUFFIX))
@@ -339,7 +339,7 @@ class LogLoader {
     return broken;
   }
 
-  #transactionIndexIsSound(segment: LogSegment): boolean {
+  #isTransactionIndexValid(segment: LogSegment): boolean {
     try {
       return segment.transactionIndex.entryCount >= 0;
     } catch (error) {
@@ -385,7 +385,7 @@ class LogLoader {
     let bytes = 0;
     for (let index = from; index < this.#segments.length; index++) bytes += this.#segments[index]!.size;
     yield { log, segmentsDone: 0, segments, bytesDone: 0, bytes };
-    this.#scratch = Buffer.allocUnsafe(Math.min(PIECE_SIZE, bytes));
+    this.#scratch = Buffer.allocUnsafe(Math.min(CHUNK_SIZE, bytes));
     // From this offset on, the producer state comes from the batches. A later snapshot could describe lost batches.
     rebuildProducerState(
       this.#producerState,
@@ -399,7 +399,7 @@ class LogLoader {
     for (let index = from; index < this.#segments.length; index++) {
       const segment = this.#segments[index]!;
       const sizeBefore = segment.size;
-      const isMisplaced = segment.baseOffset < nextOffset || (index > from && this.#isBehindHole(index, nextOffset));
+      const isMisplaced = segment.baseOffset < nextOffset || (index > from && this.#isAfterHole(index, nextOffset));
       if (!isMisplaced) {
         const progress = { log, segmentsDone: index - from, segments, bytes };
         nextOffset = yield* this.#recoverSegment(segment, sizeBefore, progress);
@@ -443,12 +443,12 @@ class LogLoader {
    * after it is always a loss. A gap too wide for one segment never is, because the data before it was synced first
    * (segment-changes.ts).
    */
-  #isBehindHole(index: number, nextOffset: Offset): boolean {
+  #isAfterHole(index: number, nextOffset: Offset): boolean {
     const { recoveryPointCheckpoint, maybeCompacted } = this.#options;
     if (this.#segments[index]!.baseOffset <= nextOffset || nextOffset < recoveryPointCheckpoint) return false;
     while (index < this.#segments.length - 1 && this.#segments[index]!.size === 0) index++;
     const lastOffset = this.#segments[index]!.lastOffsetOfFirstBatch();
-    return lastOffset === null || !(maybeCompacted || isBehindWideGap(nextOffset, lastOffset));
+    return lastOffset === null || !(maybeCompacted || isAfterWideGap(nextOffset, lastOffset));
   }
 
   *#recoverSegment(

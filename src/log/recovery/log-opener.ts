@@ -23,7 +23,7 @@ export interface FoundFolder {
   readonly opened: (loaded: LoadedLog) => void;
 }
 
-export interface LogsOpeningOptions {
+export interface LogOpenerOptions {
   readonly path: string;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -37,13 +37,13 @@ export interface LogsOpeningOptions {
 }
 
 /** The intervals at which opening yields to the event loop and logs its progress. */
-const TURN_MS = 25;
+const TIME_SLICE_MS = 25;
 const REPORT_MS = 10_000;
 
-export class LogsOpening {
-  readonly #options: LogsOpeningOptions;
+export class LogOpener {
+  readonly #options: LogOpenerOptions;
   readonly #threads: RecoveryThread[] = [];
-  #turnMs: number;
+  #sliceStartMs: number;
   #reportMs: number;
   #foldersDone = 0;
   /** The total bytes to scan in the logs that are large enough for a thread. */
@@ -56,10 +56,10 @@ export class LogsOpening {
   #failure: { readonly error: unknown } | null = null;
   #ended: Promise<unknown> = Promise.resolve();
 
-  constructor(options: LogsOpeningOptions) {
+  constructor(options: LogOpenerOptions) {
     this.#options = options;
-    this.#turnMs = options.clock.monotonicMs();
-    this.#reportMs = this.#turnMs;
+    this.#sliceStartMs = options.clock.monotonicMs();
+    this.#reportMs = this.#sliceStartMs;
   }
 
   /** Rejects with the loader's error, or with StorageError if it is stopped. All threads have ended when it settles. */
@@ -94,7 +94,7 @@ export class LogsOpening {
     if (thread !== null) this.#threads.push(thread);
     try {
       for (const name of queue) {
-        this.#assertGoesOn();
+        this.#throwIfStopped();
         const folder = this.#options.find(name);
         if (folder !== null) await this.#open(folder, thread);
         this.#foldersDone++;
@@ -112,8 +112,8 @@ export class LogsOpening {
     const steps = openInSteps(folder);
     const first = steps.next().value ?? null;
     if (thread === null || first === null || !this.#isForThread(first.bytes)) {
-      await this.#giveWay(first);
-      for (const progress of steps) await this.#giveWay(progress);
+      await this.#yieldIfDue(first);
+      for (const progress of steps) await this.#yieldIfDue(progress);
       return;
     }
     steps.return();
@@ -137,13 +137,13 @@ export class LogsOpening {
     const { clock, logger } = this.#options;
     try {
       const recovered = await thread.recover(job, (progress) => this.#report(progress, clock.monotonicMs()));
-      this.#assertGoesOn();
+      this.#throwIfStopped();
       this.#logsRecovered++;
       this.#bytesRecovered += bytes;
       return recovered;
     } catch (error) {
-      this.#assertGoesOn();
-      if (isAboutTheLog(error)) throw error;
+      this.#throwIfStopped();
+      if (wouldFailInline(error)) throw error;
       const reason = errorMessage(error);
       logger.warn('a recovery thread failed; recovering the log in the main thread', {
         log: options.directory,
@@ -161,18 +161,18 @@ export class LogsOpening {
     logger.info('opening logs', { directory: path, foldersDone: this.#foldersDone, folders, ...progress });
   }
 
-  async #giveWay(progress: RecoveryProgress | null): Promise<void> {
+  async #yieldIfDue(progress: RecoveryProgress | null): Promise<void> {
     const { clock, timer } = this.#options;
     const nowMs = clock.monotonicMs();
     this.#report(progress, nowMs);
-    if (nowMs - this.#turnMs < TURN_MS) return;
+    if (nowMs - this.#sliceStartMs < TIME_SLICE_MS) return;
     await sleep(timer, 0);
     // The directory may have been closed in the meantime, and another broker may have locked it.
-    this.#assertGoesOn();
-    this.#turnMs = clock.monotonicMs();
+    this.#throwIfStopped();
+    this.#sliceStartMs = clock.monotonicMs();
   }
 
-  #assertGoesOn(): void {
+  #throwIfStopped(): void {
     if (this.#stopped) throw new StorageError('the log directory was closed');
   }
 }
@@ -187,7 +187,7 @@ function* openInSteps({ options, opened }: FoundFolder): Generator<RecoveryProgr
  * Whether an error from a recovery thread would also occur inline. A shortage of disk space or file descriptors might
  * not, because a thread needs more of both and inline recovery can postpone its writes. A failed fsync is always final.
  */
-function isAboutTheLog(error: unknown): boolean {
+function wouldFailInline(error: unknown): boolean {
   if (error instanceof UnsupportedFormatError) return true;
   if (!isDiskError(error)) return false;
   return !isShortage(error) || isFailedSync(error);

@@ -3,8 +3,8 @@ import type { FilePosition } from '../../base/flavor.ts';
 import type { FileHandle } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 
-export const PIECE_SIZE = 1_048_576;
-const FIRST_PIECE_SIZE = 16_384;
+export const CHUNK_SIZE = 1_048_576;
+const FIRST_CHUNK_SIZE = 16_384;
 
 /**
  * Calls `visit` for each batch between `from` and `to`, with the whole batch in `buffer`, until `visit` returns false.
@@ -22,7 +22,7 @@ export function scanBatches(
   let at = from;
   let buffer: Buffer = Buffer.alloc(0);
   let bufferStart = from;
-  let nextSize = FIRST_PIECE_SIZE;
+  let nextSize = FIRST_CHUNK_SIZE;
   for (;;) {
     const position = at - bufferStart;
     const available = buffer.length - position;
@@ -35,13 +35,13 @@ export function scanBatches(
     if (at + needed > to) return at;
     if (available < needed) {
       const size = Math.min(Math.max(needed, nextSize), to - at);
-      nextSize = PIECE_SIZE;
+      nextSize = CHUNK_SIZE;
       // Without `scratch`, each chunk gets a new buffer, because slices of the previous one may still be in use.
       const fits = scratch !== undefined && size <= scratch.length;
-      const piece = fits ? scratch.subarray(0, size) : Buffer.allocUnsafe(size);
-      const count = handle.readSync(piece, 0, size, at);
+      const chunk = fits ? scratch.subarray(0, size) : Buffer.allocUnsafe(size);
+      const count = handle.readSync(chunk, 0, size, at);
       if (count < needed) return at;
-      buffer = count === size ? piece : piece.subarray(0, count);
+      buffer = count === size ? chunk : chunk.subarray(0, count);
       bufferStart = at;
       continue;
     }

@@ -86,7 +86,7 @@ export abstract class IndexFile {
   /**
    * Reads only the last entry of the file. Returns null if the index is already loaded or needs a full load to tell.
    */
-  protected lastOfFile(): Buffer | null {
+  protected readLastEntry(): Buffer | null {
     const size = this.#entries === null ? this.fileSize() : 0;
     if (size === 0 || size % this.#entrySize !== 0) return null;
     const entry = Buffer.alloc(this.#entrySize);

@@ -30,7 +30,7 @@ export const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
 const SATURATED_TIMESTAMP = Number.MAX_SAFE_INTEGER;
 
 /** Whether `lastOffset` is too far from `logEndOffset` for a relative offset, so a segment must start after the gap. */
-export function isBehindWideGap(logEndOffset: Offset, lastOffset: Offset): boolean {
+export function isAfterWideGap(logEndOffset: Offset, lastOffset: Offset): boolean {
   return lastOffset - logEndOffset > RELATIVE_OFFSET_MAX;
 }
 
@@ -344,12 +344,12 @@ export class LogSegment {
     void this.maxTimestampMs;
     this.checkedIndexes();
     let nextOffset = this.baseOffset;
-    let cut = this.writtenSize;
+    let newSize = this.writtenSize;
     let maxTimestampMs: Long = -1;
     let offsetOfMaxTimestamp = this.baseOffset;
     const handle = this.#files.acquire(this.file);
     try {
-      cut = scanBatches(handle, this.offsetIndex.lookup(offset - 1), this.writtenSize, (buffer, position) => {
+      newSize = scanBatches(handle, this.offsetIndex.lookup(offset - 1), this.writtenSize, (buffer, position) => {
         if (batch.lastOffset(buffer, position) >= offset) return false;
         nextOffset = batch.nextOffset(buffer, position);
         return true;
@@ -357,11 +357,11 @@ export class LogSegment {
       this.offsetIndex.truncateTo(offset);
       this.timeIndex.truncateTo(offset);
       this.transactionIndex.truncateTo(offset);
-      handle.truncate(cut);
+      handle.truncate(newSize);
       maxTimestampMs = this.timeIndex.lastTimestampMs();
       offsetOfMaxTimestamp = this.timeIndex.lastOffset();
       // Both indexes grow together, so the last time index entry covers all batches up to the last offset index entry.
-      scanBatches(handle, this.offsetIndex.lastPosition(), cut, (buffer, position) => {
+      scanBatches(handle, this.offsetIndex.lastPosition(), newSize, (buffer, position) => {
         const timestampMs = batch.maxTimestamp(buffer, position);
         if (timestampMs > maxTimestampMs) {
           maxTimestampMs = timestampMs;
@@ -372,13 +372,13 @@ export class LogSegment {
     } finally {
       this.#files.release(this.file);
     }
-    this.size = cut;
-    this.writtenSize = cut;
+    this.size = newSize;
+    this.writtenSize = newSize;
     this.readRun = null;
     this.#maxTimestampMs = maxTimestampMs;
     this.#offsetOfMaxTimestamp = offsetOfMaxTimestamp;
     this.#bytesSinceLastIndexEntry = 0;
-    if (cut === 0) {
+    if (newSize === 0) {
       this.#firstTimestampMs = null;
       this.#createdMs = nowMs;
     }

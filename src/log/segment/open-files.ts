@@ -34,7 +34,7 @@ export class OpenFiles {
   readonly #open = new Set<LogFile>();
 
   constructor(fileSystem: FileSystem, openMax: number) {
-    this.fileSystem = withHandles(fileSystem, () => this.#closeOne(null));
+    this.fileSystem = withHandleRetry(fileSystem, () => this.#closeOne(null));
     this.#openMax = openMax;
   }
 
@@ -92,7 +92,7 @@ export class OpenFiles {
 
   /** Evicts one idle file using the second-chance algorithm. Returns false if no file can be closed. */
   #closeOne(except: LogFile | null): boolean {
-    for (let looks = 2 * this.#open.size; looks > 0; looks--) {
+    for (let attempts = 2 * this.#open.size; attempts > 0; attempts--) {
       const candidate = this.#open.values().next().value;
       if (candidate === undefined) return false;
       if (candidate !== except && candidate.users === 0 && !candidate.recentlyUsed) {
@@ -108,22 +108,22 @@ export class OpenFiles {
 }
 
 /** Wraps `fileSystem` so that an operation that runs out of file descriptors is retried after closing one file. */
-function withHandles(fileSystem: FileSystem, giveOneUp: () => boolean): FileSystem {
-  const insist = <Result>(act: () => Result): Result => {
+function withHandleRetry(fileSystem: FileSystem, closeIdleFile: () => boolean): FileSystem {
+  const retrying = <Result>(act: () => Result): Result => {
     try {
       return act();
     } catch (error) {
-      if (!isHandleShortage(error) || isFailedSync(error) || !giveOneUp()) throw error;
+      if (!isHandleShortage(error) || isFailedSync(error) || !closeIdleFile()) throw error;
       return act();
     }
   };
   return {
-    open: (path, mode) => insist(() => fileSystem.open(path, mode)),
-    list: (path) => insist(() => fileSystem.list(path)),
-    readFile: (path) => insist(() => fileSystem.readFile(path)),
-    writeFile: (path, data) => insist(() => fileSystem.writeFile(path, data)),
-    removeDirectory: (path) => insist(() => fileSystem.removeDirectory(path)),
-    syncDirectory: (path) => insist(() => fileSystem.syncDirectory(path)),
+    open: (path, mode) => retrying(() => fileSystem.open(path, mode)),
+    list: (path) => retrying(() => fileSystem.list(path)),
+    readFile: (path) => retrying(() => fileSystem.readFile(path)),
+    writeFile: (path, data) => retrying(() => fileSystem.writeFile(path, data)),
+    removeDirectory: (path) => retrying(() => fileSystem.removeDirectory(path)),
+    syncDirectory: (path) => retrying(() => fileSystem.syncDirectory(path)),
     syncDirectoryAsync: (path) => fileSystem.syncDirectoryAsync(path),
     exists: (path) => fileSystem.exists(path),
     stat: (path) => fileSystem.stat(path),

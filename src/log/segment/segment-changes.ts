@@ -6,7 +6,7 @@ import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../lo
 import type { LogState } from '../log-state.ts';
 import { encodeProducerSnapshot, keepRecentSnapshot } from '../producers/producer-snapshot.ts';
 import { rollJitterMs, snapshotOffsets } from '../recovery/log-loader.ts';
-import { isBehindWideGap, LogSegment } from './log-segment.ts';
+import { isAfterWideGap, LogSegment } from './log-segment.ts';
 
 export function rollIfNeeded(
   log: LogState,
@@ -22,7 +22,7 @@ export function rollIfNeeded(
   }
   // A follower may receive records after an offset gap. The new segment starts before the gap, so that recovery does
   // not mistake it for lost records, unless the gap is too wide for relative offsets.
-  const isTooWide = isBehindWideGap(log.logEndOffset, lastOffset);
+  const isTooWide = isAfterWideGap(log.logEndOffset, lastOffset);
   rollTo(log, isTooWide ? firstOffset : log.logEndOffset, nowMs);
   // Recovery trusts such a wide gap, so the data before it must be durable before any data after it is written.
   if (isTooWide) log.writer.syncBefore(log.segments.active);
@@ -76,7 +76,7 @@ export function beginSegment(log: LogState, baseOffset: Offset, nowMs: number): 
   });
   log.segments.add(segment);
   log.writer.addUnsyncedSegment(segment);
-  log.fileMade();
+  log.fileCreated();
 }
 
 /** Removes segments newest first, so that a crash leaves a shorter log rather than one with a hole. */

@@ -22,13 +22,13 @@ const DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX = 262_144;
  * Each write in flight keeps its file open, and one request may cover thousands of partitions. Above this many, small
  * writes run on the event loop again.
  */
-const UNDER_WAY_MAX = 256;
+const IN_FLIGHT_MAX = 256;
 
 export class SegmentWrites {
   readonly #synchronousBytesMax: number;
   readonly #hasDiskBacklog: () => boolean;
-  readonly #underWay = new Set<Promise<void>>();
-  #bytesUnderWay = 0;
+  readonly #inFlight = new Set<Promise<void>>();
+  #bytesInFlight = 0;
 
   constructor(options: SegmentWritesOptions) {
     this.#synchronousBytesMax = options.synchronousWriteBytesMax ?? DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX;
@@ -36,8 +36,8 @@ export class SegmentWrites {
   }
 
   /** The size of the writes in flight, which the disk's free space may not reflect yet. */
-  get bytesUnderWay(): number {
-    return this.#bytesUnderWay;
+  get bytesInFlight(): number {
+    return this.#bytesInFlight;
   }
 
   /**
@@ -45,23 +45,23 @@ export class SegmentWrites {
    * rejects with the file system's error.
    */
   write(handle: FileHandle, buffers: readonly Buffer[], size: number, position: FilePosition): Promise<void> | null {
-    if (size <= this.#synchronousBytesMax && (this.#underWay.size >= UNDER_WAY_MAX || !this.#hasDiskBacklog())) {
+    if (size <= this.#synchronousBytesMax && (this.#inFlight.size >= IN_FLIGHT_MAX || !this.#hasDiskBacklog())) {
       handle.writevSync(buffers, position);
       return null;
     }
     const written = handle.writev(buffers, position);
     const forget = () => {
-      this.#underWay.delete(written);
-      this.#bytesUnderWay -= size;
+      this.#inFlight.delete(written);
+      this.#bytesInFlight -= size;
     };
-    this.#underWay.add(written);
-    this.#bytesUnderWay += size;
+    this.#inFlight.add(written);
+    this.#bytesInFlight += size;
     written.then(forget, forget);
     return written;
   }
 
   /** Resolves when all writes that are currently in the thread pool have succeeded or failed. */
   async ended(): Promise<void> {
-    await Promise.allSettled(this.#underWay);
+    await Promise.allSettled(this.#inFlight);
   }
 }

@@ -15,9 +15,9 @@ import type { FileHandle } from '../../io/file-system.ts';
 /** The target speed. The page cache is several times faster, and a disk this fast does not block the loop for long. */
 const BYTES_PER_MS = 1_048_576;
 /** How far a run may lag behind the target speed and stay on the event loop. One preemption can cost this much. */
-const BEHIND_MS_MAX = 4;
+const LAG_MS_MAX = 4;
 /** The initial lag, which makes a run read at least 4 MiB quickly before it moves to the event loop. */
-const BEHIND_MS_AT_FIRST = 2 * BEHIND_MS_MAX;
+const INITIAL_LAG_MS = 2 * LAG_MS_MAX;
 /** After a longer pause the run starts over, because the page cache may have changed. */
 const PAUSE_MS_MAX = 1000;
 /** After a read blocks the event loop for this long, all further reads of the file use the thread pool. */
@@ -29,7 +29,7 @@ export class ReadRun {
   /** The offset and file position at which the last read stopped. */
   nextOffset: Offset = -1;
   endPosition: FilePosition = -1;
-  #behindMs = BEHIND_MS_AT_FIRST;
+  #lagMs = INITIAL_LAG_MS;
   #lastReadMs = 0;
   #hasStalled = false;
 
@@ -39,14 +39,14 @@ export class ReadRun {
    */
   async read(handle: FileHandle, target: Buffer, position: FilePosition, clock: Clock): Promise<number> {
     const startMs = clock.monotonicMs();
-    if (position !== this.endPosition || startMs - this.#lastReadMs > PAUSE_MS_MAX) this.#behindMs = BEHIND_MS_AT_FIRST;
-    const isInLoop = !this.#hasStalled && this.#behindMs <= BEHIND_MS_MAX && target.length <= SIZE_IN_LOOP_MAX;
+    if (position !== this.endPosition || startMs - this.#lastReadMs > PAUSE_MS_MAX) this.#lagMs = INITIAL_LAG_MS;
+    const isInLoop = !this.#hasStalled && this.#lagMs <= LAG_MS_MAX && target.length <= SIZE_IN_LOOP_MAX;
     const count = isInLoop
       ? handle.readSync(target, 0, target.length, position)
       : await handle.read(target, 0, target.length, position);
     this.#lastReadMs = clock.monotonicMs();
     const elapsedMs = this.#lastReadMs - startMs;
-    this.#behindMs = Math.max(0, this.#behindMs + elapsedMs - count / BYTES_PER_MS);
+    this.#lagMs = Math.max(0, this.#lagMs + elapsedMs - count / BYTES_PER_MS);
     this.#hasStalled ||= isInLoop && elapsedMs >= STALL_MS;
     return count;
   }

@@ -54,7 +54,7 @@ export class TimeIndex extends IndexFile {
 
   /** Returns the last entry without loading the index, or null if that is not possible. */
   peekLast(): { timestampMs: Long; offset: Offset } | null {
-    const entry = this.lastOfFile();
+    const entry = this.readLastEntry();
     if (entry === null) return null;
     const timestampMs = readLong(entry, 0);
     const relativeOffset = entry.readInt32BE(8);
