@@ -112,9 +112,9 @@ describe('a new log', () => {
     const disk = newDisk();
     disk.fault = ({ path }) => (path.startsWith('/b') ? 'EIO' : null);
     const directories = await new Directories(disk).load();
-    expect(() => directories.create(0, ids['/b'])).toThrow(/may lie in one of \/b/);
+    expect(() => directories.create(0, ids['/b'])).toThrow(/may already exist in a failed directory \(\/b/);
     // From before directories were known.
-    expect(() => directories.create(1, ZERO_UUID)).toThrow(/may lie in one of \/b/);
+    expect(() => directories.create(1, ZERO_UUID)).toThrow(/may already exist in a failed directory \(\/b/);
     directories.create(1, ONE_UUID);
     expect(directories.where(1)).toBe('/a');
   });
@@ -233,7 +233,7 @@ describe('a log in two directories', () => {
   });
 
   test('stops the start where the metadata names neither', async () => {
-    await expect(new Directories(await twins()).load()).rejects.toThrow(/found in both \/a and \/b/);
+    await expect(new Directories(await twins()).load()).rejects.toThrow(/Both \/a and \/b hold a log/);
   });
 });
 
