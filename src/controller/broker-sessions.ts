@@ -8,13 +8,13 @@ import type { BrokerImage } from '../metadata/metadata-image.ts';
 interface Session {
   readonly brokerEpoch: BrokerEpoch;
   /** False until the broker contacts this controller after the sessions were restarted. */
-  wasHeard: boolean;
+  hadContact: boolean;
   contactMs: number;
   /**
    * The number of heartbeats that await a response. A response is delayed while a large change is published, and the
    * broker sends no other heartbeat meanwhile.
    */
-  unanswered: number;
+  pendingHeartbeats: number;
   /** The last metadata offset that the broker has applied, or -1 until it reports one. */
   metadataOffset: Offset;
   /**
@@ -39,7 +39,7 @@ export class BrokerSessions {
     for (const { brokerId, brokerEpoch, fenced } of brokers) {
       if (fenced) continue;
       known.add(brokerId);
-      this.touch({ brokerId, brokerEpoch }, nowMs).wasHeard = false;
+      this.touch({ brokerId, brokerEpoch }, nowMs).hadContact = false;
     }
     for (const brokerId of this.#sessions.keys()) if (!known.has(brokerId)) this.#sessions.delete(brokerId);
   }
@@ -53,15 +53,15 @@ export class BrokerSessions {
     if (session?.brokerEpoch !== brokerEpoch) {
       session = {
         brokerEpoch,
-        wasHeard: true,
+        hadContact: true,
         contactMs: nowMs,
-        unanswered: 0,
+        pendingHeartbeats: 0,
         metadataOffset: -1,
         shutdownOffset: null,
       };
       this.#sessions.set(brokerId, session);
     }
-    session.wasHeard = true;
+    session.hadContact = true;
     session.contactMs = nowMs;
     if (metadataOffset !== undefined) session.metadataOffset = metadataOffset;
     return session;
@@ -75,12 +75,12 @@ export class BrokerSessions {
     broker: { readonly brokerId: number; readonly brokerEpoch: BrokerEpoch },
     nowMs: number,
     metadataOffset: Offset,
-  ): (answeredMs: number) => void {
+  ): (respondedMs: number) => void {
     const session = this.touch(broker, nowMs, metadataOffset);
-    session.unanswered++;
-    return (answeredMs) => {
-      session.unanswered--;
-      session.contactMs = answeredMs;
+    session.pendingHeartbeats++;
+    return (respondedMs) => {
+      session.pendingHeartbeats--;
+      session.contactMs = respondedMs;
     };
   }
 
@@ -89,22 +89,22 @@ export class BrokerSessions {
   }
 
   /** Ends the session of this incarnation only. A later incarnation of the broker keeps its session. */
-  endRun({ brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: BrokerEpoch }): void {
+  endIncarnation({ brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: BrokerEpoch }): void {
     if (this.#sessions.get(brokerId)?.brokerEpoch === brokerEpoch) this.#sessions.delete(brokerId);
   }
 
   isValid(brokerId: number, nowMs: number): boolean {
     const session = this.#sessions.get(brokerId);
     if (session === undefined) return false;
-    return session.unanswered > 0 || nowMs - session.contactMs <= this.#timeoutMs;
+    return session.pendingHeartbeats > 0 || nowMs - session.contactMs <= this.#timeoutMs;
   }
 
-  wasHeard(brokerId: number): boolean {
-    return this.#sessions.get(brokerId)?.wasHeard === true;
+  hadContact(brokerId: number): boolean {
+    return this.#sessions.get(brokerId)?.hadContact === true;
   }
 
   /** Notes that the records up to `offset` move leadership away from a stopping broker. Only the first call counts. */
-  shutsDown(brokerId: number, offset: Offset): void {
+  beginShutdown(brokerId: number, offset: Offset): void {
     const session = this.#sessions.get(brokerId);
     if (session !== undefined) session.shutdownOffset ??= offset;
   }

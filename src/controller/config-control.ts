@@ -111,7 +111,7 @@ export class ConfigControl {
       if (value === null) target.delete(name);
       else target.set(name, value);
     }
-    return this.#judge(resource, kind, { altered, target, current, isNew, asked: altered });
+    return this.#validatedRecords(resource, kind, { altered, target, current, isNew, explicit: altered });
   }
 
   /** Handles AlterConfigs, in which `configs` replaces all dynamic configs of the resource. */
@@ -129,9 +129,9 @@ export class ConfigControl {
       if (value !== null) target.set(name, value);
     }
     // Omitted configs are deleted. The policy does not see these implicit deletions (KAFKA-14195).
-    const asked = new Map(altered);
+    const explicit = new Map(altered);
     for (const name of current.keys()) if (!configs.some((config) => config.name === name)) altered.set(name, null);
-    return this.#judge(resource, kind, { altered, target, current, isNew: false, asked });
+    return this.#validatedRecords(resource, kind, { altered, target, current, isNew: false, explicit });
   }
 
   #newValue(
@@ -167,7 +167,7 @@ export class ConfigControl {
     }
   }
 
-  #judge(
+  #validatedRecords(
     resource: ConfigResource,
     kind: ConfigResourceKind,
     change: {
@@ -176,14 +176,14 @@ export class ConfigControl {
       readonly current: ReadonlyMap<string, string>;
       readonly isNew: boolean;
       /** The part of `altered` that the client named. */
-      readonly asked: ReadonlyMap<string, string | null>;
+      readonly explicit: ReadonlyMap<string, string | null>;
     },
   ): ControlFailure | readonly ControlRecord[] {
     const problem =
       this.#changeProblem(resource, change.altered) ??
       this.#options.rules.validate(kind, resource.resourceName, change.target, change.current) ??
       (change.isNew ? null : this.#options.missing(resource)) ??
-      this.#policyProblem(resource, kind, change.asked);
+      this.#policyProblem(resource, kind, change.explicit);
     if (problem !== null) return problem;
     const records = [...change.altered].map(([name, value]) =>
       newControlRecord(configRecord, 0, { ...resource, name, value }),

@@ -168,23 +168,26 @@ export class ControllerMachine {
       case 'alterScramCredentials':
         return this.#limited(this.scramCredentials.alter(command));
       case 'allocateProducerIds':
-        return this.#refusal(command) ?? this.producerIds.allocate(command.brokerId, command.brokerEpoch);
+        return this.#staleEpochResult(command) ?? this.producerIds.allocate(command.brokerId, command.brokerEpoch);
       case 'registerBroker':
         return yield* this.#registerBroker(command);
       case 'registerController':
         return this.#registerController(command);
       case 'unfenceBroker':
-        return this.#refusal(command) ?? (yield* this.#unfenceBroker(command));
+        return this.#staleEpochResult(command) ?? (yield* this.#unfenceBroker(command));
       case 'controlledShutdown':
-        return this.#refusal(command) ?? (yield* this.#controlledShutdown(command));
+        return this.#staleEpochResult(command) ?? (yield* this.#controlledShutdown(command));
       case 'fenceBroker':
-        return this.#refusal(command) ?? (yield* this.#fenceBroker(command));
+        return this.#staleEpochResult(command) ?? (yield* this.#fenceBroker(command));
       case 'brokerHeartbeat':
-        return this.#refusal(command) ?? (yield* this.#brokerHeartbeat(command));
+        return this.#staleEpochResult(command) ?? (yield* this.#brokerHeartbeat(command));
       case 'unregisterBroker':
         return yield* this.#unregisterBroker(command.brokerId);
       case 'alterPartition':
-        return this.#refusal(command) ?? (yield* this.inSyncReplicas.alterPartitions(command.brokerId, command.topics));
+        return (
+          this.#staleEpochResult(command) ??
+          (yield* this.inSyncReplicas.alterPartitions(command.brokerId, command.topics))
+        );
       case 'electLeaders':
         return this.#limited(yield* this.leaders.electLeaders(command.election, command.topicPartitions));
       case 'balanceLeaders':
@@ -209,7 +212,7 @@ export class ControllerMachine {
   }
 
   /** Returns an error result unless the request comes from the broker's current incarnation. */
-  #refusal({ brokerId, brokerEpoch }: BrokerOfEpoch): ControlResult<ControlFailure> | null {
+  #staleEpochResult({ brokerId, brokerEpoch }: BrokerOfEpoch): ControlResult<ControlFailure> | null {
     const problem = this.brokers.epochProblem(brokerId, brokerEpoch);
     return problem === null ? null : { records: [], response: problem, append: 'batches' };
   }
@@ -375,7 +378,7 @@ export class ControllerMachine {
       );
       return { records: [], response: problem, append: 'batches' };
     }
-    return this.#refusal(command) ?? this.directories.assign(command.brokerId, command.directories);
+    return this.#staleEpochResult(command) ?? this.directories.assign(command.brokerId, command.directories);
   }
 
   #updateFeatures({ updates, validateOnly, kraft }: CommandOf<'updateFeatures'>): ControlResult<ControlFailure> {
@@ -387,12 +390,12 @@ export class ControllerMachine {
     const controllers = Array.from(this.brokers.controllers())
       .filter(({ controllerId }) => controllerId !== this.#nodeId && kraft.isMember(controllerId))
       .map(({ controllerId, supportedFeatures }) => ({ title: `Controller ${controllerId}`, supportedFeatures }));
-    const isSilent = (id: number): boolean => id !== this.#nodeId && this.brokers.controller(id) === undefined;
-    const silentController = allows.controllerRegistration(this.features.metadataVersion)
-      ? (kraft.configuredVoters.find(isSilent) ?? null)
+    const isUnregistered = (id: number): boolean => id !== this.#nodeId && this.brokers.controller(id) === undefined;
+    const unregisteredController = allows.controllerRegistration(this.features.metadataVersion)
+      ? (kraft.configuredVoters.find(isUnregistered) ?? null)
       : null;
-    const surroundings = { nodeId: this.#nodeId, kraft, brokers, controllers, silentController };
-    const records = this.features.update(updates, surroundings);
+    const context = { nodeId: this.#nodeId, kraft, brokers, controllers, unregisteredController };
+    const records = this.features.update(updates, context);
     if ('error' in records) return { records: [], response: records, append: 'atomic' };
     if (validateOnly) return { records: [], response: succeeded, append: 'atomic' };
     const enablesElr = updates.some(({ name, level }) => name === ELIGIBLE_LEADER_REPLICAS_VERSION && level > 0);

@@ -71,7 +71,7 @@ export interface ControllerOptions {
 }
 
 /** A command with at most this many records is appended in the event-loop iteration that handled it. */
-const RECORDS_PER_TURN_MAX = 1000;
+const RECORDS_PER_ITERATION_MAX = 1000;
 /** The mutation quota for changes that the broker makes on its own behalf. */
 const noQuota: MutationQuota = { take: () => true };
 
@@ -196,8 +196,11 @@ export class Controller {
     readonly mutationQuota?: MutationQuota;
   }): Promise<readonly CreatableTopicResult[]> {
     const { topics, validateOnly, mutationQuota = noQuota } = command;
-    const chances = { topicIds: topics.map(() => randomUuid(this.#options.random)), placementStart: this.#chance() };
-    return this.#run({ kind: 'createTopics', topics, validateOnly, chances, mutationQuota });
+    const randomValues = {
+      topicIds: topics.map(() => randomUuid(this.#options.random)),
+      placementStart: this.#placementSeed(),
+    };
+    return this.#run({ kind: 'createTopics', topics, validateOnly, randomValues, mutationQuota });
   }
 
   /** Returns one result per topic id, which is NONE if the topic was deleted. */
@@ -220,7 +223,7 @@ export class Controller {
       kind: 'createPartitions',
       topics,
       validateOnly,
-      placementStart: this.#chance(),
+      placementStart: this.#placementSeed(),
       mutationQuota,
     });
   }
@@ -272,8 +275,8 @@ export class Controller {
   ): Promise<{ readonly brokerEpoch: BrokerEpoch } | ControlFailure> {
     const { brokerId } = registration;
     const response = await this.#run<'registerBroker'>(() => {
-      const isOver = options.replaces || this.#isPreviousRunOver(registration);
-      const hasValidSession = !isOver && this.#sessions.isValid(brokerId, this.#nowMs());
+      const hasStopped = options.replaces || this.#hasPreviousIncarnationStopped(registration);
+      const hasValidSession = !hasStopped && this.#sessions.isValid(brokerId, this.#nowMs());
       // A broker's epoch is the offset of its registration.
       const newBrokerEpoch: number = this.#options.log.endOffset;
       return { kind: 'registerBroker', registration, newBrokerEpoch, hasValidSession };
@@ -289,10 +292,10 @@ export class Controller {
    * old one is gone or they were copied. To guard against copies, this counts only if the old incarnation has not been
    * in contact.
    */
-  #isPreviousRunOver({ brokerId, previousBrokerEpoch, logDirs }: BrokerRegistration): boolean {
+  #hasPreviousIncarnationStopped({ brokerId, previousBrokerEpoch, logDirs }: BrokerRegistration): boolean {
     const previous = this.#machine.brokers.broker(brokerId);
     if (previous === undefined || previous.brokerEpoch === previousBrokerEpoch) return true;
-    if (this.#sessions.wasHeard(brokerId) || previous.logDirs.length === 0) return false;
+    if (this.#sessions.hadContact(brokerId) || previous.logDirs.length === 0) return false;
     // A newly elected controller has had no heartbeat yet, even from a live broker.
     if (this.#options.isBrokerConnected(previous)) return false;
     return previous.logDirs.every((directoryId) => logDirs.includes(directoryId));
@@ -323,7 +326,7 @@ export class Controller {
     const { brokerId, brokerEpoch, currentMetadataOffset } = heartbeat;
     if (!this.active) throw notController();
     const { brokers } = this.#machine;
-    const answered =
+    const responded =
       brokers.epochProblem(brokerId, brokerEpoch) === null
         ? this.#sessions.heartbeat({ brokerId, brokerEpoch }, this.#nowMs(), currentMetadataOffset)
         : null;
@@ -335,20 +338,20 @@ export class Controller {
       {
         after: () => {
           if (brokers.broker(brokerId)?.inControlledShutdown === true) {
-            this.#sessions.shutsDown(brokerId, this.#options.log.endOffset - 1);
+            this.#sessions.beginShutdown(brokerId, this.#options.log.endOffset - 1);
           }
         },
       },
-    ).finally(() => answered?.(this.#nowMs()));
+    ).finally(() => responded?.(this.#nowMs()));
     // End the session so that the broker's next incarnation can register without waiting for it to expire.
-    if ('shouldShutDown' in reply && reply.shouldShutDown) this.#sessions.endRun({ brokerId, brokerEpoch });
+    if ('shouldShutDown' in reply && reply.shouldShutDown) this.#sessions.endIncarnation({ brokerId, brokerEpoch });
     return reply;
   }
 
   async unregisterBroker(brokerId: number): Promise<ControlFailure> {
-    const answer = await this.#run({ kind: 'unregisterBroker', brokerId });
-    if (answer.error === 'NONE') this.#sessions.end(brokerId);
-    return answer;
+    const response = await this.#run({ kind: 'unregisterBroker', brokerId });
+    if (response.error === 'NONE') this.#sessions.end(brokerId);
+    return response;
   }
 
   async alterPartition(
@@ -446,7 +449,7 @@ export class Controller {
     return this.#options.clock.monotonicMs();
   }
 
-  #chance(): number {
+  #placementSeed(): number {
     return this.#options.random.nextInt(1 << 30);
   }
 
@@ -466,14 +469,14 @@ export class Controller {
     // The state that the command has read so far may be reverted when the leadership changes.
     const isWanted = (): boolean => this.active && this.#leaderEpoch === leaderEpoch;
     const handled = inTurns(steps, this.#options.turns, isWanted);
-    const appended = handled instanceof Promise ? await this.#alone(handled) : handled;
+    const appended = handled instanceof Promise ? await this.#exclusively(handled) : handled;
     if (appended === null) throw notController();
     await appended.published;
     return appended.response;
   }
 
   /** Blocks other commands until this one is appended or fails. */
-  async #alone<T>(handled: Promise<T>): Promise<T> {
+  async #exclusively<T>(handled: Promise<T>): Promise<T> {
     let release!: () => void;
     this.#handling = new Promise((resolve) => {
       release = resolve;
@@ -499,7 +502,7 @@ export class Controller {
     }
     const { response, records } = result;
     const steps = this.#appendSteps(result, around);
-    if (records.length <= RECORDS_PER_TURN_MAX) return { response, ...atOnce(steps) };
+    if (records.length <= RECORDS_PER_ITERATION_MAX) return { response, ...atOnce(steps) };
     yield;
     return { response, ...(yield* steps) };
   }
@@ -515,7 +518,7 @@ export class Controller {
     do {
       const batch = records.slice(start, start + size);
       const prepared = batch.length === 0 ? null : yield* log.prepare(batch.map(({ bytes }) => bytes));
-      if (batch.length > RECORDS_PER_TURN_MAX) yield;
+      if (batch.length > RECORDS_PER_ITERATION_MAX) yield;
       if (start === 0) before?.(response);
       if (prepared !== null) this.#appendBatch(batch, prepared);
       start += size;

@@ -59,10 +59,10 @@ export class DirectoryControl {
     const before = partition.directories[partition.replicas.indexOf(brokerId)] ?? UNASSIGNED_DIRECTORY;
     // If the old directory is gone, for example a failed disk removed from log.dirs, the replica was recreated empty.
     // It must not be elected without its records.
-    const isAnew = before !== directoryId && !isOnlineDirectory(before, logDirs);
+    const wasRecreated = before !== directoryId && !isOnlineDirectory(before, logDirs);
     const record = this.#partitions.change(topic, partitionId, {
       directory: { brokerId, directoryId },
-      uncleanShutdownReplicas: isAnew ? [brokerId] : [],
+      uncleanShutdownReplicas: wasRecreated ? [brokerId] : [],
     });
     if (record !== null) records.push(record);
     const left = isOnlineDirectory(directoryId, logDirs)

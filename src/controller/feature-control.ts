@@ -35,14 +35,14 @@ export interface FeatureNode {
 }
 
 /** The cluster state, other than the current feature levels, that an update is validated against. */
-export interface FeatureSurroundings {
+export interface FeatureUpdateContext {
   readonly nodeId: number;
   readonly kraft: Omit<KraftVersion, 'raise'>;
   readonly brokers: readonly FeatureNode[];
   /** The controllers other than this one. */
   readonly controllers: readonly FeatureNode[];
   /** The id of a voter that should have registered its supported features but has not, or null. */
-  readonly silentController: number | null;
+  readonly unregisteredController: number | null;
 }
 
 export class FeatureControl {
@@ -75,12 +75,12 @@ export class FeatureControl {
   }
 
   /** Returns the records for all updates, or the error of the first invalid one. */
-  update(updates: readonly FeatureUpdate[], surroundings: FeatureSurroundings): ControlFailure | ControlRecord[] {
+  update(updates: readonly FeatureUpdate[], context: FeatureUpdateContext): ControlFailure | ControlRecord[] {
     const proposed = new Map(this.#levels.entries());
     for (const { name, level } of updates) proposed.set(name, level);
     const records: ControlRecord[] = [];
     for (const update of updates) {
-      const problem = this.#problem(update, proposed, surroundings);
+      const problem = this.#problem(update, proposed, context);
       if (problem !== null) return problem;
       const { name, level: featureLevel, upgradeType } = update;
       // kraft.version is stored in a control record, not a metadata record. As in Apache Kafka, a NoOpRecord makes the
@@ -94,14 +94,14 @@ export class FeatureControl {
   #problem(
     { name, level, upgradeType }: FeatureUpdate,
     proposed: ReadonlyMap<string, number>,
-    surroundings: FeatureSurroundings,
+    context: FeatureUpdateContext,
   ): ControlFailure | null {
     const invalid = (reason: string): ControlFailure =>
       failure('INVALID_UPDATE_VERSION', `Cannot set ${name} to level ${level}. ${reason}`);
     if (upgradeType === 'unknown') return invalid('The request has an unknown upgrade type.');
-    const current = name === KRAFT_VERSION ? surroundings.kraft.level : this.#currentLevel(name);
+    const current = name === KRAFT_VERSION ? context.kraft.level : this.#currentLevel(name);
     if (level < 0) return invalid('Feature levels start at 0.');
-    const unsupported = unsupportedReason(name, level, surroundings);
+    const unsupported = unsupportedReason(name, level, context);
     if (unsupported !== null) return invalid(unsupported);
     if (level < current && upgradeType === 'upgrade') {
       return invalid('That is below the current level. Request a safe or unsafe downgrade instead of an upgrade.');
@@ -112,7 +112,7 @@ export class FeatureControl {
     if (name === METADATA_VERSION) return downgradeProblem(current, level, upgradeType);
     if (name === KRAFT_VERSION) {
       if (level < current) return invalid('This feature can only be upgraded.');
-      const problem = surroundings.kraft.problem(level);
+      const problem = context.kraft.problem(level);
       return problem === null ? null : failure('INVALID_UPDATE_VERSION', problem);
     }
     // An unknown feature passes the range check above at level 0.
@@ -133,17 +133,17 @@ export class FeatureControl {
   }
 }
 
-function unsupportedReason(name: string, level: number, surroundings: FeatureSurroundings): string | null {
-  const local = { title: `Controller ${surroundings.nodeId}`, supportedFeatures: localFeatures };
-  for (const { title, supportedFeatures: supported } of [local, ...surroundings.brokers, ...surroundings.controllers]) {
+function unsupportedReason(name: string, level: number, context: FeatureUpdateContext): string | null {
+  const local = { title: `Controller ${context.nodeId}`, supportedFeatures: localFeatures };
+  for (const { title, supportedFeatures: supported } of [local, ...context.brokers, ...context.controllers]) {
     const { min, max } = supported.get(name) ?? NOT_SUPPORTED;
     if (level >= min && level <= max) continue;
     return max === 0 ? `${title} has no support for it.` : `${title} supports only levels ${min} to ${max}.`;
   }
-  const { silentController } = surroundings;
-  return silentController === null
+  const { unregisteredController } = context;
+  return unregisteredController === null
     ? null
-    : `The levels that controller ${silentController} supports are unknown. Start it so that it registers.`;
+    : `The levels that controller ${unregisteredController} supports are unknown. Start it so that it registers.`;
 }
 
 function downgradeProblem(from: number, to: number, upgradeType: UpgradeType): ControlFailure | null {

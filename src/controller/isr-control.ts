@@ -50,18 +50,18 @@ export class IsrControl {
     const response: ResponseTopic[] = [];
     for (const { topicId, partitions } of topics) {
       const topic = topicId === ZERO_UUID ? undefined : this.#topics.topicOf(topicId);
-      const answered: ResponsePartition[] = [];
+      const results: ResponsePartition[] = [];
       for (const requested of partitions) {
         yield;
         const altered = topic === undefined ? 'UNKNOWN_TOPIC_ID' : this.#alter(brokerId, topic, requested, records);
         const { partitionIndex } = requested;
-        answered.push(
+        results.push(
           typeof altered === 'string'
             ? { ...notAltered, partitionIndex, errorCode: errorCode(altered) }
             : { partitionIndex, ...altered },
         );
       }
-      response.push({ topicId, partitions: answered });
+      response.push({ topicId, partitions: results });
     }
     return { records, response, append: 'batches' };
   }

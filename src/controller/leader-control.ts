@@ -6,7 +6,7 @@ import type { PartitionControl } from './partition-control.ts';
 import type { TopicControl } from './topic-control.ts';
 
 /** Apache Kafka's limit on the elections in one pass, which lets other commands run between passes. */
-export const ELECTIONS_PER_ROUND_MAX = 1_000;
+export const ELECTIONS_PER_PASS_MAX = 1_000;
 
 const electionNotNeeded = failure('ELECTION_NOT_NEEDED', 'The partition already has a suitable leader.');
 const preferredLeaderNotAvailable = failure(
@@ -40,11 +40,11 @@ export class LeaderControl {
     topicPartitions: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null,
   ): Steps<ControlResult<readonly ElectionResults[]>> {
     const records: ControlRecord[] = [];
-    const asked =
+    const requested =
       topicPartitions ??
       Array.from(this.#topics.all(), ({ name, partitions }) => ({ topic: name, partitions: [...partitions.keys()] }));
     const response: ElectionResults[] = [];
-    for (const { topic, partitions } of asked) {
+    for (const { topic, partitions } of requested) {
       const elected: ElectionResults['partitions'][number][] = [];
       for (const partitionId of partitions) {
         yield;
@@ -75,7 +75,7 @@ export class LeaderControl {
 
   /** Elects the preferred replica of each partition if it is in the ISR. The response is true if more may remain. */
   balanceLeaders(): ControlResult<boolean> {
-    return this.#round((topic, partitionId, partition) => {
+    return this.#electionPass((topic, partitionId, partition) => {
       if (partition.leader === partition.replicas[0]) return null;
       return this.#partitions.change(topic, partitionId, { election: 'preferred' });
     });
@@ -86,13 +86,13 @@ export class LeaderControl {
    * true if more may remain.
    */
   electUncleanLeaders(): ControlResult<boolean> {
-    return this.#round((topic, partitionId, partition) => {
+    return this.#electionPass((topic, partitionId, partition) => {
       if (partition.leader !== NO_LEADER || this.#partitions.automaticElection(topic.name) !== 'unclean') return null;
       return this.#partitions.change(topic, partitionId, { election: 'unclean' });
     });
   }
 
-  #round(
+  #electionPass(
     elect: (
       topic: Parameters<PartitionControl['change']>[0],
       partitionId: number,
@@ -105,7 +105,7 @@ export class LeaderControl {
         const record = elect(topic, partitionId, partition);
         if (record === null) continue;
         records.push(record);
-        if (records.length === ELECTIONS_PER_ROUND_MAX) return { records, response: true, append: 'batches' };
+        if (records.length === ELECTIONS_PER_PASS_MAX) return { records, response: true, append: 'batches' };
       }
     }
     return { records, response: false, append: 'batches' };

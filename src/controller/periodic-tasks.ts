@@ -62,18 +62,18 @@ export class ControllerDuties {
   }
 
   /** Runs `task` periodically. The task returns true if it should run again immediately. */
-  #every(intervalMs: number, duty: () => Promise<boolean>): void {
+  #every(intervalMs: number, task: () => Promise<boolean>): void {
     if (this.#stopped) return;
     const timer = this.#options.timer.schedule(intervalMs, () => {
       this.#timers.delete(timer);
-      this.#perform(duty).finally(() => this.#every(intervalMs, duty));
+      this.#perform(task).finally(() => this.#every(intervalMs, task));
     });
     this.#timers.add(timer);
   }
 
-  async #perform(duty: () => Promise<boolean>): Promise<void> {
+  async #perform(task: () => Promise<boolean>): Promise<void> {
     try {
-      while (this.#options.controller.active && !this.#stopped && (await duty())) {
+      while (this.#options.controller.active && !this.#stopped && (await task())) {
         // Repeat until the task has nothing left to do.
       }
     } catch (error) {

@@ -91,11 +91,11 @@ export class ReassignmentControl {
 
   /** Lists the reassignments in progress for `topics`, or for all topics if it is null. */
   list(topics: ListPartitionReassignmentsRequest['topics']): readonly OngoingReassignments[] {
-    const asked =
+    const requested =
       topics?.map(({ name, partitionIndexes }) => ({ topic: this.#topics.topicNamed(name), partitionIndexes })) ??
       Array.from(this.#topics.all(), (topic) => ({ topic, partitionIndexes: [...topic.partitions.keys()] }));
     const ongoing: OngoingReassignments[] = [];
-    for (const { topic, partitionIndexes } of asked) {
+    for (const { topic, partitionIndexes } of requested) {
       if (topic === undefined) continue;
       const partitions = partitionIndexes.flatMap((partitionIndex) => {
         const partition = topic.partitions.get(partitionIndex);

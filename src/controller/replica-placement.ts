@@ -47,15 +47,15 @@ export function placeReplicas(
       'or check cordoned.log.dirs.';
     return failure('INVALID_REPLICATION_FACTOR', message);
   }
-  const chance = new Chance(start);
-  const racks = racksOf(brokers, chance);
-  let firstRack = chance.below(racks.length);
+  const random = new SeededRandom(start);
+  const racks = racksOf(brokers, random);
+  let firstRack = random.below(racks.length);
   const placements: number[][] = [];
   for (let partition = 0, stripe = 0; partition < partitionCount; partition++, stripe++, firstRack++) {
     if (stripe === usableCount && usableCount > 1) {
       stripe = 0;
-      chance.shuffle(racks);
-      for (const rack of racks) rack.shuffle(chance);
+      random.shuffle(racks);
+      for (const rack of racks) rack.shuffle(random);
     }
     placements.push(placePartition(racks, firstRack % racks.length, replicationFactor));
   }
@@ -92,15 +92,15 @@ function placePartition(racks: readonly Rack[], firstRack: number, replicationFa
 }
 
 /** A ring of brokers that returns each one once per stripe. Each stripe starts one broker after the previous one. */
-class Circle {
+class BrokerRing {
   readonly #brokers: number[];
   #first: number;
   #given = 0;
   #stripes = 0;
 
-  constructor(brokers: readonly number[], chance: Chance) {
+  constructor(brokers: readonly number[], random: SeededRandom) {
     this.#brokers = [...brokers].sort((a, b) => a - b);
-    this.#first = brokers.length === 0 ? 0 : chance.below(brokers.length);
+    this.#first = brokers.length === 0 ? 0 : random.below(brokers.length);
   }
 
   nextStripe(): void {
@@ -114,20 +114,20 @@ class Circle {
     return this.#brokers[(this.#first + this.#given++) % this.#brokers.length]!;
   }
 
-  shuffle(chance: Chance): void {
-    chance.shuffle(this.#brokers);
+  shuffle(random: SeededRandom): void {
+    random.shuffle(this.#brokers);
   }
 }
 
 class Rack {
-  readonly #usable: Circle;
-  readonly #fenced: Circle;
+  readonly #usable: BrokerRing;
+  readonly #fenced: BrokerRing;
 
-  constructor(brokers: readonly UsableBroker[], chance: Chance) {
+  constructor(brokers: readonly UsableBroker[], random: SeededRandom) {
     const ids = (fenced: boolean): number[] =>
       brokers.filter((broker) => broker.fenced === fenced).map(({ brokerId }) => brokerId);
-    this.#usable = new Circle(ids(false), chance);
-    this.#fenced = new Circle(ids(true), chance);
+    this.#usable = new BrokerRing(ids(false), random);
+    this.#fenced = new BrokerRing(ids(true), random);
   }
 
   nextStripe(): void {
@@ -143,14 +143,14 @@ class Rack {
     return this.#usable.next() ?? this.#fenced.next();
   }
 
-  shuffle(chance: Chance): void {
-    this.#usable.shuffle(chance);
-    this.#fenced.shuffle(chance);
+  shuffle(random: SeededRandom): void {
+    this.#usable.shuffle(random);
+    this.#fenced.shuffle(random);
   }
 }
 
 /** Groups the brokers into racks sorted by name. The brokers without a rack come first. */
-function racksOf(brokers: readonly UsableBroker[], chance: Chance): Rack[] {
+function racksOf(brokers: readonly UsableBroker[], random: SeededRandom): Rack[] {
   const byRack = new Map<string | null, UsableBroker[]>();
   for (const broker of brokers) {
     const members = byRack.get(broker.rack);
@@ -161,11 +161,11 @@ function racksOf(brokers: readonly UsableBroker[], chance: Chance): Rack[] {
     if (a === null || b === null) return a === b ? 0 : a === null ? -1 : 1;
     return a < b ? -1 : 1;
   });
-  return sorted.map(([, members]) => new Rack(members, chance));
+  return sorted.map(([, members]) => new Rack(members, random));
 }
 
 /** A seeded random number generator (mulberry32), because the same command must produce the same records. */
-class Chance {
+class SeededRandom {
   #state: number;
 
   constructor(seed: number) {

@@ -48,7 +48,7 @@ export interface TopicState {
 }
 
 /** The random values that a command needs. They are passed in to keep the state machine deterministic. */
-export interface Chances {
+export interface RandomValues {
   /** One for each topic of the command. */
   readonly topicIds: readonly Uuid[];
   /** The seed for replica placement. */
@@ -58,7 +58,7 @@ export interface Chances {
 export interface CreateTopicsCommand {
   readonly topics: readonly CreatableTopic[];
   readonly validateOnly: boolean;
-  readonly chances: Chances;
+  readonly randomValues: RandomValues;
   readonly mutationQuota: MutationQuota;
 }
 
@@ -138,7 +138,7 @@ export class TopicControl {
 
   *createTopics({
     topics,
-    chances,
+    randomValues,
     mutationQuota,
   }: CreateTopicsCommand): Steps<ControlResult<readonly CreatableTopicResult[]>> {
     const records: ControlRecord[] = [];
@@ -153,10 +153,10 @@ export class TopicControl {
     const pending = new Map<string, string>();
     for (const [index, topic] of topics.entries()) {
       yield;
-      const chance = { topicId: chances.topicIds[index]!, placementStart: chances.placementStart };
+      const random = { topicId: randomValues.topicIds[index]!, placementStart: randomValues.placementStart };
       const collision =
         ignoresCase && !this.#topicIds.has(topic.name) ? this.#caseCollisions.problem(topic.name, pending) : null;
-      const created = collision ?? (yield* this.#createTopic(topic, chance, mutationQuota));
+      const created = collision ?? (yield* this.#createTopic(topic, random, mutationQuota));
       if ('error' in created) {
         response.push({ name: topic.name, errorCode: errorCode(created.error), errorMessage: created.message });
         continue;

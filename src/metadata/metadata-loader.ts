@@ -87,7 +87,7 @@ export class MetadataLoader {
     const previous = this.#image;
     this.#delta = null;
     this.#transactionOpen = false;
-    await this.#tell(differences(previous, image), image);
+    await this.#notifyListeners(differences(previous, image), image);
   }
 
   async #replay(
@@ -123,10 +123,10 @@ export class MetadataLoader {
   async #publish(offset: Offset, epoch: LeaderEpoch, timestampMs: number): Promise<void> {
     const { image, changes } = this.#currentDelta().finish({ offset, epoch, timestampMs });
     this.#delta = null;
-    await this.#tell(changes, image);
+    await this.#notifyListeners(changes, image);
   }
 
-  async #tell(changes: MetadataChanges, image: MetadataImage): Promise<void> {
+  async #notifyListeners(changes: MetadataChanges, image: MetadataImage): Promise<void> {
     this.#image = image;
     for (const listener of this.#listeners) {
       const done = listener(changes, image);

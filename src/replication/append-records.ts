@@ -123,7 +123,7 @@ export function appendRecords(
   }
   if (waits === null) return results;
   // The timeout applies only to replication. Apache Kafka's write to the local log has no timeout either.
-  return waits.answer(services.timer, waitsForReplicas ? request.timeoutMs : null);
+  return waits.whenSettled(services.timer, waitsForReplicas ? request.timeoutMs : null);
 }
 
 /** Runs the checks that precede the append, in the same order as Apache Kafka. */

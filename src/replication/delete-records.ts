@@ -49,12 +49,12 @@ export function deleteRecords(
       }),
     );
     waits.add(partition, 'deleted', beforeOffset, (error) => {
-      results[index] = { error, lowWatermark: lowWatermarkToTell(error, partition, result) };
+      results[index] = { error, lowWatermark: reportedLowWatermark(error, partition, result) };
     });
   }
-  const answer = waits.answer(timer, timeoutMs);
-  if (saves.length === 0) return answer;
-  return Promise.all([answer, ...saves]).then(([deleted]) =>
+  const settled = waits.whenSettled(timer, timeoutMs);
+  if (saves.length === 0) return settled;
+  return Promise.all([settled, ...saves]).then(([deleted]) =>
     deleted.map((result, index) => {
       const error = saveErrors.get(index);
       return error === undefined || result.error !== 'NONE' ? result : { error, lowWatermark: -1 };
@@ -70,7 +70,7 @@ function saveError(partition: Partition): ErrorName {
   return leadership === 'NONE' ? 'KAFKA_STORAGE_ERROR' : leadership;
 }
 
-function lowWatermarkToTell(error: ErrorName, partition: Partition, begun: DeletedRecords): Offset {
+function reportedLowWatermark(error: ErrorName, partition: Partition, begun: DeletedRecords): Offset {
   if (error === 'NONE') return partition.lowWatermark;
   // A timeout does not undo the leader's deletion. Like Apache Kafka, report the low watermark from before the wait.
   return error === 'REQUEST_TIMED_OUT' ? begun.lowWatermark : -1;

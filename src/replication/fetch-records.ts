@@ -88,7 +88,7 @@ export interface FetchServices {
   /** The time budget for requests with thousands of partitions. */
   readonly turns: Turns;
   /** Throttles followers that are not in the ISR. */
-  readonly throttle: Pick<ReplicationThrottle, 'isHeldBack' | 'answered' | 'sent'>;
+  readonly throttle: Pick<ReplicationThrottle, 'isHeldBack' | 'responded' | 'sent'>;
   /** A pool for records that are used by only one response. The sender of the response releases the buffers. */
   readonly readBuffers?: BufferPool | undefined;
   /** False if the limit of waiting fetches is reached. The request then returns the available data immediately. */
@@ -120,11 +120,11 @@ export function failedFetch(request: FetchPartition, error: ErrorName): FetchRes
 export function fetchRecords(services: FetchServices, request: FetchRequest): FetchResult[] | Promise<FetchResult[]> {
   const read = new FetchRead(services, request, true);
   const pending = read.run();
-  if (pending === null) return answerOrWait(services, request, read);
-  return pending.then(() => answerOrWait(services, request, read));
+  if (pending === null) return respondOrWait(services, request, read);
+  return pending.then(() => respondOrWait(services, request, read));
 }
 
-function answerOrWait(
+function respondOrWait(
   services: FetchServices,
   request: FetchRequest,
   read: FetchRead,
@@ -179,7 +179,7 @@ class FetchRead {
   /** Returns the results for the response, and counts their bytes as sent in the metrics and the throttle. */
   takeResults(): FetchResult[] {
     const byFollower = this.#request.replicaId >= 0;
-    if (byFollower) this.#throttle.answered();
+    if (byFollower) this.#throttle.responded();
     let index = 0;
     for (const { records } of this.results) {
       if (records.length === 0) continue;
@@ -195,12 +195,12 @@ class FetchRead {
     const { length } = this.#request.partitions;
     while (this.#index < length) {
       const pending = this.#readNext();
-      if (pending !== null) return this.#goOn(pending);
+      if (pending !== null) return this.#continueAfter(pending);
     }
     return null;
   }
 
-  async #goOn(first: Promise<void>): Promise<void> {
+  async #continueAfter(first: Promise<void>): Promise<void> {
     await first;
     const { length } = this.#request.partitions;
     while (this.#index < length) {
@@ -214,11 +214,11 @@ class FetchRead {
   #readNext(): Promise<void> | null {
     const index = this.#index++;
     const fetch = this.#request.partitions[index]!;
-    const looks = this.#hasReadFile || index % PARTITIONS_PER_LOOK === PARTITIONS_PER_LOOK - 1;
-    return looks && this.#turns.isSpent() ? this.#readInNextTurn(fetch) : this.#readPartition(fetch);
+    const checksBudget = this.#hasReadFile || index % PARTITIONS_PER_LOOK === PARTITIONS_PER_LOOK - 1;
+    return checksBudget && this.#turns.isSpent() ? this.#readAfterYielding(fetch) : this.#readPartition(fetch);
   }
 
-  async #readInNextTurn(fetch: FetchPartition): Promise<void> {
+  async #readAfterYielding(fetch: FetchPartition): Promise<void> {
     await this.#turns.nextTurn();
     await this.#readPartition(fetch);
   }
@@ -263,7 +263,7 @@ class FetchRead {
     if (request.replicaId >= 0 && this.#recordProgress) {
       const { replicaId, replicaEpoch: brokerEpoch } = request;
       const follower = { replicaId, brokerEpoch, fetchOffset, logStartOffset: fetch.fetcherLogStartOffset };
-      if (partition.isOfEarlierRun(follower)) return this.#fail(fetch, 'NOT_LEADER_OR_FOLLOWER');
+      if (partition.hasStaleBrokerEpoch(follower)) return this.#fail(fetch, 'NOT_LEADER_OR_FOLLOWER');
       partition.recordFollowerFetch(follower);
     }
 

@@ -8,7 +8,6 @@
 import type { Random } from '../base/random.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import {
-  type FetchAnswer,
   type FetchContext,
   FetchSession,
   finalSessionEpoch,
@@ -16,6 +15,7 @@ import {
   nextSessionEpoch,
   noSessionId,
   type RequestedPartition,
+  type SessionResponse,
 } from './fetch-session.ts';
 
 export interface FetchSessionCacheOptions {
@@ -79,7 +79,7 @@ export class FetchSessionCache {
         const session = this.#maybeCreate(request, results.length, nowMs);
         if (session === null) return { error: 'NONE', sessionId: noSessionId, results };
         for (const partition of request.partitions) session.addOrUpdate(partition);
-        session.tell(results);
+        session.changedResults(results);
         this.#touch(session, nowMs);
         return { error: 'NONE', sessionId: session.sessionId, results };
       },
@@ -137,10 +137,10 @@ function isLessValuable(one: Rank, other: Rank): boolean {
   return one.sessionId < other.sessionId;
 }
 
-const nothingWithoutSession: FetchAnswer = { error: 'NONE', sessionId: noSessionId, results: [] };
+const nothingWithoutSession: SessionResponse = { error: 'NONE', sessionId: noSessionId, results: [] };
 
 function failedContext(error: ErrorName): FetchContext {
-  const failed: FetchAnswer = { error, sessionId: noSessionId, results: [] };
+  const failed: SessionResponse = { error, sessionId: noSessionId, results: [] };
   return { error, partitions: [], answer: () => failed, throttled: () => failed };
 }
 
@@ -155,7 +155,7 @@ function withoutSession(partitions: readonly RequestedPartition[]): FetchContext
 
 function incrementalContext(session: FetchSession): FetchContext {
   const expectedEpoch = session.sessionEpoch;
-  const answer = (results: () => FetchAnswer['results']): FetchAnswer => {
+  const answer = (results: () => SessionResponse['results']): SessionResponse => {
     // Another connection used the session meanwhile, so one of the two requests is a duplicate.
     if (session.sessionEpoch !== expectedEpoch) {
       return { error: 'INVALID_FETCH_SESSION_EPOCH', sessionId: session.sessionId, results: [] };
@@ -165,7 +165,7 @@ function incrementalContext(session: FetchSession): FetchContext {
   return {
     error: 'NONE',
     partitions: session.partitions,
-    answer: (results) => answer(() => session.tell(results)),
+    answer: (results) => answer(() => session.changedResults(results)),
     throttled: () => answer(() => []),
   };
 }

@@ -67,7 +67,7 @@ export class SessionPartition implements RequestedPartition {
   }
 
   /** Records the offsets that `result` sends to the client. Returns false if the result has nothing new. */
-  updateTold(result: FetchResult): boolean {
+  recordSent(result: FetchResult): boolean {
     const news =
       result.records.length > 0 ||
       result.error !== 'NONE' ||
@@ -77,8 +77,8 @@ export class SessionPartition implements RequestedPartition {
       this.#logStartOffset !== result.logStartOffset;
     // Storing -1 forces the partition into the next response. That is needed after an error, and after a divergence,
     // because the follower truncates first and applies the high watermark only when it is sent again.
-    const isHeeded = result.error === 'NONE' && result.divergingEpoch === null;
-    this.#highWatermark = isHeeded ? result.highWatermark : -1;
+    const isApplied = result.error === 'NONE' && result.divergingEpoch === null;
+    this.#highWatermark = isApplied ? result.highWatermark : -1;
     this.#logStartOffset = result.logStartOffset;
     return news;
   }
@@ -136,13 +136,13 @@ export class FetchSession {
   }
 
   /** Returns the results that are new to the client, and moves partitions that returned data to the end. */
-  tell(results: readonly FetchResult[]): FetchResult[] {
+  changedResults(results: readonly FetchResult[]): FetchResult[] {
     const news: FetchResult[] = [];
     for (const result of results) {
       const { request } = result;
       // An incremental fetch uses the session's own objects, which avoids building a key for each idle partition.
       const partition = request instanceof SessionPartition ? request : this.#partitions.get(partitionKey(request));
-      if (partition === undefined || !partition.updateTold(result)) continue;
+      if (partition === undefined || !partition.recordSent(result)) continue;
       news.push(result);
       if (result.records.length > 0 && this.#partitions.size > 1) {
         const key = partitionKey(request);
@@ -160,14 +160,14 @@ export interface FetchContext {
   /** NONE, or a session error, in which case `partitions` is empty. */
   readonly error: ErrorName;
   readonly partitions: readonly RequestedPartition[];
-  answer(results: readonly FetchResult[], nowMs: number): FetchAnswer;
+  answer(results: readonly FetchResult[], nowMs: number): SessionResponse;
   /**
    * Replaces `answer` for a throttled client (KIP-219). Returns an empty response and leaves the session unchanged.
    */
-  throttled(): FetchAnswer;
+  throttled(): SessionResponse;
 }
 
-export interface FetchAnswer {
+export interface SessionResponse {
   readonly error: ErrorName;
   readonly sessionId: number;
   readonly results: readonly FetchResult[];

@@ -44,7 +44,7 @@ export class FollowerSession {
     return this.#isKept;
   }
 
-  answered(sessionId: number): void {
+  responded(sessionId: number): void {
     this.#sessionId = sessionId;
     this.#isKept = sessionId !== noSessionId;
     // A leader with a full session cache creates no session. Every request is then a full one.

@@ -14,7 +14,7 @@ import type { Partition } from './partition.ts';
 
 type RequestedTopics = AlterPartitionRequest['topics'];
 type RequestedPartition = RequestedTopics[number]['partitions'][number];
-type AnsweredPartition = AlterPartitionResponse['topics'][number]['partitions'][number];
+type ResponsePartition = AlterPartitionResponse['topics'][number]['partitions'][number];
 
 export interface IsrChangesOptions {
   readonly brokerId: number;
@@ -68,7 +68,7 @@ type Wanted = ReadonlyMap<ChangingPartition, WantedIsr>;
 export class IsrChanges {
   readonly #options: IsrChangesOptions;
   readonly #wanted = new Map<ChangingPartition, WantedIsr>();
-  #underWay = false;
+  #inFlight = false;
   #retry: TimerHandle | null = null;
   #closed = false;
 
@@ -90,63 +90,68 @@ export class IsrChanges {
   }
 
   #sendNext(): void {
-    if (this.#underWay || this.#retry !== null || this.#closed) return;
+    if (this.#inFlight || this.#retry !== null || this.#closed) return;
     for (const [partition, { isr }] of this.#wanted) if (partition.pendingIsr !== isr) this.#wanted.delete(partition);
     if (this.#wanted.size === 0) return;
-    const asked = new Map<ChangingPartition, WantedIsr>();
+    const sent = new Map<ChangingPartition, WantedIsr>();
     for (const [partition, wanted] of this.#wanted) {
-      if (asked.size === PARTITIONS_PER_REQUEST_MAX) break;
-      asked.set(partition, wanted);
+      if (sent.size === PARTITIONS_PER_REQUEST_MAX) break;
+      sent.set(partition, wanted);
     }
-    this.#underWay = true;
-    this.#options.alterPartition(this.#topicsOf(asked)).then(
+    this.#inFlight = true;
+    this.#options.alterPartition(this.#topicsOf(sent)).then(
       (topics) => {
-        this.#underWay = false;
-        if (!this.#closed) this.#answered(asked, topics);
+        this.#inFlight = false;
+        if (!this.#closed) this.#handleResponse(sent, topics);
       },
       (error: unknown) => {
-        this.#underWay = false;
+        this.#inFlight = false;
         this.#options.logger.debug('AlterPartition request failed; retrying', { error: String(error) });
         this.#retryLater();
       },
     );
   }
 
-  #answered(asked: Wanted, topics: AlterPartitionResponse['topics']): void {
-    const answers = new Map(
+  #handleResponse(sent: Wanted, topics: AlterPartitionResponse['topics']): void {
+    const responses = new Map(
       topics.map(({ topicId, partitions }) => [
         topicId,
         new Map(partitions.map((partition) => [partition.partitionIndex, partition])),
       ]),
     );
-    const news = new News();
+    const outcomes = new OutcomeLog();
     let again = false;
-    for (const [partition, wanted] of asked) {
+    for (const [partition, wanted] of sent) {
       const { isr } = wanted;
       if (partition.pendingIsr !== isr) continue;
-      const answer = answers.get(partition.topicId)?.get(partition.partition);
+      const response = responses.get(partition.topicId)?.get(partition.partition);
       this.#wanted.delete(partition);
-      if (answer !== undefined && this.#take(partition, isr, answer, news)) continue;
+      if (response !== undefined && this.#applyResponse(partition, isr, response, outcomes)) continue;
       again = true;
       // Requeue it after the changes that have not been sent yet.
       this.#wanted.set(partition, wanted);
     }
-    news.log(this.#options.logger);
+    outcomes.log(this.#options.logger);
     if (again) this.#retryLater();
     else this.#sendNext();
   }
 
   /** Applies the response for one partition. Returns false if the change must be retried. */
-  #take(partition: ChangingPartition, isr: readonly number[], answer: AnsweredPartition, news: News): boolean {
-    const error = errorName(answer.errorCode);
+  #applyResponse(
+    partition: ChangingPartition,
+    isr: readonly number[],
+    response: ResponsePartition,
+    outcomes: OutcomeLog,
+  ): boolean {
+    const error = errorName(response.errorCode);
     if (error === 'NONE') {
-      const { leaderId: leader, leaderEpoch, partitionEpoch } = answer;
-      news.add(partition, 'the in-sync replicas changed', { isr: answer.isr });
-      partition.isrChanged({ leader, leaderEpoch, partitionEpoch, isr: answer.isr });
+      const { leaderId: leader, leaderEpoch, partitionEpoch } = response;
+      outcomes.add(partition, 'the in-sync replicas changed', { isr: response.isr });
+      partition.isrChanged({ leader, leaderEpoch, partitionEpoch, isr: response.isr });
       return true;
     }
     if (!refusals.has(error) && !outdated.has(error)) return false;
-    news.add(partition, 'the controller rejected an ISR change', { isr, error });
+    outcomes.add(partition, 'the controller rejected an ISR change', { isr, error });
     if (refusals.has(error)) partition.isrChangeRefused();
     return true;
   }
@@ -159,9 +164,9 @@ export class IsrChanges {
     });
   }
 
-  #topicsOf(asked: Wanted): RequestedTopics {
+  #topicsOf(sent: Wanted): RequestedTopics {
     const topics = new Map<string, RequestedPartition[]>();
-    for (const [partition, { isr, withEpochs }] of asked) {
+    for (const [partition, { isr, withEpochs }] of sent) {
       const partitions = topics.get(partition.topicId) ?? [];
       topics.set(partition.topicId, partitions);
       partitions.push({
@@ -183,7 +188,7 @@ export class IsrChanges {
 }
 
 /** Logs the outcomes of one response, with one line per topic and outcome instead of one per partition. */
-class News {
+class OutcomeLog {
   readonly #lines = new Map<string, { message: string; fields: { topic: string }; partitions: number[] }>();
 
   add({ topic, partition }: ChangingPartition, message: string, fields: object): void {

@@ -18,7 +18,7 @@ export class OffsetWaits<Results> {
   readonly #waits: OffsetWait[] = [];
   #openCount = 0;
   #timeout: TimerHandle | null = null;
-  #answer: ((results: Results) => void) | null = null;
+  #resolve: ((results: Results) => void) | null = null;
 
   constructor(results: Results) {
     this.#results = results;
@@ -52,17 +52,17 @@ export class OffsetWaits<Results> {
     this.#openCount--;
     if (this.#openCount > 0) return;
     this.#timeout?.cancel();
-    this.#answer?.(this.#results);
+    this.#resolve?.(this.#results);
   }
 
   /**
    * Returns the results, or a promise if any wait is open. Call it once, after the last `add`. A null `timeoutMs` waits
    * indefinitely.
    */
-  answer(timer: Timer, timeoutMs: number | null): Results | Promise<Results> {
+  whenSettled(timer: Timer, timeoutMs: number | null): Results | Promise<Results> {
     if (this.#openCount === 0) return this.#results;
     return new Promise((resolve) => {
-      this.#answer = resolve;
+      this.#resolve = resolve;
       if (timeoutMs !== null) this.#timeout = timer.schedule(Math.max(0, timeoutMs), () => this.#expire());
     });
   }

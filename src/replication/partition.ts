@@ -128,7 +128,7 @@ export class Partition {
   #followers = NO_FOLLOWERS;
   /** The ISR proposed to the controller, or null if no change is in flight. */
   #pendingIsr: readonly number[] | null = null;
-  #cutting: Promise<void> | null = null;
+  #truncation: Promise<void> | null = null;
 
   #writtenWaiters: OffsetWaiter[] = [];
   #committedWaiters: OffsetWaiter[] = [];
@@ -190,7 +190,7 @@ export class Partition {
   /** Applies a state from the metadata log. A state older than the current one is ignored. */
   applyState(state: PartitionState): void {
     if (state.partitionEpoch < this.#state.partitionEpoch) return;
-    assert(this.#cutting === null, 'the partition state must not change during a truncation');
+    assert(this.#truncation === null, 'the partition state must not change during a truncation');
     const newLeaderEpoch = state.leaderEpoch > this.#state.leaderEpoch;
     const wasLeader = this.isLeader;
     if (state.partitionEpoch > this.#state.partitionEpoch) this.#pendingIsr = null;
@@ -297,7 +297,7 @@ export class Partition {
    * Whether a fetch is a delayed request from an earlier incarnation of the follower. The current incarnation may have
    * lost records that the earlier one had (KIP-903).
    */
-  isOfEarlierRun({ replicaId, brokerEpoch }: Pick<FollowerFetch, 'replicaId' | 'brokerEpoch'>): boolean {
+  hasStaleBrokerEpoch({ replicaId, brokerEpoch }: Pick<FollowerFetch, 'replicaId' | 'brokerEpoch'>): boolean {
     if (brokerEpoch === -1) return false;
     const present = this.#events.brokerEpochOf(replicaId);
     return present !== null && present > brokerEpoch;
@@ -329,7 +329,7 @@ export class Partition {
       const follower = this.#followers.get(replica);
       return follower === undefined || this.#isCaughtUp(follower);
     });
-    if (isr.length < this.#state.isr.length) this.#askForIsr(isr);
+    if (isr.length < this.#state.isr.length) this.#proposeIsr(isr);
   }
 
   /** The ISR proposed through `isrShouldChange` that the controller has not confirmed, or null if there is none. */
@@ -404,10 +404,10 @@ export class Partition {
     // The high watermark does not advance below min.insync.replicas, so a follower that has reached it may still lack
     // much of the log.
     if (!this.hasEnoughInSyncReplicas && !this.#isCaughtUp(follower)) return;
-    if (this.#events.isIsrEligible(replicaId)) this.#askForIsr([...this.#state.isr, replicaId]);
+    if (this.#events.isIsrEligible(replicaId)) this.#proposeIsr([...this.#state.isr, replicaId]);
   }
 
-  #askForIsr(isr: readonly number[]): void {
+  #proposeIsr(isr: readonly number[]): void {
     this.#pendingIsr = isr;
     this.#events.isrShouldChange(this, isr);
   }
@@ -416,12 +416,12 @@ export class Partition {
 
   /** The truncation in progress, or null. The state must not change until it has finished. */
   get busy(): Promise<void> | null {
-    return this.#cutting;
+    return this.#truncation;
   }
 
   /** Appends records fetched from the leader. The caller has checked that the leader epoch is still current. */
   appendAsFollower(records: Buffer): AppendResult {
-    assert(!this.isLeader && this.#cutting === null, 'only a follower appends what another leader sent');
+    assert(!this.isLeader && this.#truncation === null, 'only a follower appends what another leader sent');
     const result = this.log.appendAsFollower(records, this.#state.leaderEpoch);
     if (result.kind === 'appended' && result.sizeInBytes > 0) {
       this.#advancedBytes.appended(result.lastOffset + 1, result.sizeInBytes);
@@ -458,35 +458,35 @@ export class Partition {
    * StorageError.
    */
   truncateTo(offset: Offset): Promise<void> {
-    if (offset < this.log.logStartOffset) return this.startAnewAt(0);
-    return this.#cut(() => this.log.truncateTo(offset));
+    if (offset < this.log.logStartOffset) return this.truncateFullyAndStartAt(0);
+    return this.#truncate(() => this.log.truncateTo(offset));
   }
 
   /**
    * Deletes the whole log and restarts it at `offset`, for example when the leader's log starts beyond this log's end.
    * Rejects with StorageError.
    */
-  startAnewAt(offset: Offset): Promise<void> {
-    return this.#cut(() => this.log.truncateFullyAndStartAt(offset));
+  truncateFullyAndStartAt(offset: Offset): Promise<void> {
+    return this.#truncate(() => this.log.truncateFullyAndStartAt(offset));
   }
 
-  #cut(cut: () => Promise<void>): Promise<void> {
-    assert(!this.isLeader && this.#cutting === null, 'only a follower truncates its log, one truncation at a time');
+  #truncate(truncate: () => Promise<void>): Promise<void> {
+    assert(!this.isLeader && this.#truncation === null, 'only a follower truncates its log, one truncation at a time');
     this.#forgetLeaderOffsets();
-    const cutting = cut().then(
+    const truncation = truncate().then(
       () => {
-        this.#cutting = null;
+        this.#truncation = null;
         const { logStartOffset, writtenEndOffset } = this.log;
         this.#highWatermark = Math.max(logStartOffset, Math.min(this.#highWatermark, writtenEndOffset));
         this.#advancedBytes.truncateTo(writtenEndOffset);
       },
       (error: unknown) => {
-        this.#cutting = null;
+        this.#truncation = null;
         throw error;
       },
     );
-    this.#cutting = cutting;
-    return cutting;
+    this.#truncation = truncation;
+    return truncation;
   }
 
   /** Notifies the waiter when its batch is in the file, synchronously if it already is. */

@@ -32,7 +32,7 @@ export class ProducerIds {
     for (;;) {
       const producerId = this.#take();
       if (producerId !== null) return producerId;
-      if (!(await this.#askController())) return 'COORDINATOR_LOAD_IN_PROGRESS';
+      if (!(await this.#requestBlock())) return 'COORDINATOR_LOAD_IN_PROGRESS';
     }
   }
 
@@ -47,17 +47,17 @@ export class ProducerIds {
     this.#used++;
     if (this.#nextBlock === null && this.#used >= this.#block.count * prefetchThreshold) {
       // A failed prefetch is reported only once the block is empty. #requestBlock never rejects.
-      void this.#askController();
+      void this.#requestBlock();
     }
     return producerId;
   }
 
-  #askController(): Promise<boolean> {
+  #requestBlock(): Promise<boolean> {
     this.#allocation ??= this.#allocate()
       .then(
-        (answer) => {
-          if ('error' in answer) return false;
-          this.#nextBlock = answer;
+        (response) => {
+          if ('error' in response) return false;
+          this.#nextBlock = response;
           return true;
         },
         // The controller is unreachable, or an election is in progress.

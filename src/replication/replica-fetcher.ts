@@ -59,9 +59,9 @@ interface Followed {
   /** The monotonic time before which the partition is not fetched. 0 means no delay. */
   notBeforeMs: number;
   /** The last backoff after UNKNOWN_LEADER_EPOCH, which gives a new leader time to learn of its election. */
-  patienceMs: number;
+  epochBackoffMs: number;
   /** The position held by the leader's session and used by the in-flight fetch, or null if it is not in the session. */
-  asked: FollowedPosition | null;
+  requested: FollowedPosition | null;
   /** The last log start offset for which this fetcher requested a checkpoint. The log retries one that fails. */
   savingLogStartOffset: Offset;
 }
@@ -76,7 +76,7 @@ interface Changes {
   readonly isSaving: boolean;
 }
 
-type AnsweredPartition = FetchResponse['responses'][number]['partitions'][number];
+type ResponsePartition = FetchResponse['responses'][number]['partitions'][number];
 
 /** The first Fetch version with topic ids. It also reports diverging epochs. */
 const FETCH_VERSION_MIN = 13;
@@ -89,7 +89,7 @@ const ADDED_PER_FETCH_MAX = 500;
 /** How long a throttled fetcher waits before it checks the throttle again. */
 const THROTTLED_MS = 100;
 /** The initial backoff when this follower learns of a new leader before the leader does. It doubles on each retry. */
-const PATIENCE_MS = 10;
+const EPOCH_BACKOFF_MS = 10;
 /** Caps the fetch wait while a log start offset is being checkpointed, because DeleteRecords needs the next fetch. */
 const SAVING_WAIT_MAX_MS = 10;
 
@@ -126,8 +126,8 @@ export class ReplicaFetcher {
       partition,
       leaderEpoch: partition.leaderEpoch,
       notBeforeMs: 0,
-      patienceMs: 0,
-      asked: null,
+      epochBackoffMs: 0,
+      requested: null,
       savingLogStartOffset: -1,
     });
     this.#wakeUp();
@@ -143,8 +143,8 @@ export class ReplicaFetcher {
   }
 
   #leave(key: string, followed: Followed): void {
-    if (followed.asked !== null) this.#left.set(key, followed.asked);
-    followed.asked = null;
+    if (followed.requested !== null) this.#left.set(key, followed.requested);
+    followed.requested = null;
   }
 
   close(): void {
@@ -200,14 +200,14 @@ export class ReplicaFetcher {
       }
       isAnyReady = true;
       this.#saveLogStartOffset(followed);
-      if (isFull) followed.asked = null;
-      if (followed.asked === null) {
+      if (isFull) followed.requested = null;
+      if (followed.requested === null) {
         hasMore = newLeft === 0;
         if (hasMore) continue;
         newLeft--;
-      } else if (isAt(followed.partition, followed.asked)) continue;
-      followed.asked = positionOf(followed.partition, followed.leaderEpoch);
-      positions.push(followed.asked);
+      } else if (isAt(followed.partition, followed.requested)) continue;
+      followed.requested = positionOf(followed.partition, followed.leaderEpoch);
+      positions.push(followed.requested);
       this.#left.delete(key);
     }
     if (!isAnyReady) return null;
@@ -260,7 +260,7 @@ export class ReplicaFetcher {
 
   /** Sends one fetch and applies its response. Returns false if the fetcher should back off. */
   async #fetch(changes: Changes): Promise<boolean> {
-    let answer: FetchResponse;
+    let response: FetchResponse;
     try {
       const { body } = await this.#options.client.send(
         { request: fetchRequest, response: fetchResponse },
@@ -269,7 +269,7 @@ export class ReplicaFetcher {
           body: (apiVersion) => this.#request(changes, apiVersion),
         },
       );
-      answer = body;
+      response = body;
     } catch (error) {
       this.#session.failed();
       if (!this.#closed) {
@@ -279,15 +279,15 @@ export class ReplicaFetcher {
       return false;
     }
     if (this.#closed) return true;
-    const error = errorName(answer.errorCode);
+    const error = errorName(response.errorCode);
     if (error !== 'NONE') {
       const sessionLost = error === 'FETCH_SESSION_ID_NOT_FOUND' || error === 'INVALID_FETCH_SESSION_EPOCH';
       if (sessionLost || error === 'FETCH_SESSION_TOPIC_ID_ERROR') this.#session.unknown();
       else this.#session.failed();
       return sessionLost;
     }
-    this.#session.answered(answer.sessionId);
-    await this.#take(answer);
+    this.#session.responded(response.sessionId);
+    await this.#applyResponse(response);
     return true;
   }
 
@@ -321,39 +321,39 @@ export class ReplicaFetcher {
     };
   }
 
-  async #take(answer: FetchResponse): Promise<void> {
+  async #applyResponse(response: FetchResponse): Promise<void> {
     const { turns } = this.#options;
-    const works: Promise<void>[] = [];
+    const pending: Promise<void>[] = [];
     let taken = 0;
-    for (const { topicId, partitions } of answer.responses) {
+    for (const { topicId, partitions } of response.responses) {
       for (const data of partitions) {
         // Any append may be slow, because the first records of a leader epoch cause file writes.
         if (taken++ > 0 && turns.isSpent()) await turns.nextTurn();
         const followed = this.#followed.get(followedKey({ topicId, partition: data.partitionIndex }));
         // A partition that was added while the fetch was in flight was not part of the request.
-        if (followed === undefined || followed.asked === null) continue;
-        if (!isCurrent(followed) || followed.partition.log.logEndOffset !== followed.asked.fetchOffset) continue;
-        const work = this.#takePartition(followed, data);
-        if (work !== null) works.push(work);
+        if (followed === undefined || followed.requested === null) continue;
+        if (!isCurrent(followed) || followed.partition.log.logEndOffset !== followed.requested.fetchOffset) continue;
+        const work = this.#applyPartition(followed, data);
+        if (work !== null) pending.push(work);
       }
     }
     // Wait for the writes, because the leader treats the next fetch offsets as replicated.
-    if (works.length > 0) await Promise.all(works);
+    if (pending.length > 0) await Promise.all(pending);
   }
 
-  #takePartition(followed: Followed, data: AnsweredPartition): Promise<void> | null {
+  #applyPartition(followed: Followed, data: ResponsePartition): Promise<void> | null {
     const { partition } = followed;
     const error = errorName(data.errorCode);
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(followed);
     if (error !== 'NONE') {
-      this.#leaveOut(followed, error);
+      this.#backOff(followed, error);
       return null;
     }
     if (data.divergingEpoch.epoch >= 0) {
-      return this.#cut(followed, partition.truncateTo(partingOffset(partition, data.divergingEpoch)));
+      return this.#awaitTruncation(followed, partition.truncateTo(truncationOffset(partition, data.divergingEpoch)));
     }
     if (endsUnchecked(partition, data.logStartOffset)) {
-      return this.#cut(followed, partition.startAnewAt(data.logStartOffset));
+      return this.#awaitTruncation(followed, partition.truncateFullyAndStartAt(data.logStartOffset));
     }
     const { records } = data;
     let written: Promise<void> | null = null;
@@ -367,7 +367,7 @@ export class ReplicaFetcher {
           ...nameOf(partition),
           ...appended,
         });
-        this.#leaveOut(followed, appended.error);
+        this.#backOff(followed, appended.error);
         return null;
       }
       this.#options.throttle.copied(partition, records.length);
@@ -381,10 +381,10 @@ export class ReplicaFetcher {
    * Restarts the log at a batch's base offset. This is needed when DeleteRecords moved the leader's log start offset
    * into the middle of a batch, because the leader still sends the whole batch.
    */
-  async #beginAtBatch(followed: Followed, data: AnsweredPartition, offset: Offset): Promise<void> {
+  async #beginAtBatch(followed: Followed, data: ResponsePartition, offset: Offset): Promise<void> {
     const { partition } = followed;
-    await this.#cut(followed, partition.startAnewAt(offset));
-    if (isCurrent(followed) && partition.log.logEndOffset === offset) await this.#takePartition(followed, data);
+    await this.#awaitTruncation(followed, partition.truncateFullyAndStartAt(offset));
+    if (isCurrent(followed) && partition.log.logEndOffset === offset) await this.#applyPartition(followed, data);
   }
 
   /**
@@ -398,7 +398,7 @@ export class ReplicaFetcher {
         reached: (error: ErrorName): void => {
           // On success, keep waiting for `written`, which includes an fsync if the topic requires one.
           if (error === 'NONE') return;
-          this.#leaveOut(followed, error);
+          this.#backOff(followed, error);
           resolve();
         },
       };
@@ -418,19 +418,20 @@ export class ReplicaFetcher {
   async #outOfRange(followed: Followed): Promise<void> {
     const { partition } = followed;
     const end = await this.#leaderOffset(followed, latestTimestamp);
-    if (typeof end === 'string') return this.#leaveOut(followed, end);
+    if (typeof end === 'string') return this.#backOff(followed, end);
     if (!isCurrent(followed)) return;
     if (end < partition.log.logEndOffset) {
       this.#options.logger.warn("replica is ahead of the leader's log end offset; truncating", {
         ...nameOf(partition),
         end,
       });
-      return this.#cut(followed, partition.truncateTo(end));
+      return this.#awaitTruncation(followed, partition.truncateTo(end));
     }
     const start = await this.#leaderOffset(followed, earliestTimestamp);
-    if (typeof start === 'string') return this.#leaveOut(followed, start);
+    if (typeof start === 'string') return this.#backOff(followed, start);
     if (!isCurrent(followed)) return;
-    if (start > partition.log.logEndOffset) return this.#cut(followed, partition.startAnewAt(start));
+    if (start > partition.log.logEndOffset)
+      return this.#awaitTruncation(followed, partition.truncateFullyAndStartAt(start));
   }
 
   async #leaderOffset({ partition, leaderEpoch }: Followed, timestamp: number): Promise<Offset | ErrorName> {
@@ -451,37 +452,37 @@ export class ReplicaFetcher {
           },
         },
       );
-      const answered = body.topics[0]?.partitions[0];
-      if (answered === undefined) return 'UNKNOWN_SERVER_ERROR';
-      return answered.errorCode === 0 ? answered.offset : errorName(answered.errorCode);
+      const listed = body.topics[0]?.partitions[0];
+      if (listed === undefined) return 'UNKNOWN_SERVER_ERROR';
+      return listed.errorCode === 0 ? listed.offset : errorName(listed.errorCode);
     } catch {
       return 'NETWORK_EXCEPTION';
     }
   }
 
-  async #cut(followed: Followed, cut: Promise<void>): Promise<void> {
+  async #awaitTruncation(followed: Followed, truncation: Promise<void>): Promise<void> {
     // A truncation can lower the log start offset, so the same offset may need a checkpoint again.
     followed.savingLogStartOffset = -1;
     try {
-      await cut;
+      await truncation;
       this.#options.logger.info('truncated a replica to match its leader', {
         ...nameOf(followed.partition),
         logEndOffset: followed.partition.log.logEndOffset,
       });
     } catch (error) {
       // The next fetch response triggers the truncation again.
-      if (isPostponed(error)) this.#leaveOut(followed, 'KAFKA_STORAGE_ERROR');
+      if (isPostponed(error)) this.#backOff(followed, 'KAFKA_STORAGE_ERROR');
       else this.#options.storageFailed(error);
     }
   }
 
-  #leaveOut(followed: Followed, error: ErrorName): void {
+  #backOff(followed: Followed, error: ErrorName): void {
     const { backoffMs } = this.#options.settings;
     let pauseMs = backoffMs;
     if (error === 'UNKNOWN_LEADER_EPOCH') {
       // This broker saw the new metadata before the leader did. Retry soon, because acks=all writes wait for it.
-      followed.patienceMs = Math.min(backoffMs, Math.max(PATIENCE_MS, 2 * followed.patienceMs));
-      pauseMs = followed.patienceMs;
+      followed.epochBackoffMs = Math.min(backoffMs, Math.max(EPOCH_BACKOFF_MS, 2 * followed.epochBackoffMs));
+      pauseMs = followed.epochBackoffMs;
     }
     followed.notBeforeMs = this.#options.clock.monotonicMs() + pauseMs;
     const { logger, leaderId } = this.#options;
@@ -538,7 +539,7 @@ function positionOf(partition: Partition, currentLeaderEpoch: LeaderEpoch): Foll
  * Returns the offset to truncate to. `diverging.epoch` is the leader's latest epoch at or below this log's last one,
  * and it ends at `endOffset`. If this log lacks that epoch, the next response truncates further back.
  */
-function partingOffset(
+function truncationOffset(
   { log }: Partition,
   diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset },
 ): Offset {

@@ -66,7 +66,7 @@ const COPY_BYTES = 1024 * 1024;
 const ASSIGN_RETRY_MS = 1000;
 const SHORTAGE_RETRY_MS = 500;
 /** How often a throttled move checks whether it may continue. The check also picks up a changed rate limit. */
-const HELD_BACK_MS = 250;
+const THROTTLE_CHECK_MS = 250;
 /** A truncation may wait seconds for a slow disk, and the move must not spin meanwhile. */
 const TRUNCATION_CHECK_MS = 10;
 const LOGS_PER_STEP = 256;
@@ -214,9 +214,9 @@ class ReplicaMove {
   readonly #current: PartitionLog;
   #stopped = false;
   /** Whether the new directory has been reported to the controller. */
-  #asked = false;
+  #assignRequested = false;
   #wake: (() => void) | null = null;
-  #waitsForRoom = false;
+  #waitsForSpace = false;
 
   constructor(options: ReplicaMovesOptions, partition: Partition, future: PartitionLog, target: LogDirectory) {
     const { topic, partition: index } = partition;
@@ -269,7 +269,8 @@ class ReplicaMove {
     const { topic, topicId, partition } = this.#partition;
     const directoryId = this.#options.directories.directoryIdOf(topic, partition);
     // Assign the replica back to its current directory, unless the move will resume after a restart.
-    if (!this.#asked || this.#isGone || this.#options.directories.future(topic, partition) !== undefined) return;
+    if (!this.#assignRequested || this.#isGone || this.#options.directories.future(topic, partition) !== undefined)
+      return;
     void this.#options.assign({ topicId, partition, directoryId });
   }
 
@@ -287,7 +288,7 @@ class ReplicaMove {
       }
       if (!accepted) {
         const { topicId, partition } = this.#partition;
-        this.#asked = true;
+        this.#assignRequested = true;
         accepted = await this.#options.assign({ topicId, partition, directoryId: this.#target.directoryId });
         if (!accepted) await this.#pause(ASSIGN_RETRY_MS);
         continue;
@@ -372,12 +373,12 @@ class ReplicaMove {
     let endOffset = Number.POSITIVE_INFINITY;
     while (this.#future.logEndOffset < Math.min(endOffset, this.#current.logEndOffset)) {
       if (this.#isOver) return false;
-      if (!this.#hasRoom()) {
+      if (!this.#hasFreeSpace()) {
         await this.#pause(SHORTAGE_RETRY_MS);
         continue;
       }
       if (throttle.isHeldBack(this.#partition)) {
-        await this.#pause(HELD_BACK_MS);
+        await this.#pause(THROTTLE_CHECK_MS);
         continue;
       }
       endOffset = this.#current.logEndOffset;
@@ -394,19 +395,19 @@ class ReplicaMove {
   }
 
   /** Whether the target disk has space to spare. Filling it would block producers and the broker's own files. */
-  #hasRoom(): boolean {
+  #hasFreeSpace(): boolean {
     const volume = this.#target.volumeSize();
     const isKnown = volume !== null && volume.totalBytes > 0;
-    const hasRoom = !isKnown || volume.usableBytes >= COPY_BYTES + copyReserve(volume);
-    if (hasRoom === this.#waitsForRoom) {
-      this.#waitsForRoom = !hasRoom;
+    const hasFreeSpace = !isKnown || volume.usableBytes >= COPY_BYTES + copyReserve(volume);
+    if (hasFreeSpace === this.#waitsForSpace) {
+      this.#waitsForSpace = !hasFreeSpace;
       const { topic, partition } = this.#partition;
       const details = { topic, partition, to: this.#target.path, usableBytes: volume?.usableBytes };
-      if (hasRoom) this.#options.logger.info('a move between log directories resumed', details);
+      if (hasFreeSpace) this.#options.logger.info('a move between log directories resumed', details);
       else
         this.#options.logger.warn('a move between log directories is paused: the target disk is almost full', details);
     }
-    return hasRoom;
+    return hasFreeSpace;
   }
 
   async #read(offset: Offset, bytesMax: number): Promise<Buffer | null> {
@@ -424,7 +425,7 @@ class ReplicaMove {
    * Whether the future log is a prefix of the current log. This compares leader epochs, because the current log may
    * have been truncated and have grown back to the same length.
    */
-  get #isFront(): boolean {
+  get #isPrefix(): boolean {
     if (!this.#hasFirst) return false;
     const { latestEpoch, logEndOffset } = this.#future;
     if (latestEpoch < 0) return true;
@@ -434,7 +435,7 @@ class ReplicaMove {
 
   #append(records: Buffer): Promise<void> | null {
     const [current, future] = [this.#current, this.#future];
-    if (records.length > 0 && this.#isFront) {
+    if (records.length > 0 && this.#isPrefix) {
       const appended = future.appendAsFollower(records, Math.max(this.#partition.leaderEpoch, current.latestEpoch));
       if (appended.kind !== 'appended') return null;
       this.#advanceStart();
@@ -455,7 +456,7 @@ class ReplicaMove {
   #copyRest(): boolean {
     const [current, future] = [this.#current, this.#future];
     // The log cannot be replaced while it is being truncated.
-    if (!this.#isFront || future.logEndOffset > current.logEndOffset || this.#partition.busy !== null) return false;
+    if (!this.#isPrefix || future.logEndOffset > current.logEndOffset || this.#partition.busy !== null) return false;
     while (future.logEndOffset < current.logEndOffset) {
       const before = future.logEndOffset;
       const read = current.read(this.#nextOffset, COPY_BYTES, { minOneBatch: true, endOffset: current.logEndOffset });

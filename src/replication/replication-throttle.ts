@@ -40,13 +40,13 @@ export class ReplicationThrottle {
    * Counts the overhead of a fetch response to a follower, even an empty one. Apache Kafka counts it too, so with a
    * limit of a few bytes per second the empty responses alone keep the throttle engaged.
    */
-  answered(): void {
-    this.#rate.record(ANSWER_BYTES, this.#options.nowMs());
+  responded(): void {
+    this.#rate.record(RESPONSE_BYTES, this.#options.nowMs());
   }
 
   /** Counts the bytes that a leader sends for one partition of a fetch response. */
   sent(partition: TopicPartition, bytes: number): void {
-    this.copied(partition, bytes + ANSWER_PARTITION_BYTES);
+    this.copied(partition, bytes + RESPONSE_PARTITION_BYTES);
   }
 
   copied(partition: TopicPartition, bytes: number): void {
@@ -69,8 +69,8 @@ export class ReplicationThrottle {
 
 const TEXTS_MAX = 1000;
 /** The encoded size of an empty Fetch v17 response, and the overhead of each partition in it. */
-const ANSWER_BYTES = 16;
-const ANSWER_PARTITION_BYTES = 57;
+const RESPONSE_BYTES = 16;
+const RESPONSE_PARTITION_BYTES = 57;
 
 /** Parses a list of `partition:broker` pairs such as `0:1,1:2`, and returns the partitions on `brokerId`. */
 function partitionsOn(brokerId: number, text: string): ReadonlySet<number> {

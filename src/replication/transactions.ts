@@ -96,5 +96,5 @@ export function endTransaction(
   waits.add(partition, 'committed', appended.lastOffset + 1, (error) => {
     ended.error = error;
   });
-  return Promise.resolve(waits.answer(services.timer, MARKER_TIMEOUT_MS)).then(({ error }) => error);
+  return Promise.resolve(waits.whenSettled(services.timer, MARKER_TIMEOUT_MS)).then(({ error }) => error);
 }

@@ -377,7 +377,7 @@ describe('a command that makes many records', () => {
       kind: 'createTopics',
       topics: [many],
       validateOnly: false,
-      chances: { topicIds: ['KCr-Tq-pSDeiAlpDBYHmQw'], placementStart: 0 },
+      randomValues: { topicIds: ['KCr-Tq-pSDeiAlpDBYHmQw'], placementStart: 0 },
       mutationQuota: { take: () => true },
     });
     let turns = 0;

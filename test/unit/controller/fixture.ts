@@ -108,7 +108,7 @@ export class TestController {
     return this.run('createTopics', {
       topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [], ...topic }],
       validateOnly: false,
-      chances: { topicIds: [TOPIC_IDS[index]!], placementStart: 0 },
+      randomValues: { topicIds: [TOPIC_IDS[index]!], placementStart: 0 },
       mutationQuota: noQuota,
     });
   }

@@ -59,7 +59,7 @@ test('topics of more than 10,000 partitions in one request are all refused', () 
   const { records, response } = TestController.withBroker().run('createTopics', {
     topics: [topic('a', 1), topic('b', 10_000)],
     validateOnly: false,
-    chances: { topicIds: TOPIC_IDS, placementStart: 0 },
+    randomValues: { topicIds: TOPIC_IDS, placementStart: 0 },
     mutationQuota: noQuota,
   });
   expect(records).toEqual([]);
@@ -74,7 +74,7 @@ test('validateOnly answers as if, and writes nothing', () => {
   const { records, response } = controller.run('createTopics', {
     topics: [{ name: 't', numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] }],
     validateOnly: true,
-    chances: { topicIds: [TOPIC_IDS[0]!], placementStart: 0 },
+    randomValues: { topicIds: [TOPIC_IDS[0]!], placementStart: 0 },
     mutationQuota: noQuota,
   });
   expect(records).toEqual([]);
@@ -95,8 +95,9 @@ test('topics with more records than the metadata log takes at once are refused, 
     looks++;
     return true;
   };
-  const chances = { topicIds: topics.map(() => TOPIC_IDS[0]!), placementStart: 0 };
-  const create = () => controller.run('createTopics', { topics, validateOnly: true, chances, mutationQuota: { take } });
+  const randomValues = { topicIds: topics.map(() => TOPIC_IDS[0]!), placementStart: 0 };
+  const create = () =>
+    controller.run('createTopics', { topics, validateOnly: true, randomValues, mutationQuota: { take } });
   expect(create).toThrow('The request makes too many metadata changes at once. Split it into smaller requests.');
   // Each has a record of its own and one of its partition.
   expect(looks).toBe(5001);

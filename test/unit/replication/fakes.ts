@@ -104,7 +104,7 @@ export const aloneReplica: Pick<
   brokerEpochOf: () => null,
   isrShouldChange: () => undefined,
   followers: { follow: () => undefined, unfollow: () => undefined },
-  throttle: { isHeldBack: () => false, answered: () => undefined, sent: () => undefined },
+  throttle: { isHeldBack: () => false, responded: () => undefined, sent: () => undefined },
 };
 
 export class FakeLog implements ReplicaLog {

@@ -138,8 +138,8 @@ test('a move lets time pass while its partition is being truncated, instead of s
 });
 
 test('an empty log that is to begin in the middle of a batch, and gets it while its copy is synced, is copied whole', async () => {
-  const { partition, ended } = await moveUnderWay((moved) => moved.startAnewAt(1));
-  await partition.startAnewAt(0);
+  const { partition, ended } = await moveUnderWay((moved) => moved.truncateFullyAndStartAt(1));
+  await partition.truncateFullyAndStartAt(0);
   const batch = batchOf(['deleted', 'first', 'second']);
   setPartitionLeaderEpoch(batch, 0, 1);
   partition.appendAsFollower(batch);
@@ -149,8 +149,8 @@ test('an empty log that is to begin in the middle of a batch, and gets it while 
 });
 
 test('an empty log that begins anew at an earlier offset while its copy is synced is copied from there', async () => {
-  const { partition, ended } = await moveUnderWay((moved) => moved.startAnewAt(2));
-  await partition.startAnewAt(1);
+  const { partition, ended } = await moveUnderWay((moved) => moved.truncateFullyAndStartAt(2));
+  await partition.truncateFullyAndStartAt(1);
   for (let offset = 1; offset < 4; offset++) partition.appendAsFollower(replicated(offset, 1));
   expect(await readValues(await ended())).toEqual(['1 of 1', '2 of 1', '3 of 1']);
 });

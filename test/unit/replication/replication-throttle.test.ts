@@ -42,7 +42,7 @@ test('what a leader sends is more than the records, and each answer to a followe
   // Two fetches a second that bring nothing: 32 bytes a second.
   const idle = throttle('*', 2);
   for (let i = 0; i < 60; i++) {
-    idle.made.answered();
+    idle.made.responded();
     idle.advance(500);
     expect(idle.made.isHeldBack(partition(0))).toBe(true);
   }
@@ -59,7 +59,9 @@ test('only the replicas that the topic names are counted and held back', () => {
 });
 
 test('a leader holds back a follower that is not in sync, and no other', async () => {
-  const hosted = new Hosted({ throttle: { isHeldBack: () => true, answered: () => undefined, sent: () => undefined } });
+  const hosted = new Hosted({
+    throttle: { isHeldBack: () => true, responded: () => undefined, sent: () => undefined },
+  });
   hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, replicas: [1, 2, 3], isr: [1, 2] })]);
   await hosted.produce(1);
   const fetched = async (replicaId: number): Promise<number> => {
