@@ -265,7 +265,7 @@ export class BrokerParts {
       lagTimeMaxMs: config.number('replica.lag.time.max.ms'),
       isIsrEligible: (brokerId) => isIsrEligible(this.#image, brokerId),
       brokerEpochOf: (brokerId) => unfencedBrokerEpoch(this.#image, brokerId),
-      isrShouldChange: (partition, isr) => this.#isrChanges.ask(partition, isr),
+      isrShouldChange: (partition, isr) => this.#isrChanges.propose(partition, isr),
       followers: this.#fetchers,
       throttle: this.#throttles.forReplication('leader'),
       readBuffers: this.#options.readBuffers,

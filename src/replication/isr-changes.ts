@@ -77,7 +77,7 @@ export class IsrChanges {
   }
 
   /** Queues an ISR change. `isr` must be the partition's `pendingIsr`. */
-  ask(partition: ChangingPartition, isr: readonly number[]): void {
+  propose(partition: ChangingPartition, isr: readonly number[]): void {
     const withEpochs = isr.map((brokerId) => ({ brokerId, brokerEpoch: this.#epochOf(partition, brokerId) }));
     this.#wanted.set(partition, { isr, withEpochs });
     this.#sendNext();

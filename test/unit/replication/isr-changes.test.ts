@@ -39,15 +39,15 @@ class Fixture {
 
   want(count: number, topic = 't'): void {
     for (let partition = 0; partition < count; partition++) {
-      const state = { partitionEpoch: 3 } as Parameters<IsrChanges['ask']>[0]['state']; // nothing else of it is asked for
-      const changing: Parameters<IsrChanges['ask']>[0] = {
+      const state = { partitionEpoch: 3 } as Parameters<IsrChanges['propose']>[0]['state']; // nothing else of it is asked for
+      const changing: Parameters<IsrChanges['propose']>[0] = {
         ...{ topic, topicId: TOPIC_ID, partition, leaderEpoch: 0, state, pendingIsr: BOTH },
         follower: () =>
           Object.assign(new FollowerProgress({ inSync: false, nowMs: 0 }), { brokerEpoch: this.followerEpoch }),
         isrChanged: () => this.changed.push(partition),
         isrChangeRefused: () => undefined,
       };
-      this.changes.ask(changing, BOTH);
+      this.changes.propose(changing, BOTH);
     }
   }
 
