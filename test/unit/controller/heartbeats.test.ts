@@ -158,8 +158,8 @@ test('a broker may stop once every active broker has read that its partitions mo
   for (const brokerId of [1, 2, 3]) sessions.touch({ brokerId, brokerEpoch: 5 }, 0, 10);
   const active = (brokerId: number): boolean => brokerId === 2;
   expect(sessions.othersKnowOfShutdown(1, active)).toBe(false);
-  sessions.shutsDown(1, 12);
-  sessions.shutsDown(1, 99);
+  sessions.beginShutdown(1, 12);
+  sessions.beginShutdown(1, 99);
   expect(sessions.othersKnowOfShutdown(1, active)).toBe(false);
   sessions.touch({ brokerId: 2, brokerEpoch: 5 }, 0, 12);
   expect(sessions.othersKnowOfShutdown(1, active)).toBe(true);
