@@ -149,7 +149,7 @@ export class ConfigControl {
         const { rules } = this.#options;
         if (!rules.isList(kind, name)) {
           const verb = operation === configOperation.append ? 'APPEND' : 'SUBTRACT';
-          return failure('INVALID_CONFIG', `${verb} works only on lists, and ${name} is not a list. Use SET.`);
+          return failure('INVALID_CONFIG', `${verb} needs a config of type LIST, which ${name} is not. Use SET.`);
         }
         const elements = (current.get(name) ?? rules.defaultText(kind, name) ?? '')
           .split(',')
@@ -218,14 +218,14 @@ export class ConfigControl {
         // With ELR, min.insync.replicas must be set for the cluster and must not be set per broker (KIP-966).
         if (isMinimum && resource.resourceName !== CLUSTER_DEFAULT) {
           return invalid(
-            'With eligible leader replicas (ELR), min.insync.replicas cannot be changed for a single broker. ' +
+            'Broker-level values of min.insync.replicas conflict with eligible leader replicas (ELR). ' +
               'Set the cluster-wide default or a topic config instead.',
           );
         }
         if (isMinimum && value === null) {
           return invalid(
-            'With eligible leader replicas (ELR), the cluster-wide min.insync.replicas cannot be deleted. ' +
-              'Set it to another value instead.',
+            'Cluster-level min.insync.replicas is required by eligible leader replicas (ELR). ' +
+              'Change its value instead of deleting it.',
           );
         }
         if (name === CORDONED_LOG_DIRS && !allows.cordonedLogDirs(features.metadataVersion)) {

@@ -138,7 +138,7 @@ function unsupportedReason(name: string, level: number, context: FeatureUpdateCo
   for (const { title, supportedFeatures: supported } of [local, ...context.brokers, ...context.controllers]) {
     const { min, max } = supported.get(name) ?? NOT_SUPPORTED;
     if (level >= min && level <= max) continue;
-    return max === 0 ? `${title} has no support for it.` : `${title} supports only levels ${min} to ${max}.`;
+    return max === 0 ? `${title} has no support for it.` : `${title} supports only levels ${min}-${max}.`;
   }
   const { unregisteredController } = context;
   return unregisteredController === null

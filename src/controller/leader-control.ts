@@ -62,7 +62,7 @@ export class LeaderControl {
     if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `There is no topic '${name}'.`);
     const partition = topic.partitions.get(partitionId);
     if (partition === undefined) {
-      return failure('UNKNOWN_TOPIC_OR_PARTITION', `Topic '${name}' has no partition ${partitionId}.`);
+      return failure('UNKNOWN_TOPIC_OR_PARTITION', `There is no partition ${name}-${partitionId}.`);
     }
     const needed =
       election === 'preferred' ? partition.leader !== partition.replicas[0] : partition.leader === NO_LEADER;

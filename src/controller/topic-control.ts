@@ -285,7 +285,7 @@ export class TopicControl {
     }
     for (let i = 0; i < partitions.size; i++) {
       if (!partitions.has(i)) {
-        const message = 'The replica assignment must number its partitions from 0, without gaps.';
+        const message = 'The replica assignment must use 0-based partition numbers without gaps.';
         return failure('INVALID_REPLICA_ASSIGNMENT', message);
       }
     }

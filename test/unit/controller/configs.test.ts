@@ -34,7 +34,7 @@ test('lists grow and shrink from their default', () => {
   expect(value()).toBe('compact,delete');
   expect(alter(controller, 2, 't', change('retention.ms', APPEND, '1'))).toMatchObject({
     error: 'INVALID_CONFIG',
-    message: 'APPEND works only on lists, and retention.ms is not a list. Use SET.',
+    message: 'APPEND needs a config of type LIST, which retention.ms is not. Use SET.',
   });
 });
 
@@ -72,11 +72,11 @@ test('with ELR the minimum of in-sync replicas stays in one place (KIP-966)', ()
   expect(alter(controller, 4, '', change(name, DELETE, null))).toMatchObject({
     error: 'INVALID_CONFIG',
     message:
-      'With eligible leader replicas (ELR), the cluster-wide min.insync.replicas cannot be deleted. ' +
-      'Set it to another value instead.',
+      'Cluster-level min.insync.replicas is required by eligible leader replicas (ELR). ' +
+      'Change its value instead of deleting it.',
   });
   expect(alter(controller, 4, '1', change(name, SET, '2')).message).toBe(
-    'With eligible leader replicas (ELR), min.insync.replicas cannot be changed for a single broker. ' +
+    'Broker-level values of min.insync.replicas conflict with eligible leader replicas (ELR). ' +
       'Set the cluster-wide default or a topic config instead.',
   );
   expect(alter(controller, 4, '1', change(name, DELETE, null)).error).toBe('INVALID_CONFIG');

@@ -35,7 +35,7 @@ test('of several updates all succeed or none', () => {
   );
   expect(response).toEqual({
     error: 'INVALID_UPDATE_VERSION',
-    message: 'Cannot set share.version to level 9. Controller 1 supports only levels 0 to 1.',
+    message: 'Cannot set share.version to level 9. Controller 1 supports only levels 0-1.',
   });
   expect(records).toEqual([]);
 });
@@ -148,6 +148,6 @@ test('the quorum is raised by records of its own; the controller waits for a rec
   });
   expect(raise(0, 'safe downgrade', true)).toEqual({ response: { error: 'NONE', message: null }, records: [] });
   expect(raise(2, 'upgrade', true).response.message).toBe(
-    'Cannot set kraft.version to level 2. Controller 1 supports only levels 0 to 1.',
+    'Cannot set kraft.version to level 2. Controller 1 supports only levels 0-1.',
   );
 });

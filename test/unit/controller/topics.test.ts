@@ -165,7 +165,7 @@ test.each([
   [[[0, []]], 'The replica assignment must give each partition at least one broker.'],
   [[[0, [1, 1]]], 'The replica assignment repeats broker 1 within one partition.'],
   [[[0, [9]]], 'The replica assignment names broker 9, which is not registered.'],
-  [[[1, [1]]], 'The replica assignment must number its partitions from 0, without gaps.'],
+  [[[1, [1]]], 'The replica assignment must use 0-based partition numbers without gaps.'],
   [
     [
       [0, [1, 2]],
