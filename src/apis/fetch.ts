@@ -270,7 +270,7 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
   // Followers are subject to replication quotas, not to client quotas.
   if (fromFollower) context.usage.timeCharged = true;
   const mayBeTold = fromFollower || isWithinQuota(services, context, results);
-  const answer = mayBeTold ? session.answer(results, services.clock.nowMs()) : session.throttled();
+  const answer = mayBeTold ? session.respond(results, services.clock.nowMs()) : session.throttled();
   const leaders = new CurrentLeaders(services.metadata, context.connection);
   const responses: { topic: string; topicId: string; partitions: PartitionResponse[] }[] = [];
   let last: (typeof responses)[number] | null = null;

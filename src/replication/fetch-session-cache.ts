@@ -75,7 +75,7 @@ export class FetchSessionCache {
     return {
       error: 'NONE',
       partitions: request.partitions,
-      answer: (results, nowMs) => {
+      respond: (results, nowMs) => {
         const session = this.#maybeCreate(request, results.length, nowMs);
         if (session === null) return { error: 'NONE', sessionId: noSessionId, results };
         for (const partition of request.partitions) session.addOrUpdate(partition);
@@ -141,21 +141,21 @@ const nothingWithoutSession: SessionResponse = { error: 'NONE', sessionId: noSes
 
 function failedContext(error: ErrorName): FetchContext {
   const failed: SessionResponse = { error, sessionId: noSessionId, results: [] };
-  return { error, partitions: [], answer: () => failed, throttled: () => failed };
+  return { error, partitions: [], respond: () => failed, throttled: () => failed };
 }
 
 function withoutSession(partitions: readonly RequestedPartition[]): FetchContext {
   return {
     error: 'NONE',
     partitions,
-    answer: (results) => ({ error: 'NONE', sessionId: noSessionId, results }),
+    respond: (results) => ({ error: 'NONE', sessionId: noSessionId, results }),
     throttled: () => nothingWithoutSession,
   };
 }
 
 function incrementalContext(session: FetchSession): FetchContext {
   const expectedEpoch = session.sessionEpoch;
-  const answer = (results: () => SessionResponse['results']): SessionResponse => {
+  const respond = (results: () => SessionResponse['results']): SessionResponse => {
     // Another connection used the session meanwhile, so one of the two requests is a duplicate.
     if (session.sessionEpoch !== expectedEpoch) {
       return { error: 'INVALID_FETCH_SESSION_EPOCH', sessionId: session.sessionId, results: [] };
@@ -165,7 +165,7 @@ function incrementalContext(session: FetchSession): FetchContext {
   return {
     error: 'NONE',
     partitions: session.partitions,
-    answer: (results) => answer(() => session.changedResults(results)),
-    throttled: () => answer(() => []),
+    respond: (results) => respond(() => session.changedResults(results)),
+    throttled: () => respond(() => []),
   };
 }

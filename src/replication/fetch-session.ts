@@ -155,14 +155,14 @@ export class FetchSession {
   }
 }
 
-/** The session state of one Fetch request. `answer` is called once, after its partitions have been read. */
+/** The session state of one Fetch request. `respond` is called once, after its partitions have been read. */
 export interface FetchContext {
   /** NONE, or a session error, in which case `partitions` is empty. */
   readonly error: ErrorName;
   readonly partitions: readonly RequestedPartition[];
-  answer(results: readonly FetchResult[], nowMs: number): SessionResponse;
+  respond(results: readonly FetchResult[], nowMs: number): SessionResponse;
   /**
-   * Replaces `answer` for a throttled client (KIP-219). Returns an empty response and leaves the session unchanged.
+   * Replaces `respond` for a throttled client (KIP-219). Returns an empty response and leaves the session unchanged.
    */
   throttled(): SessionResponse;
 }

@@ -56,7 +56,7 @@ function newResult(request: RequestedPartition, changes: Partial<FetchResult> = 
 function open(cache: FetchSessionCache, count: number, changes: Partial<SessionRequest> = {}): number {
   const partitions = Array.from({ length: count }, (_, index) => newRequested(index));
   const context = cache.begin(newRequest({ partitions, ...changes }));
-  return context.answer(
+  return context.respond(
     context.partitions.map((partition) => newResult(partition)),
     changes.nowMs ?? 0,
   ).sessionId;
@@ -69,7 +69,7 @@ describe('a full fetch', () => {
   test('opens a session and tells everything', () => {
     const cache = newCache();
     const context = cache.begin(newRequest({ partitions: [newRequested(0), newRequested(1)] }));
-    const answer = context.answer(
+    const answer = context.respond(
       context.partitions.map((partition) => newResult(partition)),
       0,
     );
@@ -82,7 +82,7 @@ describe('a full fetch', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const context = cache.begin(newRequest({ sessionId, sessionEpoch: -1, partitions: [newRequested(0)] }));
-    expect(context.answer([newResult(newRequested(0))], 0)).toMatchObject({ sessionId: 0 });
+    expect(context.respond([newResult(newRequested(0))], 0)).toMatchObject({ sessionId: 0 });
     expect(cache.size).toBe(0);
   });
 
@@ -107,7 +107,7 @@ describe('an incremental fetch', () => {
 
   test('of an unknown session is FETCH_SESSION_ID_NOT_FOUND, without a session in the answer', () => {
     const context = newCache().begin(newRequest({ sessionId: 77, sessionEpoch: 1, partitions: [newRequested(0)] }));
-    expect(context.answer([], 0)).toEqual({ error: 'FETCH_SESSION_ID_NOT_FOUND', sessionId: 0, results: [] });
+    expect(context.respond([], 0)).toEqual({ error: 'FETCH_SESSION_ID_NOT_FOUND', sessionId: 0, results: [] });
     expect(context.partitions).toEqual([]);
   });
 
@@ -137,7 +137,7 @@ describe('an incremental fetch', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const context = cache.begin(newRequest({ sessionId, sessionEpoch: 1, forgotten: [newRequested(0)] }));
-    expect(context.answer([], 0)).toEqual({ error: 'NONE', sessionId: 0, results: [] });
+    expect(context.respond([], 0)).toEqual({ error: 'NONE', sessionId: 0, results: [] });
     expect(cache.size).toBe(0);
   });
 
@@ -152,7 +152,7 @@ describe('an incremental fetch', () => {
       { records: Buffer.alloc(10) },
       { error: 'NOT_LEADER_OR_FOLLOWER', highWatermark: -1, logStartOffset: -1 },
     ];
-    const answer = context.answer(
+    const answer = context.respond(
       context.partitions.map((partition, index) => newResult(partition, changes[index])),
       0,
     );
@@ -163,11 +163,11 @@ describe('an incremental fetch', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const failed = cache.begin(newRequest({ sessionId, sessionEpoch: 1 }));
-    failed.answer([failedFetch(failed.partitions[0]!, 'KAFKA_STORAGE_ERROR')], 0);
+    failed.respond([failedFetch(failed.partitions[0]!, 'KAFKA_STORAGE_ERROR')], 0);
     const well = cache.begin(newRequest({ sessionId, sessionEpoch: 2 }));
-    expect(told(well.answer([newResult(well.partitions[0]!)], 0).results)).toEqual([0]);
+    expect(told(well.respond([newResult(well.partitions[0]!)], 0).results)).toEqual([0]);
     const again = cache.begin(newRequest({ sessionId, sessionEpoch: 3 }));
-    expect(again.answer([newResult(again.partitions[0]!)], 0).results).toEqual([]);
+    expect(again.respond([newResult(again.partitions[0]!)], 0).results).toEqual([]);
   });
 
   // Simulated clusters: seed 26. A follower had cut its log, and was never told again how much of it is committed.
@@ -175,11 +175,11 @@ describe('an incremental fetch', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const parted = cache.begin(newRequest({ sessionId, sessionEpoch: 1 }));
-    parted.answer([newResult(parted.partitions[0]!, { divergingEpoch: { epoch: 1, endOffset: 5 } })], 0);
+    parted.respond([newResult(parted.partitions[0]!, { divergingEpoch: { epoch: 1, endOffset: 5 } })], 0);
     const agreed = cache.begin(newRequest({ sessionId, sessionEpoch: 2 }));
-    expect(told(agreed.answer([newResult(agreed.partitions[0]!)], 0).results)).toEqual([0]);
+    expect(told(agreed.respond([newResult(agreed.partitions[0]!)], 0).results)).toEqual([0]);
     const again = cache.begin(newRequest({ sessionId, sessionEpoch: 3 }));
-    expect(again.answer([newResult(again.partitions[0]!)], 0).results).toEqual([]);
+    expect(again.respond([newResult(again.partitions[0]!)], 0).results).toEqual([]);
   });
 
   test('in another leader epoch the high watermark is news: a follower takes nothing from the one before', () => {
@@ -187,14 +187,14 @@ describe('an incremental fetch', () => {
     const sessionId = open(cache, 1);
     const partitions = [{ ...newRequested(0), currentLeaderEpoch: 1 }];
     const context = cache.begin(newRequest({ sessionId, sessionEpoch: 1, partitions }));
-    expect(told(context.answer([newResult(context.partitions[0]!)], 0).results)).toEqual([0]);
+    expect(told(context.respond([newResult(context.partitions[0]!)], 0).results)).toEqual([0]);
   });
 
   test('partitions that gave data go to the end', () => {
     const cache = newCache();
     const sessionId = open(cache, 4);
     const context = cache.begin(newRequest({ sessionId, sessionEpoch: 1 }));
-    const answer = context.answer(
+    const answer = context.respond(
       context.partitions.map((partition) =>
         newResult(partition, { records: partition.partition < 2 ? Buffer.alloc(1) : noRecords }),
       ),
@@ -209,7 +209,7 @@ describe('an incremental fetch', () => {
     const sessionId = open(cache, 1);
     const slow = cache.begin(newRequest({ sessionId, sessionEpoch: 1 }));
     cache.begin(newRequest({ sessionId, sessionEpoch: 2 }));
-    expect(slow.answer([], 0)).toEqual({ error: 'INVALID_FETCH_SESSION_EPOCH', sessionId, results: [] });
+    expect(slow.respond([], 0)).toEqual({ error: 'INVALID_FETCH_SESSION_EPOCH', sessionId, results: [] });
   });
 });
 
