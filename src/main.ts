@@ -1,4 +1,4 @@
-// The command line: reads the configuration, starts a node, stops it on a signal.
+// The entry point of the CLI. It parses the command line and runs the selected command.
 import { isatty } from 'node:tty';
 import { errorMessage, errorStack } from './base/error-text.ts';
 import type { Logger } from './base/logger.ts';
@@ -27,9 +27,11 @@ import { StartError, WantedTopicError } from './node/public-errors.ts';
 import { Node } from './node.ts';
 import { FormatError } from './quorum/format.ts';
 
-/** How long a start may still take that is no longer wanted. */
+/** How long to wait for startup to finish after a stop signal, before exiting anyway. */
 const STARTING_GRACE_MS = 2000;
-/** Who has waited for the start is answered before what no request needs is loaded. */
+/**
+ * Optional initialization is delayed by this much, so that clients that were waiting for the broker are served first.
+ */
 const FIRST_ANSWERS_MS = 50;
 
 async function start(command: StartCommand): Promise<void> {
@@ -42,7 +44,7 @@ async function start(command: StartCommand): Promise<void> {
   }
 }
 
-/** The message is a sentence that says what to do. */
+/** Returns true for errors whose message is written for the user and needs no stack trace. */
 function isForUser(error: unknown): error is Error {
   return (
     error instanceof ConfigError ||
@@ -53,9 +55,9 @@ function isForUser(error: unknown): error is Error {
 }
 
 async function startBroker(command: StartCommand): Promise<void> {
-  // `process.stdout` itself is a stream, which nobody needs: logs are written to the descriptor.
+  // Logs go directly to the file descriptor, so this avoids creating the `process.stdout` stream.
   const logger = createLogger({ pretty: isatty(STDOUT) });
-  /** Null while the node is starting. A stop then waits for it, but not for a quorum that may never be there. */
+  /** Null during startup. A stop signal then waits only briefly, because the quorum may never become available. */
   let node: Node | null = null;
   let record: InstanceRecord | null = null;
   let stopping = false;
@@ -111,7 +113,7 @@ async function startBroker(command: StartCommand): Promise<void> {
   });
 }
 
-/** Clients would connect, be sent there, and hang: nothing else about Kafka is asked so often. */
+/** With an advertised host that does not resolve, clients bootstrap and then hang. It is a very common mistake. */
 async function warnOfUnknownHosts(advertised: readonly Listener[], logger: Logger): Promise<void> {
   for (const listener of advertised) {
     if ((await addressOf(listener.host)) !== null) continue;
@@ -149,7 +151,7 @@ async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
   }
 }
 
-/** What `process.argv` says. */
+/** Runs the command that `process.argv` specifies. */
 export async function runCommandLine(): Promise<void> {
   const command = parseCommandLine(process.argv.slice(2), version, process.env);
   switch (command.kind) {

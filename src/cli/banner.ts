@@ -1,4 +1,4 @@
-/** What a person wants to know of a broker or a cluster that has just started. */
+/** The summary that is printed when a broker or cluster has started. */
 import { printable } from '../base/printable.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
 import { formatEndpoint } from '../config/listeners.ts';
@@ -33,7 +33,7 @@ export function banner({ facts, isPublished }: InstanceRecord, { isBroker }: { r
   return ['', `  Ottla ${version}, speaking Apache Kafka ${KAFKA_RELEASE}`, '', ...lines, ''].join('\n');
 }
 
-/** The Kafka protocol does not carry the address that a client dialled, so the broker cannot detect a port mapping. */
+/** The Kafka protocol does not carry the address that a client connected to, so a port mapping cannot be detected. */
 function portMappingAdvice(advertised: readonly string[]): string[] {
   if (advertised.length > 0) return ['Clients must be able to reach this. Change it with --advertise host:port.'];
   return [

@@ -1,4 +1,4 @@
-/** `ottla --brokers N`, from the command line to the banner. */
+/** Runs `ottla --brokers N`: prepares the cluster's directory, starts the supervisor and prints the banner. */
 import { resolve } from 'node:path';
 import { LoggerLevelTable, leveledLogger } from '../base/leveled-logger.ts';
 import type { Logger } from '../base/logger.ts';
@@ -21,11 +21,14 @@ import { Supervisor } from './supervisor.ts';
 
 const DEFAULT_PORT = 9092;
 const DEFAULT_HOST = 'localhost';
-/** Longer than a broker takes that finds no controller to let it go. */
+/** Longer than a broker's shutdown takes when no controller is available to approve it. */
 const LEAVING_MS = 15_000;
 const LEAVING_CHECK_MS = 50;
 
-/** Resolves when all brokers serve; ends the process when they have been stopped. Rejects with ClusterError or WantedTopicError. */
+/**
+ * Resolves when all brokers accept requests. A stop signal stops them and then exits the process. Rejects with
+ * ClusterError or WantedTopicError.
+ */
 export async function startCluster(command: StartCommand): Promise<void> {
   const { brokers, port, host, metricsPort, overrides, ephemeral, advertise } = command;
   refuseOptions(command);
@@ -47,7 +50,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     brokers,
     topics,
     clusterId: config.clusterId,
-    // Its own as long as this process runs.
+    // The ports stay reserved for as long as this process runs.
     freePorts: (count, except) => new FreePorts(systemRandom).take(count, [...ports, ...except]),
     random: systemRandom,
     logger,
@@ -71,7 +74,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     onChange: (members) =>
       record.update({
         brokers: members,
-        // The ports that the system chose are known only now.
+        // Ports that the kernel picked are known only after the brokers have started.
         listening: listening.map((address, index) => {
           const served = members[index]?.bootstrapServers ?? null;
           return served === null ? address : { ...address, port: firstAddress(served).port };
@@ -107,7 +110,10 @@ export async function startCluster(command: StartCommand): Promise<void> {
   console.error(banner(record, { isBroker: true }));
 }
 
-/** Brokers whose supervisor was killed stop by themselves, and have their ports until then. Who stays is named by the start that fails. */
+/**
+ * Waits for brokers whose supervisor was killed. They shut down by themselves, but hold their ports until they have.
+ * If one is still running at the deadline, startup fails later with an error that names it.
+ */
 async function untilLeft(directory: ClusterDirectory, logger: Logger): Promise<void> {
   if (!directory.isHeldByMembers) return;
   logger.info('brokers of an earlier run are still stopping');

@@ -1,6 +1,6 @@
 /**
- * One broker of `ottla --brokers N`, in a process of its own. The supervisor that started it speaks with it over the channel
- * that Node opens between parent and child; when that closes, the supervisor is gone, and so the broker stops.
+ * One broker process of `ottla --brokers N`. It exchanges messages with its supervisor over Node's IPC channel. If the
+ * channel closes, the supervisor has died, and the broker shuts down.
  *
  *     supervisor: start ──> leave ──> stop
  *     broker:              serving | failed   left             (exits)
@@ -15,38 +15,42 @@ import { ownMachine } from './machine.ts';
 import { prepareForLoad } from './process-tuning.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';
 
-/** The supervisor is gone, and all brokers notice at once. Each stays until the others, too, have given their partitions away. */
+/**
+ * When the supervisor dies, all brokers start a controlled shutdown at once. Each keeps running for this long
+ * afterwards, so that the others still have a quorum for theirs.
+ */
 const OTHERS_LEAVE_MS = 500;
 
-/** What a member is told to be; plain data. */
+/** The supervisor's first message, which configures the broker. It must be serializable. */
 export interface MemberStart {
   readonly kind: 'start';
   readonly nodeId: number;
   readonly clusterSize: number;
   readonly clusterId: string;
   readonly quorum: FormatOptions['quorum'];
-  /** Settings that make it a member, and those of the user. */
+  /** `flags` holds the settings that make the node a cluster member, and `overrides` holds the user's settings. */
   readonly flags: readonly (readonly [string, string])[];
   readonly overrides: readonly (readonly [string, string])[];
   readonly ephemeral: boolean;
-  /** Readable log lines; otherwise JSON, each with the id of the node. */
+  /** True for human-readable log lines, false for JSON lines that include the node ID. */
   readonly pretty: boolean;
 }
 
 /**
- * `leave`: the broker gives its partitions away and serves on; all have done so before one stops. `stop` follows, or comes without it.
+ * `leave` makes the broker hand over its partitions but keep running. The supervisor sends `stop` once all brokers have
+ * left, or without `leave` to stop a single broker.
  */
 export type MemberCommand = MemberStart | { readonly kind: 'leave' } | { readonly kind: 'stop' };
 
 export type MemberReport =
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
   | { readonly kind: 'left' }
-  /** A signal asks it to stop; it waits for `stop`. */
+  /** The broker received a stop signal, and waits for the supervisor's `stop`. */
   | { readonly kind: 'signalled' }
-  /** The message is a sentence for the user. */
+  /** Startup failed. The message is written for the user. */
   | { readonly kind: 'failed'; readonly message: string };
 
-/** Resolves never: the process ends by a command, a signal, or with its supervisor. */
+/** Installs the message handlers. The process exits on a `stop` command, or when its supervisor dies. */
 export function runClusterMember(isForUser: (error: unknown) => error is Error): void {
   if (process.send === undefined) {
     console.error('ottla: this command is for the brokers that `ottla --brokers` starts');
@@ -58,7 +62,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
   const stop = (): void => {
     if (stopping) return;
     stopping = true;
-    // One that is still starting has promised nothing to anyone: it recovers when it starts again.
+    // A broker that is still starting has acknowledged nothing, so it can exit at once and recover on its next start.
     if (node === null) process.exit(0);
     node.stop().then(
       () => process.exit(0),
@@ -68,7 +72,8 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
       },
     );
   };
-  // Ctrl-C and a closed terminal tell the whole group of processes; the supervisor knows whether this broker alone is meant.
+  // Ctrl-C and a closed terminal signal the whole process group. Only the supervisor knows if just this broker is
+  // meant.
   for (const signal of STOP_SIGNALS) process.on(signal, () => report({ kind: 'signalled' }));
   process.on('disconnect', () => {
     if (node === null) stop();
@@ -83,7 +88,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
             report({ kind: 'serving', bootstrapServers: started.bootstrapServers });
           },
           (error: unknown) => {
-            // Anything else ends the process with its stack.
+            // An unexpected error crashes the process with a stack trace.
             if (!isForUser(error)) throw error;
             report({ kind: 'failed', message: error.message });
             process.disconnect?.();
@@ -126,6 +131,6 @@ async function start(member: MemberStart): Promise<Node> {
 }
 
 function report(message: MemberReport): void {
-  // The supervisor may be gone; `disconnect` tells.
+  // If the supervisor has died, the `disconnect` handler stops the broker.
   if (process.connected) process.send?.(message);
 }

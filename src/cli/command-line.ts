@@ -1,4 +1,4 @@
-// What the command line says, turned into settings. main.ts carries it out.
+// Parses the command line into a command object, which main.ts runs.
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { errorMessage } from '../base/error-text.ts';
 import { type Endpoint, isEveryAddress, parseEndpoint } from '../config/listeners.ts';
@@ -12,22 +12,22 @@ import { COMMAND_NAMES, type Flag, flagsSwallowedByNpm, slipOfWord, withAdvice }
 
 export interface StartCommand {
   readonly kind: 'start';
-  /** Path of a properties file; null when none was named. */
+  /** The path of the properties file, or null if none was given. */
   readonly propertiesFile: string | null;
   readonly overrides: ReadonlyMap<string, string>;
   readonly port: number | null;
   readonly host: string | null;
-  /** What clients are told to dial; it does not change what is listened on. */
+  /** The address to advertise to clients. It does not change the listening address. */
   readonly advertise: Endpoint | null;
   readonly logLevel: string | null;
   readonly dataDir: string | null;
-  /** Null: no metrics are served, unless a setting says otherwise. */
+  /** If null, metrics are served only if `ottla.metrics.port` is set. */
   readonly metricsPort: number | null;
   readonly ephemeral: boolean;
-  /** False (`--no-format`): an unformatted directory is refused. */
+  /** False with `--no-format`, which makes an unformatted directory an error. */
   readonly format: boolean;
   readonly topics: readonly TopicSpec[];
-  /** 1: a broker by itself, in this process. */
+  /** With 1, a single broker runs in this process, without a supervisor. */
   readonly brokers: number;
 }
 
@@ -44,12 +44,12 @@ export interface FormatCommand extends FormatArguments {
   readonly propertiesFile: string;
 }
 
-/** A broker of a cluster that another process has started. */
+/** Runs one broker of a cluster, as a child process of the supervisor. */
 export interface MemberCommandLine {
   readonly kind: 'member';
 }
 
-/** `exit`: help or version was printed, or the arguments were wrong and said so. */
+/** `exit` means that the parser has already printed the help, the version or a usage error. */
 export type CommandLine =
   | StartCommand
   | StatusCommand
@@ -84,7 +84,7 @@ interface FormatFlags {
   config: string;
   clusterId: string;
   standalone?: boolean;
-  /** False: --no-initial-controllers. */
+  /** False with `--no-initial-controllers`. */
   initialControllers?: string | boolean;
   releaseVersion?: string;
   feature: string[];
@@ -95,9 +95,9 @@ interface FormatFlags {
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
 const DEFAULT_ADDRESS: Endpoint = { host: 'localhost', port: 9092 };
 const USAGE_EXIT_CODE = 2;
-/** Of `format`, as `kafka-storage.sh format` has it for whatever is wrong. */
+/** The exit code of `format` for any error, including a usage error, as in `kafka-storage.sh format`. */
 const FORMAT_EXIT_CODE = 1;
-/** Of the processes that `--brokers` starts. */
+/** The hidden command that runs each child process of `--brokers`. */
 export const MEMBER_COMMAND = 'cluster-member';
 
 export function parseCommandLine(
@@ -265,7 +265,7 @@ function selectorOf({ dataDir, port, bootstrap }: SelectionFlags): Selector {
   return port === undefined ? { kind: 'default' } : { kind: 'address', host: null, port };
 }
 
-/** To the parser they are one option that is given twice, of which the last counts. */
+/** Commander treats these two flags as one option and lets the last one win, so the conflict is checked here. */
 function refuseBothControllerOptions(formatCommand: Command): void {
   let given: string | null = null;
   for (const name of ['initial-controllers', 'no-initial-controllers']) {

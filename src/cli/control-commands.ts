@@ -40,7 +40,7 @@ type State =
   | 'unresponsive'
   | 'stopped'
   | 'not-running'
-  /** Something that this command does not control has the directory or the port. */
+  /** A process that this command does not control is using the directory or the port. */
   | 'unmanaged'
   | 'ambiguous';
 
@@ -51,7 +51,7 @@ interface Outcome {
   readonly instances: readonly Described[];
 }
 
-/** The codes 3 and 4 are those of an init script's `status`. */
+/** Codes 3 and 4 follow the LSB convention for an init script's `status` action. */
 const exitCodes = { ok: 0, failed: 1, ambiguous: 2, notRunning: 3, unmanaged: 4 } as const;
 const POLL_MS = 25;
 
@@ -113,7 +113,7 @@ function placeOf(selector: Selector): string {
   return host === null ? `on port ${port}` : `at ${formatEndpoint({ host, port })}`;
 }
 
-/** Says what else has the selected port or directory; null if nothing does. */
+/** Describes the other process that uses the selected port or directory. Returns null if there is none. */
 async function occupantOf(selector: Selector): Promise<string | null> {
   if (selector.kind === 'address') {
     const address = { host: selector.host ?? 'localhost', port: selector.port };
@@ -166,7 +166,7 @@ async function stop(instance: Instance, timeoutMs: number): Promise<Outcome> {
     return { exitCode, state, message, instances: [describe(instance, state)] };
   };
   try {
-    // A second signal would cut the clean stop short.
+    // A second signal would abort the clean shutdown.
     if (instance.state !== 'stopping' && isRunning(recorded)) process.kill(pid, 'SIGTERM');
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

@@ -1,4 +1,4 @@
-/** `ottla format`: what `kafka-storage.sh format` does, with its arguments and its words. */
+/** `ottla format`, the equivalent of `kafka-storage.sh format`. It takes the same arguments. */
 
 import { printable } from '../base/printable.ts';
 import type { Random } from '../base/random.ts';
@@ -25,7 +25,7 @@ export interface FormatArguments {
   readonly scram: readonly string[];
 }
 
-/** One line for each directory that is formatted. Throws FormatError. */
+/** Formats the node's directories, and returns one line of output for each. Throws FormatError. */
 export function formatNode(
   command: FormatArguments,
   options: {
@@ -33,7 +33,7 @@ export function formatNode(
     readonly fileSystem: FileSystem;
     readonly random: Random;
     readonly nowMs: number;
-    /** Receives the warnings, which are not among the lines that `kafka-storage.sh` prints. */
+    /** Receives warnings, which are kept apart from the returned lines. */
     readonly warn?: (line: string) => void;
   },
 ): string[] {
@@ -98,7 +98,7 @@ function standaloneEndpoints(config: NodeConfig): VoterEndpoint[] {
   return [{ name: listener.name, host: listener.host === '' ? 'localhost' : listener.host, port: listener.port }];
 }
 
-/** `id@host:port:directoryId`, several with commas between. Throws FormatError, with Kafka's words. */
+/** Parses a comma-separated list of `id@host:port:directoryId`. Throws FormatError. */
 export function parseInitialControllers(text: string, listenerName: string): Voter[] {
   const voters = text
     .split(',')

@@ -1,24 +1,25 @@
 /**
- * V8's collector, set for a broker: few objects, and gigabytes of buffers that pass through. For the command alone, whose process is its
- * own. The figures are in docs/decisions/garbage-collection.md.
+ * Tunes V8's garbage collector for a broker, which has few objects but passes gigabytes through buffers. Only the CLI
+ * does this, because it owns its process. See docs/performance.md.
  *
- * V8 counts new buffers as growth of the heap, and lets a small heap grow by a few megabytes between two full collections: large or
- * compressed batches would have all of it marked many times a second. So a small heap gets headroom, which is for buffers only.
+ * V8 counts new buffers as heap growth, and lets a small heap grow by only a few megabytes between full collections.
+ * Large or compressed batches would therefore trigger many full collections per second. To prevent that, a small heap
+ * gets extra headroom, which only buffers may use.
  */
 
-/** Twice what V8 lets young buffers take before it collects the young generation for their sake. */
+/** Twice the size of young buffers at which V8 collects the young generation. */
 const HEADROOM_BYTES = 64 * 1_048_576;
-/** By this factor old objects may grow between two full collections, however much of the headroom is left. */
+/** The old generation may grow by this factor between full collections, however much headroom is left. */
 const OBJECT_GROWTH_MAX = 1.5;
 
-/** To be called once, when the broker serves. */
+/** Call this once, after the broker has started. */
 export function tuneGarbageCollection(): void {
-  // Loading them takes milliseconds, which a start has no need to wait for; and what runs from the code cache cannot `import()`.
+  // These modules are loaded lazily to save milliseconds at startup. Code from the code cache cannot use `import()`.
   const v8 = process.getBuiltinModule('node:v8');
   const { PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
-  // This thread waits for the last of its helpers, and one that gets no core makes a pause of 2 ms one of 30 to 190.
+  // A parallel scavenge waits for its slowest helper thread. If one gets no core, a 2 ms pause becomes 30 to 190 ms.
   v8.setFlagsFromString('--no-parallel-scavenge');
-  // Before the code cache is written (scripts/load.cjs): V8 rejects one that was made under another value.
+  // Reset the flag before scripts/load.cjs writes the code cache, because V8 rejects a cache made with other flags.
   process.prependOnceListener('exit', () => v8.setFlagsFromString('--heap-growing-percent=0'));
 
   let growingPercent = 0;
@@ -28,7 +29,7 @@ export function tuneGarbageCollection(): void {
       .getHeapSpaceStatistics()
       .filter((space) => !space.space_name.startsWith('new_'))
       .reduce((sum, space) => sum + space.space_used_size, 0);
-    // The flag takes a share and no size. A heap that is larger than the headroom gets 0, which leaves it to V8.
+    // The flag takes a percentage, not a size. A heap larger than the headroom gets 0, which restores V8's default.
     const percent = 100 * Math.floor(HEADROOM_BYTES / oldBytes);
     if (percent !== growingPercent) v8.setFlagsFromString(`--heap-growing-percent=${percent}`);
     growingPercent = percent;
@@ -41,12 +42,15 @@ export function tuneGarbageCollection(): void {
   }).observe({ type: 'gc' });
 }
 
-/** V8 then collects as it always does, beside other work; `gc()` would stop everything. Pages that nobody touches take no memory. */
+/**
+ * Triggers a normal concurrent collection by allocating a large buffer, whereas `gc()` would block the process. The
+ * buffer is never touched, so it uses no physical memory.
+ */
 function useUpHeadroom(): void {
   try {
-    // With exactly as much V8 may see no reason yet, and the next collection of the young generation gives it back.
+    // Exactly HEADROOM_BYTES may not trigger a full collection before the next scavenge frees the buffer.
     Buffer.allocUnsafeSlow(2 * HEADROOM_BYTES);
   } catch {
-    // No address space is left: V8 has collected all it could before it said so.
+    // The address space is exhausted, in which case V8 has already run a full collection.
   }
 }

@@ -1,4 +1,4 @@
-// pino behind our Logger interface: readable lines on a terminal, JSON lines otherwise.
+// Implements Logger with pino. It writes readable lines on a terminal, and JSON lines otherwise.
 
 import { isatty } from 'node:tty';
 import { type DestinationStream, type Level, type Logger as PinoLogger, pino } from 'pino';
@@ -15,18 +15,18 @@ export interface LoggerOptions {
   readonly pretty: boolean;
   /** Whether the lines end up on a terminal; by default, whether standard output is one. */
   readonly isTerminal?: boolean;
-  /** On each JSON line. */
+  /** Fields to add to every JSON line. */
   readonly fields?: Readonly<Record<string, unknown>>;
 }
 
-/** Lets every level through: `leveled-logger.ts` decides. Writes to standard output, synchronously. */
+/** Creates a logger that writes synchronously to standard output. `leveled-logger.ts` does the filtering by level. */
 export function createLogger(options: LoggerOptions): Logger {
   const settings = {
     level: 'trace',
     base: options.pretty ? null : (options.fields ?? null),
     timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: (label: string) => ({ level: label }) },
-    // To JSON an Error is an empty object.
+    // `JSON.stringify` would turn an Error into an empty object.
     serializers: { error: (error: unknown) => (error instanceof Error ? error.stack : error) },
   };
   const output = openOutput(STDOUT);
@@ -39,8 +39,8 @@ export function createLogger(options: LoggerOptions): Logger {
 }
 
 /**
- * Writes to a descriptor of the process, synchronously. That this fails ends no broker: the disk of a log may be full, and a terminal
- * is closed before the broker has stopped. What could not be written is tried again with the next line, up to a limit.
+ * Opens a file descriptor for synchronous writes. Write errors are ignored, because a full log disk or a closed
+ * terminal must not crash the broker. Unwritten output is buffered, up to a limit, and retried with the next line.
  */
 export function openOutput(descriptor: number): DestinationStream {
   const output = pino.destination({ dest: descriptor, sync: true, maxLength: UNWRITTEN_BYTES_MAX });

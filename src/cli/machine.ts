@@ -1,16 +1,18 @@
-/** The machine, for a process that has its main thread for itself: the command, not the library. */
+/** Implements Machine for the CLI. Its `sleep` blocks the main thread, so the library must not use it. */
 import { openSync, readSync } from 'node:fs';
 import type { Machine } from '../net/request-gathering.ts';
 
-/** Linux: `cpu`, then ticks of all cores since the start: user, nice, system, idle, waiting for a disk, interrupts and others. */
+/**
+ * On Linux, the first line is `cpu` and the ticks of all cores since boot: user, nice, system, idle, iowait and more.
+ */
 const CORE_TIMES_FILE = '/proc/stat';
 const IDLE_COLUMNS = [3, 4];
-/** Holds the first line. */
+/** Large enough for the first line. */
 const buffer = Buffer.alloc(256);
 const BUSY_SHARE = 0.9;
 const neverWoken = new Int32Array(new SharedArrayBuffer(4));
 
-/** Where the system does not tell how busy it is, it never is. */
+/** On systems without /proc/stat, `isBusy` always returns false. */
 export function ownMachine(): Machine {
   let file: number | null | undefined;
   let before = { total: 0, idle: 0 };

@@ -1,10 +1,13 @@
-/** What is done to a process that is the broker's own: the command's, not that of somebody who uses the library. */
+/** Process-wide tuning. Only the CLI applies it, because an embedded broker does not own its process. */
 import { loadNativeCrc32c } from '../wire/crc32c.ts';
 import { tuneGarbageCollection } from './garbage-collection.ts';
 
-/** To be called once, when the broker serves: no request needs it yet, and the first producer should not wait for it. */
+/**
+ * Call this once, after the broker has started. Startup does not need it, and the first producer should not wait for
+ * it.
+ */
 export function prepareForLoad(): void {
   tuneGarbageCollection();
-  // 6 ms now. When the first megabyte comes all cores are busy, and it makes a turn of 60.
+  // Loading takes 6 ms now. Under the first load, when all cores are busy, it would block the event loop for 60 ms.
   loadNativeCrc32c();
 }

@@ -16,14 +16,14 @@ export interface BrokerFacts {
   readonly nodeId: number;
   /** Null while the supervisor waits to restart it. */
   readonly pid: number | null;
-  /** Null until it has served. */
+  /** Null until the broker has started for the first time. */
   readonly bootstrapServers: string | null;
 }
 
 /** One broker, or a cluster under its supervisor. */
 export interface InstanceFacts {
   readonly state: 'starting' | 'serving' | 'stopping';
-  /** Each address that is listened on. While it starts, these are the configured ones. */
+  /** The listening addresses. During startup, these are the configured addresses. */
   readonly listening: readonly Address[];
   /** Empty if clients are sent to the address that they connected to. */
   readonly advertised: readonly string[];
@@ -37,7 +37,7 @@ interface Published extends InstanceFacts {
   readonly format: typeof RECORD_FORMAT;
   readonly version: string;
   readonly workingDirectory: string;
-  /** Ports mean nothing outside it. */
+  /** The ports are meaningful only inside this network namespace. */
   readonly networkNamespace: string | null;
 }
 
@@ -46,7 +46,9 @@ export interface Instance extends Published {
   readonly startTime: string | null;
 }
 
-/** Only the CLI creates one. A program that embeds a broker is never found, and so never signalled. */
+/**
+ * Publishes this process's state. Only the CLI does so, so `ottla stop` never signals a program that embeds a broker.
+ */
 export class InstanceRecord {
   readonly #record: OwnRecord | null;
   #published: Published;

@@ -1,6 +1,6 @@
 /**
- * `--add-scram` of `format`: `SCRAM-SHA-256=[name=alice,password=secret]`; also with `salt` and `iterations`, and `saltedpassword` in
- * the password's place, both in Base64. Refused with Kafka's words.
+ * Parses the `--add-scram` argument of `ottla format`, such as `SCRAM-SHA-256=[name=alice,password=secret]`. The keys
+ * `salt` and `iterations` are optional, and `saltedpassword` can replace `password`. Binary values are in Base64.
  */
 import type { Random } from '../base/random.ts';
 import {
@@ -40,7 +40,7 @@ export function parseScramArgument(argument: string, random: Random): UserScramC
   return newScramCredential(name, mechanism, secret());
 }
 
-/** What is wrong with the numbers is said only where everything else is right. */
+/** The returned function checks the range of `iterations`, so that all other errors are reported first. */
 function secretOf(
   mechanism: ScramMechanism,
   taken: (key: string) => string | undefined,
@@ -80,7 +80,7 @@ function parseComponent(component: string): [string, string] {
   return [component.slice(0, equals), component.slice(equals + 1).replace(/^"(.*)"$/s, '$1')];
 }
 
-/** Java's strict one: Buffer takes what it can. */
+/** Validates as strictly as Java's decoder does, because `Buffer.from` skips invalid characters. */
 function fromBase64(text: string, what: string): Buffer {
   if (!/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/.test(text)) {
     throw new FormatError(`Failed to decode given ${what}: ${text}`);

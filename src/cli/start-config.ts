@@ -1,4 +1,4 @@
-/** Turns the command line, the environment and the file that was named into a node's configuration. */
+/** Builds a node's configuration from the command line, the environment and the properties file. */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { ConfigError } from '../config/config-key.ts';
 import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
@@ -32,19 +32,19 @@ export function loadStartConfig(command: StartCommand): NodeConfig {
   });
 }
 
-/** For `ottla format`, which reads no variables, as `kafka-storage.sh` reads none. */
+/** Loads the configuration for `ottla format`. Like `kafka-storage.sh`, it ignores environment variables. */
 export function loadFormatConfig(path: string): NodeConfig {
   const config = loadNodeConfig({ file: readPropertiesFile(path), isFormatted });
   if (config.profile === 'kafka') return config;
   throw new ConfigError(`${path} does not set process.roles, so its node formats itself: run ottla start ${path}`);
 }
 
-/** Those of `--topic`, and those of KAFKA_CREATE_TOPICS that have other names. */
+/** Returns the topics of `--topic` and KAFKA_CREATE_TOPICS. If both name a topic, the flag wins. */
 export function startTopics({ topics }: StartCommand, config: NodeConfig): TopicSpec[] {
   return [...new Map([...config.topics, ...topics].map((topic) => [topic.name, topic])).values()];
 }
 
-/** Reads in pieces, because the file may be a pipe. */
+/** Reads in a loop, because the file may be a pipe. */
 function readPropertiesFile(path: string): PropertiesFile {
   const buffer = Buffer.allocUnsafe(PROPERTIES_BYTES_MAX + 1);
   let size = 0;

@@ -1,12 +1,14 @@
 import type { Clock } from '../base/clock.ts';
 
-/** Signals that ask for a clean stop, as they do of Apache Kafka's broker. SIGHUP comes when the terminal is closed. */
+/** The signals that trigger a clean shutdown, as in Apache Kafka. SIGHUP is sent when the terminal is closed. */
 export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** One Ctrl-C may come twice: from the terminal, and from npm, which passes on its own. */
+/**
+ * Signals within this window count as one, because a Ctrl-C can arrive twice: from the terminal and forwarded by npm.
+ */
 const ONE_WISH_MS = 1000;
 
-/** `stop` is called once. `hurry`: the user has asked again and does not want to wait for the clean stop. */
+/** Calls `stop` on the first signal. Calls `hurry` on a later one, which means that the user does not want to wait. */
 export function onStopSignals(
   clock: Clock,
   { stop, hurry }: { readonly stop: (signal: string) => void; readonly hurry: () => void },
@@ -17,7 +19,7 @@ export function onStopSignals(
       if (askedAtMs === null) {
         askedAtMs = clock.monotonicMs();
         stop(signal);
-        // A terminal that closes sends its signal once for the shell and once for itself; nobody waits there any more.
+        // A closing terminal sends SIGHUP twice, once through the shell, so a repeated SIGHUP does not force an exit.
       } else if (signal !== 'SIGHUP' && clock.monotonicMs() - askedAtMs > ONE_WISH_MS) hurry();
     });
   }

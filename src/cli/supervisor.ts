@@ -1,9 +1,9 @@
 /**
- * `ottla --brokers N`: starts each broker of a cluster as a process of its own, sees to it that all run, and stops them.
+ * The supervisor of `ottla --brokers N`, which runs each broker of the cluster in a child process.
  *
- *     start: directory locked → all processes started → all serve → topics created
- *     while it runs: a process that ends is started again, the later the more often it did
- *     stop: all brokers give their partitions away → all stop; a second signal kills them
+ * - Startup locks the directory, spawns all processes, waits until they accept requests, and creates the topics.
+ * - A process that exits is restarted with exponential backoff.
+ * - Shutdown makes all brokers hand over their partitions, and then stops them. A second signal kills them.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Timer, TimerHandle } from '../base/clock.ts';
@@ -23,20 +23,20 @@ import type { BrokerFacts } from './running-brokers.ts';
 
 export interface SupervisorOptions {
   readonly directory: ClusterDirectory;
-  /** Of the broker listeners; by index. */
+  /** The port of each broker's client listener, in node ID order. */
   readonly ports: readonly number[];
   readonly host: string;
-  /** What clients are told to dial, by index; null: the address that they dialled. */
+  /** Each broker's advertised address. If null, brokers advertise the address that the client connected to. */
   readonly advertised: readonly Endpoint[] | null;
   readonly logLevel: string;
-  /** By index; null: none. */
+  /** Each broker's metrics port, or null if metrics are not served. */
   readonly metricsPorts: readonly number[] | null;
   readonly overrides: ReadonlyMap<string, string>;
   readonly ephemeral: boolean;
   readonly pretty: boolean;
   /** The script that this process runs. */
   readonly script: string;
-  /** Called when a broker's process has started, serves or has ended. */
+  /** Called when a broker's process is spawned, becomes ready or exits. */
   readonly onChange: (brokers: readonly BrokerFacts[]) => void;
   readonly timer: Timer;
   readonly logger: Logger;
@@ -44,20 +44,20 @@ export interface SupervisorOptions {
 
 interface Member {
   readonly nodeId: number;
-  /** 0 until it is known which free one it is. */
+  /** 0 until the broker reports the free port that it picked. */
   port: number;
   child: ChildProcess | null;
   bootstrapServers: string | null;
-  /** Ends in a row that were not asked for. */
+  /** The number of consecutive unexpected exits. */
   failures: number;
   restart: TimerHandle | null;
 }
 
 const BACKOFF_MS = 200;
 const BACKOFF_MAX_MS = 10_000;
-/** A broker that served for so long has not failed in a row. */
+/** A broker's failure count is reset once it has been up for this long. */
 const STEADY_MS = 30_000;
-/** How long brokers may take to give their partitions away, and then to stop. */
+/** The time limit for all brokers to hand over their partitions and exit. */
 const STOP_TIMEOUT_MS = 30_000;
 const ONE_MOMENT_MS = 50;
 
@@ -81,7 +81,9 @@ export class Supervisor {
     }));
   }
 
-  /** Resolves when all brokers serve. Rejects with ClusterError where one cannot; then none runs. */
+  /**
+   * Resolves when all brokers accept requests. If one fails to start, kills the others and rejects with ClusterError.
+   */
   async start(): Promise<void> {
     for (const member of this.#members) this.#spawn(member);
     await this.#until(
@@ -95,7 +97,7 @@ export class Supervisor {
     this.#options.directory.formed();
   }
 
-  /** Of all brokers. */
+  /** The addresses of all brokers. */
   get bootstrapServers(): string {
     return this.#members.map(({ bootstrapServers }) => bootstrapServers).join(',');
   }
@@ -110,7 +112,7 @@ export class Supervisor {
     );
   }
 
-  /** Resolves when no broker runs. */
+  /** Shuts all brokers down cleanly, and resolves when they have exited. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     for (const { restart } of this.#members) restart?.cancel();
@@ -138,7 +140,7 @@ export class Supervisor {
     timeout.cancel();
   }
 
-  /** Resolves when no broker runs; nothing is closed. */
+  /** Sends SIGKILL to all brokers, and resolves when they have exited. */
   async kill(): Promise<void> {
     this.#isStopping = true;
     for (const { child, restart } of this.#members) {
@@ -152,7 +154,7 @@ export class Supervisor {
     return this.#until(() => this.#members.every(({ child }) => child === null));
   }
 
-  /** `holds` is asked whenever something has happened. */
+  /** Waits until the condition is true, checking it after each message or exit of a child process. */
   async #until(holds: () => boolean): Promise<void> {
     while (!holds()) {
       const wake = this.#wake;
@@ -201,7 +203,7 @@ export class Supervisor {
     child.on('message', (report: MemberReport) => {
       if (report.kind === 'serving') {
         member.bootstrapServers = report.bootstrapServers;
-        // A broker that was given a free port comes back on the same.
+        // A broker that picked a free port keeps that port when it is restarted.
         member.port = Number(report.bootstrapServers.slice(report.bootstrapServers.lastIndexOf(':') + 1));
         this.#reportChange();
         steady = this.#options.timer.schedule(STEADY_MS, () => {
@@ -223,7 +225,10 @@ export class Supervisor {
     });
   }
 
-  /** A signal that went to all processes at once is heard of here in the same moment; then all stop together. */
+  /**
+   * Stops one broker that received a signal. It waits briefly first: if the signal went to the whole process group, the
+   * supervisor receives it too, and all brokers stop together.
+   */
   #stopAlone(child: ChildProcess): void {
     this.#options.timer.schedule(ONE_MOMENT_MS, () => {
       if (!this.#isStopping) tell(child, { kind: 'stop' });
@@ -246,9 +251,9 @@ export class Supervisor {
     });
   }
 
-  /** Its JSON lines carry the node's id already; anything else gets it in front. */
+  /** Forwards a broker's output. JSON lines already contain the node ID, and other lines get it as a prefix. */
   #passOn(nodeId: number, child: ChildProcess): void {
-    // A broker by itself starts without it.
+    // This module is loaded lazily, because a single broker does not need it.
     const { createInterface } = process.getBuiltinModule('node:readline');
     for (const [from, to] of [
       [child.stdout, STDOUT],
@@ -264,6 +269,6 @@ export class Supervisor {
 }
 
 function tell(child: ChildProcess, command: MemberCommand): void {
-  // One that has just ended is heard of by `close`.
+  // Sending fails if the process has just exited, which the `close` handler deals with.
   child.send(command, () => undefined);
 }

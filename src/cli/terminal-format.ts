@@ -20,7 +20,7 @@ export interface LogEntry {
 const DIM = 2;
 const LEVEL_COLOURS: Readonly<Record<string, number>> = { trace: DIM, debug: 34, info: 32, warn: 33, error: 31 };
 const STACK_FRAME = /\n +(?=at )/;
-/** A value that needs no quotes to be told from the next field. */
+/** Matches a value that is unambiguous without quotes. */
 const BARE_VALUE = /^[^\s"=\\\p{C}]+$/u;
 
 /** Follows the NO_COLOR convention: any value but the empty string turns colour off. */

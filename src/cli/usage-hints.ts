@@ -1,4 +1,4 @@
-/** Names what the user most likely meant by a command line that would otherwise fail obscurely or do the wrong thing. */
+/** Suggests what the user probably meant when a command line would fail obscurely or do the wrong thing. */
 import { statSync } from 'node:fs';
 import { closestName } from '../base/closest-name.ts';
 import { printable } from '../base/printable.ts';
@@ -23,8 +23,8 @@ export interface Flag {
 }
 
 /**
- * Explains a word in the place of the properties file, if no `start` precedes it. Returns null if it is a file, or if it
- * looks like the name of one: reading it then reports the problem.
+ * Returns advice for an argument that would be read as the properties file although no `start` precedes it. Returns
+ * null if it is a file or looks like a file name, in which case reading the file reports any problem.
  */
 export function slipOfWord(word: string, flags: readonly Flag[]): string | null {
   const shown = printable(word);
@@ -100,13 +100,16 @@ function kindOfPath(path: string): 'file' | 'directory' | 'missing' {
 
 export interface SwallowedFlags {
   readonly message: string;
-  /** False if the flags may be meant for another script: npm passes its settings on to the scripts that a script runs. */
+  /**
+   * False if the flags may be meant for another script: npm passes its settings on to the scripts that a script runs.
+   */
   readonly isCertain: boolean;
 }
 
 /**
- * In `npm start --port 9000`, npm takes `--port` as a setting of its own, exports it as `npm_config_port=true`, and passes on
- * only `9000`. After `--port=9000` or `--ephemeral` it passes on nothing, and the broker would start with the defaults.
+ * Detects flags that npm consumed. In `npm start --port 9000`, npm takes `--port` as its own setting, exports it as
+ * `npm_config_port=true`, and passes on only `9000`. For `--port=9000` or `--ephemeral` it passes on nothing, and the
+ * broker would start with the defaults.
  */
 export function flagsSwallowedByNpm(
   args: readonly string[],

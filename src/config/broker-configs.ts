@@ -1,6 +1,6 @@
 /**
- * Every key of a broker's or controller's configuration, put together from the files in `broker/`, and what Kafka knows
- * of them beyond a row: names that stand for one another, and keys that exist only as dynamic values.
+ * The table of all broker and controller settings, assembled from the files in `broker/`. This file also defines
+ * synonyms, and the settings that can only be set dynamically.
  */
 import { groupConfigs } from './broker/group-configs.ts';
 import { logConfigs } from './broker/log-configs.ts';
@@ -26,21 +26,21 @@ export const brokerConfigs = {
 export type BrokerConfigName = keyof typeof brokerConfigs;
 export type BrokerConfigNameOf<Type extends ConfigType> = NamesOfType<typeof brokerConfigs, Type>;
 
-/** Names that say the same in another unit, in order of precedence. */
+/** Settings that express the same value in different units, in order of precedence. */
 const synonymGroups: readonly (readonly BrokerConfigName[])[] = [
   ['log.roll.ms', 'log.roll.hours'],
   ['log.roll.jitter.ms', 'log.roll.jitter.hours'],
   ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'],
 ];
 
-/** The name and those that can stand in for it, in order of precedence. */
+/** Returns the name and its synonyms, in order of precedence. */
 export function brokerConfigSynonyms(name: string): readonly string[] {
-  // The scheduler's interval is only the default of the other: it has no synonym itself.
+  // This synonym is one-way: the scheduler interval is the default of the flush interval, but has no synonym itself.
   if (name === 'log.flush.interval.ms') return [name, 'log.flush.scheduler.interval.ms'];
   return synonymGroups.find((group) => group.some((member) => member === name)) ?? [name];
 }
 
-/** Throttles of replication: they can be set dynamically only, and no configuration file knows them. */
+/** The replication throttles, which can only be set dynamically and not in a configuration file. */
 export const dynamicOnlyConfigs = {
   'follower.replication.throttled.rate': key('LONG', '9223372036854775807', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',

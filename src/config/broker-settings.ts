@@ -1,7 +1,8 @@
 /**
- * Broker settings with their values: what is set, else the default. Immutable; a dynamic change makes a new one.
+ * The values of a broker's settings, with defaults for those that are not set. The object is immutable, and a dynamic
+ * config change creates a new one.
  *
- * Every setting is parsed and validated when the object is made, so the getters never fail.
+ * The constructor parses and validates every setting, so the getters never fail.
  */
 import {
   type BrokerConfigName,
@@ -22,7 +23,7 @@ type TextName = BrokerConfigNameOf<'STRING'> | BrokerConfigNameOf<'CLASS'> | Bro
 const requiredNames = (Object.keys(brokerConfigs) as BrokerConfigName[]).filter((name) => brokerConfigs[name].required);
 
 export class BrokerSettings {
-  /** What is set, as text, unknown names included. */
+  /** The raw text of every explicit setting, including unknown names. */
   readonly settings: ReadonlyMap<string, string>;
   readonly #parsed = new Map<string, ParsedValue>();
 
@@ -55,7 +56,7 @@ export class BrokerSettings {
     return this.#value(name, 'boolean');
   }
 
-  /** Milliseconds, bytes, counts, saturated at ±(2^53-1). */
+  /** Returns a numeric setting, clamped to ±(2^53-1). */
   number(name: NumberName): number {
     return this.#value(name, 'number');
   }
@@ -91,7 +92,7 @@ export class BrokerSettings {
   }
 }
 
-/** These settings with others on top: setting a name takes the place of its synonyms, too. */
+/** Applies `overrides` on top of `settings`. An override also removes the synonyms of its name. */
 export function withOverrides(
   settings: ReadonlyMap<string, string>,
   overrides: ReadonlyMap<string, string>,
@@ -104,12 +105,12 @@ export function withOverrides(
   return merged;
 }
 
-// The settings that may be given in more than one unit, resolved. All in milliseconds.
+// These functions resolve the settings that can be given in several units. All return milliseconds.
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
-/** -1 for ever. */
+/** Returns -1 for unlimited retention. */
 export function logRetentionMs(settings: BrokerSettings): number {
   const minutes = settings.numberOrNull('log.retention.minutes');
   const ms =

@@ -12,7 +12,7 @@ export function effectiveClientMetricsConfigs(configs: Configs): ReadonlyMap<str
   return new Map(Object.keys(clientMetricsConfigs).map((name) => [name, resolve(clientMetricsConfigs, name, configs)]));
 }
 
-/** What a subscription may look at. */
+/** The client attributes that a subscription can match on. */
 export const matchParameters = [
   'client_instance_id',
   'client_id',
@@ -58,7 +58,7 @@ export function validateClientMetricsConfigs(
   }
 }
 
-/** What a subscription says. Its configs have been validated when they were stored. */
+/** Parses a subscription's configs, which were validated when they were stored. */
 export function clientMetricsSubscription(configs: Configs): {
   readonly metrics: readonly string[];
   readonly intervalMs: number;
@@ -73,7 +73,7 @@ export function clientMetricsSubscription(configs: Configs): {
   };
 }
 
-/** The whole of a value has to match. Throws ConfigError. Of two patterns for one parameter the last one counts. */
+/** A pattern must match the entire value. If a parameter has two patterns, the last one wins. Throws ConfigError. */
 export function parseMatch(text: string): Map<MatchParameter, (value: string) => boolean> {
   const patterns = new Map<MatchParameter, (value: string) => boolean>();
   for (const pattern of elementsOf(text)) {
@@ -84,7 +84,7 @@ export function parseMatch(text: string): Map<MatchParameter, (value: string) =>
   return patterns;
 }
 
-/** `name=regular expression`, in the dialect of RE2: what is matched comes from clients, and must not hold the broker. */
+/** Parses `name=regex`. RE2 is used because the matched text comes from clients and must not block the event loop. */
 function parsePattern(
   pattern: string,
 ): { readonly parameter: MatchParameter; readonly matches: (value: string) => boolean } | null {

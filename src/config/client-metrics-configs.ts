@@ -1,4 +1,4 @@
-/** What a client metrics subscription can be told (KIP-714). */
+/** The configs of a client metrics subscription (KIP-714). */
 import { type ConfigTable, key } from './config-key.ts';
 
 export const clientMetricsConfigs = {

@@ -1,8 +1,8 @@
 /**
- * Joins the sources of a configuration into one map of settings, and chooses the profile beneath it.
+ * Merges the configuration sources into one map of settings, and chooses the profile that supplies the defaults.
  *
- * `kafka`: a file or a `KAFKA_…` setting is given and some source sets `process.roles`, so Kafka's defaults hold.
- * `developer`: anything else, laid over `developerSettings`, so that the node is a whole cluster of its own.
+ * - `kafka` uses Kafka's defaults. It applies if there is a file or a `KAFKA_…` setting, and `process.roles` is set.
+ * - `developer` applies otherwise. Its defaults, `developerSettings`, make the node a single-node cluster.
  *
  * Precedence: overrides > flags > environment > file > profile > defaults.
  */
@@ -17,23 +17,25 @@ import { checkEncoding, givenInFile, type PropertiesFile, refuseVariablesInFile 
 import { isKnown } from './setting-names.ts';
 
 export interface NodeConfigSources {
-  /** A properties file, or the text of one; null when none was named. */
+  /** A properties file or its text, or null if none was given. */
   readonly file?: PropertiesFile | string | null;
   readonly environment?: Environment;
-  /** What dedicated command-line flags mean as settings. */
+  /** The settings that correspond to dedicated command-line flags, such as `--data-dir`. */
   readonly flags?: ReadonlyMap<string, string>;
   readonly listenerFlags?: ListenerFlags;
   /** `--override name=value`, and the settings of the embedded API. */
   readonly overrides?: ReadonlyMap<string, string>;
-  /** Set for the members of a local cluster, which are developer nodes although their flags give them roles. */
+  /**
+   * Set for members of a local cluster, which use the developer profile even though their flags set `process.roles`.
+   */
   readonly clusterSize?: number;
-  /** Absent where directories are not checked, as for an ephemeral broker. */
+  /** Omit this to skip the directory checks, as for an ephemeral broker. */
   readonly isFormatted?: IsFormatted | undefined;
 }
 
 export interface ComposedSettings {
   readonly given: GivenSettings;
-  /** What was given, over the profile's defaults. Nothing has been validated yet. */
+  /** The given settings on top of the profile's defaults. They have not been validated yet. */
   readonly settings: Map<string, string>;
   readonly profile: Profile;
   readonly clusterSize: number;
@@ -54,9 +56,9 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
     given.set(name, { text, source: 'override', typed: name, place: null });
   const findings = new ConfigFindings(given);
 
-  // KAFKA_HOME or KAFKA_BOOTSTRAP_SERVERS of some other program is no setting, and does not choose the profile.
+  // Another program's KAFKA_HOME or KAFKA_BOOTSTRAP_SERVERS is not a broker setting, and must not select the profile.
   const isDeployment = file !== null || [...variables.keys()].some(isKnown);
-  // ZooKeeper-era configurations may say so by an empty value.
+  // A configuration for ZooKeeper mode may set process.roles to an empty value.
   if (given.get('process.roles')?.text.trim() === '' && given.has('zookeeper.connect')) given.delete('process.roles');
   const isKraft = isDeployment && given.has('process.roles') && sources.clusterSize === undefined;
   const profile: Profile = isKraft ? 'kafka' : 'developer';

@@ -7,14 +7,14 @@ import { type ConfigFindings, type GivenSettings, spelledLike } from './given-se
 import { syntaxSlip } from './setting-checks.ts';
 import { baseName, likelySetting, unknownNames } from './setting-names.ts';
 
-/** For a name that is no setting; null if none is similar. */
+/** Returns a "did you mean" warning for an unknown name, or null if no setting is similar. */
 export function guessAt(given: GivenSettings, name: string): string | null {
   const [setting, likely] = [given.get(name)!, likelySetting(name)];
   if (likely === null) return null;
   return `${setting.typed} is not a broker setting and is ignored; did you mean ${spelledLike(setting, likely)}?`;
 }
 
-/** The log names the settings as they were typed. */
+/** Warns about unknown settings and settings that have no effect, naming each as the user typed it. */
 export function adviseOnNames(
   given: GivenSettings,
   findings: ConfigFindings,
@@ -33,7 +33,9 @@ export function adviseOnNames(
   return { unknown, ignored };
 }
 
-/** A setting that takes any text, such as `broker.rack`, would otherwise keep quotes or a comment without a word. */
+/**
+ * Warns about quotes or a trailing comment in a free-text setting such as `broker.rack`, which accepts them silently.
+ */
 export function adviseOnValues(given: GivenSettings, findings: ConfigFindings): void {
   for (const [name, { text, typed }] of given) {
     const slip = syntaxSlip(text);
@@ -42,7 +44,7 @@ export function adviseOnValues(given: GivenSettings, findings: ConfigFindings): 
   }
 }
 
-/** For a node whose configuration shows how many brokers there are. */
+/** Warns about replication factors above the broker count. Call it only if that count is known. */
 export function adviseOnReplicas(
   config: BrokerSettings,
   given: GivenSettings,

@@ -1,6 +1,6 @@
 /**
- * The configs of a resource as DescribeConfigs shows them: effective value, where it comes from, and the synonyms, which
- * are the places that were looked at, in order: first the one that won.
+ * Builds a resource's config entries for DescribeConfigs: the effective value, its source and its synonyms. Synonyms
+ * are listed in order of precedence, so the first one is in effect.
  */
 import { brokerConfigSynonyms, brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
 import { effectiveClientMetricsConfigs } from './client-metrics-config.ts';
@@ -36,7 +36,7 @@ export interface ConfigEntry {
 
 type Configs = ReadonlyMap<string, string>;
 
-/** One broker: every key but the internal ones, and whatever else is set. */
+/** Returns one broker's entries: every non-internal setting, plus any other name that is set. */
 export function brokerEntries(config: DynamicBrokerConfig): ConfigEntry[] {
   const { current } = config;
   const shown = new Map<string, string | null>(current.settings);
@@ -46,7 +46,7 @@ export function brokerEntries(config: DynamicBrokerConfig): ConfigEntry[] {
   return [...shown].map(([name, text]) => brokerEntry(name, text, brokerSynonyms(config, name)));
 }
 
-/** The cluster default: only what is set there. */
+/** Returns the entries of the cluster-wide default, which include only the settings that are set there. */
 export function clusterDefaultEntries(config: DynamicBrokerConfig): ConfigEntry[] {
   return [...config.dynamic.clusterDefault].map(([name, text]) =>
     brokerEntry(
@@ -138,7 +138,7 @@ function findBrokerKey(name: string): ConfigKey | undefined {
   return findKey(brokerConfigs, name) ?? findKey(dynamicOnlyConfigs, name) ?? findKey(brokerConfigs, baseName(name));
 }
 
-/** What speaks for broker key `name`, in order of precedence. */
+/** Returns every value that applies to the broker setting `name`, in order of precedence. */
 function brokerSynonyms(config: DynamicBrokerConfig, name: string): ConfigSynonym[] {
   const base = baseName(name);
   const names = base === name ? brokerConfigSynonyms(name) : [name, base];
@@ -154,8 +154,8 @@ function brokerSynonyms(config: DynamicBrokerConfig, name: string): ConfigSynony
   add(configSource.DYNAMIC_DEFAULT_BROKER, (synonym) => config.dynamic.clusterDefault.get(synonym));
   add(configSource.STATIC_BROKER, (synonym) => config.node.settings.get(synonym));
   add(configSource.DEFAULT, (synonym) => findKey(brokerConfigs, synonym)?.defaultText);
-  // Kafka's own cut: synonyms in front of the name itself are not shown, so `log.retention.hours` alone, set or default,
-  // shows nothing for `log.retention.ms`.
+  // Like Kafka, drop the synonyms that precede the name itself. If only `log.retention.hours` has a value, whether
+  // explicit or default, `log.retention.ms` therefore has no synonyms.
   const first = found.findIndex((synonym) => synonym.name === name);
   return first < 0 ? [] : found.slice(first);
 }

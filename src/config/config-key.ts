@@ -1,8 +1,8 @@
 /**
- * One row of the table of settings: everything that Kafka knows of a key, and whether Ottla acts on it.
+ * The definition of one setting: its type, default and constraints in Kafka, and whether it has an effect in Ottla.
  *
- * The rows are the one source: `DescribeConfigs`, parsing, validation, `docs/configuration.md` and the typed getters all
- * read them. A test compares every field with the repository's copy of `configs.json` (Apache Kafka 4.3.1).
+ * These definitions are the single source for DescribeConfigs, parsing, validation, `docs/configuration.md` and the
+ * typed getters. A test compares every field with the repository's copy of `configs.json` (Apache Kafka 4.3.1).
  */
 import { OttlaError } from '../base/ottla-error.ts';
 
@@ -10,22 +10,25 @@ export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUB
 
 export type Importance = 'HIGH' | 'MEDIUM' | 'LOW';
 
-/** `read-only`: needs a restart. `per-broker`: only for one broker at a time. `cluster-wide`: also as cluster default. */
+/**
+ * A `read-only` setting needs a restart, a `per-broker` one can be updated for an individual broker, and a
+ * `cluster-wide` one can also be updated as the cluster default.
+ */
 export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide';
 
 export interface ConfigKey<T extends ConfigType = ConfigType> {
   readonly type: T;
-  /** Text as DescribeConfigs shows it; null: no value, or, with `required`, none that could be assumed. */
+  /** The default as DescribeConfigs shows it, or null if there is none. */
   readonly defaultText: string | null;
   readonly importance: Importance;
   readonly updateMode: UpdateMode;
-  /** What values are allowed, in Kafka's notation; `config-value.ts` validates by this very text. */
+  /** The allowed values in Kafka's notation. `config-value.ts` parses this text to validate values. */
   readonly valid: string | null;
-  /** Must be set. */
+  /** True if the setting must be given. */
   readonly required: boolean;
   /** Not shown by DescribeConfigs unless it is set. */
   readonly internal: boolean;
-  /** Whether Ottla does anything with it; a setting that is accepted without effect is said so once at start. */
+  /** Whether the setting has an effect in Ottla. Settings without one are accepted, and logged once at startup. */
   readonly acts: boolean;
   readonly documentation: string | null;
 }
@@ -38,7 +41,7 @@ export interface ConfigKeyExtras {
   readonly doc?: string;
 }
 
-/** Builds a row of the broker table. */
+/** Builds the definition of a setting. */
 export function key<T extends ConfigType>(
   type: T,
   defaultText: string | null,
@@ -59,9 +62,9 @@ export function key<T extends ConfigType>(
   };
 }
 
-/** Kafka treats every password as sensitive: its value never leaves the broker, neither in answers nor in logs. */
+/** Every password is sensitive, as in Kafka: its value never appears in responses or logs. */
 export function isSensitive(configKey: ConfigKey | undefined): boolean {
-  // A name that nobody knows may be a misspelt password, so it counts as one, as in Kafka.
+  // An unknown name may be a misspelled password setting, so it is sensitive too, as in Kafka.
   return configKey === undefined || configKey.type === 'PASSWORD';
 }
 
@@ -72,12 +75,12 @@ export type NamesOfType<T, Type extends ConfigType> = {
   [K in keyof T]: T[K] extends ConfigKey<Type> ? K : never;
 }[keyof T];
 
-/** Looks a name up that came from outside: `undefined` for names on the prototype, too. */
+/** Looks up an untrusted name. Returns undefined for inherited properties such as `constructor`. */
 export function findKey(table: ConfigTable, name: string): ConfigKey | undefined {
   return Object.hasOwn(table, name) ? table[name] : undefined;
 }
 
-/** A setting that cannot be accepted; the message names key and value in Kafka's words. */
+/** A setting is unknown, missing or invalid. The message names the setting and says what is allowed. */
 export class ConfigError extends OttlaError {
   override name = 'ConfigError';
   readonly code = 'OTTLA_INVALID_CONFIG';

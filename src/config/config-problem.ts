@@ -1,4 +1,4 @@
-/** Why a set of configs is refused: the name of Kafka's error and its message. */
+/** The reason why configs were rejected, as the name of a Kafka error code and a message. */
 export interface ConfigProblem {
   readonly error: 'INVALID_CONFIG' | 'INVALID_REQUEST' | 'INVALID_TOPIC_EXCEPTION';
   readonly message: string;

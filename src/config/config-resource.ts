@@ -1,4 +1,4 @@
-/** The things that have configs, by Kafka's numbers. */
+/** The types of resource that have configs, with their IDs in the Kafka protocol. */
 export const configResourceType = {
   TOPIC: 2,
   BROKER: 4,
@@ -7,7 +7,7 @@ export const configResourceType = {
   GROUP: 32,
 } as const;
 
-/** Where a value comes from, by the numbers of DescribeConfigs. */
+/** The sources of a config value, with their IDs in DescribeConfigs. */
 export const configSource = {
   TOPIC: 1,
   DYNAMIC_BROKER: 2,

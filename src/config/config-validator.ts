@@ -1,8 +1,9 @@
 /**
- * What the controller asks about configs it is told to store. The controller knows no keys: it is given this object.
+ * Validates configs before the controller stores them. The controller has no knowledge of individual settings, so this
+ * object is injected into it.
  *
- * Changes of broker configs are judged by the broker they concern (`DynamicBrokerConfig.validate`) before they reach the
- * controller; here only the resource's name is looked at, as in Kafka.
+ * Broker config changes are validated by the affected broker (`DynamicBrokerConfig.validate`) before they reach the
+ * controller. As in Kafka, only their resource name is checked here.
  */
 import { brokerConfigs } from './broker-configs.ts';
 import type { BrokerSettings } from './broker-settings.ts';
@@ -27,7 +28,9 @@ export const configTables: Readonly<Record<ConfigResourceKind, ConfigTable>> = {
   'client-metrics': clientMetricsConfigs,
 };
 
-/** Of brokers, plugins have settings that nobody else knows. */
+/**
+ * The resource types that allow only known names. Brokers are not listed, because plugins define their own settings.
+ */
 const closedTables: ReadonlyMap<number, ConfigTable> = new Map<number, ConfigTable>([
   [configResourceType.TOPIC, topicConfigs],
   [configResourceType.GROUP, groupConfigs],
@@ -37,12 +40,12 @@ const closedTables: ReadonlyMap<number, ConfigTable> = new Map<number, ConfigTab
 export class ConfigValidator {
   readonly #settings: () => BrokerSettings;
 
-  /** `settings` gives the effective settings of this node at the time of the question. */
+  /** `settings` returns this node's current effective settings. */
   constructor(settings: () => BrokerSettings) {
     this.#settings = settings;
   }
 
-  /** Whether `configs` may become all configs of the resource, which had `existing`. */
+  /** Checks whether `configs` may replace `existing` as the resource's complete set of configs. Returns null if so. */
   validate(
     kind: ConfigResourceKind,
     name: string,
@@ -63,23 +66,27 @@ export class ConfigValidator {
     }
   }
 
-  /** False for what a record may hold and this release has no longer, such as `message.format.version` of a topic. */
+  /**
+   * Returns false for a config that an old record may contain but Kafka has removed, such as `message.format.version`.
+   */
   isKnown(resourceType: number, name: string): boolean {
     const table = closedTables.get(resourceType);
     return table === undefined || findKey(table, name) !== undefined;
   }
 
-  /** Whether APPEND and SUBTRACT make sense for the key. Kafka's controller does not know the types of client metrics. */
+  /**
+   * Whether APPEND and SUBTRACT make sense for the key. Kafka's controller does not know the types of client metrics.
+   */
   isList(kind: ConfigResourceKind, name: string): boolean {
     return kind !== 'client-metrics' && findKey(configTables[kind], name)?.type === 'LIST';
   }
 
-  /** What APPEND and SUBTRACT start from when the key is not set. */
+  /** Returns the value that APPEND and SUBTRACT start from when the key is not set. */
   defaultText(kind: ConfigResourceKind, name: string): string | null {
     return findKey(configTables[kind], name)?.defaultText ?? null;
   }
 
-  /** The type of a client quota, by whom it is for; null: there is no such quota. */
+  /** Returns the type of a quota for the given kind of entity, or null if there is no such quota. */
   quotaType(kind: 'client' | 'ip', key: string): 'INT' | 'LONG' | 'DOUBLE' | null {
     if (kind === 'client') {
       return Object.hasOwn(userAndClientQuotaConfigs, key)

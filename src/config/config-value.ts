@@ -1,8 +1,8 @@
 /**
- * From text to value, as Kafka does it: the nine types, the ranges and lists of allowed values, and its messages.
+ * Parses and validates config values by Kafka's rules for its nine types, ranges and lists of allowed values.
  *
- * A value keeps its text: fifteen defaults are Long.MAX_VALUE, which no number holds. Numbers saturate at ±(2^53-1), so
- * comparing them still answers rightly, and DescribeConfigs shows the text.
+ * A parsed value keeps its text, because fifteen defaults are Long.MAX_VALUE, which a JavaScript number cannot hold.
+ * Numbers are clamped to ±(2^53-1), so comparisons remain correct, and DescribeConfigs shows the exact text.
  */
 import { ConfigError, type ConfigKey, type ConfigTable, type ConfigType, findKey } from './config-key.ts';
 import { assertKnownClass } from './known-classes.ts';
@@ -23,20 +23,20 @@ export type ConfigValue = ValueByType[ConfigType] | null;
 
 export interface ParsedValue {
   readonly value: ConfigValue;
-  /** As Kafka prints the parsed value: trimmed, `+5` as `5`, `TRUE` as `true`. */
+  /** The normalized text, as Kafka prints it: trimmed, with `+5` as `5` and `TRUE` as `true`. */
   readonly text: string | null;
 }
 
 const nullValue: ParsedValue = { value: null, text: null };
 
-/** Parses and validates. `text` null stands for Kafka's null, which only keys without a range accept. Throws ConfigError. */
+/** Parses and validates a value. Only settings without a range accept a null `text`. Throws ConfigError. */
 export function parseConfig(name: string, configKey: ConfigKey, text: string | null): ParsedValue {
   const parsed = text === null ? nullValue : withoutRepetition(name, configKey, parseType(name, configKey.type, text));
   validate(name, configKey, parsed);
   return parsed;
 }
 
-/** A list keeps the first of equal elements (KIP-1161). */
+/** Removes duplicates from a list, keeping the first occurrence (KIP-1161). */
 function withoutRepetition(name: string, configKey: ConfigKey, parsed: ParsedValue): ParsedValue {
   if (configKey.type !== 'LIST' || !Array.isArray(parsed.value) || repeatedElementsAllowed.has(name)) return parsed;
   if (configKey.valid === throttledReplicas) return parsed;
@@ -44,7 +44,7 @@ function withoutRepetition(name: string, configKey: ConfigKey, parsed: ParsedVal
   return { value, text: value.join(',') };
 }
 
-/** The value of a key that nobody has set. Throws ConfigError when it must be set. */
+/** Returns a setting's default value. Throws ConfigError if the setting is required. */
 export function defaultValue(name: string, configKey: ConfigKey): ParsedValue {
   if (configKey.required) {
     throw new ConfigError(`Missing required configuration "${name}" which has no default value.`);
@@ -52,7 +52,7 @@ export function defaultValue(name: string, configKey: ConfigKey): ParsedValue {
   return configKey.defaultText === null ? nullValue : parseType(name, configKey.type, configKey.defaultText);
 }
 
-/** The effective value among `settings`: the one that is set, or the default. */
+/** Returns the value that `settings` has for `name`, or else the default. */
 export function resolve(table: ConfigTable, name: string, settings: ReadonlyMap<string, string>): ParsedValue {
   const configKey = findKey(table, name);
   if (configKey === undefined) throw new ConfigError(`Unknown configuration "${name}"`);
@@ -97,9 +97,9 @@ function unreachableType(type: never): never {
   throw new TypeError(`unexpected type ${type}`);
 }
 
-// Values come from clients and may be long: expressions that look at a run of spaces or digits again and again would hold the broker.
+// Values come from clients and may be long, so avoid regular expressions that backtrack over runs of spaces or digits.
 
-/** Java's `String.trim`: everything up to the space, control characters included, but no other Unicode space. */
+/** Trims like Java's `String.trim`, which removes code points up to U+0020 but no other Unicode whitespace. */
 function trim(text: string): string {
   let [start, end] = [0, text.length];
   while (start < end && text.charCodeAt(start) <= SPACE) start++;
@@ -109,7 +109,7 @@ function trim(text: string): string {
 
 const SPACE = 0x20;
 
-/** What stands between commas, without the spaces around it. */
+/** Splits a comma-separated list and trims each element. */
 export function elementsOf(text: string): string[] {
   return trim(text) === '' ? [] : text.split(',').map(trim);
 }
@@ -149,7 +149,7 @@ function parseDouble(name: string, text: string, trimmed: string): ParsedValue {
   return { value, text: doubleText(value) };
 }
 
-/** Java's `Double.toString`: always a fraction, and an exponent below 1/1000 and from ten million on. */
+/** Formats like Java's `Double.toString`: always with a fraction, and with an exponent below 10^-3 and from 10^7. */
 export function doubleText(value: number): string {
   if (!Number.isFinite(value)) return String(value);
   if (Object.is(value, -0)) return '-0.0';
@@ -161,7 +161,7 @@ export function doubleText(value: number): string {
   return `${digits.includes('.') ? digits : `${digits}.0`}E${Number(exponent)}`;
 }
 
-/** LIST keys whose default is not empty but that may be set to nothing (KIP-1161). */
+/** List settings that may be empty even though their default is not (KIP-1161). */
 const emptyListAllowed = new Set([
   'cleanup.policy',
   'early.start.listeners',
@@ -172,7 +172,9 @@ const emptyListAllowed = new Set([
   'ssl.enabled.protocols',
 ]);
 
-/** Of client metrics, and the throttle lists beside them. */
+/**
+ * The client metrics lists may contain duplicates. So may the throttled replica lists, which are checked separately.
+ */
 const repeatedElementsAllowed = new Set(['match', 'metrics']);
 
 function validate(name: string, configKey: ConfigKey, parsed: ParsedValue): void {
@@ -191,7 +193,7 @@ function validate(name: string, configKey: ConfigKey, parsed: ParsedValue): void
 interface Range {
   readonly lowest: string;
   readonly highest: string | null;
-  /** A value outside the range that is allowed too: `[1,...,9] or -1`. */
+  /** An additional allowed value outside the range, such as the -1 in `[1,...,9] or -1`. */
   readonly also: string | null;
 }
 
@@ -240,7 +242,7 @@ function validateString(name: string, valid: string, { text }: ParsedValue): voi
 
 const shareAutoOffsetReset = '[latest, earliest, by_duration:PnDTnHnMn.nS]';
 
-/** `by_duration:` and an ISO-8601 duration that is not negative. */
+/** Matches `by_duration:` followed by a non-negative ISO 8601 duration. */
 function isDurationReset(text: string): boolean {
   return /^by_duration:P(?=.)([0-9]+D)?(T(?=.)([0-9]+H)?([0-9]+M)?([0-9]+(\.[0-9]{0,9})?S)?)?$/i.test(text);
 }
@@ -251,7 +253,7 @@ function valuesOf(valid: string): string[] {
 
 const throttledReplicas = '[partitionId]:[brokerId],[partitionId]:[brokerId],...';
 
-/** Kafka's `ValidList` (KIP-1161): no element empty, each an allowed one. */
+/** Checks that every element is non-empty and allowed, like Kafka's `ValidList` (KIP-1161). */
 function validateList(name: string, configKey: ConfigKey, { value }: ParsedValue): void {
   const { valid } = configKey;
   if (!Array.isArray(value)) {
@@ -268,7 +270,7 @@ function validateList(name: string, configKey: ConfigKey, { value }: ParsedValue
     );
   }
   if (valid === 'non-empty list') {
-    // The quorum's two lists: an empty one is judged together with process.roles, not here.
+    // This applies to the quorum's two address lists. Whether they may be empty is checked with process.roles.
     return;
   }
   if (list.length === 0 && configKey.defaultText !== '' && !emptyListAllowed.has(name)) {
@@ -285,7 +287,7 @@ function validateList(name: string, configKey: ConfigKey, { value }: ParsedValue
   }
 }
 
-/** A list as Java prints it. */
+/** Formats a list as `[a, b]`. */
 export function listText(list: readonly string[]): string {
   return `[${list.join(', ')}]`;
 }

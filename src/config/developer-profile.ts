@@ -1,4 +1,4 @@
-/** The defaults beneath a configuration that does not describe a KRaft node itself, and those of Bitnami's image. */
+/** The defaults of the developer profile, for configurations without `process.roles`, and those of Bitnami's image. */
 import { elementsOf } from './config-value.ts';
 import type { GivenSettings } from './given-settings.ts';
 import { formatEndpoint, splitListener } from './listeners.ts';
@@ -16,7 +16,7 @@ export const INTERNAL_REPLICATION_FACTORS = [
 ] as const;
 export const INTERNAL_MIN_ISRS = ['transaction.state.log.min.isr', 'share.coordinator.state.topic.min.isr'] as const;
 
-/** Where a `developer` node differs from Kafka's defaults. */
+/** Returns the settings in which the `developer` profile differs from Kafka's defaults. */
 export function developerSettings(clusterSize: number): Map<string, string> {
   const replicas = String(Math.min(clusterSize, 3));
   const settings = new Map([
@@ -27,7 +27,7 @@ export function developerSettings(clusterSize: number): Map<string, string> {
     ['log.dirs', DEFAULT_DATA_DIRECTORY],
     ...INTERNAL_REPLICATION_FACTORS.map((name) => [name, replicas] as const),
     ['group.initial.rebalance.delay.ms', '0'],
-    // Nobody watches the lag of a laptop's metadata: a disk that has nothing to do should sleep.
+    // No-op records only serve to monitor metadata lag, and they would keep an idle laptop's disk awake.
     ['metadata.max.idle.interval.ms', '0'],
   ]);
   if (clusterSize < 3) for (const name of INTERNAL_MIN_ISRS) settings.set(name, '1');
@@ -41,7 +41,10 @@ export function developerSettings(clusterSize: number): Map<string, string> {
   return settings;
 }
 
-/** The image edits Kafka's sample file, which has one replica for internal topics. Its data directory is a path in the image. */
+/**
+ * Returns the defaults of Bitnami's image, which edits Kafka's sample file and so has one replica for internal topics.
+ * The image's data directory exists only in the image, so the default directory is used instead.
+ */
 export function bitnamiSettings(given: GivenSettings): Map<string, string> {
   const settings = new Map([
     ...[...INTERNAL_REPLICATION_FACTORS, ...INTERNAL_MIN_ISRS].map((name) => [name, '1'] as const),
@@ -51,11 +54,11 @@ export function bitnamiSettings(given: GivenSettings): Map<string, string> {
   const list = (name: string): string[] => elementsOf(given.get(name)?.text ?? settings.get(name) ?? '');
   const controllerName = list('controller.listener.names')[0]?.toUpperCase();
   if (controllerName !== undefined && ['broker', 'controller'].every((role) => list('process.roles').includes(role))) {
-    // These are the image's ports, on loopback as everywhere that no address is given.
+    // These are the image's ports. They are bound to loopback, as always when no address is given.
     const controller = `${controllerName}://${DEFAULT_HOST}:${DEFAULT_PORT + 1}`;
     settings.set('listeners', `PLAINTEXT://${DEFAULT_HOST}:${DEFAULT_PORT},${controller}`);
   }
-  // Since 4.0, the image's own Compose file names no quorum, and means a node that is its own.
+  // Since 4.0, the image's Compose file configures no quorum, and expects the node to be the only voter.
   const own = list('listeners')
     .map(splitListener)
     .find((listener) => listener?.name === controllerName);
@@ -65,7 +68,7 @@ export function bitnamiSettings(given: GivenSettings): Map<string, string> {
   return settings;
 }
 
-/** Lays the settings over the defaults. A default never stands against a synonym that was set. */
+/** Applies the settings on top of the defaults. A default is dropped if one of its synonyms is set. */
 export function withDefaults(
   defaults: Map<string, string>,
   settings: ReadonlyMap<string, string>,

@@ -25,7 +25,7 @@ export function checkDirectories(given: GivenSettings, isFormatted: IsFormatted,
     const setting = given.get(name);
     if (setting === undefined || (name === 'log.dir' && given.has('log.dirs'))) continue;
     for (const path of name === 'metadata.log.dir' ? [setting.text.trim()] : elementsOf(setting.text)) {
-      // A shell or a program has already had its say on the path of a flag.
+      // A flag's path has already been through a shell or a program, so only an unexpanded ~ is checked.
       const mistakes = setting.source === 'flag' ? MISTAKES.slice(0, 1) : MISTAKES;
       const advice = mistakes.find(([pattern]) => pattern.test(path))?.[1];
       if (advice === undefined || isFormatted(path)) continue;
@@ -34,7 +34,7 @@ export function checkDirectories(given: GivenSettings, isFormatted: IsFormatted,
   }
 }
 
-/** The first release ignored `log.dir` on a developer node, so data that its user expects may be in the default directory. */
+/** The first release ignored `log.dir` in the developer profile, so the user's data may be in the default directory. */
 export function warnOfDataLeftBehind(given: GivenSettings, isFormatted: IsFormatted, findings: ConfigFindings): void {
   const setting = given.get('log.dir');
   if (setting === undefined || given.has('log.dirs')) return;

@@ -1,11 +1,11 @@
 /**
- * What of a broker's configuration may change while it runs (KIP-226): the values of this broker and of the cluster
- * default in the metadata, laid over the static ones.
+ * Dynamic broker configuration (KIP-226). The per-broker and cluster-default values from the metadata log override the
+ * static configuration:
  *
  *     dynamic, this broker  >  dynamic, cluster default  >  static  >  default
  *
- * `current` is replaced as a whole when the metadata changes. A stored value that is not valid here (written by another
- * release, or before a rule existed) is left out, not fatal: the broker must come up to have it repaired.
+ * `current` is replaced whenever the metadata changes. A stored value may be invalid, for example if another release
+ * wrote it. Such a value is ignored, because the broker has to start before the value can be corrected.
  */
 import { brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
 import { BrokerSettings, withOverrides } from './broker-settings.ts';
@@ -21,9 +21,9 @@ export interface DynamicConfigs {
 }
 
 export interface ChangedConfigs {
-  /** Names whose effective text changed. */
+  /** The names of the settings whose effective value changed. */
   readonly changed: readonly string[];
-  /** Stored values that were left out, with the reason, for the log. */
+  /** The stored values that were ignored, each with a reason to log. */
   readonly ignored: readonly { readonly name: string; readonly reason: string }[];
 }
 
@@ -40,7 +40,7 @@ export class DynamicBrokerConfig {
     this.#current = node;
   }
 
-  /** The effective settings now. */
+  /** The current effective settings. */
   get current(): BrokerSettings {
     return this.#current;
   }
@@ -50,7 +50,7 @@ export class DynamicBrokerConfig {
     return { broker: this.#broker, clusterDefault: this.#clusterDefault };
   }
 
-  /** Takes over what the metadata says now. */
+  /** Applies the dynamic configs from the current metadata. */
   update(configs: DynamicConfigs): ChangedConfigs {
     const ignored: { name: string; reason: string }[] = [];
     const broker = acceptable(configs.broker, true, ignored);
@@ -71,7 +71,7 @@ export class DynamicBrokerConfig {
     return { changed: [...names].filter((name) => before.get(name) !== settings.get(name)), ignored };
   }
 
-  /** Whether `configs` may become all dynamic values of this broker, or of the cluster default. Throws ConfigError. */
+  /** Throws ConfigError unless `configs` is valid as the complete set of dynamic values for the scope. */
   validate(configs: ReadonlyMap<string, string>, scope: 'broker' | 'clusterDefault'): void {
     assertDynamic(configs, scope === 'broker');
     const below = this.node.settings;
@@ -85,7 +85,7 @@ export class DynamicBrokerConfig {
   }
 }
 
-/** Keys of TLS material, which exist per listener only: `listener.name.<listener>.<key>`. */
+/** The TLS keystore and truststore settings, which can be updated only as `listener.name.<listener>.<key>`. */
 const perListenerOnly: ReadonlySet<string> = new Set([
   'ssl.keystore.type',
   'ssl.keystore.location',
@@ -99,7 +99,7 @@ const perListenerOnly: ReadonlySet<string> = new Set([
   'ssl.truststore.certificates',
 ]);
 
-/** Limits that a listener may have and that the cluster default may set for all brokers. */
+/** The per-listener limits that can also be set in the cluster default. */
 const clusterLevelListenerConfigs: ReadonlySet<string> = new Set([
   'max.connections',
   'max.connection.creation.rate',
@@ -120,7 +120,7 @@ function isPerBroker(name: string): boolean {
   return findKey(brokerConfigs, name)?.updateMode === 'per-broker';
 }
 
-/** The rules for names and types, in Kafka's order and words. Unknown names are allowed: a plugin may read them. */
+/** Checks names and types in the same order as Kafka. Unknown names are allowed, because a plugin may read them. */
 function assertDynamic(configs: ReadonlyMap<string, string>, perBroker: boolean): void {
   const names = [...configs.keys()];
   refuse(names.filter(isReadOnly), 'Cannot update these configs dynamically');
@@ -147,7 +147,7 @@ function assertType(name: string, text: string): void {
   if (configKey !== undefined) parseConfig(base, configKey, text);
 }
 
-/** The part of the stored values that can take effect; the rest goes to `ignored`. */
+/** Returns the stored values that are valid, and adds the others to `ignored`. */
 function acceptable(
   configs: ReadonlyMap<string, string>,
   perBroker: boolean,
@@ -166,7 +166,7 @@ function acceptable(
   return accepted;
 }
 
-/** Counts of threads change by at most a factor of two at a time, as in Kafka, though Ottla has no such threads. */
+/** As in Kafka, one update can at most halve or double a thread count, even though Ottla has no such threads. */
 const threadCounts = [
   'num.io.threads',
   'num.network.threads',

@@ -24,7 +24,7 @@ export function givenInEnvironment(environment: Environment): GivenSettings {
 
 export function settingName(variable: string): string {
   const rest = variable.slice((variable.startsWith(BITNAMI_PREFIX) ? BITNAMI_PREFIX : PREFIX).length);
-  // The official image's order of replacements, so that runs of four and more underscores come out as there.
+  // The replacements are in the same order as in the official image, which matters for four or more underscores.
   return rest.toLowerCase().replaceAll('_', '.').replaceAll('...', '-').replaceAll('..', '_');
 }
 

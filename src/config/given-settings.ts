@@ -1,4 +1,4 @@
-/** Settings as the user gave them, each with its origin, and what there is to say about them. */
+/** The settings as the user gave them, each with its origin, and the problems and warnings found in them. */
 import { printable } from '../base/printable.ts';
 import { ConfigError } from './config-key.ts';
 
@@ -7,20 +7,20 @@ export interface GivenSetting {
   readonly source: 'file' | 'environment' | 'flag' | 'override';
   /** The name as the user typed it: a setting or a variable. */
   readonly typed: string;
-  /** Where to look for it, such as a variable's name or a line of a file; null if the name says it all. */
+  /** Where the setting was given, such as a variable name or a line of a file. Null for flags and overrides. */
   readonly place: string | null;
 }
 
 export type GivenSettings = Map<string, GivenSetting>;
 
-/** Something that does not stop the start, for the log. */
+/** A message to log that does not prevent startup. */
 export interface ConfigNote {
   readonly level: 'info' | 'warn';
   readonly message: string;
   readonly fields?: object;
 }
 
-/** Everything that is wrong with a configuration. */
+/** A ConfigError that lists every problem of a configuration. */
 export interface ConfigProblems extends ConfigError {
   /** Each problem without the place where its setting was given. */
   readonly reasons: readonly string[];
@@ -30,7 +30,7 @@ export interface ConfigProblems extends ConfigError {
 export class ConfigFindings {
   readonly notes: ConfigNote[] = [];
   readonly #given: ReadonlyMap<string, GivenSetting>;
-  /** The places by reason. */
+  /** Maps each problem's reason to the places where its settings were given. */
   readonly #problems = new Map<string, readonly string[]>();
 
   constructor(given: ReadonlyMap<string, GivenSetting> = new Map()) {
@@ -46,7 +46,7 @@ export class ConfigFindings {
     this.#problems.set(reason, [...new Set(names.flatMap((name) => this.#given.get(name)?.place ?? []))]);
   }
 
-  /** Returns false if the check threw a ConfigError, which is then a problem. */
+  /** Runs a check. If it throws a ConfigError, records that as a problem and returns false. */
   attempt(check: () => unknown, names?: readonly string[]): boolean {
     try {
       check();
@@ -58,7 +58,7 @@ export class ConfigFindings {
     }
   }
 
-  /** `hints` are called for only if there are problems, and follow them. */
+  /** Throws a ConfigError if any problem was recorded. `hints` is called only then, and its lines are appended. */
   throwProblems(hints: () => readonly string[]): void {
     const lines = [...this.#problems].map(([reason, places]) =>
       printable(places.length === 0 ? reason : `${places.join(', ')}: ${reason}`),
@@ -71,7 +71,7 @@ export class ConfigFindings {
   }
 }
 
-/** How the user would write the setting beside `example`, which they wrote. */
+/** Spells `name` in the same style as `example`: as an environment variable or as a plain setting. */
 export function spelledLike(example: GivenSetting | undefined, name: string): string {
   if (example?.source !== 'environment') return name;
   const prefix = example.typed.startsWith('KAFKA_CFG_') ? 'KAFKA_CFG_' : 'KAFKA_';

@@ -1,4 +1,4 @@
-/** What a group obeys: its own settings, below them the broker's defaults for groups, all inside the broker's bounds. */
+/** Resolves a group's effective configs: its own values override the broker's defaults, within the broker's bounds. */
 import type { BrokerConfigName } from './broker-configs.ts';
 import type { BrokerSettings } from './broker-settings.ts';
 import { ConfigError, findKey } from './config-key.ts';
@@ -16,7 +16,7 @@ function groupDefaults(broker: BrokerSettings): Map<string, ParsedValue> {
   );
 }
 
-/** Each group key with its effective value. A stored value that is not valid counts as absent. */
+/** Returns the effective value of every group config. An invalid stored value is ignored. */
 export function effectiveGroupConfigs(broker: BrokerSettings, overrides: Configs): ReadonlyMap<string, ParsedValue> {
   const effective = groupDefaults(broker);
   for (const [name, text] of overrides) {
@@ -31,7 +31,7 @@ export function effectiveGroupConfigs(broker: BrokerSettings, overrides: Configs
   return effective;
 }
 
-/** A number inside the bounds that the broker has now: when it was stored they may have been others. */
+/** Clamps a value to the broker's current bounds, which may have changed since the value was stored. */
 export function withinBounds(broker: BrokerSettings, name: GroupConfigName, value: number): number {
   const known = bounds.find((each) => each.name === name);
   if (known === undefined) return value;
@@ -39,7 +39,7 @@ export function withinBounds(broker: BrokerSettings, name: GroupConfigName, valu
   return known.lowest === undefined ? highest : Math.max(highest, broker.number(known.lowest));
 }
 
-/** Null, or the message that goes with INVALID_CONFIG. */
+/** Returns the message for an INVALID_CONFIG error, or null if the configs are valid. */
 export function validateGroupConfigs(
   broker: BrokerSettings,
   overrides: ReadonlyMap<string, string | null>,

@@ -1,4 +1,4 @@
-/** What a group can be told (KIP-848, KIP-932, KIP-1071), and the broker setting that is its default. */
+/** The group configs (KIP-848, KIP-932, KIP-1071), and the broker settings that supply their defaults. */
 import type { BrokerConfigName } from './broker-configs.ts';
 import { type ConfigTable, key } from './config-key.ts';
 

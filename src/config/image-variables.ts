@@ -1,11 +1,11 @@
-/** Variables of the apache/kafka, Confluent, Bitnami and wurstmeister images that are not settings, but steer their scripts. */
+/** Variables that control the launch scripts of the apache/kafka, Confluent, Bitnami and wurstmeister images. */
 import type { ConfigFindings } from './given-settings.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface StartTopic {
   readonly name: string;
-  /** -1: the broker's default. */
+  /** -1 selects the broker's default. */
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly configs: ReadonlyMap<string, string>;
@@ -18,7 +18,7 @@ export interface ImageOptions {
   readonly logLevel: string | null;
 }
 
-/** For the JVM, Log4j and the image's layout. They mean nothing here, and need no warning. */
+/** These variables configure the JVM, Log4j or the image itself. They are ignored without a warning. */
 const OF_THE_JVM =
   /^KAFKA_(VERSION|DEBUG|OPTS|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+|ENABLE_KRAFT|SKIP_KRAFT_STORAGE_INIT|CLIENT_LISTENER_NAME)$/;
 /** Kubernetes defines these for a service named `kafka`. */
@@ -86,10 +86,10 @@ function clusterIdOf(environment: Environment, findings: ConfigFindings): string
   return clusterId;
 }
 
-/** wurstmeister's `name:partitions:replicas[:cleanup.policy]`, separated by commas. */
+/** Parses wurstmeister's KAFKA_CREATE_TOPICS, a comma-separated list of `name:partitions:replicas[:cleanup.policy]`. */
 function topicsOf(environment: Environment, findings: ConfigFindings): StartTopic[] {
   const separator = environment['KAFKA_CREATE_TOPICS_SEPARATOR'] || ',';
-  // The image makes each character of the separator one, and its manual spells a line break as the shell does.
+  // The image splits on each character of the separator, and its manual writes a line break in shell syntax.
   const characters = [...separator.replace(/^\$+'\\n'$/, '\n'), '\n'];
   const entries = characters
     .reduce(

@@ -1,13 +1,13 @@
 /**
- * Class-valued settings. A Java class cannot run here, so a setting may only name a class that Kafka ships and whose
- * behaviour Ottla has built in; any other name is refused with a sentence, never ignored.
+ * Validates settings that name a Java class. Ottla cannot run Java code, so it accepts only classes that ship with
+ * Kafka and whose behaviour it has built in. Any other class is an error, and is never ignored.
  */
 import { ConfigError } from './config-key.ts';
 
 const principalBuilder = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
 const oauth = 'org.apache.kafka.common.security.oauthbearer';
 
-/** Keys of type CLASS, and keys of other types whose value is a class name all the same. */
+/** The accepted classes by setting. Some of these settings hold class names although their type is not CLASS. */
 const knownClasses: Readonly<Record<string, readonly string[]>> = {
   'principal.builder.class': [principalBuilder],
   'sasl.oauthbearer.jwt.retriever.class': [`${oauth}.DefaultJwtRetriever`],
@@ -28,7 +28,7 @@ const knownClasses: Readonly<Record<string, readonly string[]>> = {
   'group.share.assignors': ['simple', 'org.apache.kafka.coordinator.group.assignor.SimpleAssignor'],
 };
 
-/** Names that are not of type CLASS but are checked when the node starts. */
+/** The settings whose class names are checked at startup, whatever their type. */
 export const classValuedNames: readonly string[] = Object.keys(knownClasses);
 
 const insteadOf: Readonly<Record<string, string>> = {

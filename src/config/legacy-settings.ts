@@ -1,4 +1,4 @@
-/** Rewrites what Kafka up to 3.9 and the vendors' builds accept into settings of today. */
+/** Translates or drops the settings of Kafka 3.9 and earlier, and those of vendors' builds. */
 import { DEFAULT_HOST, DEFAULT_PORT, INTERNAL_MIN_ISRS, INTERNAL_REPLICATION_FACTORS } from './developer-profile.ts';
 import type { ConfigFindings, GivenSetting, GivenSettings } from './given-settings.ts';
 import type { StartTopic } from './image-variables.ts';
@@ -42,7 +42,7 @@ export function dropObsolete(given: GivenSettings, findings: ConfigFindings): vo
     const message = "settings of older Kafka releases or of Confluent's build are ignored";
     findings.notes.push({ level: 'info', message, fields: { names } });
   }
-  // A reporter changes no behaviour, unlike the other settings that name a class.
+  // Unlike other class-valued settings, a metrics reporter does not affect behaviour, so it can be ignored.
   for (const name of ['metric.reporters', 'kafka.metrics.reporters']) {
     const setting = given.get(name);
     const classes = setting?.text.split(',').map((text) => text.trim()) ?? [];
@@ -57,10 +57,13 @@ export function dropObsolete(given: GivenSettings, findings: ConfigFindings): vo
   }
 }
 
-/** Translates `port`, `host.name`, `advertised.port` and `advertised.host.name`, and a `broker.id` that ZooKeeper would choose. */
+/**
+ * Translates `port`, `host.name`, `advertised.port` and `advertised.host.name`, and a `broker.id` that ZooKeeper would
+ * choose.
+ */
 export function translateAddresses(given: GivenSettings, findings: ConfigFindings): void {
   if (given.get('broker.id')?.text.trim() === '-1') given.delete('broker.id');
-  // Applications and Kubernetes set KAFKA_PORT too, so it counts only beside other settings of a broker.
+  // Applications and Kubernetes also set KAFKA_PORT, so it is used only if other broker settings are present.
   const isForBroker = [...given.keys()].some((name) => /^(zookeeper|advertised)\.|^broker\.id$/.test(name));
   const read = (name: string): GivenSetting | undefined => {
     const setting = given.get(name);
@@ -94,7 +97,7 @@ export function translateAddresses(given: GivenSettings, findings: ConfigFinding
   );
 }
 
-/** One broker of a ZooKeeper cluster is the only one here, and could never create topics with more replicas. */
+/** Lowers replica counts to 1. A broker configured for a ZooKeeper cluster runs alone here, so it cannot have more. */
 export function fitToOneBroker(
   given: GivenSettings,
   topics: readonly StartTopic[],

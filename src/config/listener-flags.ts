@@ -13,29 +13,29 @@ import {
 } from './listeners.ts';
 
 export interface ListenerFlags {
-  /** For every listener but the controller's. */
+  /** Applies to every listener except the controller listeners. */
   readonly host?: string | null;
-  /** For the client listener. */
+  /** Applies to the client listener. */
   readonly port?: number | null;
   readonly advertise?: Endpoint | null;
 }
 
 export interface ListenerContext {
   readonly given: GivenSettings;
-  /** With the profile's defaults; changed in place. */
+  /** The settings including the profile's defaults. The map is modified in place. */
   readonly settings: Map<string, string>;
   readonly profile: Profile;
   readonly findings: ConfigFindings;
 }
 
-/** Returns the name of the listener that clients on this machine should dial; null if there is none. */
+/** Returns the name of the listener that clients on this machine should connect to, or null if there is none. */
 export function applyListenerFlags(context: ListenerContext, flags: ListenerFlags): string | null {
   const { given, settings, profile, findings } = context;
   const controllerNames = elementsOf(settings.get('controller.listener.names') ?? '').map((name) => name.toUpperCase());
   const isOfBroker = ({ name }: NamedEndpoint): boolean => !controllerNames.includes(name);
   let advertised = read(settings.get('advertised.listeners'));
   const configured = read(settings.get('listeners') ?? `PLAINTEXT://:${DEFAULT_PORT}`);
-  // Validation reports these.
+  // Malformed listeners are reported later, by validation.
   if (configured === null || (advertised === null && settings.has('advertised.listeners'))) return null;
   const isFromDeployment = ['file', 'environment'].includes(given.get('advertised.listeners')?.source ?? '');
   let listeners = configured;
@@ -65,7 +65,7 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
     [host, port] = [null, null];
   }
   if (port !== null) {
-    // A port that was advertised as it is listened on has no port mapping in front of it.
+    // If the advertised port equals the listening port, there is no port mapping, so both move to the new port.
     const follows = (listener: NamedEndpoint): boolean =>
       listener.name === client.name && listener.port === client.port;
     const moved = (listener: NamedEndpoint): NamedEndpoint => (follows(listener) ? { ...listener, port } : listener);
@@ -75,7 +75,7 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
   const dialable = (all: readonly NamedEndpoint[]): NamedEndpoint[] =>
     all.filter(isOfBroker).map((listener) => (isEveryAddress(listener.host) ? { ...listener, host: '' } : listener));
   if (host !== null) {
-    // Kafka refuses to advertise a wildcard address, so what was advertised before stays.
+    // Kafka does not allow advertising a wildcard address, so keep advertising the previous addresses.
     if (profile === 'kafka' && isEveryAddress(host)) advertised ??= dialable(listeners);
     listeners = listeners.map((listener) => (isOfBroker(listener) ? { ...listener, host } : listener));
   }
@@ -88,7 +88,7 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
       : [...others, own];
   }
 
-  // What no flag changed keeps its text, which DescribeConfigs shows.
+  // A setting that no flag changed keeps its original text, which DescribeConfigs shows.
   if (listeners !== configured) settings.set('listeners', listeners.map(formatListener).join(','));
   if (advertised !== null && (host ?? port ?? advertise) !== null)
     settings.set('advertised.listeners', advertised.map(formatListener).join(','));
@@ -115,17 +115,17 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
       `clients are sent to ${advertisedAs(client).host}; if that is not this machine, add --advertise localhost:${port ?? client.port}`,
     );
   }
-  // Where the user listed the listeners, their order says which one to show.
+  // If the user listed the listeners, their order decides which one is shown.
   return ((port ?? advertise) === null && given.has('listeners') ? candidates[0]! : client).name;
 }
 
-/** Null if the setting is absent or malformed. */
+/** Parses a list of listeners. Returns null if the setting is absent or malformed. */
 function read(text: string | undefined): NamedEndpoint[] | null {
   const listeners = elementsOf(text ?? '').map(splitListener);
   return listeners.length === 0 || listeners.includes(null) ? null : (listeners as NamedEndpoint[]);
 }
 
-/** A KRaft broker for which Kafka's default listener is enough keeps it. */
+/** Returns true for a broker-only KRaft node that advertises only PLAINTEXT, which keeps Kafka's default listener. */
 function keepsDefault({ profile, settings }: ListenerContext, advertised: readonly NamedEndpoint[]): boolean {
   const isController = settings.get('process.roles')?.includes('controller') === true;
   return profile === 'kafka' && !isController && advertised.every(({ name }) => name === 'PLAINTEXT');

@@ -1,4 +1,4 @@
-/** Parses `listeners` and its relatives: names, hosts (IPv6 in brackets), ports, security protocols, quorum addresses. */
+/** Parses `listeners` and related settings: the security protocol map and the quorum's addresses. */
 import { ConfigError } from './config-key.ts';
 import { listText } from './config-value.ts';
 
@@ -7,9 +7,9 @@ export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SS
 export interface Listener {
   /** Upper case, as Kafka normalises it. */
   readonly name: string;
-  /** Without brackets; empty for every address. */
+  /** The host without IPv6 brackets. An empty host means all interfaces. */
   readonly host: string;
-  /** 0: the operating system chooses. */
+  /** With 0, the kernel picks a free port. */
   readonly port: number;
   readonly securityProtocol: SecurityProtocol;
 }
@@ -52,14 +52,14 @@ export function parseSecurityProtocolMap(text: string): Map<string, SecurityProt
 
 const listenerPattern = /^(.*):\/\/(?:\[([0-9a-zA-Z\-%._:]*)\]|([0-9a-zA-Z\-%._:]*)):(-?[0-9]+)$/;
 
-/** Null if the entry is not `NAME://host:port`. */
+/** Returns null if the entry is not of the form `NAME://host:port`. */
 export function splitListener(entry: string): NamedEndpoint | null {
   const match = listenerPattern.exec(entry);
   if (match === null) return null;
   return { name: match[1]!.toUpperCase(), host: match[2] ?? match[3]!, port: Number(match[4]) };
 }
 
-/** The name in front of `://`, upper case, without looking at the rest. */
+/** Returns the name before `://` in upper case, without validating the rest of the entry. */
 export function listenerName(entry: string): string {
   const colon = entry.indexOf(':');
   if (colon < 0) throw new ConfigError(`Unable to parse a listener name from ${entry}`);
@@ -67,7 +67,7 @@ export function listenerName(entry: string): string {
 }
 
 export interface ParseListenersOptions {
-  /** Advertised listeners may share a port: several may stand behind one load balancer. */
+  /** False for advertised listeners, which may share a port behind a load balancer. */
   readonly distinctPorts: boolean;
 }
 
@@ -99,7 +99,7 @@ function creationError(entries: readonly string[], reason: string): ConfigError 
   return new ConfigError(`Error creating broker listeners from '${listText(entries)}': ${reason}`);
 }
 
-/** Two listeners may share a port only as one IPv4 and one IPv6 address. Port 0 is never shared. */
+/** Two listeners may share a port only if one has an IPv4 and the other an IPv6 address. Port 0 never conflicts. */
 function assertDistinctPorts(listeners: readonly Listener[], text: string): void {
   const byPort = new Map<number, Listener[]>();
   for (const listener of listeners) {
@@ -127,7 +127,7 @@ function assertDistinctPorts(listeners: readonly Listener[], text: string): void
   }
 }
 
-/** 4 or 6 for an address in digits, null for a name. */
+/** Returns 4 or 6 for an IP address, and null for a host name. */
 export function addressFamily(host: string): 4 | 6 | null {
   if (host.includes(':')) return 6;
   return /^[0-9]{1,3}(\.[0-9]{1,3}){3}$/.test(host) ? 4 : null;
@@ -138,7 +138,7 @@ export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || (addressFamily(host) === 4 && host.startsWith('127.'));
 }
 
-/** A listener's host that stands for all addresses of the machine, and names none that a client could dial. */
+/** Returns true for a wildcard host, which binds all interfaces and which clients cannot connect to. */
 export function isEveryAddress(host: string): boolean {
   return host === '' || host === '0.0.0.0' || host === '::';
 }

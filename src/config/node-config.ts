@@ -1,4 +1,4 @@
-/** The static configuration of one node: what its settings say together. compose-settings.ts joins them from their sources. */
+/** The validated static configuration of one node. compose-settings.ts merges its settings from their sources. */
 import { brokerConfigs } from './broker-configs.ts';
 import { BrokerSettings } from './broker-settings.ts';
 import { type ComposedSettings, composeSettings, type NodeConfigSources } from './compose-settings.ts';
@@ -28,7 +28,9 @@ import { baseName, unknownNames } from './setting-names.ts';
 export type { NodeConfigSources };
 export type ProcessRole = 'broker' | 'controller';
 
-/** Settings that say what the node is. Without one of them, checks of the others would only report consequences. */
+/**
+ * The settings that define a node's identity and listeners. If one is invalid, checks that depend on it are skipped.
+ */
 const TOPOLOGY =
   /^(process\.roles|(node|broker)\.id|controller\.quorum\.(voters|bootstrap\.servers))$|listener|protocol$/;
 
@@ -53,18 +55,18 @@ export function loadNodeConfig(sources: NodeConfigSources): NodeConfig {
   return config!;
 }
 
-/** For the required settings, so that the rest can be checked without them. */
+/** Placeholder values for the required settings, so that the other settings can be checked without them. */
 const PLACEHOLDERS = new Map([
   ['process.roles', 'broker'],
   ['node.id', '1'],
   ['controller.listener.names', 'CONTROLLER'],
 ]);
 
-/** A listener and the addresses it binds: one, or for `localhost` of a developer node both loopbacks. */
+/** A listener and its bind addresses. In the developer profile, `localhost` binds both 127.0.0.1 and ::1. */
 export interface BoundListener extends Listener {
-  /** Empty: every address, IPv4 and IPv6. */
+  /** An empty list means all interfaces, both IPv4 and IPv6. */
   readonly bindAddresses: readonly string[];
-  /** Bound instead if the host turns out not to be this machine. */
+  /** The address to bind instead if the host does not belong to this machine. */
   readonly fallbackAddress?: string | undefined;
 }
 
@@ -74,15 +76,15 @@ export class NodeConfig extends BrokerSettings {
   readonly processRoles: ReadonlySet<ProcessRole>;
   readonly isBroker: boolean;
   readonly isController: boolean;
-  /** All listeners of this node; those of the quorum are also in `controllerListeners`. */
+  /** All listeners of this node, including those in `controllerListeners`. */
   readonly listeners: readonly BoundListener[];
   /** Listeners that clients may use. */
   readonly brokerListeners: readonly BoundListener[];
   readonly controllerListeners: readonly BoundListener[];
-  /** What clients and other brokers are told. A host may be empty (every address) and a port 0: the node fills them in. */
+  /** The addresses advertised to clients and brokers. The node fills in an empty host or a port of 0 after binding. */
   readonly advertisedBrokerListeners: readonly Listener[];
   readonly advertisedControllerListeners: readonly Listener[];
-  /** False: a developer node answers with the address that the client dialled. */
+  /** If false, a node with the developer profile advertises the address that the client connected to. */
   readonly advertisedListenersConfigured: boolean;
   readonly controllerListenerNames: readonly string[];
   readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>;
@@ -91,30 +93,32 @@ export class NodeConfig extends BrokerSettings {
   readonly quorumBootstrapServers: readonly Endpoint[];
   readonly logDirs: readonly string[];
   readonly metadataLogDir: string;
-  /** Where metrics and health are served; null: nowhere. */
+  /** The address of the metrics and health endpoints, or null if they are disabled. */
   readonly metricsEndpoint: Endpoint | null;
-  /** How many groups and committed offsets a scrape shows. */
+  /** The maximum numbers of groups and committed offsets in a metrics scrape. */
   readonly groupMetricsLimits: { readonly groups: number; readonly offsets: number };
-  /** `ottla.ephemeral.max.bytes`; null: derived from the available memory. */
+  /** `ottla.ephemeral.max.bytes`, or null to derive the limit from the available memory. */
   readonly ephemeralMaxBytes: number | null;
-  /** How many brokers were started together with this one, itself included. */
+  /** The number of brokers in the local cluster, including this one. */
   readonly clusterSize: number;
-  /** Set names that Kafka does not know either; a warning, as in Kafka. */
+  /** The names that are set but unknown. As in Kafka, they only cause a warning. */
   readonly unknownNames: readonly string[];
-  /** Set names that are accepted but have no effect here; said once at start. */
+  /** The settings that are accepted but have no effect in Ottla. They are logged once at startup. */
   readonly ignoredNames: readonly string[];
 
-  /** For the log, at start. */
+  /** The messages to log at startup. */
   readonly notes: readonly ConfigNote[];
-  /** The listener that clients on this machine should dial; null: the first one. */
+  /** The listener that clients on this machine should connect to. Null means the first listener. */
   readonly clientListenerName: string | null;
   /** `ottla.log.level`, in upper case. */
   readonly logLevel: string;
-  /** What the container images' variables ask for. */
+  /** The cluster ID and the initial topics come from the container images' environment variables. */
   readonly clusterId: string | undefined;
   readonly topics: readonly StartTopic[];
 
-  /** Use `loadNodeConfig`: problems are left in `findings`, or thrown where nothing can be checked beyond them. */
+  /**
+   * Use `loadNodeConfig` instead. This records problems in `findings`, and throws only if validation cannot continue.
+   */
   constructor({ settings, given, profile, clusterSize, findings, ...composed }: ComposedSettings) {
     super(withNodeIdSynonym(settings));
     this.profile = profile;
@@ -139,8 +143,9 @@ export class NodeConfig extends BrokerSettings {
     this.quorumBootstrapServers = parseBootstrapServers(this.list('controller.quorum.bootstrap.servers'));
     const isWholeCluster =
       this.isController && this.quorumVoters.length <= 1 && this.quorumBootstrapServers.length <= 1;
-    // --host leaves the controller listener alone, because other brokers may dial it and it must not be exposed more widely. But a
-    // single node that is taken out of its container cannot bind the container's name, and needs that listener for nothing.
+    // --host does not change the controller listener, because other brokers may connect to it and it must not be
+    // exposed more widely. But a single node that runs outside its container cannot bind the container's host name. It
+    // does not need that listener, so it can fall back to loopback.
     const fallback = composed.hasHostFlag && this.isBroker && isWholeCluster ? { fallbackAddress: '127.0.0.1' } : {};
     this.controllerListeners = this.listeners
       .filter((listener) => this.#isControllerListener(listener))
@@ -153,7 +158,7 @@ export class NodeConfig extends BrokerSettings {
         ? this.listeners
         : parseListeners(advertised, this.securityProtocols, { distinctPorts: false });
     this.advertisedBrokerListeners = advertisedListeners.filter((listener) => !this.#isControllerListener(listener));
-    // What is only bound, to every address, is advertised by the name of this machine.
+    // A controller listener on 0.0.0.0 that has no advertised address is advertised with this machine's host name.
     const bound = this.controllerListeners.map((listener) =>
       listener.host === '0.0.0.0' ? { ...listener, host: '' } : listener,
     );
@@ -178,7 +183,7 @@ export class NodeConfig extends BrokerSettings {
     if (this.isBroker && (clusterSize > 1 || isWholeCluster)) adviseOnReplicas(this, given, clusterSize, findings);
   }
 
-  /** What is set for one listener alone. */
+  /** Validates the per-listener settings, `listener.name.<listener>.<key>`. */
   #assertListenerSettings(): void {
     const prefixes = this.listeners.map(({ name }) => `listener.name.${name.toLowerCase()}.`);
     for (const [name, text] of this.settings) {
@@ -194,7 +199,7 @@ export class NodeConfig extends BrokerSettings {
     return this.controllerListenerNames.includes(listener.name);
   }
 
-  /** Where no map is set and nothing encrypted is in sight, controller listeners are PLAINTEXT without being told. */
+  /** Controller listeners default to PLAINTEXT if the protocol map is not set and no listener uses SSL or SASL. */
   #effectiveSecurityProtocols(): Map<string, SecurityProtocol> {
     const map = parseSecurityProtocolMap(this.text('listener.security.protocol.map'));
     if (this.isSet('listener.security.protocol.map')) return map;
@@ -232,7 +237,7 @@ export class NodeConfig extends BrokerSettings {
   }
 }
 
-/** `broker.id` and `node.id` say the same, so setting one sets the other. */
+/** `broker.id` and `node.id` are synonyms, so setting one sets the other. */
 function withNodeIdSynonym(settings: ReadonlyMap<string, string>): Map<string, string> {
   const copy = new Map(settings);
   const nodeId = copy.get('node.id');
@@ -244,7 +249,7 @@ function withNodeIdSynonym(settings: ReadonlyMap<string, string>): Map<string, s
 
 function bindAddresses(listener: Listener, profile: Profile): readonly string[] {
   if (listener.host === '') return [];
-  // Clients resolve `localhost` to either loopback, and which one differs from machine to machine.
+  // Depending on the machine, clients resolve `localhost` to either 127.0.0.1 or ::1.
   if (profile === 'developer' && listener.host === 'localhost') return ['127.0.0.1', '::1'];
   return [listener.host];
 }

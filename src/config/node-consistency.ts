@@ -1,4 +1,4 @@
-/** What several settings of a node must say together; the rules and the words are Kafka's. */
+/** Checks the constraints that involve several settings of a node. The rules are the same as Kafka's. */
 import { resolve } from 'node:path';
 import { type BrokerSettings, logRetentionMs, logRollJitterMs, logRollMs } from './broker-settings.ts';
 import { ConfigError } from './config-key.ts';
@@ -6,7 +6,7 @@ import { elementsOf } from './config-value.ts';
 import type { ConfigFindings } from './given-settings.ts';
 import type { Endpoint, Listener, QuorumVoter } from './listeners.ts';
 
-/** What is judged of a node; `NodeConfig` is one. */
+/** The part of `NodeConfig` that these checks read. */
 export interface NodeView extends BrokerSettings {
   readonly advertisedListenersConfigured: boolean;
   readonly profile: 'developer' | 'kafka';
@@ -30,7 +30,7 @@ export function checkTopology(config: NodeView, findings: ConfigFindings): void 
     findings.problem('You must set `node.id` to the same value as `broker.id`.');
   }
   checkSettings(config, findings);
-  // Within each of these, later rules would only report consequences of the first.
+  // Each of these stops at its first failed rule, because later failures would only be consequences of it.
   findings.attempt(() => assertQuorumIsNamed(config));
   findings.attempt(() => assertQuorum(config));
   findings.attempt(() => assertListeners(config));
@@ -48,14 +48,14 @@ function assertCordonedDirectories(config: BrokerSettings): void {
     require(cordoned.length === 1, 'When cordoned.log.dirs is set to *, it must not contain other values');
     return;
   }
-  // DescribeLogDirs shows whole paths, whatever is configured.
+  // Compare absolute paths, because DescribeLogDirs reports those even if relative paths are configured.
   const paths = (config.listOrNull('log.dirs') ?? config.list('log.dir')).map((directory) => resolve(directory));
   const unknown = cordoned.filter((directory) => !paths.includes(resolve(directory)));
   const message = `All entries in cordoned.log.dirs must be present in log.dirs or log.dir. Missing entries : ${unknown.join(', ')}`;
   require(unknown.length === 0, message);
 }
 
-/** Rules over plain settings, which hold for dynamic changes as well. */
+/** Checks the rules that do not involve the node's topology. They also apply to dynamic changes. */
 export function assertSettingsConsistent(config: BrokerSettings): void {
   applySettingRules(config, (rule) => rule());
 }
@@ -116,10 +116,10 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
   }
 }
 
-/** None, gzip, snappy, lz4, zstd. */
+/** The codecs are none, gzip, snappy, lz4 and zstd. */
 const CODEC_COUNT = 5;
 
-/** `host:count` and a comma, any number of times. The messages are those of Java's own classes, as Kafka passes them on. */
+/** Validates a comma-separated list of `host:count`. Trailing commas are allowed. */
 function assertConnectionOverrides(text: string): void {
   const entries = elementsOf(text);
   while (entries.at(-1) === '') entries.pop();
@@ -176,7 +176,7 @@ function assertQuorum(config: NodeView): void {
       voterIds.includes(
         config.nodeId,
       ), `If process.roles contains the 'controller' role, the node id ${config.nodeId} must be included in the set of voters ${voters}`);
-    // A lone developer node is its own quorum and opens no port for it.
+    // A single node with the developer profile is the only voter, and opens no controller port.
     if (isLone(config) && config.controllerListeners.length === 0) return;
     require(config.advertisedControllerListeners.length >
       0, "controller.listener.names must contain at least one value appearing in the 'listeners' configuration when running the KRaft controller role");
@@ -226,7 +226,7 @@ function assertListeners(config: NodeView): void {
     ), 'advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. ' +
       `Found ${advertised.join(',')}. The valid options based on the current configuration are ${names.join(',')}`);
   }
-  // Where the dialled address is what clients are told, it does not matter what is bound.
+  // A wildcard bind address is fine if the node advertises the address that each client connected to.
   if (config.profile === 'developer' && !config.advertisedListenersConfigured) return;
   for (const { host } of [...config.advertisedBrokerListeners, ...config.advertisedControllerListeners]) {
     require(host !==

@@ -1,6 +1,6 @@
 /**
- * Settings of Ottla's own. Apache Kafka, given the same properties file, names them in a warning and goes on; so they are no
- * rows of Kafka's tables, and DescribeConfigs treats them as it treats any name that Kafka does not know.
+ * Ottla's own settings. Given the same properties file, Apache Kafka logs a warning about them and starts normally.
+ * They are kept out of Kafka's tables, so DescribeConfigs treats them like any other unknown name.
  */
 import { type ConfigTable, key } from './config-key.ts';
 

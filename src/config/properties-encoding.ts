@@ -12,7 +12,7 @@ export function decodeProperties(bytes: Buffer): string {
 function decode(bytes: Buffer): string {
   const [first, second] = bytes;
   const pairs = bytes.subarray(0, bytes.length - (bytes.length % 2));
-  // Without a byte order mark, the first character gives UTF-16 away, because it is ASCII.
+  // UTF-16 without a byte order mark is recognized by a zero byte in the first character, which is always ASCII.
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return pairs.toString('utf16le');
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
     return Buffer.from(pairs).swap16().toString('utf16le');

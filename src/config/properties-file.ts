@@ -1,4 +1,4 @@
-/** The settings of a properties file, with the lines on which they stand. */
+/** Reads the settings of a properties file, with their line numbers. */
 import { isUtf8 } from 'node:buffer';
 import { ConfigError } from './config-key.ts';
 import { elementsOf } from './config-value.ts';
@@ -8,12 +8,12 @@ import { parseProperties, propertyEntries } from './properties.ts';
 import { decodeProperties } from './properties-encoding.ts';
 
 export interface PropertiesFile {
-  /** As the user named it. */
+  /** The path as the user typed it. */
   readonly path: string;
   readonly bytes: Buffer;
 }
 
-/** A string is the decoded text of a file without a name. Throws ConfigError. */
+/** Accepts a file, or text that is already decoded. Throws ConfigError. */
 export function givenInFile(file: PropertiesFile | string): GivenSettings {
   try {
     const entries = propertyEntries(typeof file === 'string' ? file : decodeProperties(file.bytes));
@@ -29,7 +29,7 @@ export function givenInFile(file: PropertiesFile | string): GivenSettings {
   }
 }
 
-/** Warns where another reader of the same bytes arrives at another directory. */
+/** Warns if Apache Kafka or an earlier Ottla release would decode a directory setting to a different path. */
 export function checkEncoding(
   { bytes }: PropertiesFile,
   given: GivenSettings,
@@ -58,12 +58,18 @@ export function checkEncoding(
   }
 }
 
-/** Decodes the bytes in the other encoding. A byte order mark is dropped, or it would hide the setting on the first line. */
+/**
+ * Decodes the bytes in the other encoding. A byte order mark is dropped, or it would hide the setting on the first
+ * line.
+ */
 function misread(bytes: Buffer): string {
   return bytes.toString(isUtf8(bytes) ? 'latin1' : 'utf8').replace(/^(\xef\xbb\xbf|\ufeff)/, '');
 }
 
-/** An env file or a Compose file parses as properties, but all that it asks for, security included, would be dropped. */
+/**
+ * Rejects an env file or a Compose file. Both parse as properties, but all their settings, even security, would be
+ * lost.
+ */
 export function refuseVariablesInFile(given: GivenSettings, findings: ConfigFindings): void {
   if (given.get('services')?.source === 'file') {
     findings.problem(

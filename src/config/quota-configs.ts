@@ -1,7 +1,7 @@
-/** What AlterClientQuotas and the SCRAM APIs can set for a user, a client id or an address. */
+/** The configs that AlterClientQuotas and the SCRAM APIs can set for a user, a client ID or an IP address. */
 import { type ConfigTable, key } from './config-key.ts';
 
-/** For users, client ids and their pairs. */
+/** The quotas for a user, a client ID, or a combination of both. */
 export const userAndClientQuotaConfigs = {
   consumer_byte_rate: key('LONG', '9223372036854775807', 'MEDIUM', 'cluster-wide', {
     acts: true,

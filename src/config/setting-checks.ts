@@ -15,7 +15,10 @@ import {
 } from './listeners.ts';
 import { ottlaConfigs } from './ottla-configs.ts';
 
-/** Reports the required settings that are missing, and puts in likely values so that the checks go on. True if any is missing. */
+/**
+ * Reports missing required settings, and fills in likely values so that validation can continue. Returns true if it
+ * did.
+ */
 export function completeRequired({ given, settings, findings }: ComposedSettings): boolean {
   const isController = settings.get('process.roles')?.includes('controller') === true;
   const firstVoter = /^\s*(\d+)@/.exec(settings.get('controller.quorum.voters') ?? '')?.[1];
@@ -45,7 +48,7 @@ function checkValue(name: string, text: string): void {
   try {
     parseConfig(name, configKey, text);
     checkElements(name, text);
-    // These are parsed later, together, where the error would no longer name the cause.
+    // Listener settings are parsed together later, where the error could not name the real cause.
     if (slip !== null && /^[a-z.]*listener(s|\.names?|\.security\.protocol\.map)$/.test(name)) {
       throw new ConfigError(`${name} is ${text}`);
     }
@@ -55,7 +58,7 @@ function checkValue(name: string, text: string): void {
   }
 }
 
-/** Returns advice if the value has syntax of a shell or of YAML, which Kafka takes as part of the value. */
+/** Returns advice if the value contains shell or YAML syntax, which Kafka treats as part of the value. */
 export function syntaxSlip(text: string): string | null {
   if (/\s#/.test(text)) return 'A comment cannot follow a value; put it on a line of its own.';
   return /^["'“‘].*["'”’]$/.test(text.trim()) ? 'Quotes are part of the value; remove them.' : null;
@@ -69,7 +72,7 @@ function checkElements(name: string, text: string): void {
   if (name === 'listeners' || name === 'advertised.listeners') for (const entry of elements) checkListener(name, entry);
 }
 
-/** Only the mistakes for which there is better advice than "Unable to parse". */
+/** Checks only for the mistakes that have better advice than the generic error of `parseListeners`. */
 function checkListener(name: string, entry: string): void {
   const withProtocol = entry.includes('://') ? null : splitListener(`PLAINTEXT://${entry}`);
   if (withProtocol !== null && !/^(PLAINTEXT|SSL|SASL_\w+|CONTROLLER):?$/i.test(withProtocol.host)) {
@@ -80,7 +83,7 @@ function checkListener(name: string, entry: string): void {
   }
 }
 
-/** A setting that promises what Ottla cannot do stops the start, because ignoring it would leave data open. */
+/** Rejects settings that Ottla cannot enforce, because ignoring them could leave data unprotected. */
 export function refuseUnenforced(settings: ReadonlyMap<string, string>, findings: ConfigFindings): void {
   const text = (name: string): string => settings.get(name)?.trim() ?? '';
   if (text('authorizer.class.name') !== '') {

@@ -1,4 +1,4 @@
-/** Which names are settings, and what a name that is none probably means. */
+/** Recognizes setting names, and suggests the intended setting for an unknown name. */
 import { closestName } from '../base/closest-name.ts';
 import { brokerConfigs } from './broker-configs.ts';
 import { findKey } from './config-key.ts';
@@ -13,7 +13,7 @@ const listenerMechanismConfigs = [
   'connections.max.reauth.ms',
 ];
 
-/** `listener.name.<listener>[.<mechanism>].<key>` is the key for one listener. */
+/** Strips the prefix from a per-listener name, `listener.name.<listener>[.<mechanism>].<key>`. */
 export function baseName(name: string): string {
   const match = /^listener\.name\.[^.]*\.(.*)$/.exec(name);
   if (match === null) return name;
@@ -31,7 +31,7 @@ export function unknownNames(names: Iterable<string>): string[] {
   return [...names].filter((name) => !isKnown(name) && findKey(ottlaConfigs, name) === undefined);
 }
 
-/** The broker setting behind a topic config of that name, or one that is spelled almost the same. */
+/** Returns the broker setting that corresponds to a topic config of this name, or else one with a similar spelling. */
 export function likelySetting(name: string): string | null {
   const ofTopic = Object.entries(topicConfigSynonyms).find(([topicName]) => topicName === name)?.[1][0]?.name;
   return ofTopic ?? closestName(name, [...Object.keys(brokerConfigs), ...Object.keys(ottlaConfigs)]);

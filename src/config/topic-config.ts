@@ -1,7 +1,7 @@
 /**
- * What a topic obeys: its own settings, and below them those of the broker.
+ * Resolves a topic's effective configs. Its own values override the broker's:
  *
- *     topic  >  broker (dynamic, cluster default, static; `log.retention.ms` before `.minutes` before `.hours`)  >  default
+ *     topic  >  broker (dynamic, cluster default, static; `.ms` before `.minutes` before `.hours`)  >  default
  */
 import { type Long, toLong } from '../base/long.ts';
 import {
@@ -17,7 +17,7 @@ import { type TopicConfigName, topicConfigSynonyms, topicConfigs } from './topic
 
 export type CompressionSetting = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
-/** The effective configuration of a topic, already parsed; it has everything that `log`'s `LogConfig` asks for. */
+/** The parsed effective configuration of a topic. It includes every field of `LogConfig` in `src/log`. */
 export interface TopicConfig {
   readonly segmentBytes: number;
   readonly segmentMs: number;
@@ -33,9 +33,9 @@ export interface TopicConfig {
   readonly cleanupPolicy: { readonly compact: boolean; readonly delete: boolean };
   readonly flushMessages: number;
   readonly flushMs: number;
-  /** -1 for ever */
+  /** -1 means no time limit. */
   readonly retentionMs: number;
-  /** -1 without limit */
+  /** -1 means no size limit. */
   readonly retentionBytes: number;
   readonly fileDeleteDelayMs: number;
   readonly deleteRetentionMs: Long;
@@ -48,10 +48,10 @@ export interface TopicConfig {
 
 type Configs = ReadonlyMap<string, string>;
 
-/** Values that every silent topic has; ten thousand topics share one map per state of the broker's settings. */
+/** Caches the defaults for each BrokerSettings, so that all topics without overrides share one map. */
 const defaultsByBroker = new WeakMap<BrokerSettings, ReadonlyMap<string, ParsedValue>>();
 
-/** The value of each topic key while the topic says nothing. */
+/** Returns the value of every topic config for a topic without overrides. */
 export function topicDefaults(broker: BrokerSettings): ReadonlyMap<string, ParsedValue> {
   let defaults = defaultsByBroker.get(broker);
   if (defaults === undefined) {
@@ -81,12 +81,12 @@ function topicDefault(broker: BrokerSettings, name: TopicConfigName): ParsedValu
   }
 }
 
-/** Keeps the exact text where the number is the very value of a setting: Long.MAX_VALUE is no number. */
+/** Keeps the setting's exact text if the value came from it, because a number cannot represent Long.MAX_VALUE. */
 function numberValue(value: number, exact: ParsedValue): ParsedValue {
   return exact.value === value ? exact : { value, text: String(value) };
 }
 
-/** Each topic key with its effective value. A stored override that is not valid counts as absent. */
+/** Returns the effective value of every topic config. An invalid stored override is ignored. */
 export function effectiveTopicConfigs(broker: BrokerSettings, overrides: Configs): ReadonlyMap<string, ParsedValue> {
   const defaults = topicDefaults(broker);
   if (overrides.size === 0) return defaults;
@@ -97,7 +97,7 @@ export function effectiveTopicConfigs(broker: BrokerSettings, overrides: Configs
     try {
       effective.set(name, parseConfig(name, configKey, text));
     } catch (error) {
-      // Validated before it was stored, but perhaps by a release that allowed more.
+      // The value was validated before it was stored, but possibly by a release with looser rules.
       if (!(error instanceof ConfigError)) throw error;
     }
   }
@@ -159,7 +159,7 @@ function get<Type extends ConfigType>(
   return value;
 }
 
-/** For a value that is stored in a batch or compared with a record's timestamp, where saturation would change the result. */
+/** Returns the unclamped value, for configs that are stored in a batch or compared with a record's timestamp. */
 function getExact(configs: ReadonlyMap<string, ParsedValue>, name: TopicNamesOfType<'LONG'>): Long {
   const text = configs.get(name)?.text;
   if (text === undefined || text === null) throw new TypeError(`${name} has no value`);
@@ -167,8 +167,8 @@ function getExact(configs: ReadonlyMap<string, ParsedValue>, name: TopicNamesOfT
 }
 
 /**
- * Whether `overrides` may become all settings of a topic that had `existing`. Null, or the message that goes with
- * INVALID_CONFIG, in Kafka's words.
+ * Checks whether `overrides` may replace `existing` as a topic's complete set of configs. Returns the message for an
+ * INVALID_CONFIG error, or null if they are valid.
  */
 export function validateTopicConfigs(
   broker: BrokerSettings,

@@ -1,6 +1,4 @@
-/**
- * What a topic can be told, and which broker setting speaks for it while it is silent.
- */
+/** The topic configs, and the broker settings that supply their defaults. */
 import type { BrokerConfigName } from './broker-configs.ts';
 import { type ConfigTable, key } from './config-key.ts';
 
@@ -156,11 +154,11 @@ const hourMs = 60 * minuteMs;
 
 export interface BrokerSynonym {
   readonly name: BrokerConfigName;
-  /** The synonym's value times this is the value of the topic's key. */
+  /** The factor that converts the broker setting's unit to the topic config's unit. */
   readonly factor: number;
 }
 
-/** In order of precedence. A key that is missing here has no broker setting. */
+/** The broker settings for each topic config, in order of precedence. A config that is not listed has none. */
 export const topicConfigSynonyms: { readonly [K in TopicConfigName]?: readonly BrokerSynonym[] } = {
   'cleanup.policy': [{ name: 'log.cleanup.policy', factor: 1 }],
   'compression.gzip.level': [{ name: 'compression.gzip.level', factor: 1 }],

@@ -1,19 +1,19 @@
-/** A topic that is wanted at start: `--topic name:partitions[:rf[:k=v,…]]`. */
+/** A topic to create at startup, as given by `--topic name:partitions[:rf[:k=v,…]]`. */
 export interface TopicSpec {
   readonly name: string;
-  /** -1: `num.partitions`. */
+  /** -1 selects `num.partitions`. */
   readonly partitions: number;
-  /** -1: `default.replication.factor`. */
+  /** -1 selects `default.replication.factor`. */
   readonly replicationFactor: number;
   readonly configs: ReadonlyMap<string, string>;
 }
 
-/** Throws an Error with a sentence. Whether the name and the configs are allowed is the controller's to say. */
+/** Checks only the syntax, and throws an Error with a message for the user. The controller validates the rest. */
 export function parseTopicSpec(text: string): TopicSpec {
   const [name, partitions, replicationFactor, ...rest] = text.split(':');
   if (name === undefined || name === '') throw new Error(`"${text}" names no topic.`);
   const configs = new Map<string, string>();
-  // A value may hold colons of its own, so what follows the third one belongs to the configs.
+  // Config values may contain colons, so everything after the third colon belongs to the configs.
   for (const entry of rest.join(':').split(/,(?=[a-z.]+=)/)) {
     if (entry === '') continue;
     const equals = entry.indexOf('=');

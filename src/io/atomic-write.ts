@@ -9,7 +9,7 @@ export function atomicWriteFile(fileSystem: FileSystem, path: string, data: Uint
   fileSystem.syncDirectory(directoryOf(path));
 }
 
-/** The content is there for good, the name when the caller has synced the directory. */
+/** Writes and fsyncs a file. Its directory entry is durable only after the caller syncs the directory. */
 export function writeSynced(fileSystem: FileSystem, path: string, data: Uint8Array | string): void {
   const handle = openWith(fileSystem, path, data);
   try {
@@ -19,19 +19,21 @@ export function writeSynced(fileSystem: FileSystem, path: string, data: Uint8Arr
   }
 }
 
-/** As atomicWriteFile, but after a power loss it may be the old one until the caller syncs the directory. */
+/** Like atomicWriteFile, but a power loss may restore the old file until the caller syncs the directory. */
 export function replaceFileSynced(fileSystem: FileSystem, path: string, data: Uint8Array | string): void {
   replaceFile(fileSystem, path, data, true);
 }
 
-/** As atomicWriteFile, but only a killed process is survived: the caller syncs later, or can do without after a power loss. */
+/**
+ * Like atomicWriteFile, but without fsync. The file survives a process crash, but not a power loss until it is synced.
+ */
 export function replaceFileUnsynced(fileSystem: FileSystem, path: string, data: Uint8Array | string): void {
   replaceFile(fileSystem, path, data, false);
 }
 
 /**
- * A small file that is replaced again and again, as by `atomicWriteFile`, but without holding up everybody while the disk is busy.
- * What was begun later stays, in whatever order they end.
+ * A small file that is replaced repeatedly. It works like `atomicWriteFile`, but does not block the event loop while
+ * the disk is busy. The write that started last wins, regardless of the order in which writes complete.
  */
 export class ReplacedFile {
   readonly #fileSystem: FileSystem;
@@ -43,7 +45,7 @@ export class ReplacedFile {
     this.#path = path;
   }
 
-  /** False: something younger took its place. */
+  /** Resolves to false if a later write or `cancel` superseded this write. */
   async write(data: string): Promise<boolean> {
     const write = ++this.#lastWrite;
     const temporary = temporaryOf(this.#path);
@@ -64,7 +66,7 @@ export class ReplacedFile {
     atomicWriteFile(this.#fileSystem, this.#path, data);
   }
 
-  /** What is under way does not replace the file any more. */
+  /** Prevents in-flight writes from replacing the file. */
   cancel(): void {
     this.#lastWrite++;
   }
@@ -84,11 +86,11 @@ function replaceFile(fileSystem: FileSystem, path: string, data: Uint8Array | st
 const temporaryOf = (path: string): string => `${path}.tmp`;
 const directoryOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
 
-/** Open, with this content, which is not synced. */
+/** Opens a file and replaces its content, without syncing it. */
 function openWith(fileSystem: FileSystem, path: string, data: Uint8Array | string): FileHandle {
   const handle = fileSystem.open(path, 'write');
   try {
-    // Only where it has content: ext4 sends a file that was cut to nothing to the disk when it is closed, and the caller may wait for that.
+    // Avoid a needless truncation: ext4 flushes a file on close after it was truncated to zero, which can block.
     if (handle.size() > 0) handle.truncate(0);
     handle.writevSync([typeof data === 'string' ? Buffer.from(data) : data], 0);
     return handle;

@@ -1,22 +1,30 @@
 /**
- * Whether the system has a queue of pages on their way to its disks. A write into the page cache takes microseconds, unless it needs a page,
- * or a map of free blocks, that is in this queue or behind it: then it takes as long as the queue. Only Linux tells, and of all disks together.
+ * Detects whether the kernel has a backlog of pages under writeback. A write to the page cache normally takes
+ * microseconds. But if it needs a page or a block bitmap that is in the writeback queue or waits for it, the write
+ * blocks until the queue drains. Only Linux reports the backlog, and only as a total for all disks.
  */
 import { openSync, readSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
 
-/** A slow disk writes as much in ten milliseconds. The syncs of single batches stay below it. */
+/** A slow disk writes this much in 10 ms. Fsyncs of single batches stay below this threshold. */
 const BACKLOG_KILOBYTES_MIN = 1024;
-/** A look takes up to 50 µs. The system queues some 30 MB meanwhile, at most, which is what one write may still wait for. */
+/** The minimum poll interval. A poll takes up to 50 µs, and a write may wait for up to 30 MB queued between polls. */
 const LOOK_MS_MIN = 10;
-/** Between two looks, in units of the fastest one: some containers answer from a process of theirs, which takes far longer. */
+/**
+ * The poll interval as a multiple of the fastest poll. Some containers emulate /proc in a process, which is far slower.
+ */
 const LOOK_PAUSE_FACTOR = 100;
-/** Who makes the system write back mostly goes on, and the next queue is there faster than a look. */
+/**
+ * How long a backlog is assumed to last. Heavy writers usually continue, and can refill the queue between two polls.
+ */
 const BACKLOG_LINGER_MS = 250;
-/** Holds the line. */
+/** Large enough to include the `Writeback` line. */
 const READ_SIZE = 2048;
 
-/** Gives a function that is cheap enough for each write. It never says yes where `memoryFile` cannot be read, or has no such line. */
+/**
+ * Returns a function that reports whether there is a backlog, and is cheap enough to call for every write. It always
+ * returns false if `memoryFile` is unreadable or has no `Writeback` line.
+ */
 export function watchDiskBacklog(clock: Clock, memoryFile = '/proc/meminfo'): () => boolean {
   const buffer = Buffer.allocUnsafe(READ_SIZE);
   let descriptor: number | undefined;
@@ -30,7 +38,7 @@ export function watchDiskBacklog(clock: Clock, memoryFile = '/proc/meminfo'): ()
       const text = buffer.toString('latin1', 0, readSync(descriptor, buffer, 0, READ_SIZE, 0));
       return Number(/^Writeback: +(\d+) kB$/m.exec(text)?.[1] ?? 0);
     } catch {
-      // No such file, or no descriptor left just now.
+      // The file does not exist, or the process is out of file descriptors.
       return 0;
     }
   };
@@ -39,7 +47,7 @@ export function watchDiskBacklog(clock: Clock, memoryFile = '/proc/meminfo'): ()
     const nowMs = clock.monotonicMs();
     if (nowMs >= nextLookMs) {
       if (queuedKilobytes() >= BACKLOG_KILOBYTES_MIN) backlogEndMs = nowMs + BACKLOG_LINGER_MS;
-      // The first one opens the file, and nothing of it is compiled.
+      // The first poll is slow, because it opens the file and runs cold code, so it does not set the interval.
       const isFirst = nextLookMs === 0;
       fastestLookMs = Math.min(fastestLookMs, clock.monotonicMs() - nowMs);
       nextLookMs = nowMs + Math.max(LOOK_MS_MIN, isFirst ? 0 : fastestLookMs * LOOK_PAUSE_FACTOR);

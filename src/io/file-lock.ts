@@ -1,11 +1,11 @@
 /**
- * An exclusive lock on a file name that ends with its process. Node has no flock, so the file names its holder
+ * An exclusive file lock that is released when its process exits. Node has no flock, so the file names its holder
  * (lock-holder.ts), and a socket beside it shows whether the holder is alive (lock-socket.ts).
  *
  * - Taking the lock is one `link` of a finished file, which fails if the name exists. A half-written lock is never seen.
  * - A stale lock is moved away, and the move is checked, so that two processes that find it do not both win.
  * - A full disk has no space for a new file, so the stale lock's own file is rewritten under another name.
- * - The locks of this process are known to it by name, across copies of this module.
+ * - A process tracks its own locks by path, in a registry that all copies of this module share.
  */
 import * as fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -14,13 +14,13 @@ import { parseLockHolder, refusalOf, thisProcess } from './lock-holder.ts';
 import { listenAt, removeClosedSockets } from './lock-socket.ts';
 import { removeFile } from './remove-file.ts';
 
-/** What link() says there; EISDIR is exFAT's word on Windows. */
+/** The errors of link() on file systems without hard links. exFAT on Windows returns EISDIR. */
 const WITHOUT_HARD_LINKS: ReadonlySet<string> = new Set(['EPERM', 'ENOTSUP', 'ENOSYS', 'EOPNOTSUPP', 'EISDIR']);
 const LOST_THE_RACE: LockRefusal = { holder: 'another broker that is starting', isCertain: true };
 
 const registryKey = Symbol.for('ottla.file-locks');
 
-/** On globalThis, because a test runner or a bundler may load this module twice in one process. */
+/** The registry is on globalThis, because a test runner or a bundler may load this module twice in one process. */
 function heldHere(): Set<string> {
   const holder = globalThis as { [registryKey]?: Set<string> };
   holder[registryKey] ??= new Set();
@@ -68,7 +68,7 @@ export function acquireFileLock(path: string): FileLock | LockRefusal {
   }
 }
 
-/** Gives the draft the lock's name, unless that is held. */
+/** Links the draft file to the lock's name. Returns a refusal if another process holds the lock. */
 function publish(draft: string, name: string): LockRefusal | null {
   // A stale lock is removed at most a few times; a process that keeps losing has a live competitor.
   for (let attempt = 0; attempt < 5; attempt++) {
@@ -111,7 +111,7 @@ function linkExclusively(draft: string, name: string): boolean {
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
     if (code === 'EEXIST') return false;
-    // A file system without hard links (FAT, some network shares): created empty, then filled.
+    // Without hard links (FAT, some network shares), the file is created exclusively and then written.
     if (!WITHOUT_HARD_LINKS.has(code ?? '')) throw error;
   }
   try {
@@ -134,7 +134,7 @@ function readOrNull(name: string): string | null {
   }
 }
 
-/** Moves a stale lock aside. False: it was not there any more. */
+/** Renames a stale lock to `aside`. Returns false if the lock was removed or replaced in the meantime. */
 function takeStale(name: string, expected: string, aside: string): boolean {
   // Checking the holder takes milliseconds, in which a competitor may have replaced the lock.
   if (readOrNull(name) !== expected) return false;
@@ -149,7 +149,7 @@ function takeStale(name: string, expected: string, aside: string): boolean {
     if (socket !== null) removeFile(join(dirname(name), socket));
     return true;
   }
-  // Someone replaced it between our look and our move: give the new owner its name back.
+  // Another process replaced the lock between the check and the rename, so restore its lock.
   linkExclusively(aside, name);
   removeFile(aside);
   return false;

@@ -1,20 +1,20 @@
 /**
- * The operating system's files behind one interface: `node-file-system.ts` is the real one, `memory-file-system.ts`
- * backs `ephemeral` brokers and tests, and the simulated disk of tests and simulation (test/support/simulated-disk.ts)
- * forgets in a crash what was not synced.
+ * The interface to the file system. `node-file-system.ts` implements it on disk, and `memory-file-system.ts` in memory
+ * for ephemeral brokers and tests. test/support/simulated-disk.ts loses unsynced data in a simulated crash.
  *
- * Opening, listing and small files are synchronous: they happen at start, at a roll or in a checkpoint, where the
- * thread pool's hops would cost more than the call. The hot path, appending to and reading a segment, is asynchronous too.
+ * Opening, listing and small-file operations are synchronous. They happen at startup, on a segment roll or in a
+ * checkpoint, where a trip through the thread pool would cost more than the call. Segment appends and reads, the hot
+ * path, also have asynchronous forms.
  * Errors are Node's (`code` ENOENT, ENOSPC, EIO, …) in every implementation.
  */
 export interface FileSystem {
   open(path: string, mode: OpenMode): FileHandle;
   exists(path: string): boolean;
-  /** Names in a directory, sorted. Throws ENOENT. */
+  /** Returns the sorted names in a directory. Throws ENOENT. */
   list(path: string): string[];
   stat(path: string): FileStat;
   readFile(path: string): Buffer;
-  /** Writes a whole file in place, not atomic, not synced: for `atomicWriteFile` and tests. */
+  /** Writes a whole file in place. The write is neither atomic nor synced. */
   writeFile(path: string, data: Uint8Array | string): void;
   /** Creates a directory and its missing parents. */
   makeDirectory(path: string): void;
@@ -22,32 +22,34 @@ export interface FileSystem {
   rename(from: string, to: string, freeing?: Freeing): void;
   /** Deletes a file; no error when it is absent. */
   remove(path: string): void;
-  /** As `remove`, by another thread where that may take long: the blocks of a large file are given back one by one. */
+  /** Like `remove`, but on the thread pool, because freeing the blocks of a large file can take long. */
   removeAsync(path: string): Promise<void>;
   /** Deletes a directory and everything below it; no error when it is absent. */
   removeDirectory(path: string): void;
   /** Makes creations, renames and deletions in a directory durable. */
   syncDirectory(path: string): void;
-  /** The same by another thread: it may have to wait for what others write to the disk. */
+  /** Like `syncDirectory`, but on the thread pool, because it may wait for other writes to the disk. */
   syncDirectoryAsync(path: string): Promise<void>;
-  /** Bytes on the volume that holds `path`. */
+  /** Returns the size and free space of the volume that holds `path`. */
   volumeSize(path: string): VolumeSize;
-  /** Takes an exclusive lock that ends with this process, or reports who holds it. */
+  /** Takes an exclusive lock that is released when this process exits, or reports which process holds it. */
   lock(path: string): FileLock | LockRefusal;
 }
 
-/** Bytes; -1 where nobody knows. */
+/** Sizes in bytes, or -1 if unknown. */
 export interface VolumeSize {
   readonly totalBytes: number;
-  /** For everybody. */
+  /** The space available to unprivileged users. */
   readonly usableBytes: number;
-  /** For this process: some file systems keep a part for root. */
+  /** The space available to this process. For root, it includes the blocks that some file systems reserve. */
   readonly freeBytes: number;
 }
 
 export const UNKNOWN_VOLUME_SIZE: VolumeSize = { totalBytes: -1, usableBytes: -1, freeBytes: -1 };
 
-/** `read`: must exist. `write`: created when absent, never truncated, readable too. */
+/**
+ * `read` requires an existing file. `write` opens for reading and writing, creates the file, and never truncates it.
+ */
 export type OpenMode = 'read' | 'write';
 
 export interface FileStat {
@@ -73,7 +75,7 @@ export function isRefusal(lock: FileLock | LockRefusal): lock is LockRefusal {
   return 'holder' in lock;
 }
 
-/** Tells the user who has the directory that `lockPath` guards, and what to do about it. */
+/** Returns a message that says which process holds the directory's lock, and what to do about it. */
 export function lockRefusalMessage(directory: string, lockPath: string, { holder, isCertain }: LockRefusal): string {
   if (isCertain)
     return `${directory} is in use by ${holder}. Stop that broker first, or choose another data directory.`;
@@ -86,10 +88,10 @@ export function lockRefusalMessage(directory: string, lockPath: string, { holder
 export interface FileHandle {
   readonly path: string;
   size(): number;
-  /** Writes all buffers one after the other from `position` on. */
+  /** Writes all buffers consecutively, starting at `position`. */
   writev(buffers: readonly Uint8Array[], position: number): Promise<void>;
   writevSync(buffers: readonly Uint8Array[], position: number): void;
-  /** Reads up to `length` bytes at `position` into `target` from `targetStart`; gives the count read (short at the end). */
+  /** Reads up to `length` bytes at `position` into `target`. Resolves to the byte count, which is short only at EOF. */
   read(target: Buffer, targetStart: number, length: number, position: number): Promise<number>;
   readSync(target: Buffer, targetStart: number, length: number, position: number): number;
   truncate(size: number): void;
@@ -100,7 +102,7 @@ export interface FileHandle {
 }
 
 /**
- * When the room of a file that is renamed over is free: `now` unless told otherwise, since callers on a full disk count on that room.
- * `later` does not wait for a busy disk.
+ * When `rename` frees the space of the file that it replaces. The default is `now`, because callers on a full disk need
+ * that space. With `later`, the rename does not wait for a busy disk.
  */
 export type Freeing = 'now' | 'later';

@@ -1,18 +1,21 @@
 /**
- * Giving a file's blocks back may wait behind all that a busy disk has to write: seconds for a few bytes, where freed blocks are discarded
- * at once. The system does it when the last name and the last descriptor are gone. So a descriptor is held while the name goes, and
- * another thread closes it.
+ * Frees the blocks of a replaced file in the background. Freeing can wait for all queued writes of a busy disk, which
+ * takes seconds even for a tiny file if the file system discards blocks synchronously. The kernel frees a file when its
+ * last link and last descriptor are gone, so this holds a descriptor during the rename and closes it on the thread
+ * pool.
  */
 import * as fs from 'node:fs';
 
-/** Beyond so many, files are freed at once: descriptors are few, and a disk that is so far behind may as well slow its writer down. */
+/**
+ * Beyond this many held files, freeing is synchronous. That saves descriptors and applies backpressure to the writer.
+ */
 const HELD_MAX = 64;
 
 let heldCount = 0;
-/** One after the other: the threads that close them also read, write and sync. */
+/** Files are closed one at a time, because the thread pool is also needed for reads, writes and fsyncs. */
 let lastClosed: Promise<void> = Promise.resolve();
 
-/** `takeName` replaces the file at `path`, which need not be there. Throws what it throws. */
+/** Calls `replace`, which replaces the file at `path` if there is one, and propagates its errors. */
 export function freeLater(path: string, takeName: () => void): void {
   const descriptor = hold(path);
   try {
@@ -23,14 +26,14 @@ export function freeLater(path: string, takeName: () => void): void {
 }
 
 function hold(path: string): number | null {
-  // Windows replaces nothing that is open.
+  // Windows cannot replace an open file.
   if (heldCount >= HELD_MAX || process.platform === 'win32') return null;
   try {
     const descriptor = fs.openSync(path, fs.constants.O_RDONLY);
     heldCount++;
     return descriptor;
   } catch {
-    // No such file, or no descriptor left: it goes the ordinary way.
+    // The file does not exist or no descriptor is available, so the rename proceeds without one.
     return null;
   }
 }

@@ -2,7 +2,7 @@
  * The content of a lock file, and the rule that decides whether its holder is still alive. In order:
  *
  * 1. A POSIX lock on the file belongs to a running Apache Kafka.
- * 2. The holder's socket decides, if this kernel would know of a process that listens on it.
+ * 2. The holder's socket decides, if a process that listens on it would be visible to this kernel.
  * 3. The process id decides, if it is from this PID namespace. A lock from an earlier boot of this machine is stale.
  * 4. Otherwise the holder cannot be checked, and the lock stays until the user deletes it.
  */
@@ -13,13 +13,15 @@ import type { LockRefusal } from './file-system.ts';
 import { probe } from './lock-socket.ts';
 import { bootId, isRunning, pidNamespace, posixLockHolder, startTimeOf } from './process-identity.ts';
 
-/** The first release wrote only `pid`, `startTime` and `nonce`, and reads the first two: their meaning must not change. */
+/**
+ * The first release wrote only `pid`, `startTime` and `nonce`, and reads the first two: their meaning must not change.
+ */
 export interface LockHolder {
   readonly pid: number;
   readonly startTime: string | null;
   /** The name of the holder's socket, in the same directory; null if it has none. */
   readonly socket: string | null;
-  /** Null in a lock of the first release, which counts as one of this PID namespace. */
+  /** Null in a lock written by the first release, which is assumed to come from this PID namespace. */
   readonly place: Place | null;
 }
 
@@ -31,7 +33,7 @@ interface Place {
   readonly pidNamespace: string | null;
   readonly device: number;
   readonly inode: number;
-  /** The file system is one that only one kernel can mount at a time. */
+  /** True if only one kernel can mount the file system at a time. */
   readonly isLocal: boolean;
 }
 
@@ -64,7 +66,7 @@ function isLocal(directory: string): boolean {
   }
 }
 
-/** Returns null for what Ottla did not write, such as the empty file of Apache Kafka. */
+/** Returns null for content that Ottla did not write, such as Apache Kafka's empty lock file. */
 export function parseLockHolder(text: string): LockHolder | null {
   let value: Partial<Record<keyof LockHolder, unknown>> | null;
   try {
@@ -77,7 +79,7 @@ export function parseLockHolder(text: string): LockHolder | null {
   return {
     pid,
     startTime: typeof startTime === 'string' ? startTime : null,
-    // A stale lock's socket gets deleted, so the name must not lead anywhere else.
+    // A stale lock's socket gets deleted, so the name must not point outside the directory.
     socket: typeof socket === 'string' && /^[\w.-]+\.sock$/.test(socket) ? socket : null,
     place: isPlace(place) ? place : null,
   };
@@ -109,7 +111,8 @@ function stateOf(holder: LockHolder, path: string, here: Place): 'running' | 'go
     if (socket === 'listening') return 'running';
     // A socket refuses connections through any other mount of a network share, even while its owner runs.
     if (socket === 'closed' && (isOneMachine || (isSameKernel && there.device === here.device))) return 'gone';
-    // Archives leave sockets out: this is a copy of the directory that was locked.
+    // Archives omit sockets, so a missing socket and a different inode mean that this is a copy of the locked
+    // directory.
     if (!fs.existsSync(join(dirname(path), holder.socket)) && isOneMachine && there.inode !== here.inode) return 'gone';
   }
   const isSameHost = there.host === here.host;

@@ -1,6 +1,6 @@
 /**
- * A Unix socket beside a lock file proves that the lock's holder is alive. The kernel closes the socket when the process
- * dies, and any process that sees the directory can connect to it, whatever its PID or network namespace.
+ * A Unix socket beside a lock file proves that the lock's holder is alive. The kernel closes the socket when the
+ * process dies, and any process that sees the directory can connect to it, whatever its PID or network namespace.
  */
 import * as fs from 'node:fs';
 import { createServer } from 'node:net';
@@ -15,7 +15,7 @@ export interface LockSocket {
   close(): void;
 }
 
-/** Returns null where the system or the file system cannot have a socket at that path. */
+/** Returns null if the platform or the file system does not support a Unix socket at that path. */
 export function listenAt(path: string): LockSocket | null {
   if (process.platform === 'win32') return null;
   const server = createServer((connection) => connection.destroy()).unref();
@@ -36,7 +36,7 @@ export function listenAt(path: string): LockSocket | null {
   return null;
 }
 
-/** A release without sockets, or Apache Kafka, takes over a stale lock and leaves its socket behind. */
+/** Removes the sockets that remain when Apache Kafka, or a release without lock sockets, takes over a stale lock. */
 export function removeClosedSockets(lockPath: string, ownPath: string): void {
   try {
     for (const name of fs.readdirSync(dirname(lockPath))) {
@@ -45,7 +45,7 @@ export function removeClosedSockets(lockPath: string, ownPath: string): void {
       if (path !== ownPath && probe(path) === 'closed') removeFile(path);
     }
   } catch {
-    // They do no harm to the broker.
+    // Leftover sockets are harmless.
   }
 }
 
@@ -65,7 +65,7 @@ const PROBE_SOURCE = `
     .on('error', ({ code }) => finish(code === 'EAGAIN' ? 1 : code === 'ECONNREFUSED' ? 2 : 0));
 `;
 
-/** Node connects only asynchronously, so a worker thread connects while this one blocks, for some 20 ms. */
+/** Node can only connect asynchronously, so a worker thread connects while this thread blocks for about 20 ms. */
 export function probe(path: string): SocketState {
   try {
     // Linux also reports ECONNREFUSED for a path that is not a socket.
@@ -85,7 +85,7 @@ export function probe(path: string): SocketState {
   }
 }
 
-/** Linux reaches a deep directory through a descriptor of it. Other systems throw ENOENT for such a path. */
+/** Shortens a long socket path through /proc/self/fd. On systems other than Linux, using that path throws ENOENT. */
 function withShortPath<Result>(path: string, use: (short: string) => Result): Result {
   if (Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX) return use(path);
   const directory = fs.openSync(dirname(path), fs.constants.O_RDONLY);

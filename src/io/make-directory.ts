@@ -1,7 +1,7 @@
-/** Directories that a power loss does not take away again. */
+/** Creates directories so that they survive a power loss. */
 import type { FileSystem } from './file-system.ts';
 
-/** With its missing parents. The creation of a directory is durable when the one above it is synced. */
+/** Creates a directory and its missing parents, and syncs the parent of each new directory to make it durable. */
 export function makeDirectoryDurable(fileSystem: FileSystem, directory: string): void {
   const missing: string[] = [];
   for (let path = directory; path !== '' && path !== '.' && !fileSystem.exists(path); path = parentOf(path)) {

@@ -1,4 +1,4 @@
-/** A disk in memory, for `ephemeral` brokers and for tests. Tests that crash use test/support/simulated-disk.ts. */
+/** An in-memory file system for ephemeral brokers and tests. Crash tests use test/support/simulated-disk.ts. */
 import {
   type FileHandle,
   type FileLock,
@@ -31,7 +31,7 @@ class MemoryDirectory {
 }
 
 export interface MemoryFileSystemOptions {
-  /** Stamps `modifiedMs`; 0 when absent. */
+  /** The clock for `modifiedMs`, which is always 0 without one. */
   readonly nowMs?: () => number;
   /** Spreads the freeing of large files over event-loop iterations; without it they are freed at once. */
   readonly nextTurn?: (action: () => void) => void;
@@ -221,7 +221,7 @@ class MemoryFileHandle implements FileHandle {
   }
 
   async writev(buffers: readonly Uint8Array[], position: number): Promise<void> {
-    // The bytes arrive later than the call, as on a real disk.
+    // The write completes asynchronously, as on a real disk.
     await null;
     this.writevSync(buffers, position);
   }

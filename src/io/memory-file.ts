@@ -3,7 +3,8 @@
  * The content of one file in memory, as a list of pages, so that appending never copies more than the first page.
  *
  * Small pages are ordinary buffers. Large ones are resizable, because shrinking such a buffer returns its memory to the
- * kernel at once, while an ordinary one stays resident until the next garbage collection, which an idle broker never has.
+ * kernel at once, while an ordinary one stays resident until the next garbage collection, which an idle broker never
+ * has.
  */
 const PAGE_SIZE = 1024 * 1024;
 const SMALL_PAGE_SIZE_MIN = 512;
@@ -11,10 +12,10 @@ const SMALL_PAGE_SIZE_MAX = 65_536;
 
 export type Page = Uint8Array<ArrayBuffer>;
 
-/** Counts the memory of all files of one file system, and gives it back. */
+/** Allocates, counts and frees the pages of all files in one file system. */
 export class PageAllocator {
   #bytes = 0;
-  /** Released, and about to be shrunk. */
+  /** Released pages that are waiting to be shrunk. */
   readonly #released: Page[] = [];
   readonly #nextTurn: ((action: () => void) => void) | undefined;
 
@@ -26,7 +27,7 @@ export class PageAllocator {
     return this.#bytes;
   }
 
-  /** Returns a page with the content of `page` and room for `size` bytes. Throws ENOSPC if the kernel has no memory. */
+  /** Returns a page with the content of `page` and capacity for `size` bytes. Throws ENOSPC if allocation fails. */
   grow(page: Page | undefined, size: number): Page {
     const before = page?.length ?? 0;
     let capacity = Math.max(before, SMALL_PAGE_SIZE_MIN);
@@ -57,7 +58,7 @@ export class PageAllocator {
     if (wasIdle) this.#shrink();
   }
 
-  /** V8 zeroes what it gives back, which for a gigabyte would block other clients: one page per event-loop iteration. */
+  /** Frees one page per event-loop iteration. V8 zeroes the memory first, which for a gigabyte would block clients. */
   #shrink(): void {
     do this.#released.pop()?.buffer.resize(0);
     while (this.#nextTurn === undefined && this.#released.length > 0);
@@ -72,7 +73,7 @@ export class MemoryFile {
   readonly #allocator: PageAllocator;
   /** Only the last page can be shorter than PAGE_SIZE. It doubles, so that ten thousand tiny files stay tiny. */
   readonly #pages: Page[] = [];
-  /** Its name and its open handles. As on a disk, a deleted file can be read until it is closed. */
+  /** Counts the file's name and its open handles. As on a disk, a deleted file can be read until it is closed. */
   #references = 1;
 
   constructor(allocator: PageAllocator) {
@@ -127,7 +128,7 @@ export class MemoryFile {
   truncate(size: number): void {
     if (size < this.size) {
       this.#allocator.release(this.#pages.splice(Math.ceil(size / PAGE_SIZE)));
-      // What a later write skips over must read as zeros.
+      // If a later write leaves a gap, the gap must read as zeros.
       if (size % PAGE_SIZE !== 0) this.#pages.at(-1)!.fill(0, size % PAGE_SIZE);
     } else {
       this.#ensurePages(size);

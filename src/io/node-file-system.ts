@@ -1,4 +1,4 @@
-/** The real disk: `FileSystem` over node:fs. Only node.ts and main.ts make one. */
+/** Implements `FileSystem` with node:fs. Only the entry points and the wiring create an instance. */
 import * as fs from 'node:fs';
 import { acquireFileLock } from './file-lock.ts';
 import type {
@@ -21,7 +21,10 @@ const WRITEV_BUFFERS_MAX = 1024;
 const HELD_RETRIES = 50;
 const HELD_RETRY_MS = 20;
 
-/** A virus scanner or an indexer may look into a file for a moment, and Windows renames nothing that is open. Holds the event loop. */
+/**
+ * Retries a rename on Windows, where it fails while a virus scanner or indexer has the file open. Blocks the event
+ * loop.
+ */
 export function retryWhileHeld(action: () => void): void {
   for (let retry = 0; ; retry++) {
     try {
@@ -77,7 +80,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   remove(path: string): void {
-    // Most files that are removed to be sure are not there: asking is ten times cheaper than a failed call.
+    // Most calls are precautionary and the file is absent. Checking first is ten times cheaper than a failed unlink.
     if (fs.existsSync(path)) removeFile(path);
   }
 
@@ -86,7 +89,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   syncDirectory(path: string): void {
-    // Windows cannot open a directory; there, NTFS journals its changes by itself.
+    // Windows cannot open a directory, and NTFS journals directory changes anyway.
     if (process.platform === 'win32') return;
     const descriptor = fs.openSync(path, fs.constants.O_RDONLY);
     try {
@@ -154,7 +157,7 @@ class NodeFileHandle implements FileHandle {
     if (buffers.length === 1) {
       fs.write(this.#descriptor, buffers[0]!, 0, wanted, position, done);
     } else {
-      // One call writes at most WRITEV_BUFFERS_MAX buffers; `done` comes back for the rest.
+      // One call writes at most WRITEV_BUFFERS_MAX buffers, and `done` continues with the rest.
       const list = buffers.length <= WRITEV_BUFFERS_MAX ? buffers : buffers.slice(0, WRITEV_BUFFERS_MAX);
       fs.writev(this.#descriptor, list as Uint8Array[], position, done);
     }
@@ -234,7 +237,7 @@ function totalSize(buffers: readonly Uint8Array[], countMax: number): number {
   return total;
 }
 
-/** What is left of `buffers` after its first `count` bytes. */
+/** Returns `buffers` without its first `count` bytes. */
 function remaining(buffers: readonly Uint8Array[], count: number): Uint8Array[] {
   let skip = count;
   let index = 0;
@@ -244,7 +247,7 @@ function remaining(buffers: readonly Uint8Array[], count: number): Uint8Array[] 
   return rest;
 }
 
-/** A write of nothing without an error: what a full disk does on some systems. */
+/** On some systems, a full disk makes a write return zero bytes instead of an error. */
 function shortWrite(path: string): Error {
   return Object.assign(new Error(`ENOSPC: nothing could be written to ${path}`), { code: 'ENOSPC', path });
 }

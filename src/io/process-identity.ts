@@ -1,10 +1,12 @@
-/** What the operating system reports about a process: enough to tell it from a later one that has the same id. */
+/** Reads enough about a process from the operating system to distinguish it from a later one with the same PID. */
 import * as fs from 'node:fs';
 
 /** A file's modification time may come from another machine's clock. */
 const CLOCK_DIFFERENCE_MS = 60_000;
 
-/** Identifies the running kernel until its next boot. All containers of a Linux host share it; null on other systems. */
+/**
+ * Identifies the running kernel until its next boot. All containers of a Linux host share it; null on other systems.
+ */
 export function bootId(): string | null {
   return attempt(() => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim());
 }
@@ -42,7 +44,9 @@ export function isRunning({ pid, startTime, seenMs }: RecordedProcess): boolean 
   return !listed.isZombie && listed.startedMs < seenMs + CLOCK_DIFFERENCE_MS;
 }
 
-/** The process that holds a POSIX lock on the file, as Apache Kafka does. Linux lists only those of this PID namespace. */
+/**
+ * The process that holds a POSIX lock on the file, as Apache Kafka does. Linux lists only those of this PID namespace.
+ */
 export function posixLockHolder(path: string): number | null {
   return attempt(() => {
     const { ino } = fs.statSync(path, { bigint: true });
@@ -69,7 +73,7 @@ function statusOf(pid: number): { state: string; threads: number; startTicks: st
   });
 }
 
-/** For systems without /proc. It is slow, but needed only when a lock file was left behind. */
+/** Looks up a process on systems without /proc. This is slow, but is needed only if a lock file was left behind. */
 function listProcess(pid: number): { isZombie: boolean; startedMs: number } | null {
   return attempt(() => {
     const { execFileSync } = process.getBuiltinModule('node:child_process');

@@ -1,6 +1,6 @@
 /**
- * Lets a process describe itself to the other processes of its user, such that a description never outlives its process.
- * A process id from a record is therefore safe to signal, which that of an ordinary pid file is not.
+ * Lets a process describe itself to the other processes of its user, such that a description never outlives its
+ * process. A process id from a record is therefore safe to signal, which that of an ordinary pid file is not.
  *
  * - With /proc, the record is a file that is deleted at once and kept open. Readers find it among the descriptors of the
  *   process itself, and the kernel frees it however the process ends.
@@ -35,7 +35,7 @@ function systemPlace(): RecordPlace {
   return pidNamespace() === null ? { kind: 'directory', path: tmpdir() } : { kind: 'proc' };
 }
 
-/** Returns null where no record can be kept, as on Windows or without a writable temporary directory. */
+/** Returns null if no record can be stored, as on Windows or without a writable temporary directory. */
 export function publishRecord(content: unknown, place: RecordPlace = systemPlace()): OwnRecord | null {
   const name = `ottla-${process.pid}-${process.hrtime.bigint().toString(36)}.process`;
   const file = place.kind === 'proc' ? openDeleted(name) : openWithSocket(join(place.path, name));

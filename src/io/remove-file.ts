@@ -1,6 +1,6 @@
 import { unlinkSync } from 'node:fs';
 
-/** No error when it is absent. `rmSync` would look at the file twice before, and load a module for that. */
+/** Deletes a file if it exists. `rmSync` would stat the file twice first, and load an extra module. */
 export function removeFile(path: string): void {
   try {
     unlinkSync(path);

@@ -5,10 +5,10 @@ import { UNKNOWN_VOLUME_SIZE, type VolumeSize } from './file-system.ts';
 /** Up to this size, Linux file systems count their blocks in units of `bsize`. */
 const PAGE_SIZE = 4096;
 
-/** By device; null where `stat` did not report it. */
+/** Caches the block size by device. An entry is null if `stat` did not report one. */
 const blockSizes = new Map<number, number | null>();
 
-/** Throws if the path itself cannot be reached. Some file systems and sandboxes have no statfs, which is no failure. */
+/** Throws if the path is inaccessible. Returns an unknown size on file systems and sandboxes that lack statfs. */
 export function volumeSizeOf(path: string): VolumeSize {
   const { dev } = fs.statSync(path);
   let stats: fs.StatsFs & { readonly frsize?: number };
@@ -18,7 +18,8 @@ export function volumeSizeOf(path: string): VolumeSize {
     return UNKNOWN_VOLUME_SIZE;
   }
   const { bsize, frsize, blocks, bavail, bfree } = stats;
-  // Linux counts blocks in units of `frsize`, which older Node versions omit. On Docker Desktop `bsize` is 256 times that.
+  // Linux counts blocks in units of `frsize`, which older Node versions omit. On Docker Desktop `bsize` is 256 times
+  // that.
   const unit = process.platform !== 'linux' ? bsize : frsize || (bsize <= PAGE_SIZE ? bsize : blockSizeOf(path, dev));
   if (unit === null) return UNKNOWN_VOLUME_SIZE;
   const isRoot = process.getuid?.() === 0;

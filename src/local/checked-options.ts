@@ -1,4 +1,4 @@
-// What a program in JavaScript hands over has been checked by nobody, and a misspelt name would be passed over in silence.
+// Validates options at run time. JavaScript callers have no type checks, and a misspelled option would be ignored.
 import { inspect } from 'node:util';
 import { StartError } from '../node/public-errors.ts';
 
@@ -8,7 +8,7 @@ export function invalidOption(message: string): StartError {
   return new StartError(message, { code: 'OTTLA_INVALID_OPTION' });
 }
 
-/** JSON cannot express a BigInt or a circular object. */
+/** Formats a value for an error message. `JSON.stringify` throws on a BigInt or a circular object. */
 function shown(value: unknown): string {
   try {
     return JSON.stringify(value);
@@ -17,7 +17,7 @@ function shown(value: unknown): string {
   }
 }
 
-/** Throws StartError unless `options` has only names of `types`, each with a value of its type or undefined. */
+/** Throws StartError if `options` has a key that is not in `types`, or a defined value of the wrong type. */
 export function checkOptions(subject: string, options: unknown, types: Readonly<Record<string, OptionType>>): void {
   if (typeof options !== 'object' || options === null) {
     throw invalidOption(`${subject} takes an object, not ${shown(options)}`);

@@ -1,10 +1,11 @@
 /**
- * A cluster on one machine: brokers with the ids 1, 2, … of which the first three are controllers, too (of one or two brokers
- * only the first: two voters would need each other). What must stay the same over restarts is kept in the cluster's directory:
+ * The layout of a cluster on one machine. Broker IDs start at 1, and the first three brokers are also controllers. A
+ * cluster of one or two brokers has a single controller, because a quorum of two tolerates no failure. The cluster's
+ * directory holds everything that must stay the same across restarts:
  *
- *     <data-dir>/cluster.json    cluster id, how many brokers, ports and directory ids of the first controllers
- *     <data-dir>/broker-1/ …     the data of each
- *     <data-dir>/.lock           held by whoever runs the cluster
+ *     <data-dir>/cluster.json    the cluster ID, the broker count, and the controllers' ports and directory IDs
+ *     <data-dir>/broker-1/ …     each broker's data
+ *     <data-dir>/.lock           held by the process that runs the cluster
  */
 
 import { errorMessage } from '../base/error-text.ts';
@@ -34,7 +35,9 @@ export { ClusterError };
 export interface ClusterController {
   readonly nodeId: number;
   readonly port: number;
-  /** Of the directory with which the cluster began; one that was emptied, or came later, gets another. */
+  /**
+   * The directory ID that the cluster was bootstrapped with. A directory that is emptied or added later gets another.
+   */
   readonly directoryId: Uuid;
 }
 
@@ -52,10 +55,13 @@ export function nodeIdsOf({ brokers }: Pick<ClusterLayout, 'brokers'>): number[]
   return Array.from({ length: brokers }, (_, index) => index + 1);
 }
 
-/** How a member's directory is formatted if it is not yet. `isFormed`: the first controllers have been formatted before. */
+/**
+ * Returns the quorum to format a member's directory with, if it is not formatted yet. `isFormed` means that the initial
+ * controllers have already been formatted once.
+ */
 export function memberQuorum(layout: ClusterLayout, nodeId: number, isFormed: boolean): FormatOptions['quorum'] {
   const isController = layout.controllers.some((controller) => controller.nodeId === nodeId);
-  // A voter that has lost its disk must not vote as if it had not: it is a new one, which joins.
+  // A voter that lost its disk must not vote under its old identity, so it joins the quorum as a new voter.
   if (!isController || isFormed) return { kind: 'static' };
   return {
     kind: 'initialControllers',
@@ -70,7 +76,7 @@ export function memberQuorum(layout: ClusterLayout, nodeId: number, isFormed: bo
   };
 }
 
-/** What makes a node a member of this cluster; the rest of its settings is that of any node. */
+/** Returns the settings that make a node a member of this cluster. Its other settings are those of any node. */
 export function memberSettings(
   layout: ClusterLayout,
   member: {
@@ -127,7 +133,7 @@ const memberSettingNames: ReadonlySet<string> = new Set([
   'controller.quorum.bootstrap.servers',
 ]);
 
-/** Settings that say who a node is cannot be the same for all of them. */
+/** Rejects settings that identify a single node, because the brokers of a cluster cannot share them. */
 export function refuseMemberSettings(names: Iterable<string>, typed = (name: string): string => name): void {
   const own = [...names].filter((name) => memberSettingNames.has(name)).map(typed);
   if (own.length === 0) return;
@@ -138,7 +144,7 @@ export function refuseMemberSettings(names: Iterable<string>, typed = (name: str
   );
 }
 
-/** The ports of brokers: counted up from the first one, or all of them 0. */
+/** Returns consecutive ports starting at `first`, or all zeros if `first` is 0. */
 export function brokerPorts(first: number, brokers: number): number[] {
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
     throw new ClusterError(`A cluster has 1 to ${BROKERS_MAX} brokers, not ${brokers}.`, {
@@ -157,17 +163,17 @@ export interface ClusterDirectoryOptions {
   readonly fileSystem: FileSystem;
   readonly path: string;
   readonly brokers: number;
-  /** For a cluster that is made now; chosen by chance when absent. */
+  /** The ID for a new cluster, which is random if omitted. An existing cluster must have this ID. */
   readonly clusterId?: string | undefined;
-  /** To be created at start. */
+  /** The topics to create at startup. */
   readonly topics?: readonly { readonly name: string; readonly replicationFactor: number }[];
-  /** None of `except`, which may be free as long as the cluster does not run. */
+  /** Picks free ports that are not in `except`. Those are reserved, but appear free while the cluster is stopped. */
   readonly freePorts: (count: number, except: readonly number[]) => Promise<number[]>;
   readonly random: Random;
   readonly logger: Logger;
 }
 
-/** The cluster's directory, locked. */
+/** A cluster's data directory, which stays locked until `close` is called. */
 export class ClusterDirectory {
   readonly layout: ClusterLayout;
   readonly #fileSystem: FileSystem;
@@ -175,7 +181,7 @@ export class ClusterDirectory {
   readonly #lock: FileLock;
   #firstStart: FirstStart | null = null;
   #isFormed: boolean;
-  /** A cluster that grows may go back to this as long as not all new brokers have served. */
+  /** The broker count in cluster.json. A growing cluster can return to it until all new brokers have started once. */
   #keptBrokers: number;
 
   private constructor(options: ClusterDirectoryOptions, lock: FileLock, kept: KeptCluster, keptBrokers: number) {
@@ -188,7 +194,7 @@ export class ClusterDirectory {
     this.#keptBrokers = keptBrokers;
   }
 
-  /** Rejects with ClusterError where the directory is in use, or is not that of such a cluster. */
+  /** Rejects with ClusterError if the directory is in use or belongs to a different cluster. */
   static async open(options: ClusterDirectoryOptions): Promise<ClusterDirectory> {
     const { fileSystem, path, brokers } = options;
     if (fileSystem.exists(`${path}/${META_PROPERTIES}`)) {
@@ -208,7 +214,8 @@ export class ClusterDirectory {
     try {
       const file = `${path}/${CLUSTER_FILE}`;
       const known = fileSystem.exists(file) ? parseCluster(file, fileSystem.readFile(file).toString('utf8')) : null;
-      // Until all first controllers have been formatted, more of them would be another quorum.
+      // The cluster cannot grow until all initial controllers are formatted: more of them would form a different
+      // quorum.
       if (known !== null && (brokers < known.brokers || (brokers > known.brokers && !known.isFormed))) {
         throw new ClusterError(
           `${path} holds a cluster of ${known.brokers} brokers, not of ${brokers}. Start it with ${known.brokers}, or choose another ` +
@@ -242,7 +249,7 @@ export class ClusterDirectory {
     }
   }
 
-  /** All members have been formatted. */
+  /** True once all members have been formatted. */
   get isFormed(): boolean {
     return this.#isFormed;
   }
@@ -251,7 +258,10 @@ export class ClusterDirectory {
     return memberPathOf(this.#path, nodeId);
   }
 
-  /** A process has a member's directory: a broker of an earlier run, whose supervisor was killed, is about to stop. */
+  /**
+   * True if a process has locked a member's directory, such as a broker that is stopping after its supervisor was
+   * killed.
+   */
   get isHeldByMembers(): boolean {
     return nodeIdsOf(this.layout).some((nodeId) => {
       const path = this.memberPath(nodeId);
@@ -263,7 +273,10 @@ export class ClusterDirectory {
     });
   }
 
-  /** All brokers have served. From now on a controller whose directory is empty is a new one, and none of the brokers can be left out. */
+  /**
+   * Records that all brokers have started. After this, a controller with an empty directory joins as a new voter, and
+   * the cluster cannot start with fewer brokers.
+   */
   formed(): void {
     const { brokers } = this.layout;
     if (this.#isFormed && this.#keptBrokers === brokers) return;
@@ -276,7 +289,9 @@ export class ClusterDirectory {
     this.#lock.release();
   }
 
-  /** Call this after `close` if the start failed. It does nothing for a cluster that existed before or that has records. */
+  /**
+   * Call this after `close` if the start failed. It does nothing for a cluster that existed before or that has records.
+   */
   undoFirstStart(): void {
     this.#firstStart?.undo();
   }
@@ -288,7 +303,9 @@ export class ClusterDirectory {
   }
 }
 
-/** Advises a start without --brokers only if that can work, which it cannot with the data of ZooKeeper mode. */
+/**
+ * Explains why a broker's directory cannot hold a cluster. Omitting --brokers is not advised for ZooKeeper-mode data.
+ */
 function whyNoCluster(fileSystem: FileSystem, path: string): string {
   try {
     readMetaProperties(fileSystem, path);
@@ -316,7 +333,10 @@ interface KeptCluster extends ClusterLayout {
   readonly isFormed: boolean;
 }
 
-/** A new one, or `known` with more brokers and, if it had too few, controllers: they join the quorum when they start. */
+/**
+ * Returns a new cluster, or `known` with more brokers and, if needed, more controllers, which join the quorum at
+ * startup.
+ */
 async function clusterOf(options: ClusterDirectoryOptions, known: KeptCluster | null): Promise<KeptCluster> {
   const { brokers, clusterId, freePorts, random } = options;
   const controllers = [...(known?.controllers ?? [])];

@@ -1,4 +1,4 @@
-/** Creates the topics that are wanted at the start of a cluster, as any client would. */
+/** Creates a local cluster's initial topics with CreateTopics requests, as any client would. */
 
 import { silentLogger } from '../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
@@ -13,7 +13,7 @@ import { createTopicsRequest, createTopicsResponse } from '../wire/schema/create
 const TIMEOUT_MS = 30_000;
 const RECONNECT_BACKOFF_MS = 50;
 
-/** Unless they exist. Rejects with WantedTopicError. */
+/** Creates the topics that do not exist yet. Rejects with WantedTopicError. */
 export async function createTopicsAt({ host, port }: NodeAddress, topics: readonly TopicSpec[]): Promise<void> {
   if (topics.length === 0) return;
   const client = nodeClients(

@@ -1,4 +1,4 @@
-// The library's boundary: a failure that nothing below has classified still reaches the program as an exported class with a code.
+// Wraps unexpected errors at the library's boundary, so that callers always receive an exported class with a `code`.
 
 import { errorMessage } from '../base/error-text.ts';
 import { OttlaError } from '../base/ottla-error.ts';

@@ -1,5 +1,6 @@
 /**
- * A cluster in this process, for tests: each broker a node of its own, joined by real sockets, with what tests do to brokers.
+ * An in-process cluster for tests. Each broker is a separate node that talks to the others over TCP, and is in one of
+ * these states:
  *
  *     running ──kill──> down ──restart──> running
  *        └──isolate──> isolated ──heal──> running
@@ -32,10 +33,10 @@ import { createTopicsAt } from './cluster-topics.ts';
 
 export interface LocalClusterOptions {
   readonly brokers: number;
-  /** Of the first broker, the others count up from it; 0: free ones. */
+  /** The first broker's port; the others use the ports after it. With 0, each broker gets a free port. */
   readonly port: number;
   readonly host: string;
-  /** Null: all is in memory. */
+  /** Null keeps all data in memory. */
   readonly dataDir: string | null;
   readonly settings: ReadonlyMap<string, string>;
   readonly topics: readonly TopicSpec[];
@@ -50,10 +51,10 @@ interface Member {
   readonly fileSystem: FileSystem;
   readonly network: SeverableNetwork;
   node: Node | null;
-  /** Of the node that runs. */
+  /** The metadata quorum of the running node. */
   quorum: MetadataQuorum | null;
   isIsolated: boolean;
-  /** What is done to it now: one thing after the other. */
+  /** The last queued operation on this member. Operations run one at a time. */
   change: Promise<void>;
 }
 
@@ -77,7 +78,7 @@ export class LocalCluster {
         {
           nodeId,
           port: ports[index]!,
-          // In memory each has a disk of its own, which outlives its runs.
+          // In ephemeral mode, each broker has its own in-memory file system, which survives its restarts.
           fileSystem: options.dataDir === null ? newMemoryFileSystem(systemPlatform) : new NodeFileSystem(),
           network: new SeverableNetwork(systemPlatform),
           node: null,
@@ -89,7 +90,7 @@ export class LocalCluster {
     );
   }
 
-  /** Resolves when all brokers serve. Rejects with ClusterError, StartError or ConfigError. */
+  /** Resolves when all brokers accept requests. Rejects with ClusterError, StartError or ConfigError. */
   static async start(options: LocalClusterOptions): Promise<LocalCluster> {
     const { brokers, port, dataDir, settings, topics } = options;
     refuseMemberSettings(settings.keys());
@@ -129,19 +130,21 @@ export class LocalCluster {
     return [...this.#members.keys()];
   }
 
-  /** Of all brokers, also those that are down. */
+  /** The addresses of all brokers, including those that are down. */
   get bootstrapServers(): string {
     const { host } = this.#options;
     const address = host.includes(':') ? `[${host}]` : host;
     return [...this.#members.values()].map(({ port }) => `${address}:${port}`).join(',');
   }
 
-  /** Null while none is active. */
+  /** The active controller's node ID, or null if there is none. */
   get controllerId(): number | null {
     return this.#reachable().find(({ quorum }) => quorum.controller.active)?.nodeId ?? null;
   }
 
-  /** As the controller knows it, or else any broker; null where the partition has no leader, or does not exist. */
+  /**
+   * Reads the active controller's metadata, or else any broker's. Returns null for a leaderless or unknown partition.
+   */
   leaderOf(topic: string, partition: number): number | null {
     const members = this.#reachable();
     const asked = members.find(({ quorum }) => quorum.controller.active) ?? members[0];
@@ -149,7 +152,7 @@ export class LocalCluster {
     return leader === NO_LEADER ? null : leader;
   }
 
-  /** Resolves when it is down. Nothing happens where it is. */
+  /** Resolves when the broker is down. Does nothing if it is already down. */
   kill(nodeId: number): Promise<void> {
     return this.#change(nodeId, async (member) => {
       const { node } = member;
@@ -158,18 +161,18 @@ export class LocalCluster {
     });
   }
 
-  /** Stops it cleanly where it runs, and starts it. Resolves when it serves. */
+  /** Stops the broker if it is running, and starts it again. Resolves when it accepts requests. */
   restart(nodeId: number): Promise<void> {
     return this.#change(nodeId, async (member) => {
       const { node } = member;
       member.node = null;
-      // Who is cut off cannot take leave of anyone.
+      // An isolated broker cannot reach the controller, so it cannot do a controlled shutdown.
       await (member.isIsolated ? node?.kill() : node?.stop());
       await this.#start(member);
     });
   }
 
-  /** Resolves at once. */
+  /** Cuts the broker's network, without waiting for the other brokers to notice. */
   isolate(nodeId: number): Promise<void> {
     return this.#change(nodeId, async (member) => {
       if (member.node === null)
@@ -196,7 +199,7 @@ export class LocalCluster {
     await Promise.allSettled(members.map(({ change }) => change));
     for (const member of members) member.network.mend();
     const nodes = members.flatMap(({ node }) => (node === null ? [] : [node]));
-    // While there is a quorum to say it to, all say that they leave.
+    // All brokers complete their controlled shutdown before any node stops, because it needs a quorum.
     await Promise.all(nodes.map((node) => node.leaveCluster()));
     await Promise.all(nodes.map((node) => node.stop()));
     for (const { fileSystem } of members) if (fileSystem instanceof MemoryFileSystem) fileSystem.clear();
@@ -220,7 +223,7 @@ export class LocalCluster {
     return changed;
   }
 
-  /** Rejects with what failed first, when none is starting any more. */
+  /** Waits until every start has settled, and then rejects with the first failure, if any. */
   async #startAll(): Promise<void> {
     const failure = new AbortController();
     const starts = [...this.#members.values()].map((member) =>

@@ -1,4 +1,4 @@
-/** Group coordinators: classic, consumer, share and streams groups, offsets, the share coordinator. Alphabetical; see `../config-key.ts` for what a row says. */
+/** Settings for groups, committed offsets and the share coordinator, in alphabetical order. */
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const groupConfigs = {

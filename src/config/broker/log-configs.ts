@@ -1,4 +1,6 @@
-/** Logs on disk: where they are, how they roll, flush, retain and compact; producer state. Alphabetical; see `../config-key.ts` for what a row says. */
+/**
+ * Settings for log directories, segments, flushing, retention, compaction and producer state, in alphabetical order.
+ */
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const logConfigs = {

@@ -1,4 +1,4 @@
-/** Who this node is, its listeners and connections, request limits, topics, quotas and metrics. Alphabetical; see `../config-key.ts` for what a row says. */
+/** Settings for the node's identity, listeners, request limits, topics, quotas and metrics, in alphabetical order. */
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const nodeConfigs = {

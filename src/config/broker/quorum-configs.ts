@@ -1,4 +1,4 @@
-/** The metadata quorum and the controller, and the registration of brokers with it. Alphabetical; see `../config-key.ts` for what a row says. */
+/** Settings for the metadata quorum, the controller and broker registration, in alphabetical order. */
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const quorumConfigs = {

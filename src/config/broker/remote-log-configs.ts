@@ -1,4 +1,6 @@
-/** Tiered storage, which Ottla does not have: every key is accepted and none is acted on. Alphabetical; see `../config-key.ts` for what a row says. */
+/**
+ * Settings for tiered storage, in alphabetical order. None has an effect, and enabling tiered storage fails at startup.
+ */
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const remoteLogConfigs = {

@@ -1,4 +1,4 @@
-/** Copies of partitions: fetching between brokers, in-sync replicas, leadership, throttles. Alphabetical; see `../config-key.ts` for what a row says. */
+/** Settings for replica fetching, the ISR, leadership and replication throttles, in alphabetical order. */
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const replicationConfigs = {

@@ -1,4 +1,4 @@
-/** Authentication, encryption, delegation tokens, authorization. Alphabetical; see `../config-key.ts` for what a row says. */
+/** Settings for authentication, encryption, delegation tokens and authorization, in alphabetical order. */
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const securityConfigs = {

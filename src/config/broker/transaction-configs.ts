@@ -1,4 +1,4 @@
-/** Transaction coordinator. Alphabetical; see `../config-key.ts` for what a row says. */
+/** Settings for the transaction coordinator, in alphabetical order. */
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const transactionConfigs = {
