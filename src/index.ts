@@ -184,11 +184,11 @@ export class Broker implements AsyncDisposable {
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
     checkOptions('Broker.start', options, OPTION_TYPES);
     if (options.ephemeral === true && options.dataDir !== undefined) {
-      throw invalidOption('ephemeral and dataDir exclude each other: an ephemeral broker writes no files');
+      throw invalidOption('ephemeral and dataDir cannot be combined, because an ephemeral broker writes no files');
     }
     if (!('brokers' in options) || options.brokers === undefined) return Broker.#start(options).catch(rejectStart);
     if ('metricsPort' in options && options.metricsPort !== undefined) {
-      throw invalidOption('metricsPort is for a single broker, not for several of one process');
+      throw invalidOption('metricsPort cannot be combined with brokers; it is supported only for a single broker');
     }
     return startCluster(options).catch(rejectStart);
   }
@@ -365,7 +365,7 @@ export class Cluster implements AsyncDisposable {
 }
 
 function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
-  if (!Array.isArray(topics)) throw invalidOption("'topics' has to be an array, such as [{ name: 'orders' }]");
+  if (!Array.isArray(topics)) throw invalidOption("'topics' must be an array, such as [{ name: 'orders' }]");
   return topics.map((topic: BrokerTopic) => {
     checkOptions('a topic', topic, TOPIC_OPTION_TYPES);
     if (topic.name === undefined) throw invalidOption('a topic needs a name');

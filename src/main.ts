@@ -67,7 +67,7 @@ async function startBroker(command: StartCommand): Promise<void> {
   };
   const stop = (): void => {
     node?.stop().then(exit, (error: unknown) => {
-      logger.error('the stop failed', { error: errorStack(error) });
+      logger.error('shutdown failed', { error: errorStack(error) });
       process.exit(1);
     });
   };
@@ -117,7 +117,7 @@ async function startBroker(command: StartCommand): Promise<void> {
 async function warnOfUnknownHosts(advertised: readonly Listener[], logger: Logger): Promise<void> {
   for (const listener of advertised) {
     if ((await addressOf(listener.host)) !== null) continue;
-    logger.warn('clients are sent to a host that this machine does not know: see advertised.listeners', {
+    logger.warn('an advertised host name does not resolve on this machine; check advertised.listeners', {
       advertised: formatListener(listener),
     });
   }
@@ -146,7 +146,7 @@ async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
     await waitUntilServing({ host, port, timeoutMs, clock: systemClock, timer: systemTimer });
   } catch (error) {
     const reason = errorMessage(error);
-    console.error(`ottla: no broker serves at ${host}:${port} after ${timeoutMs / 1000} s: ${reason}`);
+    console.error(`ottla: no broker responded at ${host}:${port} within ${timeoutMs / 1000} s: ${reason}`);
     process.exitCode = 1;
   }
 }

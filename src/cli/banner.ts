@@ -37,8 +37,8 @@ export function banner({ facts, isPublished }: InstanceRecord, { isBroker }: { r
 function portMappingAdvice(advertised: readonly string[]): string[] {
   if (advertised.length > 0) return ['Clients must be able to reach this. Change it with --advertise host:port.'];
   return [
-    'Behind a port mapping (a container, a tunnel), that is the inner address, which clients',
-    'cannot reach. Give the outer one with --advertise host:port.',
+    'Behind a port mapping (a container, a tunnel), that is the internal address, which clients',
+    'cannot reach. Set the external address with --advertise host:port.',
   ];
 }
 

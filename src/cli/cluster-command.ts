@@ -116,7 +116,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
  */
 async function untilLeft(directory: ClusterDirectory, logger: Logger): Promise<void> {
   if (!directory.isHeldByMembers) return;
-  logger.info('brokers of an earlier run are still stopping');
+  logger.info('waiting for the brokers of a previous start to shut down');
   const deadlineMs = systemClock.monotonicMs() + LEAVING_MS;
   while (directory.isHeldByMembers && systemClock.monotonicMs() < deadlineMs) {
     await sleep(systemTimer, LEAVING_CHECK_MS);
@@ -126,8 +126,8 @@ async function untilLeft(directory: ClusterDirectory, logger: Logger): Promise<v
 function refuseOptions({ propertiesFile, format, overrides }: StartCommand): void {
   if (propertiesFile !== null) {
     throw new ClusterError(
-      `${propertiesFile} describes one broker, --brokers starts several. Give settings for all of them with --override, or start ` +
-        'each with a file of its own.',
+      `${propertiesFile} describes one broker, but --brokers starts several. Use --override for settings that they share, ` +
+        'or start each broker with its own file.',
     );
   }
   if (!format) {

@@ -53,7 +53,7 @@ export type MemberReport =
 /** Installs the message handlers. The process exits on a `stop` command, or when its supervisor dies. */
 export function runClusterMember(isForUser: (error: unknown) => error is Error): void {
   if (process.send === undefined) {
-    console.error('ottla: this command is for the brokers that `ottla --brokers` starts');
+    console.error('ottla: this command is internal; use `ottla --brokers N` to start a cluster');
     process.exitCode = 2;
     return;
   }

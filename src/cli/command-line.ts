@@ -114,26 +114,30 @@ export function parseCommandLine(
   const startCommand = program
     .command('start', { isDefault: true })
     .description('start a broker (the default)')
-    .argument('[server.properties]', "a file with Kafka's settings")
-    .option('--override <name=value>', "one of Kafka's settings; repeatable", collectOverride)
-    .option('--port <port>', 'port to listen on; 0 takes any free one (default 9092)', parsePort)
-    .option('--host <address>', 'address to listen on (default: both loopbacks)', parseHost)
+    .argument('[server.properties]', 'a Kafka broker configuration file')
+    .option('--override <name=value>', 'set a Kafka broker setting; repeatable', collectOverride)
+    .option('--port <port>', 'port to listen on; 0 picks a free port (default 9092)', parsePort)
+    .option('--host <address>', 'address to listen on (default 127.0.0.1 and ::1)', parseHost)
     .option(
       '--advertise <host:port>',
-      'the address that clients are told to dial, as behind a port mapping',
+      'address to advertise to clients, for use behind a port mapping',
       parseAdvertised,
     )
     .option('--log-level <level>', `${LOG_LEVELS.join(', ')} (default info)`, parseLogLevel)
-    .option('--brokers <count>', 'start that many brokers as a cluster, each a process of its own', parseBrokers, 1)
-    .option('--data-dir <folder>', 'where the data is (default ./data)')
+    .option('--brokers <count>', 'start a cluster of this many brokers, one process each', parseBrokers, 1)
+    .option('--data-dir <folder>', 'data directory (default ./data)')
     .option(
       '--metrics-port <port>',
-      'serve /metrics, /healthz and /readyz on this port; 0 takes any free one',
+      'serve /metrics, /healthz and /readyz on this port; 0 picks a free port',
       parsePort,
     )
-    .addOption(new Option('--ephemeral', 'keep everything in memory, leave nothing behind').conflicts('dataDir'))
-    .option('--no-format', 'refuse to start on a directory that is not formatted')
-    .option('--topic <name:partitions[:rf[:k=v,…]]>', 'a topic to create unless it exists; repeatable', collectTopic)
+    .addOption(new Option('--ephemeral', 'keep all data in memory and write no files').conflicts('dataDir'))
+    .option('--no-format', 'fail instead of formatting an unformatted data directory')
+    .option(
+      '--topic <name:partitions[:rf[:k=v,…]]>',
+      'create this topic if it does not exist; repeatable',
+      collectTopic,
+    )
     .action((propertiesFile: string | undefined, flags: StartFlags) => {
       if (propertiesFile !== undefined && args[0] !== 'start') refuseSlip(propertiesFile);
       command = {
@@ -161,7 +165,7 @@ export function parseCommandLine(
       command = { kind: 'status', selector: selectorOf(flags), json: flags.json ?? false };
     },
   );
-  withSelection(program.command('stop').description('stop a broker or cluster, and wait until it has ended'))
+  withSelection(program.command('stop').description('stop a broker or cluster, and wait for it to exit'))
     .option('--timeout <seconds>', 'stop waiting after this many seconds', parseSeconds, 60)
     .action((flags: SelectionFlags & { timeout: number }) => {
       command = {
@@ -173,10 +177,10 @@ export function parseCommandLine(
     });
   program
     .command('wait')
-    .description('return when a broker serves')
-    .option('--bootstrap <host:port>', 'the broker (default localhost:9092)', parseAddress)
+    .description('wait until a broker accepts requests')
+    .option('--bootstrap <host:port>', "the broker's address (default localhost:9092)", parseAddress)
     .addOption(
-      new Option('--port <port>', 'the broker on this port of localhost').argParser(parsePort).conflicts('bootstrap'),
+      new Option('--port <port>', "the broker's port on localhost").argParser(parsePort).conflicts('bootstrap'),
     )
     .option('--timeout <seconds>', 'give up after this many seconds', parseSeconds, 60)
     .action(({ bootstrap, port = DEFAULT_ADDRESS.port, timeout }: SelectionFlags & { timeout: number }) => {
@@ -187,30 +191,31 @@ export function parseCommandLine(
   });
   const formatCommand = program
     .command('format')
-    .description('format the directories of a node, as kafka-storage.sh format does')
-    .requiredOption('-c, --config <server.properties>', "a file with Kafka's settings")
-    .requiredOption('-t, --cluster-id <id>', 'the cluster; the same for all its nodes')
-    .option('-s, --standalone', 'this controller is the first and only voter of a dynamic quorum')
+    .description("format a node's data directories, like kafka-storage.sh format")
+    .requiredOption('-c, --config <server.properties>', 'a Kafka broker configuration file')
+    .requiredOption('-t, --cluster-id <id>', 'the cluster ID, which must be the same on every node')
+    .option('-s, --standalone', 'make this controller the only initial voter of a dynamic quorum')
     .addOption(
       new Option(
         '-I, --initial-controllers <id@host:port:directoryId,…>',
-        'the voters of a dynamic quorum; the same list for each of them',
+        'the initial voters of a dynamic quorum; use the same list on each',
       ).conflicts('standalone'),
     )
     .addOption(
-      new Option('-N, --no-initial-controllers', 'a controller that joins a quorum later, or a broker').conflicts(
-        'standalone',
-      ),
+      new Option(
+        '-N, --no-initial-controllers',
+        'format a broker, or a controller that joins a quorum later',
+      ).conflicts('standalone'),
     )
-    .option('-r, --release-version <version>', 'the release whose features are used; the newest when left out')
-    .option('-f, --feature <name=level>', 'a level other than the release has; repeatable', collectText, [])
+    .option('-r, --release-version <version>', "use this Kafka release's feature levels (default: the latest)")
+    .option('-f, --feature <name=level>', 'override the level of one feature; repeatable', collectText, [])
     .option(
       '-S, --add-scram <mechanism=[…]>',
-      'a user, as in SCRAM-SHA-256=[name=alice,password=secret]; repeatable',
+      'add a SCRAM user, as in SCRAM-SHA-256=[name=alice,password=secret]; repeatable',
       collectText,
       [],
     )
-    .option('-g, --ignore-formatted', 'leave directories that are formatted already as they are')
+    .option('-g, --ignore-formatted', 'skip directories that are already formatted')
     .action((flags: FormatFlags) => {
       command = {
         kind: 'format',
@@ -250,13 +255,14 @@ function flagsOf(command: Command): Flag[] {
 
 function withSelection(command: Command): Command {
   return command
-    .addOption(new Option('--data-dir <folder>', 'the one that uses this directory').conflicts(['port', 'bootstrap']))
-    .addOption(
-      new Option('--port <port>', 'the one that listens on this port').argParser(parsePort).conflicts('bootstrap'),
-    )
-    .option('--bootstrap <host:port>', 'the one that listens on this address', parseAddress)
+    .addOption(new Option('--data-dir <folder>', 'select by data directory').conflicts(['port', 'bootstrap']))
+    .addOption(new Option('--port <port>', 'select by listening port').argParser(parsePort).conflicts('bootstrap'))
+    .option('--bootstrap <host:port>', 'select by listening address', parseAddress)
     .option('--json', 'print the result as one line of JSON')
-    .addHelpText('after', '\nWithout an option, it selects what was started in this directory or uses ./data.');
+    .addHelpText(
+      'after',
+      '\nBy default, it selects the broker or cluster that was started in this directory or uses ./data.',
+    );
 }
 
 function selectorOf({ dataDir, port, bootstrap }: SelectionFlags): Selector {
@@ -318,7 +324,7 @@ function parseAdvertised(text: string): Endpoint {
   const endpoint = parseEndpoint(text);
   if (endpoint === null) throw new InvalidArgumentError('It must be of the form host:port, such as localhost:29092.');
   if (isEveryAddress(endpoint.host))
-    throw new InvalidArgumentError('Clients cannot dial that address; to listen on it, use --host.');
+    throw new InvalidArgumentError('Clients cannot connect to a wildcard address; to listen on it, use --host.');
   return endpoint;
 }
 

@@ -175,11 +175,11 @@ async function stop(instance: Instance, timeoutMs: number): Promise<Outcome> {
   const deadlineMs = systemClock.monotonicMs() + timeoutMs;
   while (isRunning(recorded)) {
     if (systemClock.monotonicMs() >= deadlineMs) {
-      const advice = `Run this command again to keep waiting, or end it with: kill -9 ${pid}`;
+      const advice = `Run this command again to keep waiting, or kill it with: kill -9 ${pid}`;
       return outcome(
         exitCodes.failed,
         'stopping',
-        `Process ${pid} has not ended after ${timeoutMs / 1000} s. ${advice}`,
+        `Process ${pid} has not exited after ${timeoutMs / 1000} s. ${advice}`,
       );
     }
     await sleep(systemTimer, POLL_MS);

@@ -11,6 +11,8 @@ import { FormatError, type FormatOptions, formatStorage } from '../quorum/format
 import { SUPPORTED_KRAFT_VERSIONS, type Voter, type VoterEndpoint } from '../raft/voter-set.ts';
 import { parseScramArgument } from './scram-argument.ts';
 
+const VOTER_SYNTAX = 'id@host:port:directoryId';
+
 export interface FormatArguments {
   readonly clusterId: string;
   readonly standalone: boolean;
@@ -61,7 +63,8 @@ export function formatNode(
   });
   for (const path of nonEmpty) options.warn?.(`ottla: ${printable(path)}: ${NON_EMPTY_WARNING}`);
   if (lines.length === 0 && formatted.directoryIds.size > 0) {
-    lines.push('All of the log directories are already formatted.');
+    // The launch scripts of the apache/kafka and Confluent images search the output for "already formatted".
+    lines.push('Nothing to do: every log directory is already formatted.');
   }
   return lines;
 }
@@ -71,9 +74,8 @@ function quorumOf(command: FormatArguments, config: NodeConfig): FormatOptions['
   const hasConfiguredVoters = config.quorumVoters.length > 0;
   if (hasConfiguredVoters && (command.standalone || command.initialControllers !== null)) {
     throw new FormatError(
-      'You cannot specify controller.quorum.voters and format the node with --initial-controllers or --standalone. If you ' +
-        'want to use dynamic quorum, please remove controller.quorum.voters and specify controller.quorum.bootstrap.servers ' +
-        'instead.',
+      '--standalone and --initial-controllers create a dynamic quorum, but controller.quorum.voters configures a static ' +
+        'one. Drop the flag, or replace controller.quorum.voters with controller.quorum.bootstrap.servers.',
     );
   }
   if (command.initialControllers !== null) {
@@ -83,8 +85,8 @@ function quorumOf(command: FormatArguments, config: NodeConfig): FormatOptions['
   if (hasConfiguredVoters) return { kind: 'static' };
   if (config.isController && !command.noInitialControllers) {
     throw new FormatError(
-      'Because controller.quorum.voters is not set on this controller, you must specify one of the following: ' +
-        '--standalone, --initial-controllers, or --no-initial-controllers.',
+      'This controller has no controller.quorum.voters, so its initial quorum is unknown. ' +
+        'Add --standalone, --initial-controllers or --no-initial-controllers.',
     );
   }
   return { kind: 'joining' };
@@ -93,7 +95,7 @@ function quorumOf(command: FormatArguments, config: NodeConfig): FormatOptions['
 function standaloneEndpoints(config: NodeConfig): VoterEndpoint[] {
   const [listener] = config.advertisedControllerListeners;
   if (!config.isController || listener === undefined) {
-    throw new FormatError('You can only use --standalone on a controller.');
+    throw new FormatError('--standalone needs a controller. Drop the flag, or add controller to process.roles.');
   }
   return [{ name: listener.name, host: listener.host === '' ? 'localhost' : listener.host, port: listener.port }];
 }
@@ -104,16 +106,18 @@ export function parseInitialControllers(text: string, listenerName: string): Vot
     .split(',')
     .filter((entry) => entry.trim() !== '')
     .map((entry) => parseVoter(entry.trim(), listenerName));
-  if (voters.length === 0) throw new FormatError('No voters given.');
+  if (voters.length === 0)
+    throw new FormatError(`--initial-controllers is empty. List each controller as ${VOTER_SYNTAX}.`);
+  const duplicate = (what: string) =>
+    new FormatError(`--initial-controllers lists ${what} twice. Each controller needs its own.`);
   const ids = new Set<number>();
   const directoryIds = new Set<Uuid>();
   const addresses = new Set<string>();
   for (const { voterId, directoryId, endpoints } of voters) {
     const address = `${endpoints[0]!.host}:${endpoints[0]!.port}`;
-    if (ids.has(voterId)) throw new FormatError(`Node id ${voterId} was specified more than once.`);
-    if (directoryIds.has(directoryId))
-      throw new FormatError(`Directory id ${directoryId} was specified more than once.`);
-    if (addresses.has(address)) throw new FormatError(`The address ${address} was specified more than once.`);
+    if (ids.has(voterId)) throw duplicate(`node ID ${voterId}`);
+    if (directoryIds.has(directoryId)) throw duplicate(`directory ID ${directoryId}`);
+    if (addresses.has(address)) throw duplicate(`the address ${address}`);
     ids.add(voterId);
     directoryIds.add(directoryId);
     addresses.add(address);
@@ -122,34 +126,33 @@ export function parseInitialControllers(text: string, listenerName: string): Vot
 }
 
 function parseVoter(entry: string, name: string): Voter {
+  const problem = (what: string) =>
+    new FormatError(`--initial-controllers entry "${entry}" ${what}. Write ${VOTER_SYNTAX}.`);
   const at = entry.indexOf('@');
-  if (at < 0) throw new FormatError('No @ found in dynamic voter string.');
-  if (at === 0) throw new FormatError('Invalid @ at beginning of dynamic voter string.');
-  if (!/^-?[0-9]+$/.test(entry.slice(0, at))) throw new FormatError('Failed to parse node id in dynamic voter string.');
+  if (at < 0) throw problem('has no @');
+  if (at === 0) throw problem('has no node ID');
+  if (!/^-?[0-9]+$/.test(entry.slice(0, at))) throw problem('has a node ID that is not an integer');
   const voterId = Number(entry.slice(0, at));
-  if (voterId < 0) throw new FormatError(`Invalid negative node id ${voterId} in dynamic voter string.`);
+  if (voterId < 0) throw problem('has a negative node ID');
   const rest = entry.slice(at + 1);
-  if (rest === '') throw new FormatError('No hostname found after node id.');
+  if (rest === '') throw problem('has no host');
   const match = /^(?:\[([^\]]*)\]|([^:[]*)):([^:]*):(.*)$/.exec(rest);
-  if (match === null) {
-    throw new FormatError(
-      rest.includes(':') ? 'No colon following port could be found.' : 'No colon following hostname could be found.',
-    );
-  }
+  if (match === null) throw problem(rest.includes(':') ? 'has no directory ID' : 'has no port');
   const [, bracketed, plain, portText, directoryId] = match;
-  if (!/^-?[0-9]+$/.test(portText!)) throw new FormatError('Failed to parse port in dynamic voter string.');
+  if (!/^-?[0-9]+$/.test(portText!)) throw problem('has a port that is not an integer');
   const port = Number(portText);
-  if (port < 0 || port > 65_535) throw new FormatError(`Invalid port ${port} in dynamic voter string.`);
-  if (!isUuid(directoryId!)) throw new FormatError('Failed to parse directory ID in dynamic voter string.');
+  if (port < 0 || port > 65_535) throw problem('has a port outside 0 to 65535');
+  if (!isUuid(directoryId!)) throw problem('has a directory ID that is not a base64 UUID');
   const endpoints = [{ name, host: bracketed ?? plain!, port }];
   return { voterId, directoryId: directoryId!, endpoints, kraftVersions: SUPPORTED_KRAFT_VERSIONS };
 }
 
 function parseFeature(text: string): [string, number] {
-  const problem = (what: string) => new FormatError(`Can't parse feature=level string ${text}: ${what}`);
+  const problem = (what: string) =>
+    new FormatError(`--feature "${text}" ${what}. Write name=level, such as group.version=1.`);
   const equals = text.indexOf('=');
-  if (equals < 0) throw problem('equals sign not found.');
+  if (equals < 0) throw problem('has no level');
   const level = text.slice(equals + 1).trim();
-  if (!/^[+-]?[0-9]{1,5}$/.test(level)) throw problem(`unable to parse ${level} as a short.`);
+  if (!/^[+-]?[0-9]{1,5}$/.test(level)) throw problem('has a level that is not a 16-bit integer');
   return [text.slice(0, equals).trim(), Number(level)];
 }

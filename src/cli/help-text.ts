@@ -6,19 +6,19 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
     ['ottla', 'localhost:9092, with its data in ./data'],
     ['ottla --ephemeral --topic orders:3', 'in memory, with a topic of 3 partitions'],
     ['ottla --brokers 3', 'a cluster on the ports 9092 to 9094'],
-    ['ottla start server.properties', "with a file of Kafka's settings"],
+    ['ottla start server.properties', 'with a Kafka configuration file'],
     ['ottla --host 0.0.0.0 --advertise localhost:29092', 'behind a port mapping'],
   ],
   status: [
-    ['ottla status', 'the broker of this directory'],
+    ['ottla status', 'the broker started in this directory'],
     ['ottla status --port 9092 --json', 'for a script'],
   ],
   stop: [
-    ['ottla stop', 'the broker of this directory'],
+    ['ottla stop', 'the broker started in this directory'],
     ['ottla stop --data-dir ../kafka', 'the broker that uses that directory'],
   ],
   wait: [
-    ['ottla wait', 'until localhost:9092 serves'],
+    ['ottla wait', 'until localhost:9092 accepts requests'],
     ['ottla wait --bootstrap kafka:29092 --timeout 10', 'another address, for up to 10 seconds'],
   ],
   format: [['ottla format -c server.properties -t MkU3OEVBNTcwNTJENDM2Qk --standalone', '']],

@@ -14,17 +14,22 @@ import type { UserScramCredentialRecord } from '../wire/schema/user-scram-creden
 
 const ITERATIONS = 4096;
 const SALT_BYTES = 20;
+const EXAMPLE = 'SCRAM-SHA-256=[name=alice,password=secret]';
 
 /** Throws FormatError. */
 export function parseScramArgument(argument: string, random: Random): UserScramCredentialRecord {
   const text = argument.trim();
   const equals = text.indexOf('=');
-  if (equals < 0) throw new FormatError(`Failed to find equals sign in SCRAM argument '${text}'`);
+  if (equals < 0) throw new FormatError(`--add-scram "${text}" has no "=". Write it like ${EXAMPLE}.`);
   const [mechanismName, list] = [text.slice(0, equals), text.slice(equals + 1)];
   const mechanism = scramMechanisms.find(({ name }) => name === mechanismName);
-  if (mechanism === undefined) throw new FormatError(`The add-scram mechanism ${mechanismName} is not supported.`);
-  if (!list.startsWith('[')) throw new FormatError('Expected configuration string to start with [');
-  if (!list.endsWith(']')) throw new FormatError('Expected configuration string to end with ]');
+  if (mechanism === undefined) {
+    throw new FormatError(
+      `--add-scram has the unknown mechanism "${mechanismName}". Use SCRAM-SHA-256 or SCRAM-SHA-512.`,
+    );
+  }
+  if (!list.startsWith('[')) throw new FormatError(`--add-scram lacks the opening "[". Write it like ${EXAMPLE}.`);
+  if (!list.endsWith(']')) throw new FormatError(`--add-scram lacks the closing "]". Write it like ${EXAMPLE}.`);
   const components = new Map(list.slice(1, -1).replace(/,+$/, '').split(',').map(parseComponent));
   const taken = (key: string): string | undefined => {
     const value = components.get(key);
@@ -32,10 +37,13 @@ export function parseScramArgument(argument: string, random: Random): UserScramC
     return value;
   };
   const name = taken('name');
-  if (name === undefined) throw new FormatError("You must supply 'name' to add-scram");
+  if (name === undefined) throw new FormatError(`--add-scram needs a name. Write it like ${EXAMPLE}.`);
   const secret = secretOf(mechanism, taken, random);
   if (components.size > 0) {
-    throw new FormatError(`Unknown SCRAM configurations: ${[...components.keys()].sort().join(', ')}`);
+    throw new FormatError(
+      `--add-scram has unknown keys: ${[...components.keys()].sort().join(', ')}. ` +
+        'The keys are name, password, saltedpassword, salt and iterations.',
+    );
   }
   return newScramCredential(name, mechanism, secret());
 }
@@ -50,40 +58,37 @@ function secretOf(
   const salt = saltText === undefined ? null : fromBase64(saltText, 'salt');
   const iterationsText = taken('iterations');
   if (iterationsText !== undefined && !/^[+-]?[0-9]+$/.test(iterationsText)) {
-    throw new FormatError(`Failed to parse iterations count: ${iterationsText}`);
+    throw new FormatError(`--add-scram needs an integer for iterations, not "${iterationsText}".`);
   }
   const [text, saltedText] = [taken('password'), taken('saltedpassword')];
   if (text === undefined && saltedText === undefined) {
-    throw new FormatError("You must supply one of 'password' or 'saltedpassword' to add-scram");
+    throw new FormatError('--add-scram needs a password or a saltedpassword.');
   }
   if (text === undefined && salt === null) {
-    throw new FormatError("You must supply 'salt' with 'saltedpassword' to add-scram");
+    throw new FormatError('--add-scram needs the salt that saltedpassword was computed with.');
   }
-  const password = text === undefined ? { salted: fromBase64(saltedText ?? '', 'saltedPassword') } : { text };
+  const password = text === undefined ? { salted: fromBase64(saltedText ?? '', 'saltedpassword') } : { text };
   return () => {
     const iterations = Number(iterationsText ?? ITERATIONS);
-    const { type, iterationsMin, iterationsMax } = mechanism;
-    const limit = iterations < iterationsMin ? `>= ${iterationsMin}` : `<= ${iterationsMax}`;
+    const { name, iterationsMin, iterationsMax } = mechanism;
+    const limit = iterations < iterationsMin ? `at least ${iterationsMin}` : `at most ${iterationsMax}`;
     if (iterations < iterationsMin || iterations > iterationsMax) {
-      throw new FormatError(`The 'iterations' value must be ${limit} for add-scram using ${enumNames.get(type)}`);
+      throw new FormatError(`--add-scram needs ${limit} iterations for ${name}.`);
     }
     return { salt: salt ?? random.bytes(SALT_BYTES), iterations, password };
   };
 }
 
-/** As Java prints them. */
-const enumNames = new Map(scramMechanisms.map(({ type, name }) => [type, name.replaceAll('-', '_')]));
-
 function parseComponent(component: string): [string, string] {
   const equals = component.indexOf('=');
-  if (equals < 0) throw new FormatError(`No equals sign found in SCRAM component: ${component}`);
+  if (equals < 0) throw new FormatError(`--add-scram has "${component}", which is not of the form key=value.`);
   return [component.slice(0, equals), component.slice(equals + 1).replace(/^"(.*)"$/s, '$1')];
 }
 
 /** Validates as strictly as Java's decoder does, because `Buffer.from` skips invalid characters. */
 function fromBase64(text: string, what: string): Buffer {
   if (!/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/.test(text)) {
-    throw new FormatError(`Failed to decode given ${what}: ${text}`);
+    throw new FormatError(`--add-scram needs Base64 for ${what}, not "${text}".`);
   }
   return Buffer.from(text, 'base64');
 }

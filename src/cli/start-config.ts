@@ -36,7 +36,7 @@ export function loadStartConfig(command: StartCommand): NodeConfig {
 export function loadFormatConfig(path: string): NodeConfig {
   const config = loadNodeConfig({ file: readPropertiesFile(path), isFormatted });
   if (config.profile === 'kafka') return config;
-  throw new ConfigError(`${path} does not set process.roles, so its node formats itself: run ottla start ${path}`);
+  throw new ConfigError(`${path} does not set process.roles, so it needs no formatting. Run: ottla start ${path}`);
 }
 
 /** Returns the topics of `--topic` and KAFKA_CREATE_TOPICS. If both name a topic, the flag wins. */
@@ -63,6 +63,6 @@ function readPropertiesFile(path: string): PropertiesFile {
       `cannot read ${path}: ${code === 'ENOENT' ? `there is no such file in ${process.cwd()}` : message}`,
     );
   }
-  if (size > PROPERTIES_BYTES_MAX) throw new ConfigError(`cannot read ${path}: a properties file has at most 1 MiB`);
+  if (size > PROPERTIES_BYTES_MAX) throw new ConfigError(`cannot read ${path}: it is larger than the limit of 1 MiB`);
   return { path, bytes: buffer.subarray(0, size) };
 }

@@ -118,7 +118,7 @@ export class Supervisor {
     for (const { restart } of this.#members) restart?.cancel();
     const { timer, logger } = this.#options;
     const timeout = timer.schedule(STOP_TIMEOUT_MS, () => {
-      logger.warn('brokers that did not stop in time are killed');
+      logger.warn('shutdown timed out; killing the remaining brokers');
       void this.kill();
     });
     const left = new Set<ChildProcess>();
@@ -174,6 +174,7 @@ export class Supervisor {
     const child = fork(script, [MEMBER_COMMAND], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     member.child = child;
     this.#reportChange();
+    // Released programs match this message.
     this.#options.logger.info('a broker is started', { node: nodeId, processId: child.pid });
     this.#passOn(nodeId, child);
     const advertise = this.#options.advertised?.[nodeId - 1];
@@ -244,7 +245,7 @@ export class Supervisor {
     }
     const delayMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** member.failures);
     member.failures++;
-    logger.warn('a broker has ended, it is started again', { node: member.nodeId, reason, delayMs });
+    logger.warn('a broker exited; restarting it', { node: member.nodeId, reason, delayMs });
     member.restart = timer.schedule(delayMs, () => {
       member.restart = null;
       this.#spawn(member);

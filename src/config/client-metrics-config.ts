@@ -27,10 +27,10 @@ export function validateClientMetricsConfigs(
   subscription: string,
   configs: ReadonlyMap<string, string | null>,
 ): ConfigProblem | null {
-  if (subscription === '') return { error: 'INVALID_REQUEST', message: "Subscription name can't be empty" };
+  if (subscription === '') return { error: 'INVALID_REQUEST', message: 'A client metrics subscription needs a name.' };
   for (const name of configs.keys()) {
     if (findKey(clientMetricsConfigs, name) === undefined) {
-      return { error: 'INVALID_REQUEST', message: `Unknown client metrics configuration: ${name}` };
+      return { error: 'INVALID_REQUEST', message: `${name} is not a config of client metrics subscriptions.` };
     }
   }
   try {
@@ -45,7 +45,7 @@ export function validateClientMetricsConfigs(
     if (intervalMs < 100 || intervalMs > 3_600_000) {
       return {
         error: 'INVALID_REQUEST',
-        message: `Invalid value ${intervalMs} for interval.ms, interval must be between 100 and 3600000 (1 hour)`,
+        message: `interval.ms cannot be ${intervalMs}. Use a value from 100 to 3600000 (1 hour).`,
       };
     }
   }
@@ -78,7 +78,11 @@ export function parseMatch(text: string): Map<MatchParameter, (value: string) =>
   const patterns = new Map<MatchParameter, (value: string) => boolean>();
   for (const pattern of elementsOf(text)) {
     const parsed = parsePattern(pattern);
-    if (parsed === null) throw new ConfigError(`Illegal client matching pattern: ${pattern}`);
+    if (parsed === null) {
+      throw new ConfigError(
+        `The match pattern "${pattern}" is not valid. Write attribute=regex, where the attribute is one of ${matchParameters.join(', ')}.`,
+      );
+    }
     patterns.set(parsed.parameter, parsed.matches);
   }
   return patterns;

@@ -28,7 +28,7 @@ export function adviseOnNames(
     findings.warn(message, { names: [typed(name)] });
     return false;
   });
-  if (withoutGuess.length > 0) findings.warn('settings that Kafka does not know', { names: withoutGuess.map(typed) });
+  if (withoutGuess.length > 0) findings.warn('ignoring unknown settings', { names: withoutGuess.map(typed) });
   if (ignored.length > 0) findings.warn('settings that have no effect in Ottla yet', { names: ignored.map(typed) });
   return { unknown, ignored };
 }

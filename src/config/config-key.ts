@@ -85,8 +85,8 @@ export class ConfigError extends OttlaError {
   override name = 'ConfigError';
   readonly code = 'OTTLA_INVALID_CONFIG';
 
-  /** `value` as a Java program prints it. */
+  /** Builds the error for an invalid value. `reason` is a complete sentence. */
   static invalid(name: string, value: string | null, reason: string): ConfigError {
-    return new ConfigError(`Invalid value ${value} for configuration ${name}: ${reason}`);
+    return new ConfigError(`${name} cannot be ${value === null ? 'null' : `"${value}"`}. ${reason}`);
   }
 }

@@ -54,12 +54,14 @@ export class ConfigValidator {
   ): ConfigProblem | null {
     switch (kind) {
       case 'topic':
-        if (name === '') return invalidRequest('Default topic resources are not allowed.');
+        if (name === '')
+          return invalidRequest('The topic name is empty. Set defaults for all topics in the broker configs.');
         return topicNameProblem(name) ?? invalidConfig(validateTopicConfigs(this.#settings(), configs, existing));
       case 'broker':
         return brokerNameProblem(name);
       case 'group':
-        if (name === '') return invalidRequest('Default group resources are not allowed.');
+        if (name === '')
+          return invalidRequest('The group name is empty. Set defaults for all groups in the broker configs.');
         return invalidConfig(validateGroupConfigs(this.#settings(), configs));
       case 'client-metrics':
         return validateClientMetricsConfigs(name, configs);
@@ -105,9 +107,9 @@ export class ConfigValidator {
 function brokerNameProblem(name: string): ConfigProblem | null {
   if (name === '') return null;
   if (!/^[+-]?[0-9]+$/.test(name) || Math.abs(Number(name)) > 2 ** 31 - 1) {
-    return invalidRequest('Unable to parse broker name as a base 10 number.');
+    return invalidRequest('The name of a broker resource must be a broker ID, or empty for the cluster default.');
   }
-  return Number(name) < 0 ? invalidRequest('Invalid negative broker ID.') : null;
+  return Number(name) < 0 ? invalidRequest('A broker ID cannot be negative.') : null;
 }
 
 function invalidRequest(message: string): ConfigProblem {

@@ -47,7 +47,7 @@ function withoutRepetition(name: string, configKey: ConfigKey, parsed: ParsedVal
 /** Returns a setting's default value. Throws ConfigError if the setting is required. */
 export function defaultValue(name: string, configKey: ConfigKey): ParsedValue {
   if (configKey.required) {
-    throw new ConfigError(`Missing required configuration "${name}" which has no default value.`);
+    throw new ConfigError(`${name} is required. Add it to the configuration.`);
   }
   return configKey.defaultText === null ? nullValue : parseType(name, configKey.type, configKey.defaultText);
 }
@@ -55,7 +55,7 @@ export function defaultValue(name: string, configKey: ConfigKey): ParsedValue {
 /** Returns the value that `settings` has for `name`, or else the default. */
 export function resolve(table: ConfigTable, name: string, settings: ReadonlyMap<string, string>): ParsedValue {
   const configKey = findKey(table, name);
-  if (configKey === undefined) throw new ConfigError(`Unknown configuration "${name}"`);
+  if (configKey === undefined) throw new ConfigError(`${name} is not a known setting.`);
   const text = settings.get(name);
   return text === undefined ? defaultValue(name, configKey) : parseConfig(name, configKey, text);
 }
@@ -66,7 +66,7 @@ export function parseType(name: string, type: ConfigType, text: string): ParsedV
     case 'BOOLEAN': {
       const lower = trimmed.toLowerCase();
       if (lower !== 'true' && lower !== 'false') {
-        throw ConfigError.invalid(name, text, 'Expected value to be either true or false');
+        throw ConfigError.invalid(name, text, 'Use true or false.');
       }
       return { value: lower === 'true', text: lower };
     }
@@ -129,7 +129,7 @@ function parseWholeNumber(
       return { value: saturate(exact), text: exact.toString() };
     }
   }
-  throw ConfigError.invalid(name, text, `Not a number of type ${type}`);
+  throw ConfigError.invalid(name, text, `Use an integer that fits the type ${type}.`);
 }
 
 function saturate(exact: bigint): number {
@@ -144,7 +144,7 @@ function parseDouble(name: string, text: string, trimmed: string): ParsedValue {
     return { value, text: String(value) };
   }
   const match = /^([+-]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][+-]?[0-9]+)?)[dDfF]?$/.exec(trimmed);
-  if (match === null) throw ConfigError.invalid(name, text, 'Not a number of type DOUBLE');
+  if (match === null) throw ConfigError.invalid(name, text, 'Use a decimal number (type DOUBLE).');
   const value = Number(match[1]);
   return { value, text: doubleText(value) };
 }
@@ -199,44 +199,43 @@ interface Range {
 
 function rangeOf(valid: string): Range {
   const match = /^\[([^,]+),\.\.\.(?:,([^\]]+))?\](?: or (.+))?$/.exec(valid);
-  if (match === null) throw new TypeError(`'${valid}' is no range`);
+  if (match === null) throw new TypeError(`'${valid}' is not a range`);
   return { lowest: match[1]!, highest: match[2] ?? null, also: match[3] ?? null };
 }
 
 function validateRange(name: string, valid: string, { value, text }: ParsedValue): void {
   const { lowest, highest, also } = rangeOf(valid);
-  if (typeof value !== 'number') throw ConfigError.invalid(name, text, 'Value must be non-null');
+  if (typeof value !== 'number') throw ConfigError.invalid(name, text, 'Use a number.');
   if (also !== null) {
     if (value === Number(also) || (value >= Number(lowest) && value <= Number(highest))) return;
-    throw ConfigError.invalid(name, text, `Value must be between ${lowest} and ${highest} or equal to ${also}`);
+    throw ConfigError.invalid(name, text, `Use a value from ${lowest} to ${highest}, or ${also}.`);
   }
-  if (value < Number(lowest)) throw ConfigError.invalid(name, text, `Value must be at least ${lowest}`);
+  if (value < Number(lowest)) throw ConfigError.invalid(name, text, `The minimum is ${lowest}.`);
   if (highest !== null && value > Number(highest)) {
-    throw ConfigError.invalid(name, text, `Value must be no more than ${highest}`);
+    throw ConfigError.invalid(name, text, `The maximum is ${highest}.`);
   }
 }
 
 function validateString(name: string, valid: string, { text }: ParsedValue): void {
   if (valid === 'non-null string') {
-    if (text === null) throw ConfigError.invalid(name, 'null', 'entry must be non null');
+    if (text === null) throw ConfigError.invalid(name, null, 'Use a string.');
   } else if (valid === 'non-empty string') {
-    if (text === '') throw ConfigError.invalid(name, text, 'String must be non-empty');
+    if (text === '') throw ConfigError.invalid(name, text, 'Use a non-empty string.');
   } else if (valid.startsWith('(case insensitive) ')) {
     const allowed = valuesOf(valid.slice('(case insensitive) '.length));
     if (text === null || !allowed.includes(text.toUpperCase())) {
-      throw ConfigError.invalid(name, text, `String must be one of (case insensitive): ${allowed.join(', ')}`);
+      throw ConfigError.invalid(name, text, `Use one of these, in upper or lower case: ${allowed.join(', ')}.`);
     }
   } else if (valid === shareAutoOffsetReset) {
     if (text !== 'latest' && text !== 'earliest' && (text === null || !isDurationReset(text))) {
       throw ConfigError.invalid(
         name,
         text,
-        `Invalid value \`${text}\` for configuration ${name}. ` +
-          "The value must be either 'earliest', 'latest' or of the format 'by_duration:<PnDTnHnMn.nS>'.",
+        "Use 'earliest', 'latest', or 'by_duration:' followed by an ISO 8601 duration (PnDTnHnMn.nS).",
       );
     }
   } else if (text === null || !valuesOf(valid).includes(text)) {
-    throw ConfigError.invalid(name, text, `String must be one of: ${valuesOf(valid).join(', ')}`);
+    throw ConfigError.invalid(name, text, `Use one of: ${valuesOf(valid).join(', ')}.`);
   }
 }
 
@@ -258,31 +257,25 @@ function validateList(name: string, configKey: ConfigKey, { value }: ParsedValue
   const { valid } = configKey;
   if (!Array.isArray(value)) {
     if (configKey.defaultText === null && !configKey.required) return;
-    throw new ConfigError(`Configuration '${name}' values must not be null.`);
+    throw ConfigError.invalid(name, null, 'Use a comma-separated list.');
   }
   const list: readonly string[] = value;
   if (valid === throttledReplicas) {
     if (list.every((element) => /^([0-9]+:[0-9]+)?$/.test(element)) || list.join('') === '*') return;
-    throw ConfigError.invalid(
-      name,
-      listText(list),
-      `${name} must be the literal '*' or a list of replicas in the following format: ${throttledReplicas}`,
-    );
+    throw ConfigError.invalid(name, listText(list), `Use '*' for all replicas, or list them as ${throttledReplicas}`);
   }
   if (valid === 'non-empty list') {
     // This applies to the quorum's two address lists. Whether they may be empty is checked with process.roles.
     return;
   }
   if (list.length === 0 && configKey.defaultText !== '' && !emptyListAllowed.has(name)) {
-    throw new ConfigError(
-      `Configuration '${name}' must not be empty. Valid values include: ${valid ?? 'any non-empty value'}`,
-    );
+    throw new ConfigError(`${name} cannot be empty. List at least one value${valid === null ? '' : ` from ${valid}`}.`);
   }
   const allowed = valid === null ? null : valuesOf(valid);
   for (const element of list) {
-    if (element === '') throw new ConfigError(`Configuration '${name}' values must not be empty.`);
+    if (element === '') throw new ConfigError(`${name} has an empty element. Remove the extra comma.`);
     if (allowed !== null && !allowed.includes(element)) {
-      throw ConfigError.invalid(name, element, `String must be one of: ${allowed.join(', ')}`);
+      throw ConfigError.invalid(name, element, `Use one of: ${allowed.join(', ')}.`);
     }
   }
 }

@@ -40,7 +40,7 @@ export function warnOfDataLeftBehind(given: GivenSettings, isFormatted: IsFormat
   if (setting === undefined || given.has('log.dirs')) return;
   if (elementsOf(setting.text).some(isFormatted) || !isFormatted(DEFAULT_DATA_DIRECTORY)) return;
   findings.warn(
-    `${setting.typed} names a new directory, while ${DEFAULT_DATA_DIRECTORY} holds a broker's data; remove the setting to go on with that data`,
+    `${setting.typed} names a new directory, while ${DEFAULT_DATA_DIRECTORY} holds a broker's data; remove the setting to keep using that data`,
     { directory: setting.text },
   );
 }

@@ -123,16 +123,16 @@ function isPerBroker(name: string): boolean {
 /** Checks names and types in the same order as Kafka. Unknown names are allowed, because a plugin may read them. */
 function assertDynamic(configs: ReadonlyMap<string, string>, perBroker: boolean): void {
   const names = [...configs.keys()];
-  refuse(names.filter(isReadOnly), 'Cannot update these configs dynamically');
+  refuse(names.filter(isReadOnly), 'These settings need a restart, so change them in the static configuration');
   refuse(
     names.filter((name) => perListenerOnly.has(name)),
-    'These security configs can be dynamically updated only per-listener using the listener prefix',
+    'Prefix these TLS settings with the name of a listener to change them at run time',
   );
   for (const [name, text] of configs) assertType(name, text);
   if (!perBroker) {
     refuse(
       names.filter(isPerBroker),
-      'Cannot update these configs at default cluster level, broker id must be specified',
+      'These settings have no cluster-wide default, so set them for a specific broker ID',
     );
   }
 }
@@ -183,38 +183,27 @@ function assertReconfigurable(current: BrokerSettings, next: BrokerSettings): vo
   for (const name of threadCounts) {
     const [before, after] = [current.number(name), next.number(name)];
     if (before === after) continue;
-    const message = `Dynamic thread count update validation failed for ${name}=${after}`;
-    if (after < Math.floor(before / 2)) {
-      throw reconfigurationError(`${message}, value should be at least half the current value ${before}`);
-    }
-    if (after > before * 2) {
-      throw reconfigurationError(`${message}, value should not be greater than double the current value ${before}`);
-    }
+    if (after < Math.floor(before / 2) || after > before * 2) throw threadCountError(name, before, after);
   }
   const [threadsBefore, threads] = [current.number('log.cleaner.threads'), next.number('log.cleaner.threads')];
   if (threads !== threadsBefore) {
-    if (threads < 1) throw reconfigurationError('Log cleaner threads should be at least 1');
-    if (threads < Math.floor(threadsBefore / 2)) {
-      throw reconfigurationError(
-        `Log cleaner threads cannot be reduced to less than half the current value ${threadsBefore}`,
-      );
-    }
-    if (threads > threadsBefore * 2) {
-      throw reconfigurationError(
-        `Log cleaner threads cannot be increased to more than double the current value ${threadsBefore}`,
-      );
+    if (threads < 1) throw new ConfigError('log.cleaner.threads must be at least 1.');
+    if (threads < Math.floor(threadsBefore / 2) || threads > threadsBefore * 2) {
+      throw threadCountError('log.cleaner.threads', threadsBefore, threads);
     }
   }
   for (const name of ['listeners', 'listener.security.protocol.map'] as const) {
     if (current.parsed(name).text !== next.parsed(name).text) {
-      throw reconfigurationError('Advertised listeners cannot be altered when using a Raft-based metadata quorum.');
+      throw new ConfigError(
+        `${name} cannot change at run time. Change the static configuration and restart the broker.`,
+      );
     }
   }
 }
 
-/** Kafka wraps these errors as if they were the value of a setting; tools show exactly this text. */
-function reconfigurationError(message: string): ConfigError {
+function threadCountError(name: string, before: number, after: number): ConfigError {
+  const limit = after < before ? 'halve' : 'double';
   return new ConfigError(
-    `Invalid value org.apache.kafka.common.config.ConfigException: ${message} for configuration Invalid dynamic configuration`,
+    `${name} cannot change from ${before} to ${after}. One update can at most ${limit} it, so change it in steps.`,
   );
 }

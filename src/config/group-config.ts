@@ -45,12 +45,13 @@ export function validateGroupConfigs(
   overrides: ReadonlyMap<string, string | null>,
 ): string | null {
   const absent = [...overrides].filter(([, text]) => text === null).map(([name]) => name);
-  if (absent.length > 0) return `Null value not supported for group configs: ${absent.join(',')}`;
+  if (absent.length > 0)
+    return `These group configs are null: ${absent.join(', ')}. Give each a value, or leave it out.`;
   try {
     const configs = groupDefaults(broker);
     for (const [name, text] of overrides) {
       const configKey = findKey(groupConfigs, name);
-      if (configKey === undefined) return `Unknown group config name: ${name}`;
+      if (configKey === undefined) return `${name} is not a group config. Check its spelling.`;
       configs.set(name, parseConfig(name, configKey, text));
     }
     return validateTogether(broker, configs);
@@ -98,13 +99,13 @@ function validateTogether(broker: BrokerSettings, configs: ReadonlyMap<string, P
   const number = (name: GroupConfigName) => Number(configs.get(name)?.value);
   for (const { name, lowest, highest } of bounds) {
     if (lowest !== undefined && number(name) < broker.number(lowest)) {
-      return `${name} must be greater than or equal to ${lowest}`;
+      return `${name} is below the broker's ${lowest}. Use a higher value.`;
     }
-    if (number(name) > broker.number(highest)) return `${name} must be less than or equal to ${highest}`;
+    if (number(name) > broker.number(highest)) return `${name} is above the broker's ${highest}. Use a lower value.`;
   }
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const [session, heartbeat] = [`${kind}.session.timeout.ms`, `${kind}.heartbeat.interval.ms`] as const;
-    if (number(session) <= number(heartbeat)) return `${session} must be greater than ${heartbeat}`;
+    if (number(session) <= number(heartbeat)) return `Set ${session} higher than ${heartbeat}.`;
   }
   return null;
 }

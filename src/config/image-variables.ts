@@ -60,8 +60,8 @@ export function readImageVariables(environment: Environment, findings: ConfigFin
 function refuseSecurity(environment: Environment, findings: ConfigFindings): void {
   const refuse = (variables: readonly string[], what: string): void =>
     findings.problem(
-      `${what} is asked for by ${variables.join(', ')}, but Ottla cannot enforce it yet. Rather than serve without ` +
-        'protection the node does not start; unset what asks for it to run without.',
+      `${what} is requested by ${variables.join(', ')}, but Ottla cannot enforce it yet and will not start unprotected. ` +
+        'To run without it, remove that from the environment.',
       [],
     );
   const asking = new Map<string, string[]>();

@@ -33,11 +33,11 @@ export function applyBrokerChanges(
       case configOperation.SUBTRACT: {
         const configKey = findKey(brokerConfigs, name);
         if (configKey?.type !== 'LIST') {
-          const verb = operation === configOperation.APPEND ? 'append' : 'subtract';
+          const verb = operation === configOperation.APPEND ? 'APPEND' : 'SUBTRACT';
           const message =
             configKey === undefined
-              ? `Unknown config name: ${name}`
-              : `Config value ${verb} is not allowed for config key: ${name}`;
+              ? `${name} is not a broker setting. Check its spelling.`
+              : `${name} is not a list, so ${verb} does not apply to it. Use SET.`;
           return { kind: 'refused', error: 'INVALID_CONFIG', message };
         }
         const present = elements(changed.get(name) ?? configKey.defaultText ?? '');
@@ -51,7 +51,11 @@ export function applyBrokerChanges(
         break;
       }
       default:
-        return { kind: 'refused', error: 'INVALID_REQUEST', message: `Unknown operations type ${operation}` };
+        return {
+          kind: 'refused',
+          error: 'INVALID_REQUEST',
+          message: `Operation ${operation} is not supported. Use SET, DELETE, APPEND or SUBTRACT.`,
+        };
     }
   }
   return { kind: 'changed', configs: changed };

@@ -32,8 +32,8 @@ const knownClasses: Readonly<Record<string, readonly string[]>> = {
 export const classValuedNames: readonly string[] = Object.keys(knownClasses);
 
 const insteadOf: Readonly<Record<string, string>> = {
-  'create.topic.policy.class.name': 'A policy is a function of the embedded API.',
-  'alter.config.policy.class.name': 'A policy is a function of the embedded API.',
+  'create.topic.policy.class.name': 'Use the policies option of Broker.start instead.',
+  'alter.config.policy.class.name': 'Use the policies option of Broker.start instead.',
   'metric.reporters': 'Metrics are served over HTTP.',
   'kafka.metrics.reporters': 'Metrics are served over HTTP.',
 };
@@ -42,10 +42,7 @@ export function assertKnownClass(name: string, className: string): void {
   const known = Object.hasOwn(knownClasses, name) ? knownClasses[name]! : [];
   if (known.includes(className)) return;
   const instead = Object.hasOwn(insteadOf, name) ? ` ${insteadOf[name]}` : '';
-  const choice = known.length === 0 ? 'there is none it has built in' : `it has built in ${known.join(', ')}`;
-  throw ConfigError.invalid(
-    name,
-    className,
-    `Class ${className} could not be found. Ottla runs no Java classes; for this setting ${choice}.${instead}`,
-  );
+  const choice =
+    known.length === 0 ? 'has no built-in class for this setting' : `has only these built in: ${known.join(', ')}`;
+  throw ConfigError.invalid(name, className, `Ottla runs no Java classes, and ${choice}.${instead}`);
 }

@@ -30,8 +30,8 @@ export function dropZooKeeper(given: GivenSettings, isOwnCluster: boolean, findi
   const names = take(given, OF_ZOOKEEPER);
   if (names.length === 0) return false;
   const message = isOwnCluster
-    ? 'ZooKeeper is not needed: this node is a cluster of its own. For several brokers, run ottla --brokers 3 --data-dir ./cluster-data without this configuration'
-    : 'ZooKeeper is not needed: the cluster keeps its metadata itself';
+    ? 'ZooKeeper is not needed: this node runs as a single-node cluster. For several brokers, run ottla --brokers 3 --data-dir ./cluster-data without this configuration'
+    : 'ZooKeeper is not needed: the cluster stores its metadata with KRaft';
   findings.notes.push({ level: 'info', message, fields: { ignored: names } });
   return true;
 }

@@ -32,7 +32,9 @@ const securityProtocols: readonly string[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEX
 export function parseSecurityProtocol(text: string, setting: string): SecurityProtocol {
   const upper = text.toUpperCase();
   if (!securityProtocols.includes(upper)) {
-    throw new ConfigError(`Invalid security protocol \`${text}\` defined in ${setting}`);
+    throw new ConfigError(
+      `${setting} has the unknown protocol "${text}". Use one of: ${securityProtocols.join(', ')}.`,
+    );
   }
   return upper as SecurityProtocol; // one of the four, as just checked
 }
@@ -44,7 +46,7 @@ export function parseSecurityProtocolMap(text: string): Map<string, SecurityProt
   for (const entry of text.split(',').map((part) => part.trim())) {
     if (entry === '') continue;
     const colon = entry.lastIndexOf(':');
-    if (colon < 0) throw new ConfigError(`Error parsing configuration property '${setting}': ${entry}`);
+    if (colon < 0) throw new ConfigError(`${setting} has "${entry}", which is not of the form NAME:PROTOCOL.`);
     map.set(entry.slice(0, colon).trim().toUpperCase(), parseSecurityProtocol(entry.slice(colon + 1).trim(), setting));
   }
   return map;
@@ -62,7 +64,7 @@ export function splitListener(entry: string): NamedEndpoint | null {
 /** Returns the name before `://` in upper case, without validating the rest of the entry. */
 export function listenerName(entry: string): string {
   const colon = entry.indexOf(':');
-  if (colon < 0) throw new ConfigError(`Unable to parse a listener name from ${entry}`);
+  if (colon < 0) throw new ConfigError(`The listener "${entry}" is not of the form NAME://host:port.`);
   return entry.slice(0, colon).toUpperCase();
 }
 
@@ -79,24 +81,24 @@ export function parseListeners(
   const text = entries.join(',');
   const listeners = entries.map((entry) => {
     const endpoint = splitListener(entry);
-    if (endpoint === null) throw creationError(entries, `Unable to parse ${entry} to a broker endpoint`);
+    if (endpoint === null) throw listenerError(entries, `"${entry}" is not of the form NAME://host:port.`);
     const { name, port } = endpoint;
-    if (port > 65535 || port < -1) throw creationError(entries, `Invalid port ${port} of listener ${name}`);
+    if (port > 65535 || port < -1) throw listenerError(entries, `${name} has the port ${port}, which is out of range.`);
     const securityProtocol = protocols.get(name);
     if (securityProtocol === undefined) {
-      throw creationError(entries, `No security protocol defined for listener ${name}`);
+      throw listenerError(entries, `${name} has no security protocol. Add it to listener.security.protocol.map.`);
     }
     return { ...endpoint, securityProtocol };
   });
   if (new Set(listeners.map((listener) => listener.name)).size !== listeners.length) {
-    throw new ConfigError(`Each listener must have a different name, listeners: ${text}`);
+    throw new ConfigError(`Two listeners in ${text} have the same name. Rename one of them.`);
   }
   if (distinctPorts) assertDistinctPorts(listeners, text);
   return listeners;
 }
 
-function creationError(entries: readonly string[], reason: string): ConfigError {
-  return new ConfigError(`Error creating broker listeners from '${listText(entries)}': ${reason}`);
+function listenerError(entries: readonly string[], reason: string): ConfigError {
+  return new ConfigError(`Invalid listener in ${listText(entries)}: ${reason}`);
 }
 
 /** Two listeners may share a port only if one has an IPv4 and the other an IPv6 address. Port 0 never conflicts. */
@@ -109,19 +111,9 @@ function assertDistinctPorts(listeners: readonly Listener[], text: string): void
   for (const [port, sharing] of byPort) {
     if (sharing.length === 1) continue;
     const families = sharing.map((listener) => addressFamily(listener.host));
-    if (families.every((family) => family === null)) {
-      throw new ConfigError(`Each listener must have a different port, listeners: ${text}`);
-    }
-    if (families.filter((family) => family !== null).length > 2) {
-      throw new ConfigError(
-        'Each listener must have a different port unless exactly one listener has an IPv4 address and the other ' +
-          `IPv6 address, listeners: ${text}, port: ${port}`,
-      );
-    }
     if (families.length !== 2 || !families.includes(4) || !families.includes(6)) {
       throw new ConfigError(
-        'If you have two listeners on the same port then one needs to be IPv4 and the other IPv6, ' +
-          `listeners: ${text}, port: ${port}`,
+        `Several listeners in ${text} use port ${port}. Give each its own port; only one IPv4 and one IPv6 address can share one.`,
       );
     }
   }
@@ -164,18 +156,18 @@ export function parseEndpoint(entry: string): Endpoint | null {
 /** `controller.quorum.voters`: `id@host:port`. */
 export function parseVoters(entries: readonly string[]): QuorumVoter[] {
   const setting = 'controller.quorum.voters';
-  const form = 'Each entry should be in the form `{id}@{host}:{port}`.';
+  const form = 'Write each voter as id@host:port.';
   return entries.map((entry) => {
     const [id, address, ...rest] = entry.split('@');
     if (address === undefined || rest.length > 0) {
-      throw new ConfigError(`Invalid configuration value for ${setting}. ${form}`);
+      throw new ConfigError(`${setting} has "${entry}", which needs exactly one @. ${form}`);
     }
     if (!/^[0-9]+$/.test(id!.trim())) {
-      throw new ConfigError(`Failed to parse voter ID as an integer from ${id}`);
+      throw new ConfigError(`${setting} has the voter ID "${id}", which is not a non-negative integer. ${form}`);
     }
     const endpoint = parseEndpoint(address);
     if (endpoint === null) {
-      throw new ConfigError(`Failed to parse host name from entry ${entry} for the configuration ${setting}. ${form}`);
+      throw new ConfigError(`${setting} has "${entry}", whose address is not valid. ${form}`);
     }
     return { voterId: Number(id), ...endpoint };
   });
@@ -187,10 +179,7 @@ export function parseBootstrapServers(entries: readonly string[]): Endpoint[] {
   return entries.map((entry) => {
     const endpoint = parseEndpoint(entry);
     if (endpoint === null) {
-      throw new ConfigError(
-        `Failed to parse host name from ${entry} for the configuration ${setting}. ` +
-          'Each entry should be in the form "{host}:{port}"',
-      );
+      throw new ConfigError(`${setting} has "${entry}", which is not of the form host:port.`);
     }
     return endpoint;
   });

@@ -217,13 +217,16 @@ export class NodeConfig extends BrokerSettings {
       return parseSecurityProtocol(this.text('security.inter.broker.protocol'), 'security.inter.broker.protocol');
     }
     if (this.isSet('security.inter.broker.protocol')) {
-      throw new ConfigError('Only one of inter.broker.listener.name and security.inter.broker.protocol should be set.');
+      throw new ConfigError(
+        'inter.broker.listener.name and security.inter.broker.protocol are both set. Remove one of them.',
+      );
     }
-    if (named === '') throw new ConfigError('The provided listener name is null or empty string');
+    if (named === '')
+      throw new ConfigError('inter.broker.listener.name is empty. Name a listener, or remove the setting.');
     const name = named.toUpperCase();
     if (!this.securityProtocols.has(name)) {
       throw new ConfigError(
-        `Listener with name ${name} defined in inter.broker.listener.name not found in listener.security.protocol.map.`,
+        `inter.broker.listener.name is ${name}, which has no security protocol. Add it to listener.security.protocol.map.`,
       );
     }
     return name;

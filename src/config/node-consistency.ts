@@ -27,7 +27,7 @@ export interface NodeView extends BrokerSettings {
 
 export function checkTopology(config: NodeView, findings: ConfigFindings): void {
   if (config.number('node.id') !== config.number('broker.id')) {
-    findings.problem('You must set `node.id` to the same value as `broker.id`.');
+    findings.problem('node.id and broker.id differ. Remove broker.id, or give both the same value.');
   }
   checkSettings(config, findings);
   // Each of these stops at its first failed rule, because later failures would only be consequences of it.
@@ -38,21 +38,24 @@ export function checkTopology(config: NodeView, findings: ConfigFindings): void 
 
 export function checkSettings(config: BrokerSettings, findings: ConfigFindings): void {
   if (config.number('log.cleaner.threads') < 1)
-    findings.problem('Log cleaner threads should be at least 1', ['log.cleaner.threads']);
+    findings.problem('log.cleaner.threads must be at least 1.', ['log.cleaner.threads']);
   applySettingRules(config, (rule) => findings.attempt(rule));
 }
 
 function assertCordonedDirectories(config: BrokerSettings): void {
   const cordoned = config.list('cordoned.log.dirs');
   if (cordoned.includes('*')) {
-    require(cordoned.length === 1, 'When cordoned.log.dirs is set to *, it must not contain other values');
+    ensure(
+      cordoned.length === 1,
+      'cordoned.log.dirs has both * and other entries. Use either * or a list of directories.',
+    );
     return;
   }
   // Compare absolute paths, because DescribeLogDirs reports those even if relative paths are configured.
   const paths = (config.listOrNull('log.dirs') ?? config.list('log.dir')).map((directory) => resolve(directory));
   const unknown = cordoned.filter((directory) => !paths.includes(resolve(directory)));
-  const message = `All entries in cordoned.log.dirs must be present in log.dirs or log.dir. Missing entries : ${unknown.join(', ')}`;
-  require(unknown.length === 0, message);
+  const message = `cordoned.log.dirs has ${unknown.join(', ')}, but can only list directories from log.dirs or log.dir.`;
+  ensure(unknown.length === 0, message);
 }
 
 /** Checks the rules that do not involve the node's topology. They also apply to dynamic changes. */
@@ -61,58 +64,55 @@ export function assertSettingsConsistent(config: BrokerSettings): void {
 }
 
 function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => void): void {
-  const check = (condition: boolean, message: string): void => apply(() => require(condition, message));
-  check(logRollMs(config) >= 1, 'log.roll.ms must be greater than or equal to 1');
-  check(logRollJitterMs(config) >= 0, 'log.roll.jitter.ms must be greater than or equal to 0');
+  const check = (condition: boolean, message: string): void => apply(() => ensure(condition, message));
+  check(logRollMs(config) >= 1, 'log.roll.ms is too low. The minimum is 1.');
+  check(logRollJitterMs(config) >= 0, 'log.roll.jitter.ms is too low. The minimum is 0.');
   const retentionMs = logRetentionMs(config);
-  check(
-    retentionMs >= 1 || retentionMs === -1,
-    'log.retention.ms must be unlimited (-1) or, greater than or equal to 1',
-  );
+  check(retentionMs >= 1 || retentionMs === -1, 'log.retention.ms is too low. Use 1 or more, or -1 for no limit.');
   check(
     config.list('log.dirs').length + config.list('log.dir').length > 0,
-    'At least one log directory must be defined via log.dirs or log.dir.',
+    'No log directory is configured. Set log.dirs or log.dir.',
   );
   apply(() => assertCordonedDirectories(config));
   check(
     config.number('log.cleaner.dedupe.buffer.size') / Math.max(config.number('log.cleaner.threads'), 1) > 1024 * 1024,
-    'log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.',
+    'log.cleaner.dedupe.buffer.size is too small. Allow more than 1MB for each cleaner thread.',
   );
   const fetchWaitMs = config.number('replica.fetch.wait.max.ms');
   check(
     fetchWaitMs <= config.number('replica.socket.timeout.ms'),
-    'replica.socket.timeout.ms should always be at least replica.fetch.wait.max.ms to prevent unnecessary socket timeouts',
+    'replica.fetch.wait.max.ms exceeds replica.socket.timeout.ms, so idle replica fetches would time out. Lower the first or raise the second.',
   );
   check(
     fetchWaitMs <= config.number('replica.lag.time.max.ms'),
-    'replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes in ISR',
+    'replica.fetch.wait.max.ms exceeds replica.lag.time.max.ms, so idle followers would drop out of the ISR. Lower the first or raise the second.',
   );
   const queuedBytes = config.number('queued.max.request.bytes');
   check(
     queuedBytes <= 0 || queuedBytes >= config.number('socket.request.max.bytes'),
-    'queued.max.request.bytes must be larger or equal to socket.request.max.bytes',
+    'queued.max.request.bytes is below socket.request.max.bytes, so the largest request would not fit. Raise the first or lower the second.',
   );
   check(
     config.number('max.connections.per.ip') > 0 || config.text('max.connections.per.ip.overrides') !== '',
-    'max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.',
+    'max.connections.per.ip is zero, so no client could connect. Raise it, or allow some hosts in max.connections.per.ip.overrides.',
   );
   apply(() => assertConnectionOverrides(config.text('max.connections.per.ip.overrides')));
   const idleMs = config.number('connections.max.idle.ms');
   const authenticationDelayMs = config.number('connection.failed.authentication.delay.ms');
   check(
     idleMs < 0 || authenticationDelayMs < idleMs,
-    `connection.failed.authentication.delay.ms=${authenticationDelayMs} should always be less than connections.max.idle.ms=${idleMs} ` +
-      'to prevent failed authentication responses from timing out',
+    `Set connection.failed.authentication.delay.ms=${authenticationDelayMs} lower than connections.max.idle.ms=${idleMs}, ` +
+      'or connections would be closed before they receive the authentication error.',
   );
   for (const kind of ['consumer', 'share', 'streams'] as const) apply(() => assertGroupBounds(config, kind));
   apply(() => atLeast(config, 'group.share.max.share.sessions', 'group.share.max.size'));
   check(
     config.number('group.streams.num.standby.replicas') <= config.number('group.streams.max.standby.replicas'),
-    'group.streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas',
+    'group.streams.num.standby.replicas cannot exceed group.streams.max.standby.replicas.',
   );
   for (const name of ['offsets.topic.compression.codec', 'share.coordinator.state.topic.compression.codec'] as const) {
     const codec = config.number(name);
-    check(codec >= 0 && codec < CODEC_COUNT, `Unknown compression type id: ${codec}`);
+    check(codec >= 0 && codec < CODEC_COUNT, `${name} is ${codec}, which is not the ID of a compression codec.`);
   }
 }
 
@@ -125,10 +125,12 @@ function assertConnectionOverrides(text: string): void {
   while (entries.at(-1) === '') entries.pop();
   for (const entry of entries) {
     const colon = entry.lastIndexOf(':');
-    require(colon >=
-      0, `Error parsing configuration property 'max.connections.per.ip.overrides': begin 0, end -1, length ${entry.length}`);
+    ensure(colon >= 0, `max.connections.per.ip.overrides has "${entry}", which is not of the form host:count.`);
     const count = entry.slice(colon + 1).trim();
-    require(/^[+-]?[0-9]+$/.test(count) && Math.abs(Number(count)) < 2 ** 31, `For input string: "${count}"`);
+    ensure(
+      /^[+-]?[0-9]+$/.test(count) && Math.abs(Number(count)) < 2 ** 31,
+      `max.connections.per.ip.overrides has the count "${count}", which is not a 32-bit integer.`,
+    );
   }
 }
 
@@ -141,10 +143,10 @@ function assertGroupBounds(config: BrokerSettings, kind: 'consumer' | 'share' | 
     ] as const;
     atLeast(config, highest, lowest);
     atLeast(config, value, lowest);
-    require(config.number(value) <= config.number(highest), `${value} must be less than or equal to ${highest}`);
+    ensure(config.number(value) <= config.number(highest), `${value} cannot exceed ${highest}.`);
   }
   const [session, heartbeat] = [`group.${kind}.session.timeout.ms`, `group.${kind}.heartbeat.interval.ms`] as const;
-  require(config.number(heartbeat) < config.number(session), `${heartbeat} must be less than ${session}`);
+  ensure(config.number(heartbeat) < config.number(session), `Set ${heartbeat} lower than ${session}.`);
 }
 
 function atLeast(
@@ -152,7 +154,7 @@ function atLeast(
   upper: Parameters<BrokerSettings['number']>[0],
   lower: Parameters<BrokerSettings['number']>[0],
 ): void {
-  require(config.number(upper) >= config.number(lower), `${upper} must be greater than or equal to ${lower}`);
+  ensure(config.number(upper) >= config.number(lower), `${upper} cannot be lower than ${lower}.`);
 }
 
 function isLone(config: NodeView): boolean {
@@ -162,78 +164,94 @@ function isLone(config: NodeView): boolean {
 function assertQuorumIsNamed(config: NodeView): void {
   if (config.quorumVoters.length === 0 && config.quorumBootstrapServers.length === 0 && !isLone(config)) {
     throw new ConfigError(
-      'If using process.roles, either controller.quorum.bootstrap.servers must contain the set of bootstrap controllers ' +
-        'or controller.quorum.voters must contain a parseable set of controllers.',
+      'process.roles is set, but no controller address is. ' +
+        'List the controllers in controller.quorum.bootstrap.servers or controller.quorum.voters.',
     );
   }
 }
 
 function assertQuorum(config: NodeView): void {
   const voterIds = config.quorumVoters.map((voter) => voter.voterId);
-  const voters = `controller.quorum.voters=Set(${voterIds.join(', ')})`;
+  const voters = `controller.quorum.voters (${voterIds.join(', ')})`;
   if (config.isController) {
-    require(voterIds.length === 0 ||
-      voterIds.includes(
-        config.nodeId,
-      ), `If process.roles contains the 'controller' role, the node id ${config.nodeId} must be included in the set of voters ${voters}`);
+    ensure(
+      voterIds.length === 0 || voterIds.includes(config.nodeId),
+      `process.roles makes node ${config.nodeId} a controller, but it is missing from ${voters}. Add it to the voters.`,
+    );
     // A single node with the developer profile is the only voter, and opens no controller port.
     if (isLone(config) && config.controllerListeners.length === 0) return;
-    require(config.advertisedControllerListeners.length >
-      0, "controller.listener.names must contain at least one value appearing in the 'listeners' configuration when running the KRaft controller role");
+    ensure(
+      config.advertisedControllerListeners.length > 0,
+      'A controller needs a controller listener. Add one to listeners, with a name from controller.listener.names.',
+    );
     const names = config.listeners.map((listener) => listener.name);
-    require(config.controllerListenerNames.every((name) =>
-      names.includes(name),
-    ), "controller.listener.names must only contain values appearing in the 'listeners' configuration when running the KRaft controller role");
-    require(config.isBroker ||
-      config.brokerListeners.length ===
-        0, 'The listeners config must only contain KRaft controller listeners from controller.listener.names when process.roles=controller');
+    ensure(
+      config.controllerListenerNames.every((name) => names.includes(name)),
+      'On a controller, every name in controller.listener.names needs an entry in listeners. Add the missing listener.',
+    );
+    ensure(
+      config.isBroker || config.brokerListeners.length === 0,
+      'With process.roles=controller, the node serves no clients. Remove the listeners that are not in controller.listener.names.',
+    );
     return;
   }
-  require(!voterIds.includes(
-    config.nodeId,
-  ), `If process.roles contains just the 'broker' role, the node id ${config.nodeId} must not be included in the set of voters ${voters}`);
-  require(config.controllerListenerNames.length >
-    0, 'controller.listener.names must contain at least one value when running KRaft with just the broker role');
-  require(config.controllerListeners.length ===
-    0, "controller.listener.names must not contain a value appearing in the 'listeners' configuration when running KRaft with just the broker role");
+  ensure(
+    !voterIds.includes(config.nodeId),
+    `process.roles makes node ${config.nodeId} only a broker, but it is listed in ${voters}. Give it another ID, or add the controller role.`,
+  );
+  ensure(
+    config.controllerListenerNames.length > 0,
+    "controller.listener.names is empty. A broker needs the name of the controllers' listener to connect to them.",
+  );
+  ensure(
+    config.controllerListeners.length === 0,
+    'This node is only a broker, so it cannot open a controller listener. Remove the names in controller.listener.names from listeners.',
+  );
   for (const name of config.controllerListenerNames) {
-    require(config.securityProtocols.has(
-      name,
-    ), `Controller listener with name ${name} defined in controller.listener.names not found in listener.security.protocol.map  ` +
-      '(an explicit security mapping for each controller listener is required if listener.security.protocol.map is non-empty, ' +
-      'or if there are security protocols other than PLAINTEXT in use)');
+    ensure(
+      config.securityProtocols.has(name),
+      `controller.listener.names has ${name}, which has no security protocol. Add it to listener.security.protocol.map. ` +
+        'It defaults to PLAINTEXT only if that map is not set and no listener uses another protocol.',
+    );
   }
 }
 
 function assertListeners(config: NodeView): void {
   const known = [...config.listeners.map((listener) => listener.name), ...config.controllerListenerNames];
   for (const name of config.list('early.start.listeners')) {
-    require(known.includes(
-      name.toUpperCase(),
-    ), `early.start.listeners contains listener ${name}, but this is not contained in listeners or controller.listener.names`);
+    ensure(
+      known.includes(name.toUpperCase()),
+      `early.start.listeners has the unknown listener ${name}. Use a name from listeners or controller.listener.names.`,
+    );
   }
   const advertised = config.advertisedBrokerListeners.map((listener) => listener.name);
   if (config.isBroker) {
     const names = config.listeners.map((listener) => listener.name);
-    require(advertised.length >
-      0, 'There must be at least one broker advertised listener. Perhaps all listeners appear in controller.listener.names?');
-    require(advertised.includes(
-      config.interBrokerListenerName,
-    ), 'inter.broker.listener.name must be a listener name defined in advertised.listeners. ' +
-      `The valid options based on currently configured listeners are ${advertised.join(',')}`);
-    require(advertised.every((name) =>
-      names.includes(name),
-    ), 'advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. ' +
-      `Found ${advertised.join(',')}. The valid options based on the current configuration are ${names.join(',')}`);
+    ensure(
+      advertised.length > 0,
+      'This broker advertises no listener for clients. Add one whose name is not in controller.listener.names.',
+    );
+    ensure(
+      advertised.includes(config.interBrokerListenerName),
+      'inter.broker.listener.name does not match any name in advertised.listeners. ' +
+        `Set it to one of: ${advertised.join(',')}.`,
+    );
+    ensure(
+      advertised.every((name) => names.includes(name)),
+      `advertised.listeners has the names ${advertised.join(',')}, but listeners has ${names.join(',')}. ` +
+        'Add the missing listener, or stop advertising it.',
+    );
   }
   // A wildcard bind address is fine if the node advertises the address that each client connected to.
   if (config.profile === 'developer' && !config.advertisedListenersConfigured) return;
   for (const { host } of [...config.advertisedBrokerListeners, ...config.advertisedControllerListeners]) {
-    require(host !==
-      '0.0.0.0', 'advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.');
+    ensure(
+      host !== '0.0.0.0',
+      'Clients cannot connect to 0.0.0.0. Set advertised.listeners to a host name or address that they can reach.',
+    );
   }
 }
 
-function require(condition: boolean, message: string): void {
+function ensure(condition: boolean, message: string): void {
   if (!condition) throw new ConfigError(message);
 }

@@ -51,7 +51,7 @@ export function checkEncoding(
       );
     } else if (elementsOf(other).some(isFormatted) && !elementsOf(setting.text).some(isFormatted)) {
       findings.warn(
-        `an earlier Ottla release misread ${name} and left its data in another folder; rename that folder to go on with it`,
+        `an earlier Ottla release misread ${name} and left its data in another folder; rename that folder to keep using the data`,
         { folder: other, expected: setting.text },
       );
     }

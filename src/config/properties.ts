@@ -15,9 +15,7 @@ export function propertyEntries(text: string): { name: string; value: string; li
       return { ...splitLine(content), line };
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      throw new ConfigError(
-        `${error.message} Line ${line} has a backslash before a u; write paths with forward slashes.`,
-      );
+      throw new ConfigError(`Line ${line} ${error.message}; write paths with forward slashes.`);
     }
   });
 }
@@ -70,7 +68,7 @@ function unescapeText(text: string): string {
     /\\(?:u([\s\S]{0,4})|([\s\S])|$)/g,
     (_match, hex: string | undefined, char: string | undefined) => {
       if (hex !== undefined) {
-        if (!/^[0-9a-fA-F]{4}$/.test(hex)) throw new ConfigError('Malformed \\uxxxx encoding.');
+        if (!/^[0-9a-fA-F]{4}$/.test(hex)) throw new ConfigError('has a \\u escape without four hexadecimal digits');
         return String.fromCharCode(Number.parseInt(hex, 16));
       }
       return char === undefined ? '' : (escapes[char] ?? char);

@@ -28,7 +28,7 @@ export function completeRequired({ given, settings, findings }: ComposedSettings
   if (!settings.has('controller.listener.names')) missing.set('controller.listener.names', 'CONTROLLER');
   for (const [name, likely] of missing) {
     const line = `${spelledLike(given.get('process.roles'), name)}=${likely}`;
-    findings.problem(`Missing required configuration "${name}". Add a setting such as ${line}.`, []);
+    findings.problem(`${name} is required. Add a setting such as ${line}.`, []);
     settings.set(name, likely);
   }
   return missing.size > 0;
@@ -88,8 +88,8 @@ export function refuseUnenforced(settings: ReadonlyMap<string, string>, findings
   const text = (name: string): string => settings.get(name)?.trim() ?? '';
   if (text('authorizer.class.name') !== '') {
     findings.problem(
-      `authorizer.class.name is set to ${text('authorizer.class.name')}, but Ottla cannot enforce access rules yet. Rather than let every ` +
-        'client do everything the node does not start; remove the setting if that is what you want.',
+      `authorizer.class.name is set to ${text('authorizer.class.name')}, but Ottla cannot enforce access rules yet and will ` +
+        'not start unprotected. Remove the setting to give every client full access.',
     );
   }
   if (text('remote.log.storage.system.enable').toLowerCase() === 'true') {
@@ -97,7 +97,7 @@ export function refuseUnenforced(settings: ReadonlyMap<string, string>, findings
   }
   if (text('config.providers') !== '') {
     findings.problem(
-      'config.providers is set, but Ottla has no providers: a reference to one would be taken for the value itself.',
+      'config.providers is set, but Ottla has no providers and would not resolve references to them. Remove the setting, and write the values directly.',
     );
   }
 }
@@ -115,8 +115,8 @@ export function refuseSecureListeners(config: ListenerView, findings: ConfigFind
     if (securityProtocol === 'PLAINTEXT') continue;
     const what = { SSL: 'TLS', SASL_PLAINTEXT: 'SASL', SASL_SSL: 'SASL and TLS' }[securityProtocol];
     findings.problem(
-      `Listener ${formatListener(listener)} is configured for ${securityProtocol}, which Ottla cannot enforce yet. Rather than ` +
-        `serve it without ${what} the node does not start; use a PLAINTEXT listener on a trusted network.`,
+      `Listener ${formatListener(listener)} is configured for ${securityProtocol}, which Ottla cannot enforce yet. It will not ` +
+        `start without ${what}; use a PLAINTEXT listener on a trusted network.`,
       names,
     );
   }
@@ -124,7 +124,7 @@ export function refuseSecureListeners(config: ListenerView, findings: ConfigFind
     const securityProtocol = config.securityProtocols.get(name) ?? 'PLAINTEXT';
     if (securityProtocol === 'PLAINTEXT' || config.listeners.some((listener) => listener.name === name)) continue;
     findings.problem(
-      `Controller listener ${name} is configured for ${securityProtocol}, which Ottla cannot speak yet.`,
+      `Controller listener ${name} is configured for ${securityProtocol}, which Ottla does not support yet.`,
       names,
     );
   }

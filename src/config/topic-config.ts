@@ -176,11 +176,12 @@ export function validateTopicConfigs(
   existing: Configs = new Map(),
 ): string | null {
   const absent = [...overrides].filter(([, text]) => text === null).map(([name]) => name);
-  if (absent.length > 0) return `Null value not supported for topic configs: ${absent.join(',')}`;
+  if (absent.length > 0)
+    return `These topic configs are null: ${absent.join(', ')}. Give each a value, or leave it out.`;
   try {
     const configs = new Map(topicDefaults(broker));
     for (const name of overrides.keys()) {
-      if (findKey(topicConfigs, name) === undefined) return `Unknown topic config name: ${name}`;
+      if (findKey(topicConfigs, name) === undefined) return `${name} is not a topic config. Check its spelling.`;
     }
     for (const [name, configKey] of Object.entries<ConfigTable[string]>(topicConfigs)) {
       const text = overrides.get(name);
@@ -197,17 +198,17 @@ function validateTogether(configs: ReadonlyMap<string, ParsedValue>, existing: C
   const minLag = configs.get('min.compaction.lag.ms');
   const maxLag = configs.get('max.compaction.lag.ms');
   if (getExact(configs, 'min.compaction.lag.ms') > getExact(configs, 'max.compaction.lag.ms')) {
-    return `conflict topic config setting min.compaction.lag.ms (${minLag?.text}) > max.compaction.lag.ms (${maxLag?.text})`;
+    return `min.compaction.lag.ms (${minLag?.text}) cannot exceed max.compaction.lag.ms (${maxLag?.text}).`;
   }
   if (get<'BOOLEAN'>(configs, 'remote.storage.enable')) {
-    return 'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.';
+    return 'Ottla has no tiered storage, so remote.storage.enable must be false.';
   }
   const wasRemote = existing.get('remote.storage.enable')?.trim().toLowerCase() === 'true';
   if (wasRemote && !get<'BOOLEAN'>(configs, 'remote.log.delete.on.disable')) {
     return (
-      'It is invalid to disable remote storage without deleting remote data. ' +
-      'If you want to keep the remote data and turn to read only, please set `remote.storage.enable=true,remote.log.copy.disable=true`. ' +
-      'If you want to disable remote storage and delete all remote data, please set `remote.storage.enable=false,remote.log.delete.on.disable=true`.'
+      'Turning off remote storage would orphan the remote data. ' +
+      'Set remote.storage.enable=false,remote.log.delete.on.disable=true to delete it. ' +
+      'Keeping it read-only (remote.storage.enable=true,remote.log.copy.disable=true) needs a broker with tiered storage.'
     );
   }
   return null;

@@ -11,7 +11,7 @@ export interface TopicSpec {
 /** Checks only the syntax, and throws an Error with a message for the user. The controller validates the rest. */
 export function parseTopicSpec(text: string): TopicSpec {
   const [name, partitions, replicationFactor, ...rest] = text.split(':');
-  if (name === undefined || name === '') throw new Error(`"${text}" names no topic.`);
+  if (name === undefined || name === '') throw new Error(`"${text}" has no topic name.`);
   const configs = new Map<string, string>();
   // Config values may contain colons, so everything after the third colon belongs to the configs.
   for (const entry of rest.join(':').split(/,(?=[a-z.]+=)/)) {
@@ -30,6 +30,7 @@ export function parseTopicSpec(text: string): TopicSpec {
 
 function parseCount(value: string | undefined, what: string, text: string): number {
   if (value === undefined || value === '') return -1;
-  if (!/^\d+$/.test(value) || Number(value) === 0) throw new Error(`"${value}" in "${text}" is no number of ${what}.`);
+  if (!/^\d+$/.test(value) || Number(value) === 0)
+    throw new Error(`"${value}" in "${text}" is not a valid number of ${what}.`);
   return Number(value);
 }

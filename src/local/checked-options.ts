@@ -25,10 +25,10 @@ export function checkOptions(subject: string, options: unknown, types: Readonly<
   for (const [name, value] of Object.entries(options)) {
     const type = Object.hasOwn(types, name) ? types[name] : undefined;
     if (type === undefined) {
-      throw invalidOption(`${subject} takes no '${name}', only ${Object.keys(types).join(', ')}`);
+      throw invalidOption(`${subject} has no option '${name}'. Its options are ${Object.keys(types).join(', ')}`);
     }
     if (value !== undefined && (value === null || typeof value !== type)) {
-      throw invalidOption(`'${name}' has to be of type ${type}, not ${shown(value)}`);
+      throw invalidOption(`'${name}' must be of type ${type}, not ${shown(value)}`);
     }
   }
 }

@@ -138,8 +138,8 @@ export function refuseMemberSettings(names: Iterable<string>, typed = (name: str
   const own = [...names].filter((name) => memberSettingNames.has(name)).map(typed);
   if (own.length === 0) return;
   throw new ClusterError(
-    `${own.join(', ')} cannot be set for a cluster of several brokers, each of which has its own. Leave it out, or start each ` +
-      'broker by itself with a server.properties of its own.',
+    `${own.join(', ')} cannot be set for a cluster, because each broker needs a different value. Remove the setting, or ` +
+      'start each broker separately with its own server.properties.',
     { code: 'OTTLA_INVALID_CONFIG' },
   );
 }
@@ -152,7 +152,7 @@ export function brokerPorts(first: number, brokers: number): number[] {
     });
   }
   if (first + brokers - 1 > PORT_MAX) {
-    throw new ClusterError(`${brokers} brokers from port ${first} on need ports above ${PORT_MAX}.`, {
+    throw new ClusterError(`${brokers} brokers starting at port ${first} would need ports above ${PORT_MAX}.`, {
       code: 'OTTLA_INVALID_OPTION',
     });
   }
@@ -206,7 +206,7 @@ export class ClusterDirectory {
     if (isRefusal(lock)) {
       throw new ClusterError(
         lock.isCertain
-          ? `The cluster in ${path} is running already. Stop it first, or choose another directory for a second one. It is held by ${lock.holder}.`
+          ? `The cluster in ${path} is already running. Stop it first, or choose another directory for a second one. It is held by ${lock.holder}.`
           : lockRefusalMessage(path, `${path}/${LOCK_FILE}`, lock),
         { code: 'OTTLA_DIRECTORY_LOCKED' },
       );
@@ -218,8 +218,8 @@ export class ClusterDirectory {
       // quorum.
       if (known !== null && (brokers < known.brokers || (brokers > known.brokers && !known.isFormed))) {
         throw new ClusterError(
-          `${path} holds a cluster of ${known.brokers} brokers, not of ${brokers}. Start it with ${known.brokers}, or choose another ` +
-            'directory for a new one.',
+          `${path} holds a cluster of ${known.brokers} brokers, not ${brokers}. Start it with ${known.brokers}, or choose another ` +
+            'directory for a new cluster.',
         );
       }
       if (known !== null && options.clusterId !== undefined && known.clusterId !== options.clusterId) {
@@ -325,7 +325,7 @@ function lockDirectory(fileSystem: FileSystem, path: string): FileLock | LockRef
     return fileSystem.lock(`${path}/${LOCK_FILE}`);
   } catch (error) {
     const reason = errorMessage(error);
-    throw new ClusterError(`The cluster cannot have its data in ${path}: ${reason}`, { cause: error });
+    throw new ClusterError(`Cannot use ${path} as the cluster's data directory: ${reason}`, { cause: error });
   }
 }
 
@@ -354,7 +354,7 @@ async function clusterOf(options: ClusterDirectoryOptions, known: KeptCluster | 
 
 function parseCluster(file: string, text: string): KeptCluster {
   const unreadable = new ClusterError(
-    `${file} cannot be understood. It says which ports and ids the cluster's controllers have; restore it, or begin with an empty ` +
+    `${file} is corrupt. It holds the ports and IDs of the cluster's controllers; restore it, or start with an empty ` +
       'directory.',
   );
   let parsed: unknown;

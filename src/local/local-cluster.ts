@@ -176,7 +176,9 @@ export class LocalCluster {
   isolate(nodeId: number): Promise<void> {
     return this.#change(nodeId, async (member) => {
       if (member.node === null)
-        throw new ClusterError(`Broker ${nodeId} is down, it cannot be isolated.`, { code: 'OTTLA_NOT_RUNNING' });
+        throw new ClusterError(`Broker ${nodeId} cannot be isolated, because it is down.`, {
+          code: 'OTTLA_NOT_RUNNING',
+        });
       member.isIsolated = true;
       member.network.cut();
     });
@@ -211,7 +213,7 @@ export class LocalCluster {
     const member = this.#members.get(nodeId);
     if (member === undefined) {
       return Promise.reject(
-        new ClusterError(`There is no broker ${nodeId}: they are ${this.nodeIds.join(', ')}.`, {
+        new ClusterError(`There is no broker ${nodeId}. The broker IDs are ${this.nodeIds.join(', ')}.`, {
           code: 'OTTLA_NO_SUCH_BROKER',
         }),
       );

@@ -187,12 +187,12 @@ describe('a cluster of three brokers in one process', () => {
     const folder = temporaryFolder('local-cluster');
     const dataDir = join(folder.path, 'data');
     const first = await start({ dataDir, topics: [replicated] });
-    await expect(start({ dataDir })).rejects.toThrow(/The cluster in .* is running already/);
+    await expect(start({ dataDir })).rejects.toThrow(/The cluster in .* is already running/);
     const producing = await load(clientOf(first), 't');
     await producing.advance(20);
     await producing.stop();
     await first.stop();
-    await expect(start({ dataDir, brokers: 2 })).rejects.toThrow(/holds a cluster of 3 brokers, not of 2/);
+    await expect(start({ dataDir, brokers: 2 })).rejects.toThrow(/holds a cluster of 3 brokers, not 2/);
 
     const second = await start({ dataDir });
     expect(second.clusterId).toBe(first.clusterId);
@@ -265,10 +265,10 @@ describe('a cluster of three brokers in one process', () => {
 
   test('says what cannot be done', async () => {
     const cluster = await start({ ephemeral: true });
-    await expect(cluster.kill(4)).rejects.toThrow('There is no broker 4: they are 1, 2, 3.');
+    await expect(cluster.kill(4)).rejects.toThrow('There is no broker 4. The broker IDs are 1, 2, 3.');
     await cluster.kill(2);
     await cluster.kill(2);
-    await expect(cluster.isolate(2)).rejects.toThrow('Broker 2 is down, it cannot be isolated.');
+    await expect(cluster.isolate(2)).rejects.toThrow('Broker 2 cannot be isolated, because it is down.');
     await cluster.stop();
     await cluster.stop();
     await expect(cluster.restart(2)).rejects.toThrow('The cluster has been stopped.');
@@ -277,11 +277,11 @@ describe('a cluster of three brokers in one process', () => {
 
 test('settings that each broker has for itself are refused', async () => {
   await expect(start({ ephemeral: true, config: { 'node.id': '7' } })).rejects.toThrow(
-    'node.id cannot be set for a cluster of several brokers',
+    'node.id cannot be set for a cluster, because each broker',
   );
   await expect(start({ ephemeral: true, brokers: 0 })).rejects.toThrow('A cluster has 1 to 1000 brokers, not 0.');
   await expect(start({ ephemeral: true, port: 65_534 })).rejects.toThrow(
-    '3 brokers from port 65534 on need ports above 65535.',
+    '3 brokers starting at port 65534 would need ports above 65535.',
   );
 });
 
@@ -301,7 +301,7 @@ test('settings may be numbers and booleans, and undefined where they are not set
 
 test('a directory that cannot be had is named', async () => {
   await expect(start({ dataDir: '/dev/null' })).rejects.toThrow(
-    'The cluster cannot have its data in /dev/null: EEXIST',
+    "Cannot use /dev/null as the cluster's data directory: EEXIST",
   );
 });
 

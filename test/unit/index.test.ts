@@ -18,18 +18,21 @@ async function start(options: unknown): Promise<void> {
 }
 
 test.each([
-  [{ epheremal: true }, "takes no 'epheremal', only brokers, port"],
-  [{ ephemeral: 'false' }, '\'ephemeral\' has to be of type boolean, not "false"'],
-  [{ port: null }, "'port' has to be of type number, not null"],
+  [{ epheremal: true }, "has no option 'epheremal'. Its options are brokers, port"],
+  [{ ephemeral: 'false' }, '\'ephemeral\' must be of type boolean, not "false"'],
+  [{ port: null }, "'port' must be of type number, not null"],
   [9092, 'Broker.start takes an object, not 9092'],
-  [{ topics: 'orders' }, "'topics' has to be of type object"],
-  [{ topics: {} }, "'topics' has to be an array"],
+  [{ topics: 'orders' }, "'topics' must be of type object"],
+  [{ topics: {} }, "'topics' must be an array"],
   [{ topics: ['orders'] }, 'a topic takes an object, not "orders"'],
-  [{ topics: [{ topic: 'orders' }] }, "a topic takes no 'topic', only name, partitions, replicas, configs"],
+  [
+    { topics: [{ topic: 'orders' }] },
+    "a topic has no option 'topic'. Its options are name, partitions, replicas, configs",
+  ],
   [{ topics: [{}] }, 'a topic needs a name'],
   [{ config: { 'num.partition': 3 } }, "Kafka has no setting 'num.partition'"],
   [{ brokers: 3, config: { numPartitions: 3 } }, "Kafka has no setting 'numPartitions'"],
-  [{ brokers: 3, metricsPort: 0 }, 'metricsPort is for a single broker'],
+  [{ brokers: 3, metricsPort: 0 }, 'metricsPort cannot be combined with brokers'],
 ])('%j is refused', async (options, message) => {
   const withPort = typeof options === 'object' ? { port: 0, ephemeral: true, ...options } : options;
   await expect(start(withPort)).rejects.toThrow(message);

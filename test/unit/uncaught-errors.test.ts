@@ -17,10 +17,10 @@ test('no built file, the code cache included, holds the path of the checkout', (
 });
 
 test.each([
-  ['Broker.start({ prot: 0 })', "StartError: Broker.start takes no 'prot'", 'checkOptions'],
+  ['Broker.start({ prot: 0 })', "StartError: Broker.start has no option 'prot'", 'checkOptions'],
   [
     "Broker.start({ config: { 'num.partitions': 'many' } })",
-    'ConfigError: Invalid value many for configuration num.partitions',
+    'ConfigError: num.partitions cannot be "many"',
     'ConfigError.invalid|Function.invalid|loadNodeConfig',
   ],
   [

@@ -59,7 +59,7 @@ describe('ottla --brokers 3 says what is wrong', () => {
     expect(other).toMatchObject({ exitCode: 1 });
     expect(other.output).toMatch(/Broker \d did not start: Cannot listen on port \d+ .*already in use/);
     expect((await refusalOf(cluster.commandLine)).output).toMatch(
-      /The cluster in .* is running already\. Stop it first/,
+      /The cluster in .* is already running\. Stop it first/,
     );
     expect((await refusalOf(['--port', '0', '--data-dir', dataDir])).output).toContain('holds a cluster');
   });
@@ -86,9 +86,9 @@ describe('ottla --brokers 3 says what is wrong', () => {
   test('with arguments that do not go together', async () => {
     expect(await cluster.stop()).toBe(0);
     const start = cluster.commandLine;
-    expect((await refused('3', '2')).output).toContain('holds a cluster of 3 brokers, not of 2');
+    expect((await refused('3', '2')).output).toContain('holds a cluster of 3 brokers, not 2');
     expect((await refusalOf([...start, join(folder.path, 'broker-4.properties')])).output).toContain(
-      'describes one broker, --brokers starts several',
+      'describes one broker, but --brokers starts several',
     );
     expect((await refusalOf([...start, '--override', 'node.id=4'])).output).toContain('node.id cannot be set');
     expect((await refusalOf([...start, '--no-format'])).output).toContain('--no-format cannot be used with --brokers');
@@ -110,6 +110,6 @@ describe('ottla --brokers 3 says what is wrong', () => {
       /Broker 1 did not start: .*belongs to cluster .* is expected\. If the data was moved, correct the cluster id/,
     );
     writeFileSync(join(dataDir, 'cluster.json'), '{');
-    expect((await refusalOf(cluster.commandLine)).output).toContain('cluster.json cannot be understood');
+    expect((await refusalOf(cluster.commandLine)).output).toContain('cluster.json is corrupt');
   });
 });

@@ -58,7 +58,7 @@ describe.runIf(hasNamespaces)('two containers on one volume', () => {
   test('do not both run a cluster', async () => {
     expect((await start(CONTAINER, folder.path, '--brokers', '2')).serves).toBe(true);
     const second = await start(CONTAINER, folder.path, '--brokers', '2');
-    expect(second.output()).toMatch(/is running already.*another container/);
+    expect(second.output()).toMatch(/is already running.*another container/);
   });
 
   test('that start at once on a stale lock leave one broker running', async () => {

@@ -93,6 +93,6 @@ describe('a quorum of three controllers', () => {
     await expect(only!.format('hloYyovRSj-Y0Z7LtQuJ3A', ['--standalone', '--ignore-formatted'])).rejects.toThrow(
       /belongs to cluster/,
     );
-    await expect(only!.format(quorum.clusterId, [])).rejects.toThrow('you must specify one of the following');
+    await expect(only!.format(quorum.clusterId, [])).rejects.toThrow('Add --standalone, --initial-controllers or');
   });
 });

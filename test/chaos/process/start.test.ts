@@ -22,7 +22,7 @@ test('clients that are sent to an unknown host are warned of', async () => {
   const args = ['--port', '0', '--ephemeral', '--override', `advertised.listeners=${advertised}`];
   const broker = startProcess(process.execPath, [ottlaMainPath(), ...args]);
   try {
-    await until(() => broker.output().includes('clients are sent to a host that this machine does not know'));
+    await until(() => broker.output().includes('an advertised host name does not resolve on this machine'));
     expect(broker.output()).toMatch(/^ +advertised +PLAINTEXT:\/\/broker\.invalid:9092$/m);
   } finally {
     await broker.stop();

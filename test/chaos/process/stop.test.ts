@@ -42,7 +42,7 @@ describe('a clean stop', () => {
     expect(processIds.filter(isRunning)).toEqual([]);
     expect(NODE_IDS.filter((nodeId) => isCleanlyStopped(join(dataDir, `broker-${nodeId}`)))).toEqual(NODE_IDS);
     // Each has given its partitions away while there was a controller to say it to.
-    expect(cluster.output()).not.toMatch(/it is started again|it stops all the same/);
+    expect(cluster.output()).not.toMatch(/exited; restarting it|it stops all the same/);
   });
 
   test('of one broker of a cluster, which comes back', async () => {
@@ -63,7 +63,7 @@ describe('a clean stop', () => {
     for (const processId of processIds) process.kill(processId, 'SIGSTOP');
     await cluster.stop('SIGKILL');
     const started = cluster.start();
-    const waits = (): boolean => cluster.output().includes('brokers of an earlier run are still stopping');
+    const waits = (): boolean => cluster.output().includes('waiting for the brokers of a previous start to shut down');
     await Promise.race([until(waits), started]);
     for (const processId of processIds) process.kill(processId, 'SIGCONT');
     await started;

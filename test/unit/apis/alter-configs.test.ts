@@ -102,9 +102,15 @@ test('what the broker does not refuse goes to the controller, and answers keep t
 });
 
 test.each([
-  [resource(BROKER, '1', ['num.partitions', SET, '2']), 'Cannot update these configs dynamically: [num.partitions]'],
+  [
+    resource(BROKER, '1', ['num.partitions', SET, '2']),
+    'These settings need a restart, so change them in the static configuration: [num.partitions]',
+  ],
   [resource(BROKER, 'x', ['message.max.bytes', SET, '2']), 'The resource name x is not a node id. Use an integer.'],
-  [resource(BROKER, '1', ['message.max.bytes', 7, '2']), 'Unknown operations type 7'],
+  [
+    resource(BROKER, '1', ['message.max.bytes', 7, '2']),
+    'Operation 7 is not supported. Use SET, DELETE, APPEND or SUBTRACT.',
+  ],
   [
     resource(TOPIC, 't', ['retention.ms', 7, '2']),
     'Operation 7 is not supported. Use SET, DELETE, APPEND or SUBTRACT.',
@@ -180,7 +186,7 @@ test('the older API replaces all configs, and knows no loggers', async () => {
   expect(controller.seen).toEqual(['2:t']);
   expect(responses.map((answer) => [errorName(answer.errorCode), answer.errorMessage])).toEqual([
     ['NONE', null],
-    ['INVALID_REQUEST', 'Invalid value x for configuration message.max.bytes: Not a number of type INT'],
+    ['INVALID_REQUEST', 'message.max.bytes cannot be "x". Use an integer that fits the type INT.'],
     ['INVALID_REQUEST', 'AlterConfigs does not support resource type 8.'],
     ['INVALID_REQUEST', 'These configs need a value other than null: retention.ms.'],
   ]);

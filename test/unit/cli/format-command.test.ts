@@ -89,7 +89,7 @@ test('what is there already is left alone when asked to', () => {
     '/a is already formatted. Pass --ignore-formatted to skip it.',
   );
   const { lines } = format({ standalone: true, ignoreFormatted: true }, fileSystem);
-  expect(lines).toEqual(['All of the log directories are already formatted.']);
+  expect(lines).toEqual(['Nothing to do: every log directory is already formatted.']);
 });
 
 test('a directory of another node or cluster is refused', () => {
@@ -104,13 +104,16 @@ test('a directory of another node or cluster is refused', () => {
 });
 
 test.each([
-  [{}, 'you must specify one of the following: --standalone, --initial-controllers, or --no-initial-controllers.'],
+  [{}, 'its initial quorum is unknown. Add --standalone, --initial-controllers or --no-initial-controllers.'],
   [{ noInitialControllers: true, features: ['kraft.version=0'] }, 'is being formatted for a dynamic one'],
   [{ standalone: true, features: ['kraft.version=0'] }, 'kraft.version=0 means a static quorum, but this node is'],
   [{ standalone: true, features: ['no.such=1'] }, '--feature no.such is unknown. Choose from: '],
   [{ standalone: true, features: ['group.version=9'] }, '--feature group.version=9 is out of range.'],
-  [{ standalone: true, features: ['group.version'] }, 'string group.version: equals sign not found.'],
-  [{ standalone: true, features: ['group.version=x'] }, 'string group.version=x: unable to parse x as a short.'],
+  [{ standalone: true, features: ['group.version'] }, '--feature "group.version" has no level.'],
+  [
+    { standalone: true, features: ['group.version=x'] },
+    '--feature "group.version=x" has a level that is not a 16-bit integer.',
+  ],
   [
     { standalone: true, releaseVersion: '3.9', features: ['eligible.leader.replicas.version=1'] },
     'eligible.leader.replicas.version=1 requires metadata.version level 23',
@@ -127,13 +130,10 @@ test.each([
 });
 
 test.each([
-  [
-    { standalone: true },
-    'please remove controller.quorum.voters and specify controller.quorum.bootstrap.servers instead.',
-  ],
+  [{ standalone: true }, 'replace controller.quorum.voters with controller.quorum.bootstrap.servers.'],
   [
     { initialControllers: `2@h2:9093:${first}` },
-    'You cannot specify controller.quorum.voters and format the node with',
+    'create a dynamic quorum, but controller.quorum.voters configures a static one',
   ],
   [{ features: ['kraft.version=1'] }, 'kraft.version=1 needs a dynamic quorum. Remove controller.quorum.voters'],
 ] as const)('%o is refused where the configuration names the voters', (change, message) => {
@@ -157,48 +157,49 @@ test('users are among the bootstrap records, behind the features; each salt is n
   expect(records.slice(0, -2).map(({ type }) => type)).toEqual(records.slice(0, -2).map(() => 'FeatureLevelRecord'));
 });
 
-// What the official tool says.
+const example = 'Write it like SCRAM-SHA-256=[name=alice,password=secret].';
+
 test.each([
-  ['nothing', "Failed to find equals sign in SCRAM argument 'nothing'"],
-  ['SCRAM-MD5=[name=a]', 'The add-scram mechanism SCRAM-MD5 is not supported.'],
-  ['SCRAM-SHA-256=name=a', 'Expected configuration string to start with ['],
-  ['SCRAM-SHA-256=[name=a', 'Expected configuration string to end with ]'],
-  ['SCRAM-SHA-256=[password=a]', "You must supply 'name' to add-scram"],
-  ['SCRAM-SHA-256=[name=a]', "You must supply one of 'password' or 'saltedpassword' to add-scram"],
-  ['SCRAM-SHA-256=[name=a,saltedpassword=YCE=]', "You must supply 'salt' with 'saltedpassword' to add-scram"],
-  ['SCRAM-SHA-256=[name=a,salt=!!,password=b]', 'Failed to decode given salt: !!'],
-  ['SCRAM-SHA-256=[name=a,salt=N3E=,saltedpassword=!!]', 'Failed to decode given saltedPassword: !!'],
-  ['SCRAM-SHA-256=[name=a,password=b,iterations=x]', 'Failed to parse iterations count: x'],
-  [
-    'SCRAM-SHA-256=[name=a,password=b,iterations=100]',
-    "The 'iterations' value must be >= 4096 for add-scram using SCRAM_SHA_256",
-  ],
+  ['nothing', `--add-scram "nothing" has no "=". ${example}`],
+  ['SCRAM-MD5=[name=a]', '--add-scram has the unknown mechanism "SCRAM-MD5". Use SCRAM-SHA-256 or SCRAM-SHA-512.'],
+  ['SCRAM-SHA-256=name=a', `--add-scram lacks the opening "[". ${example}`],
+  ['SCRAM-SHA-256=[name=a', `--add-scram lacks the closing "]". ${example}`],
+  ['SCRAM-SHA-256=[password=a]', `--add-scram needs a name. ${example}`],
+  ['SCRAM-SHA-256=[name=a]', '--add-scram needs a password or a saltedpassword.'],
+  ['SCRAM-SHA-256=[name=a,saltedpassword=YCE=]', '--add-scram needs the salt that saltedpassword was computed with.'],
+  ['SCRAM-SHA-256=[name=a,salt=!!,password=b]', '--add-scram needs Base64 for salt, not "!!".'],
+  ['SCRAM-SHA-256=[name=a,salt=N3E=,saltedpassword=!!]', '--add-scram needs Base64 for saltedpassword, not "!!".'],
+  ['SCRAM-SHA-256=[name=a,password=b,iterations=x]', '--add-scram needs an integer for iterations, not "x".'],
+  ['SCRAM-SHA-256=[name=a,password=b,iterations=100]', '--add-scram needs at least 4096 iterations for SCRAM-SHA-256.'],
   [
     'SCRAM-SHA-512=[name=a,password=b,iterations=100000]',
-    "The 'iterations' value must be <= 16384 for add-scram using SCRAM_SHA_512",
+    '--add-scram needs at most 16384 iterations for SCRAM-SHA-512.',
   ],
-  ['SCRAM-SHA-256=[name=a,password=b,color=red,bike=1]', 'Unknown SCRAM configurations: bike, color'],
-  ['SCRAM-SHA-256=[name=a,password]', 'No equals sign found in SCRAM component: password'],
-  ['SCRAM-SHA-256=[]', 'No equals sign found in SCRAM component: '],
+  [
+    'SCRAM-SHA-256=[name=a,password=b,color=red,bike=1]',
+    '--add-scram has unknown keys: bike, color. The keys are name, password, saltedpassword, salt and iterations.',
+  ],
+  ['SCRAM-SHA-256=[name=a,password]', '--add-scram has "password", which is not of the form key=value.'],
+  ['SCRAM-SHA-256=[]', '--add-scram has "", which is not of the form key=value.'],
 ])('the user %j is refused', (argument, message) => {
   expect(() => format({ standalone: true, scram: [argument] })).toThrow(new FormatError(message));
 });
 
 test.each([
-  ['', 'No voters given.'],
-  ['1', 'No @ found'],
-  ['@h:1:x', 'Invalid @ at beginning'],
-  ['a@h:1:x', 'Failed to parse node id'],
-  ['-1@h:1:x', 'Invalid negative node id -1'],
-  ['1@', 'No hostname found'],
-  ['1@h', 'No colon following hostname'],
-  ['1@h:1', 'No colon following port'],
-  [`1@h:p:${first}`, 'Failed to parse port'],
-  [`1@h:70000:${first}`, 'Invalid port 70000'],
-  ['1@h:1:short', 'Failed to parse directory ID'],
-  [`1@h:1:${first},1@g:1:${second}`, 'Node id 1 was specified more than once.'],
-  [`1@h:1:${first},2@g:1:${first}`, 'was specified more than once.'],
-  [`1@h:1:${first},2@h:1:${second}`, 'The address h:1 was specified more than once.'],
+  ['', '--initial-controllers is empty.'],
+  ['1', 'has no @'],
+  ['@h:1:x', 'has no node ID'],
+  ['a@h:1:x', 'has a node ID that is not an integer'],
+  ['-1@h:1:x', '"-1@h:1:x" has a negative node ID'],
+  ['1@', 'has no host'],
+  ['1@h', 'has no port'],
+  ['1@h:1', 'has no directory ID'],
+  [`1@h:p:${first}`, 'has a port that is not an integer'],
+  [`1@h:70000:${first}`, `:70000:${first}" has a port outside 0 to 65535`],
+  ['1@h:1:short', 'has a directory ID that is not a base64 UUID'],
+  [`1@h:1:${first},1@g:1:${second}`, 'lists node ID 1 twice.'],
+  [`1@h:1:${first},2@g:1:${first}`, `lists directory ID ${first} twice.`],
+  [`1@h:1:${first},2@h:1:${second}`, 'lists the address h:1 twice.'],
 ])('the list of controllers %j is refused', (text, message) => {
   expect(() => parseInitialControllers(text, 'CTRL')).toThrow(message);
 });

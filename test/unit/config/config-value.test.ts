@@ -40,13 +40,13 @@ describe('values are parsed as Kafka parses them', () => {
   });
 
   test.each([
-    ['BOOLEAN', 'yes', 'Invalid value yes for configuration x: Expected value to be either true or false'],
-    ['INT', '2147483648', 'Invalid value 2147483648 for configuration x: Not a number of type INT'],
-    ['INT', ' 1 2', 'Invalid value  1 2 for configuration x: Not a number of type INT'],
-    ['SHORT', '32768', 'Invalid value 32768 for configuration x: Not a number of type SHORT'],
-    ['LONG', '9223372036854775808', 'Invalid value 9223372036854775808 for configuration x: Not a number of type LONG'],
-    ['LONG', '', 'Invalid value  for configuration x: Not a number of type LONG'],
-    ['DOUBLE', '0x1', 'Invalid value 0x1 for configuration x: Not a number of type DOUBLE'],
+    ['BOOLEAN', 'yes', 'x cannot be "yes". Use true or false.'],
+    ['INT', '2147483648', 'x cannot be "2147483648". Use an integer that fits the type INT.'],
+    ['INT', ' 1 2', 'x cannot be " 1 2". Use an integer that fits the type INT.'],
+    ['SHORT', '32768', 'x cannot be "32768". Use an integer that fits the type SHORT.'],
+    ['LONG', '9223372036854775808', 'x cannot be "9223372036854775808". Use an integer that fits the type LONG.'],
+    ['LONG', '', 'x cannot be "". Use an integer that fits the type LONG.'],
+    ['DOUBLE', '0x1', 'x cannot be "0x1". Use a decimal number (type DOUBLE).'],
   ] as const)('%s %j is refused in words that name key and value', (type, text, message) => {
     expect(refusal(() => parse(type, text))).toBe(message);
   });
@@ -68,52 +68,32 @@ describe('values are parsed as Kafka parses them', () => {
 
 describe('values are validated as Kafka validates them', () => {
   test.each([
-    ['num.partitions', '0', 'Invalid value 0 for configuration num.partitions: Value must be at least 1'],
-    [
-      'group.share.delivery.count.limit',
-      '11',
-      'Invalid value 11 for configuration group.share.delivery.count.limit: Value must be no more than 10',
-    ],
-    [
-      'compression.gzip.level',
-      '0',
-      'Invalid value 0 for configuration compression.gzip.level: Value must be between 1 and 9 or equal to -1',
-    ],
+    ['num.partitions', '0', 'num.partitions cannot be "0". The minimum is 1.'],
+    ['group.share.delivery.count.limit', '11', 'group.share.delivery.count.limit cannot be "11". The maximum is 10.'],
+    ['compression.gzip.level', '0', 'compression.gzip.level cannot be "0". Use a value from 1 to 9, or -1.'],
     ['compression.gzip.level', '-1', 'accepted'],
     [
       'compression.type',
       'brotli',
-      'Invalid value brotli for configuration compression.type: String must be one of: uncompressed, zstd, lz4, snappy, gzip, producer',
+      'compression.type cannot be "brotli". Use one of: uncompressed, zstd, lz4, snappy, gzip, producer.',
     ],
     [
       'group.consumer.migration.policy',
       'sometimes',
-      'Invalid value sometimes for configuration group.consumer.migration.policy: String must be one of (case insensitive): DISABLED, DOWNGRADE, UPGRADE, BIDIRECTIONAL',
+      'group.consumer.migration.policy cannot be "sometimes". Use one of these, in upper or lower case: DISABLED, DOWNGRADE, UPGRADE, BIDIRECTIONAL.',
     ],
     ['group.consumer.migration.policy', 'Upgrade', 'accepted'],
-    [
-      'process.roles',
-      'broker,observer',
-      'Invalid value observer for configuration process.roles: String must be one of: broker, controller',
-    ],
-    [
-      'process.roles',
-      '',
-      "Configuration 'process.roles' must not be empty. Valid values include: [broker, controller]",
-    ],
+    ['process.roles', 'broker,observer', 'process.roles cannot be "observer". Use one of: broker, controller.'],
+    ['process.roles', '', 'process.roles cannot be empty. List at least one value from [broker, controller].'],
     ['process.roles', 'broker,broker', 'accepted'],
-    [
-      'process.roles',
-      'a,,b',
-      'Invalid value a for configuration process.roles: String must be one of: broker, controller',
-    ],
+    ['process.roles', 'a,,b', 'process.roles cannot be "a". Use one of: broker, controller.'],
     ['sasl.enabled.mechanisms', '', 'accepted'],
-    ['log.dirs', '/a,,/b', "Configuration 'log.dirs' values must not be empty."],
+    ['log.dirs', '/a,,/b', 'log.dirs has an empty element. Remove the extra comma.'],
     ['log.cleanup.policy', '', 'accepted'],
     [
       'remote.log.storage.manager.class.name',
       '',
-      'Invalid value  for configuration remote.log.storage.manager.class.name: String must be non-empty',
+      'remote.log.storage.manager.class.name cannot be "". Use a non-empty string.',
     ],
   ] as const)('%s = %j', (name, text, message) => {
     expect(refusal(() => parseConfig(name, brokerConfigs[name], text))).toBe(message);
@@ -126,7 +106,7 @@ describe('values are validated as Kafka validates them', () => {
     expect(check('*')).toBe('accepted');
     expect(check('')).toBe('accepted');
     expect(check('0:1,x')).toBe(
-      `Invalid value [0:1, x] for configuration ${name}: ${name} must be the literal '*' or a list of replicas in the following format: [partitionId]:[brokerId],[partitionId]:[brokerId],...`,
+      `${name} cannot be "[0:1, x]". Use '*' for all replicas, or list them as [partitionId]:[brokerId],[partitionId]:[brokerId],...`,
     );
   });
 
@@ -144,8 +124,8 @@ describe('values are validated as Kafka validates them', () => {
   test('a class that Ottla has not built in is refused with a sentence', () => {
     const name = 'principal.builder.class';
     expect(refusal(() => parseConfig(name, brokerConfigs[name], 'com.example.Mine'))).toBe(
-      'Invalid value com.example.Mine for configuration principal.builder.class: Class com.example.Mine could not be found. ' +
-        'Ottla runs no Java classes; for this setting it has built in ' +
+      'principal.builder.class cannot be "com.example.Mine". ' +
+        'Ottla runs no Java classes, and has only these built in: ' +
         'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder.',
     );
   });

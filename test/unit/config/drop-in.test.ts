@@ -57,7 +57,9 @@ describe('a ZooKeeper-era configuration', () => {
       file: 'broker.id=0\nzookeeper.connect=localhost:2181\nzookeeper.connection.timeout.ms=18000',
     });
     expect(config.nodeId).toBe(0);
-    expect(notesOf(config)).toMatch(/^ZooKeeper is not needed: this node is a cluster of its own.*--brokers 3.*$/);
+    expect(notesOf(config)).toMatch(
+      /^ZooKeeper is not needed: this node runs as a single-node cluster.*--brokers 3.*$/,
+    );
   });
 
   test('with a generated id and three replicas works on one broker', () => {
@@ -240,10 +242,10 @@ describe('messages', () => {
       'The configuration has 6 problems:',
       expect.stringContaining('KAFKA_CREATE_TOPICS has "a:b"'),
       expect.stringMatching(/line 5: .*~ is not expanded/),
-      expect.stringMatching(/my.properties line 2: Invalid value many/),
+      expect.stringMatching(/my.properties line 2: num.partitions cannot be "many"/),
       expect.stringMatching(/line 3: .*PLAINTEXT:\/\/ is missing/),
-      expect.stringContaining('KAFKA_AUTO_CREATE_TOPICS_ENABLE: Invalid value yes\\u001b[2J'),
-      expect.stringMatching(/line 4: log.retention.ms must be/),
+      expect.stringContaining('KAFKA_AUTO_CREATE_TOPICS_ENABLE: auto.create.topics.enable cannot be "yes\\u001b[2J"'),
+      expect.stringMatching(/line 4: log.retention.ms is too low/),
     ]);
   });
 
@@ -266,7 +268,7 @@ describe('messages', () => {
 
   test('list all that an incomplete KRaft configuration lacks, and misspelt names', () => {
     expect(() => fromEnvironment({ KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_NUM_PARTITON: '3' })).toThrow(
-      /4 problems.*KAFKA_NODE_ID=1.*KAFKA_CONTROLLER_LISTENER_NAMES=.*controller.quorum.voters.*'listeners'.*did you mean KAFKA_NUM_PARTITIONS.*remove KAFKA_PROCESS_ROLES/s,
+      /4 problems.*KAFKA_NODE_ID=1.*KAFKA_CONTROLLER_LISTENER_NAMES=.*controller.quorum.voters.*needs a controller listener.*did you mean KAFKA_NUM_PARTITIONS.*remove KAFKA_PROCESS_ROLES/s,
     );
   });
 

@@ -52,41 +52,45 @@ test('a stored value that cannot take effect is left out and told', () => {
   expect([...config.dynamic.clusterDefault.keys()]).toEqual(['log.segment.bytes']);
 });
 
-describe('changes are refused in the words of Kafka', () => {
+describe('changes are refused by the rules of Kafka', () => {
   const config = testBrokerConfig();
 
   test.each([
-    ['broker', { 'num.partitions': '2' }, 'Cannot update these configs dynamically: [num.partitions]'],
+    [
+      'broker',
+      { 'num.partitions': '2' },
+      'These settings need a restart, so change them in the static configuration: [num.partitions]',
+    ],
     [
       'broker',
       { 'ssl.keystore.location': '/x' },
-      'These security configs can be dynamically updated only per-listener using the listener prefix: [ssl.keystore.location]',
+      'Prefix these TLS settings with the name of a listener to change them at run time: [ssl.keystore.location]',
     ],
     [
       'clusterDefault',
       { 'listener.name.x.ssl.keystore.location': '/x' },
-      'Cannot update these configs at default cluster level, broker id must be specified: [listener.name.x.ssl.keystore.location]',
+      'These settings have no cluster-wide default, so set them for a specific broker ID: [listener.name.x.ssl.keystore.location]',
     ],
     [
       'broker',
       { 'message.max.bytes': 'many' },
-      'Invalid value many for configuration message.max.bytes: Not a number of type INT',
+      'message.max.bytes cannot be "many". Use an integer that fits the type INT.',
     ],
     [
       'clusterDefault',
       { 'leader.replication.throttled.rate': '-1' },
-      'Invalid value -1 for configuration leader.replication.throttled.rate: Value must be at least 0',
+      'leader.replication.throttled.rate cannot be "-1". The minimum is 0.',
     ],
     [
       'broker',
       { 'num.io.threads': '100' },
-      'Invalid value org.apache.kafka.common.config.ConfigException: Dynamic thread count update validation failed for num.io.threads=100, value should not be greater than double the current value 8 for configuration Invalid dynamic configuration',
+      'num.io.threads cannot change from 8 to 100. One update can at most double it, so change it in steps.',
     ],
     ['broker', { 'num.io.threads': '16' }, 'accepted'],
     [
       'broker',
       { 'remote.log.manager.follower.thread.pool.size': '100' },
-      'Invalid value org.apache.kafka.common.config.ConfigException: Dynamic thread count update validation failed for remote.log.manager.follower.thread.pool.size=100, value should not be greater than double the current value 2 for configuration Invalid dynamic configuration',
+      'remote.log.manager.follower.thread.pool.size cannot change from 2 to 100. One update can at most double it, so change it in steps.',
     ],
     ['clusterDefault', { 'max.connections': '5', 'some.plugin.setting': 'x' }, 'accepted'],
     ['broker', { listeners: 'PLAINTEXT://127.0.0.1:1' }, 'controller.listener.names'],
@@ -118,7 +122,7 @@ describe('incremental changes', () => {
     expect(applyBrokerChanges(start, [{ name: 'message.max.bytes', operation: 2, value: '2' }])).toEqual({
       kind: 'refused',
       error: 'INVALID_CONFIG',
-      message: 'Config value append is not allowed for config key: message.max.bytes',
+      message: 'message.max.bytes is not a list, so APPEND does not apply to it. Use SET.',
     });
   });
 });

@@ -90,36 +90,34 @@ describe('precedence', () => {
   test("a file that sets process.roles selects Kafka's defaults", () => {
     expect(load('').number('group.initial.rebalance.delay.ms')).toBe(3000);
     expect(load('').number('offsets.topic.replication.factor')).toBe(3);
-    expect(() => loadNodeConfig({ environment: { KAFKA_PROCESS_ROLES: 'broker' } })).toThrow(
-      'Missing required configuration',
-    );
+    expect(() => loadNodeConfig({ environment: { KAFKA_PROCESS_ROLES: 'broker' } })).toThrow('node.id is required');
   });
 });
 
 describe('what several settings must say together', () => {
   test.each([
-    ['log.cleaner.threads=0', 'Log cleaner threads should be at least 1'],
-    ['offsets.topic.compression.codec=5', 'Unknown compression type id: 5'],
+    ['log.cleaner.threads=0', 'log.cleaner.threads must be at least 1.'],
     [
-      'group.share.max.share.sessions=1',
-      'group.share.max.share.sessions must be greater than or equal to group.share.max.size',
+      'offsets.topic.compression.codec=5',
+      'offsets.topic.compression.codec is 5, which is not the ID of a compression codec.',
     ],
+    ['group.share.max.share.sessions=1', 'group.share.max.share.sessions cannot be lower than group.share.max.size.'],
     [
       'group.streams.num.standby.replicas=9',
-      'group.streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas',
+      'group.streams.num.standby.replicas cannot exceed group.streams.max.standby.replicas.',
     ],
     ['group.max.session.timeout.ms=1', 'accepted'],
     [
       'early.start.listeners=OTHER',
-      'early.start.listeners contains listener OTHER, but this is not contained in listeners or controller.listener.names',
+      'early.start.listeners has the unknown listener OTHER. Use a name from listeners or controller.listener.names.',
     ],
     ['early.start.listeners=controller', 'accepted'],
     [
       'listener.name.plaintext.max.connections=many',
-      'Invalid value many for configuration max.connections: Not a number of type INT',
+      'max.connections cannot be "many". Use an integer that fits the type INT.',
     ],
     ['listener.name.other.max.connections=many', 'accepted'],
-    ['inter.broker.listener.name=', 'The provided listener name is null or empty string'],
+    ['inter.broker.listener.name=', 'inter.broker.listener.name is empty. Name a listener, or remove the setting.'],
   ])('%s: %s', (setting, expected) => {
     expect(refusal(setting)).toBe(expected);
   });
@@ -157,43 +155,43 @@ describe('listeners', () => {
     const listeners = (six: string) =>
       `${map}\nlisteners=PLAINTEXT://127.0.0.1:9092,SIX://${six}:9092,CONTROLLER://127.0.0.1:9093`;
     expect(refusal(listeners('[::1]'))).toBe('accepted');
-    expect(refusal(listeners('127.0.0.2'))).toContain('one needs to be IPv4 and the other IPv6');
-    expect(refusal(listeners('localhost'))).toContain('one needs to be IPv4 and the other IPv6');
+    expect(refusal(listeners('127.0.0.2'))).toContain('only one IPv4 and one IPv6 address can share one');
+    expect(refusal(listeners('localhost'))).toContain('only one IPv4 and one IPv6 address can share one');
   });
 
   test.each([
     [
       'listeners=PLAINTEXT:9092,CONTROLLER://:9093',
-      "Error creating broker listeners from '[PLAINTEXT:9092, CONTROLLER://:9093]': Unable to parse PLAINTEXT:9092 to a broker endpoint",
+      'Invalid listener in [PLAINTEXT:9092, CONTROLLER://:9093]: "PLAINTEXT:9092" is not of the form NAME://host:port.',
     ],
     [
       'listeners=PLAINTEXT://:9092,PLAINTEXT://:9095,CONTROLLER://:9093',
-      'Each listener must have a different name, listeners: PLAINTEXT://:9092,PLAINTEXT://:9095,CONTROLLER://:9093',
+      'Two listeners in PLAINTEXT://:9092,PLAINTEXT://:9095,CONTROLLER://:9093 have the same name.',
     ],
     [
       'listeners=PLAINTEXT://a:9092,CONTROLLER://b:9092',
-      'Each listener must have a different port, listeners: PLAINTEXT://a:9092,CONTROLLER://b:9092',
+      'Several listeners in PLAINTEXT://a:9092,CONTROLLER://b:9092 use port 9092.',
     ],
     [
       'listeners=MINE://:9092,CONTROLLER://:9093',
-      "Error creating broker listeners from '[MINE://:9092, CONTROLLER://:9093]': No security protocol defined for listener MINE",
+      'Invalid listener in [MINE://:9092, CONTROLLER://:9093]: MINE has no security protocol.',
     ],
     [
       'advertised.listeners=PLAINTEXT://0.0.0.0:9092',
-      'advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.',
+      'Clients cannot connect to 0.0.0.0. Set advertised.listeners to a host name or address that they can reach.',
     ],
-    ['listeners=PLAINTEXT://:9092', 'controller.listener.names must contain at least one value appearing'],
-    ['inter.broker.listener.name=NONE', 'Listener with name NONE defined in inter.broker.listener.name not found'],
-    ['broker.id=2', 'You must set `node.id` to the same value as `broker.id`.'],
+    ['listeners=PLAINTEXT://:9092', 'A controller needs a controller listener.'],
+    ['inter.broker.listener.name=NONE', 'inter.broker.listener.name is NONE, which has no security protocol.'],
+    ['broker.id=2', 'node.id and broker.id differ.'],
     [
       'controller.quorum.voters=2@a:1',
-      'the node id 1 must be included in the set of voters controller.quorum.voters=Set(2)',
+      'makes node 1 a controller, but it is missing from controller.quorum.voters (2)',
     ],
-    ['controller.quorum.voters=a:1', 'Each entry should be in the form `{id}@{host}:{port}`.'],
-    ['log.retention.ms=0', 'log.retention.ms must be unlimited (-1) or, greater than or equal to 1'],
+    ['controller.quorum.voters=a:1', 'Write each voter as id@host:port.'],
+    ['log.retention.ms=0', 'log.retention.ms is too low. Use 1 or more, or -1 for no limit.'],
     [
       'group.consumer.heartbeat.interval.ms=50000',
-      'group.consumer.heartbeat.interval.ms must be less than or equal to group.consumer.max.heartbeat.interval.ms',
+      'group.consumer.heartbeat.interval.ms cannot exceed group.consumer.max.heartbeat.interval.ms.',
     ],
   ])('%s is refused', (extra, message) => {
     expect(refusal(extra)).toContain(message);
@@ -279,5 +277,5 @@ test('a directory may be cordoned under another name than log.dirs has for it', 
     const config = load(`log.dirs=./data,/b\ncordoned.log.dirs=${name}`);
     expect(config.list('cordoned.log.dirs')).toEqual([name]);
   }
-  expect(() => load('log.dirs=./data\ncordoned.log.dirs=/data')).toThrow('Missing entries : /data');
+  expect(() => load('log.dirs=./data\ncordoned.log.dirs=/data')).toThrow('cordoned.log.dirs has /data, but');
 });

@@ -44,7 +44,7 @@ test('escapes, in names as well as in values', () => {
 });
 
 test('a broken \\u escape is refused', () => {
-  expect(() => parse('a=\\u12')).toThrow('Malformed \\uxxxx encoding.');
+  expect(() => parse('a=\\u12')).toThrow('Line 1 has a \\u escape without four hexadecimal digits');
 });
 
 test('the last of several values of a name counts', () => {

@@ -85,39 +85,38 @@ describe('validation of configs that the controller is told to store', () => {
 
   test.each([
     ['topic', 't', { 'retention.ms': '-1', 'cleanup.policy': 'compact,delete' }, null],
-    ['topic', 't', { 'retention.days': '1' }, ['INVALID_CONFIG', 'Unknown topic config name: retention.days']],
-    ['topic', 't', { toString: '1' }, ['INVALID_CONFIG', 'Unknown topic config name: toString']],
     [
       'topic',
       't',
-      { 'retention.ms': '-2' },
-      ['INVALID_CONFIG', 'Invalid value -2 for configuration retention.ms: Value must be at least -1'],
+      { 'retention.days': '1' },
+      ['INVALID_CONFIG', 'retention.days is not a topic config. Check its spelling.'],
     ],
+    ['topic', 't', { toString: '1' }, ['INVALID_CONFIG', 'toString is not a topic config. Check its spelling.']],
+    ['topic', 't', { 'retention.ms': '-2' }, ['INVALID_CONFIG', 'retention.ms cannot be "-2". The minimum is -1.']],
     [
       'topic',
       't',
       { 'cleanup.policy': 'compress' },
-      [
-        'INVALID_CONFIG',
-        'Invalid value compress for configuration cleanup.policy: String must be one of: compact, delete',
-      ],
+      ['INVALID_CONFIG', 'cleanup.policy cannot be "compress". Use one of: compact, delete.'],
     ],
     [
       'topic',
       't',
       { 'min.compaction.lag.ms': '10', 'max.compaction.lag.ms': '5' },
-      ['INVALID_CONFIG', 'conflict topic config setting min.compaction.lag.ms (10) > max.compaction.lag.ms (5)'],
+      ['INVALID_CONFIG', 'min.compaction.lag.ms (10) cannot exceed max.compaction.lag.ms (5).'],
     ],
     [
       'topic',
       't',
       { 'remote.storage.enable': 'true' },
-      [
-        'INVALID_CONFIG',
-        'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.',
-      ],
+      ['INVALID_CONFIG', 'Ottla has no tiered storage, so remote.storage.enable must be false.'],
     ],
-    ['topic', '', {}, ['INVALID_REQUEST', 'Default topic resources are not allowed.']],
+    [
+      'topic',
+      '',
+      {},
+      ['INVALID_REQUEST', 'The topic name is empty. Set defaults for all topics in the broker configs.'],
+    ],
     [
       'topic',
       'a/b',
@@ -128,8 +127,13 @@ describe('validation of configs that the controller is told to store', () => {
       ],
     ],
     ['broker', '7', { anything: 'x' }, null],
-    ['broker', 'x', {}, ['INVALID_REQUEST', 'Unable to parse broker name as a base 10 number.']],
-    ['broker', '-1', {}, ['INVALID_REQUEST', 'Invalid negative broker ID.']],
+    [
+      'broker',
+      'x',
+      {},
+      ['INVALID_REQUEST', 'The name of a broker resource must be a broker ID, or empty for the cluster default.'],
+    ],
+    ['broker', '-1', {}, ['INVALID_REQUEST', 'A broker ID cannot be negative.']],
     ['group', 'g', { 'consumer.session.timeout.ms': '50000' }, null],
     [
       'group',
@@ -137,27 +141,40 @@ describe('validation of configs that the controller is told to store', () => {
       { 'consumer.session.timeout.ms': '1000' },
       [
         'INVALID_CONFIG',
-        'consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms',
+        "consumer.session.timeout.ms is below the broker's group.consumer.min.session.timeout.ms. Use a higher value.",
       ],
     ],
-    ['group', 'g', { x: '1' }, ['INVALID_CONFIG', 'Unknown group config name: x']],
-    ['group', '', {}, ['INVALID_REQUEST', 'Default group resources are not allowed.']],
+    ['group', 'g', { x: '1' }, ['INVALID_CONFIG', 'x is not a group config. Check its spelling.']],
+    [
+      'group',
+      '',
+      {},
+      ['INVALID_REQUEST', 'The group name is empty. Set defaults for all groups in the broker configs.'],
+    ],
     ['client-metrics', 's', { 'interval.ms': '1000', match: 'client_id=a.*', metrics: 'a,b' }, null],
-    ['client-metrics', '', {}, ['INVALID_REQUEST', "Subscription name can't be empty"]],
-    ['client-metrics', 's', { x: '1' }, ['INVALID_REQUEST', 'Unknown client metrics configuration: x']],
+    ['client-metrics', '', {}, ['INVALID_REQUEST', 'A client metrics subscription needs a name.']],
+    ['client-metrics', 's', { x: '1' }, ['INVALID_REQUEST', 'x is not a config of client metrics subscriptions.']],
     [
       'client-metrics',
       's',
       { metrics: 'a,,b' },
-      ['INVALID_CONFIG', "Configuration 'metrics' values must not be empty."],
+      ['INVALID_CONFIG', 'metrics has an empty element. Remove the extra comma.'],
     ],
     [
       'client-metrics',
       's',
       { 'interval.ms': '1' },
-      ['INVALID_REQUEST', 'Invalid value 1 for interval.ms, interval must be between 100 and 3600000 (1 hour)'],
+      ['INVALID_REQUEST', 'interval.ms cannot be 1. Use a value from 100 to 3600000 (1 hour).'],
     ],
-    ['client-metrics', 's', { match: 'x=1' }, ['INVALID_CONFIG', 'Illegal client matching pattern: x=1']],
+    [
+      'client-metrics',
+      's',
+      { match: 'x=1' },
+      [
+        'INVALID_CONFIG',
+        'The match pattern "x=1" is not valid. Write attribute=regex, where the attribute is one of client_instance_id, client_id, client_software_name, client_software_version, client_source_address, client_source_port.',
+      ],
+    ],
   ] as const)('%s %j %j', (kind, name, configs, expected) => {
     const problem = validate(kind, name, configs);
     expect(problem === null ? null : [problem.error, problem.message]).toEqual(expected);
@@ -166,7 +183,7 @@ describe('validation of configs that the controller is told to store', () => {
   test('null values are not stored', () => {
     expect(validator.validate('topic', 't', new Map([['retention.ms', null]]), none)).toEqual({
       error: 'INVALID_CONFIG',
-      message: 'Null value not supported for topic configs: retention.ms',
+      message: 'These topic configs are null: retention.ms. Give each a value, or leave it out.',
     });
   });
 
