@@ -45,16 +45,16 @@ export const dynamicOnlyConfigs = {
   'follower.replication.throttled.rate': key('LONG', '9223372036854775807', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Bytes per second that throttled replicas fetch at most.',
+    doc: 'Maximum bytes per second that throttled follower replicas fetch.',
   }),
   'leader.replication.throttled.rate': key('LONG', '9223372036854775807', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Bytes per second that throttled replicas are served at most.',
+    doc: 'Maximum bytes per second that a leader sends for throttled replicas.',
   }),
   'replica.alter.log.dirs.io.max.bytes.per.second': key('LONG', '9223372036854775807', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Bytes per second that are moved between log directories at most.',
+    doc: 'Maximum bytes per second for moving replicas between log directories.',
   }),
 } satisfies ConfigTable;

@@ -4,11 +4,11 @@ import { type ConfigTable, key } from './config-key.ts';
 export const clientMetricsConfigs = {
   'interval.ms': key('INT', '300000', 'MEDIUM', 'cluster-wide', {
     acts: true,
-    doc: 'Time between pushes of a client.',
+    doc: 'How often a client pushes its metrics.',
   }),
   match: key('LIST', '', 'MEDIUM', 'cluster-wide', {
     acts: true,
-    doc: 'Which clients the subscription is for, as name=regular expression.',
+    doc: 'Selects the clients of the subscription, as a list of attribute=regex.',
   }),
   metrics: key('LIST', '', 'MEDIUM', 'cluster-wide', { acts: true, doc: 'Prefixes of the metrics that clients push.' }),
 } satisfies ConfigTable;

@@ -6,7 +6,7 @@ export const groupConfigs = {
   'consumer.assignment.interval.ms': key('INT', '1000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Shortest time between two assignments of the group.',
+    doc: 'Minimum time between two assignments of the group.',
   }),
   'consumer.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...]',
@@ -16,11 +16,11 @@ export const groupConfigs = {
   'consumer.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...]',
     acts: true,
-    doc: 'A member without heartbeat for this long is removed.',
+    doc: 'A member that sends no heartbeat for this long is removed.',
   }),
   'share.assignment.interval.ms': key('INT', '1000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
-    doc: 'Time between two assignments of a share group.',
+    doc: 'Minimum time between two assignments of a share group.',
   }),
   'share.auto.offset.reset': key('STRING', 'latest', 'MEDIUM', 'cluster-wide', {
     valid: '[latest, earliest, by_duration:PnDTnHnMn.nS]',
@@ -38,11 +38,11 @@ export const groupConfigs = {
   'share.renew.acknowledge.enable': key('BOOLEAN', 'true', 'MEDIUM', 'cluster-wide'),
   'share.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...]',
-    doc: 'Time without heartbeat after which a share group member is removed.',
+    doc: 'Session timeout of a share group member.',
   }),
   'streams.assignment.interval.ms': key('INT', '1000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
-    doc: 'Time between two assignments of a streams group.',
+    doc: 'Minimum time between two assignments of a streams group.',
   }),
   'streams.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...]',
@@ -52,7 +52,7 @@ export const groupConfigs = {
   'streams.num.standby.replicas': key('INT', '0', 'MEDIUM', 'cluster-wide', { valid: '[0,...]' }),
   'streams.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...]',
-    doc: 'Time without heartbeat after which a streams group member is removed.',
+    doc: 'Session timeout of a streams group member.',
   }),
 } satisfies ConfigTable;
 

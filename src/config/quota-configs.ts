@@ -17,7 +17,7 @@ export const userAndClientQuotaConfigs = {
   }),
   request_percentage: key('DOUBLE', '2.147483647E9', 'MEDIUM', 'cluster-wide', {
     acts: true,
-    doc: 'Per cent of the time of the event loop that a client may use.',
+    doc: 'Percentage of event-loop time that a client may use.',
   }),
 } satisfies ConfigTable;
 

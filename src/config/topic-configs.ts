@@ -6,32 +6,32 @@ export const topicConfigs = {
   'cleanup.policy': key('LIST', 'delete', 'MEDIUM', 'cluster-wide', {
     valid: '[compact, delete]',
     acts: true,
-    doc: 'What happens to old segments: delete them, compact them, or both.',
+    doc: 'Whether old segments are deleted, compacted, or both.',
   }),
   'compression.gzip.level': key('INT', '-1', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...,9] or -1',
     acts: true,
-    doc: 'Level of gzip where the broker compresses.',
+    doc: 'Compression level when the broker compresses with gzip.',
   }),
   'compression.lz4.level': key('INT', '9', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...,17]',
     acts: true,
-    doc: 'Level of LZ4 where the broker compresses.',
+    doc: 'Compression level when the broker compresses with LZ4.',
   }),
   'compression.type': key('STRING', 'producer', 'MEDIUM', 'cluster-wide', {
     valid: '[uncompressed, zstd, lz4, snappy, gzip, producer]',
     acts: true,
-    doc: 'Compression of stored batches; producer keeps what the producer chose.',
+    doc: 'Codec for stored batches; the value producer keeps the codec that the producer used.',
   }),
   'compression.zstd.level': key('INT', '3', 'MEDIUM', 'cluster-wide', {
     valid: '[-131072,...,22]',
     acts: true,
-    doc: 'Level of zstd where the broker compresses.',
+    doc: 'Compression level when the broker compresses with zstd.',
   }),
   'delete.retention.ms': key('LONG', '86400000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'How long a tombstone stays after compaction.',
+    doc: 'How long a tombstone is kept after compaction.',
   }),
   'file.delete.delay.ms': key('LONG', '60000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
@@ -41,16 +41,16 @@ export const topicConfigs = {
   'flush.messages': key('LONG', '9223372036854775807', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Records after which the log is forced to disk.',
+    doc: 'Number of unflushed records that triggers an fsync.',
   }),
   'flush.ms': key('LONG', '9223372036854775807', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Time after which the log is forced to disk.',
+    doc: 'Time since the last flush that triggers an fsync.',
   }),
   'follower.replication.throttled.replicas': key('LIST', '', 'MEDIUM', 'cluster-wide', {
     valid: '[partitionId]:[brokerId],[partitionId]:[brokerId],...',
-    doc: 'Replicas whose fetching is throttled, as partition:broker, or *.',
+    doc: 'Replicas to throttle as followers, as a list of partition:broker, or * for all.',
     acts: true,
   }),
   'index.interval.bytes': key('INT', '4096', 'MEDIUM', 'cluster-wide', {
@@ -61,7 +61,7 @@ export const topicConfigs = {
   'internal.segment.bytes': key('INT', null, 'MEDIUM', 'cluster-wide', { internal: true, acts: true }),
   'leader.replication.throttled.replicas': key('LIST', '', 'MEDIUM', 'cluster-wide', {
     valid: '[partitionId]:[brokerId],[partitionId]:[brokerId],...',
-    doc: 'Replicas whose serving is throttled, as partition:broker, or *.',
+    doc: 'Replicas to throttle as leaders, as a list of partition:broker, or * for all.',
     acts: true,
   }),
   'local.retention.bytes': key('LONG', '-2', 'MEDIUM', 'cluster-wide', { valid: '[-2,...]' }),
@@ -79,22 +79,22 @@ export const topicConfigs = {
   'message.timestamp.after.max.ms': key('LONG', '3600000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'How far ahead of the clock the timestamp of a record may be.',
+    doc: 'How far ahead of the broker clock a record timestamp may be.',
   }),
   'message.timestamp.before.max.ms': key('LONG', '9223372036854775807', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'How far behind the clock the timestamp of a record may be.',
+    doc: 'How far behind the broker clock a record timestamp may be.',
   }),
   'message.timestamp.type': key('STRING', 'CreateTime', 'MEDIUM', 'cluster-wide', {
     valid: '[CreateTime, LogAppendTime]',
     acts: true,
-    doc: 'Whether a record keeps the time of its producer or gets that of the broker.',
+    doc: 'Whether record timestamps come from the producer or are set by the broker on append.',
   }),
   'min.cleanable.dirty.ratio': key('DOUBLE', '0.5', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...,1]',
     acts: true,
-    doc: 'Share of uncompacted bytes from which the log is compacted.',
+    doc: 'Fraction of uncompacted bytes above which the log is compacted.',
   }),
   'min.compaction.lag.ms': key('LONG', '0', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
@@ -104,46 +104,46 @@ export const topicConfigs = {
   'min.insync.replicas': key('INT', '1', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...]',
     acts: true,
-    doc: 'In-sync replicas that must have a record before acks=all is answered.',
+    doc: 'Smallest ISR size at which a write with acks=all succeeds.',
   }),
   preallocate: key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide', {
-    doc: 'Whether segment files are allocated in full when they are made.',
+    doc: 'Whether segment files are allocated at full size when they are created.',
   }),
   'remote.log.copy.disable': key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide'),
   'remote.log.delete.on.disable': key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide'),
   'remote.storage.enable': key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide'),
   'retention.bytes': key('LONG', '-1', 'MEDIUM', 'cluster-wide', {
     acts: true,
-    doc: 'Size of a partition above which old segments are deleted; -1 is no limit.',
+    doc: 'Partition size above which old segments are deleted; -1 means no limit.',
   }),
   'retention.ms': key('LONG', '604800000', 'MEDIUM', 'cluster-wide', {
     valid: '[-1,...]',
     acts: true,
-    doc: 'How long records are kept before their segment is deleted; -1 keeps them.',
+    doc: 'How long records are kept before their segment is deleted; -1 means no limit.',
   }),
   'segment.bytes': key('INT', '1073741824', 'MEDIUM', 'cluster-wide', {
     valid: '[1048576,...]',
     acts: true,
-    doc: 'Size of a log segment file.',
+    doc: 'Size at which a log segment is rolled.',
   }),
   'segment.index.bytes': key('INT', '10485760', 'MEDIUM', 'cluster-wide', {
     valid: '[4,...]',
     acts: true,
-    doc: 'Largest size of an index file.',
+    doc: 'Maximum size of an index file.',
   }),
   'segment.jitter.ms': key('LONG', '0', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Random time by which segments are closed earlier, so that they do not all roll at once.',
+    doc: 'Maximum random time by which a segment rolls early, so that segments do not all roll at once.',
   }),
   'segment.ms': key('LONG', '604800000', 'MEDIUM', 'cluster-wide', {
     valid: '[1,...]',
     acts: true,
-    doc: 'A segment older than this is closed even when it is not full.',
+    doc: 'A segment older than this is rolled even if it is not full.',
   }),
   'unclean.leader.election.enable': key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide', {
     acts: true,
-    doc: 'Whether a replica that lacks records may lead when no other is left.',
+    doc: 'Whether an out-of-sync replica may become leader as a last resort, which can lose records.',
   }),
 } satisfies ConfigTable;
 

@@ -5,7 +5,7 @@ export const groupConfigs = {
   'group.consumer.assignment.interval.ms': key('INT', '1000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Time between two assignments of a consumer group; the default of groups.',
+    doc: 'Minimum time between two assignments of a consumer group; a group config can override it.',
   }),
   'group.consumer.assignors': key('LIST', 'uniform,range', 'MEDIUM', 'read-only', {
     acts: true,
@@ -14,12 +14,12 @@ export const groupConfigs = {
   'group.consumer.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Time between heartbeats of a consumer group member; the default of groups.',
+    doc: 'Time between heartbeats of a consumer group member; a group config can override it.',
   }),
   'group.consumer.max.assignment.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Highest allowed time between two assignments of a consumer group.',
+    doc: 'Highest allowed assignment interval of a consumer group.',
   }),
   'group.consumer.max.heartbeat.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
@@ -29,22 +29,22 @@ export const groupConfigs = {
   'group.consumer.max.session.timeout.ms': key('INT', '60000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Highest allowed time without heartbeat after which a consumer group member is removed.',
+    doc: 'Highest allowed session timeout of a consumer group member.',
   }),
   'group.consumer.max.size': key('INT', '2147483647', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Members of a consumer group at most.',
+    doc: 'Maximum number of members in a consumer group.',
   }),
   'group.consumer.migration.policy': key('STRING', 'bidirectional', 'MEDIUM', 'read-only', {
     valid: '(case insensitive) [DISABLED, DOWNGRADE, UPGRADE, BIDIRECTIONAL]',
     acts: true,
-    doc: 'Whether groups may change between the classic and the consumer protocol.',
+    doc: 'Whether groups may migrate between the classic and consumer protocols.',
   }),
   'group.consumer.min.assignment.interval.ms': key('INT', '0', 'MEDIUM', 'read-only', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Lowest allowed time between two assignments of a consumer group.',
+    doc: 'Lowest allowed assignment interval of a consumer group.',
   }),
   'group.consumer.min.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
@@ -54,7 +54,7 @@ export const groupConfigs = {
   'group.consumer.min.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Lowest allowed time without heartbeat after which a consumer group member is removed.',
+    doc: 'Lowest allowed session timeout of a consumer group member.',
   }),
   'group.consumer.regex.refresh.interval.ms': key('INT', '600000', 'MEDIUM', 'read-only', {
     valid: '[10000,...]',
@@ -65,12 +65,12 @@ export const groupConfigs = {
   'group.consumer.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Time without heartbeat after which a consumer group member is removed; the default of groups.',
+    doc: 'Session timeout of a consumer group member; a group config can override it.',
   }),
   'group.coordinator.append.linger.ms': key('INT', '-1', 'MEDIUM', 'read-only', {
     valid: '[-1,...]',
     acts: true,
-    doc: 'How long the coordinator collects records before it writes them; -1 adapts.',
+    doc: 'How long the coordinator batches records before writing them; -1 adapts to the load.',
   }),
   'group.coordinator.background.threads': key('INT', '2', 'HIGH', 'read-only', {
     valid: '[1,...]',
@@ -82,7 +82,7 @@ export const groupConfigs = {
   'group.coordinator.rebalance.protocols': key('LIST', 'classic,consumer,streams', 'MEDIUM', 'read-only', {
     valid: '[consumer, classic, share, streams]',
     acts: true,
-    doc: 'Group protocols that are offered.',
+    doc: 'The enabled group protocols.',
   }),
   'group.coordinator.threads': key('INT', '4', 'HIGH', 'read-only', {
     valid: '[1,...]',
@@ -94,26 +94,26 @@ export const groupConfigs = {
   }),
   'group.max.session.timeout.ms': key('INT', '1800000', 'MEDIUM', 'read-only', {
     acts: true,
-    doc: 'Longest session timeout that a member of a classic group may ask for.',
+    doc: 'Longest session timeout that a classic group member may request.',
   }),
   'group.max.size': key('INT', '2147483647', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Members of a classic group at most.',
+    doc: 'Maximum number of members in a classic group.',
   }),
   'group.min.session.timeout.ms': key('INT', '6000', 'MEDIUM', 'read-only', {
     acts: true,
-    doc: 'Shortest session timeout that a member of a classic group may ask for.',
+    doc: 'Shortest session timeout that a classic group member may request.',
   }),
   'group.share.assignment.interval.ms': key('INT', '1000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
-    doc: 'Time between two assignments of a share group; the default of groups.',
+    doc: 'Minimum time between two assignments of a share group; a group config can override it.',
   }),
   'group.share.assignors': key('LIST', 'simple', 'MEDIUM', 'read-only'),
   'group.share.delivery.count.limit': key('INT', '5', 'MEDIUM', 'read-only', { valid: '[2,...,10]' }),
   'group.share.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Time between heartbeats of a share group member; the default of groups.',
+    doc: 'Time between heartbeats of a share group member; a group config can override it.',
   }),
   'group.share.initialize.retry.interval.ms': key('INT', '30000', 'LOW', 'read-only', {
     valid: '[1,...]',
@@ -121,7 +121,7 @@ export const groupConfigs = {
   }),
   'group.share.max.assignment.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
     valid: '[0,...]',
-    doc: 'Highest allowed time between two assignments of a share group.',
+    doc: 'Highest allowed assignment interval of a share group.',
   }),
   'group.share.max.delivery.count.limit': key('INT', '10', 'MEDIUM', 'read-only', { valid: '[5,...,25]' }),
   'group.share.max.heartbeat.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
@@ -136,16 +136,16 @@ export const groupConfigs = {
   }),
   'group.share.max.session.timeout.ms': key('INT', '60000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Highest allowed time without heartbeat after which a share group member is removed.',
+    doc: 'Highest allowed session timeout of a share group member.',
   }),
   'group.share.max.share.sessions': key('INT', '2000', 'MEDIUM', 'read-only', { valid: '[1,...]' }),
   'group.share.max.size': key('INT', '200', 'MEDIUM', 'read-only', {
     valid: '[1,...,1000]',
-    doc: 'Members of a share group at most.',
+    doc: 'Maximum number of members in a share group.',
   }),
   'group.share.min.assignment.interval.ms': key('INT', '0', 'MEDIUM', 'read-only', {
     valid: '[0,...]',
-    doc: 'Lowest allowed time between two assignments of a share group.',
+    doc: 'Lowest allowed assignment interval of a share group.',
   }),
   'group.share.min.delivery.count.limit': key('INT', '2', 'MEDIUM', 'read-only', { valid: '[2,...,5]' }),
   'group.share.min.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
@@ -156,7 +156,7 @@ export const groupConfigs = {
   'group.share.min.record.lock.duration.ms': key('INT', '15000', 'MEDIUM', 'read-only', { valid: '[1000,...,30000]' }),
   'group.share.min.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Lowest allowed time without heartbeat after which a share group member is removed.',
+    doc: 'Lowest allowed session timeout of a share group member.',
   }),
   'group.share.partition.max.record.locks': key('INT', '2000', 'MEDIUM', 'read-only', { valid: '[100,...,10000]' }),
   'group.share.persister.class.name': key(
@@ -169,20 +169,20 @@ export const groupConfigs = {
   'group.share.record.lock.duration.ms': key('INT', '30000', 'MEDIUM', 'read-only', { valid: '[1000,...,3600000]' }),
   'group.share.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Time without heartbeat after which a share group member is removed; the default of groups.',
+    doc: 'Session timeout of a share group member; a group config can override it.',
   }),
   'group.streams.assignment.interval.ms': key('INT', '1000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
-    doc: 'Time between two assignments of a streams group; the default of groups.',
+    doc: 'Minimum time between two assignments of a streams group; a group config can override it.',
   }),
   'group.streams.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Time between heartbeats of a streams group member; the default of groups.',
+    doc: 'Time between heartbeats of a streams group member; a group config can override it.',
   }),
   'group.streams.initial.rebalance.delay.ms': key('INT', '3000', 'MEDIUM', 'read-only', { valid: '[0,...]' }),
   'group.streams.max.assignment.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
     valid: '[0,...]',
-    doc: 'Highest allowed time between two assignments of a streams group.',
+    doc: 'Highest allowed assignment interval of a streams group.',
   }),
   'group.streams.max.heartbeat.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
@@ -190,16 +190,16 @@ export const groupConfigs = {
   }),
   'group.streams.max.session.timeout.ms': key('INT', '60000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Highest allowed time without heartbeat after which a streams group member is removed.',
+    doc: 'Highest allowed session timeout of a streams group member.',
   }),
   'group.streams.max.size': key('INT', '2147483647', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Members of a streams group at most.',
+    doc: 'Maximum number of members in a streams group.',
   }),
   'group.streams.max.standby.replicas': key('INT', '2', 'MEDIUM', 'read-only', { valid: '[0,...]' }),
   'group.streams.min.assignment.interval.ms': key('INT', '0', 'MEDIUM', 'read-only', {
     valid: '[0,...]',
-    doc: 'Lowest allowed time between two assignments of a streams group.',
+    doc: 'Lowest allowed assignment interval of a streams group.',
   }),
   'group.streams.min.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
@@ -207,16 +207,16 @@ export const groupConfigs = {
   }),
   'group.streams.min.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Lowest allowed time without heartbeat after which a streams group member is removed.',
+    doc: 'Lowest allowed session timeout of a streams group member.',
   }),
   'group.streams.num.standby.replicas': key('INT', '0', 'MEDIUM', 'read-only', { valid: '[0,...]' }),
   'group.streams.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Time without heartbeat after which a streams group member is removed; the default of groups.',
+    doc: 'Session timeout of a streams group member; a group config can override it.',
   }),
   'offset.metadata.max.bytes': key('INT', '4096', 'HIGH', 'read-only', {
     acts: true,
-    doc: 'Largest metadata text that may be committed with an offset.',
+    doc: 'Maximum size of the metadata string in an offset commit.',
   }),
   'offsets.commit.timeout.ms': key('INT', '5000', 'HIGH', 'read-only', {
     valid: '[1,...]',
@@ -226,12 +226,12 @@ export const groupConfigs = {
   'offsets.load.buffer.size': key('INT', '5242880', 'HIGH', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Bytes that are read at once when the offsets topic is loaded.',
+    doc: 'Read size for loading __consumer_offsets.',
   }),
   'offsets.retention.check.interval.ms': key('LONG', '600000', 'HIGH', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Time between searches for offsets to forget.',
+    doc: 'How often to check for expired offsets.',
   }),
   'offsets.retention.minutes': key('INT', '10080', 'HIGH', 'read-only', {
     valid: '[1,...]',
@@ -240,17 +240,17 @@ export const groupConfigs = {
   }),
   'offsets.topic.compression.codec': key('INT', '0', 'HIGH', 'read-only', {
     acts: true,
-    doc: 'Compression of __consumer_offsets, as a number.',
+    doc: 'Numeric ID of the compression codec for __consumer_offsets.',
   }),
   'offsets.topic.num.partitions': key('INT', '50', 'HIGH', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Partitions of __consumer_offsets.',
+    doc: 'Partition count of __consumer_offsets.',
   }),
   'offsets.topic.replication.factor': key('SHORT', '3', 'HIGH', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Replicas of __consumer_offsets.',
+    doc: 'Replication factor of __consumer_offsets.',
   }),
   'offsets.topic.segment.bytes': key('INT', '104857600', 'HIGH', 'read-only', {
     valid: '[1,...]',

@@ -4,15 +4,15 @@ import { type ConfigTable, key } from '../config-key.ts';
 export const nodeConfigs = {
   'advertised.listeners': key('LIST', null, 'HIGH', 'read-only', {
     acts: true,
-    doc: 'Addresses that clients and other nodes are told to connect to; taken from listeners when not set.',
+    doc: 'Addresses that clients and other nodes should connect to; defaults to listeners.',
   }),
   'alter.config.policy.class.name': key('CLASS', null, 'LOW', 'read-only', {
     acts: true,
-    doc: 'A class that judges changed configs; Ottla takes a function instead (embedded API).',
+    doc: 'A class that validates config changes. Ottla rejects it; use the policies option of Broker.start.',
   }),
   'auto.create.topics.enable': key('BOOLEAN', 'true', 'HIGH', 'read-only', {
     acts: true,
-    doc: 'Whether a Metadata request of a client creates a missing topic.',
+    doc: 'Whether a Metadata request for a missing topic creates it.',
   }),
   'background.threads': key('INT', '10', 'HIGH', 'cluster-wide', {
     valid: '[1,...]',
@@ -25,7 +25,7 @@ export const nodeConfigs = {
   }),
   'client.quota.callback.class': key('CLASS', null, 'LOW', 'read-only', {
     acts: true,
-    doc: 'A class that decides on client quotas; Ottla runs none and refuses it.',
+    doc: 'A class that computes client quotas. Ottla rejects it, because it runs no Java classes.',
   }),
   'config.providers': key('LIST', '', 'LOW', 'cluster-wide'),
   'connection.failed.authentication.delay.ms': key('INT', '100', 'LOW', 'read-only', { valid: '[0,...]' }),
@@ -36,11 +36,11 @@ export const nodeConfigs = {
   'controller.listener.names': key('LIST', null, 'HIGH', 'read-only', {
     required: true,
     acts: true,
-    doc: 'Listeners of the metadata quorum; they are not offered to clients.',
+    doc: 'Names of the listeners that the controllers use; they are not advertised to clients.',
   }),
   'create.topic.policy.class.name': key('CLASS', null, 'LOW', 'read-only', {
     acts: true,
-    doc: 'A class that judges new topics; Ottla takes a function instead (embedded API).',
+    doc: 'A class that validates new topics. Ottla rejects it; use the policies option of Broker.start.',
   }),
   'delete.topic.enable': key('BOOLEAN', 'true', 'HIGH', 'read-only', {
     acts: true,
@@ -50,12 +50,12 @@ export const nodeConfigs = {
   'fetch.max.bytes': key('INT', '57671680', 'MEDIUM', 'read-only', {
     valid: '[1024,...]',
     acts: true,
-    doc: 'Most bytes of one fetch answer, unless its first batch alone is larger.',
+    doc: 'Maximum size of a Fetch response, unless its first batch alone is larger.',
   }),
   'fetch.purgatory.purge.interval.requests': key('INT', '1000', 'MEDIUM', 'read-only'),
   'inter.broker.listener.name': key('STRING', null, 'MEDIUM', 'read-only', {
     acts: true,
-    doc: 'Listener that the brokers use among themselves.',
+    doc: 'Name of the listener for traffic between brokers.',
   }),
   'kafka.metrics.polling.interval.secs': key('INT', '10', 'LOW', 'read-only', { valid: '[1,...]' }),
   'kafka.metrics.reporters': key('LIST', '', 'LOW', 'read-only'),
@@ -68,36 +68,36 @@ export const nodeConfigs = {
   ),
   listeners: key('LIST', 'PLAINTEXT://:9092', 'HIGH', 'per-broker', {
     acts: true,
-    doc: 'Addresses to listen on, as NAME://host:port; an empty host means every address, and an IPv6 address stands in brackets.',
+    doc: 'Addresses to listen on, as NAME://host:port. An empty host binds all interfaces, and IPv6 addresses go in brackets.',
   }),
   'max.connection.creation.rate': key('INT', '2147483647', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Connections per second that are accepted; more of them wait.',
+    doc: 'Maximum new connections per second; additional connections are delayed.',
   }),
   'max.connections': key('INT', '2147483647', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Connections that the broker holds at most.',
+    doc: 'Maximum number of open connections.',
   }),
   'max.connections.per.ip': key('INT', '2147483647', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Connections that are accepted from one address at most.',
+    doc: 'Maximum number of open connections from one IP address.',
   }),
   'max.connections.per.ip.overrides': key('STRING', '', 'MEDIUM', 'cluster-wide', {
     acts: true,
-    doc: 'Other limits for single addresses, as host:count.',
+    doc: 'Per-host exceptions to max.connections.per.ip, as a list of host:count.',
   }),
   'max.incremental.fetch.session.cache.slots': key('INT', '1000', 'MEDIUM', 'read-only', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Incremental fetch sessions that are kept.',
+    doc: 'Maximum number of cached incremental fetch sessions.',
   }),
   'max.request.partition.size.limit': key('INT', '2000', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Partitions that one DescribeTopicPartitions answer holds at most.',
+    doc: 'Maximum number of partitions in a DescribeTopicPartitions response.',
   }),
   'metric.reporters': key('LIST', 'org.apache.kafka.common.metrics.JmxReporter', 'LOW', 'cluster-wide'),
   'metrics.num.samples': key('INT', '2', 'LOW', 'read-only', { valid: '[1,...]' }),
@@ -107,7 +107,7 @@ export const nodeConfigs = {
     valid: '[0,...]',
     required: true,
     acts: true,
-    doc: 'Number of this node, unique in the cluster.',
+    doc: 'ID of this node, which must be unique in the cluster.',
   }),
   'num.io.threads': key('INT', '8', 'HIGH', 'cluster-wide', {
     valid: '[1,...]',
@@ -120,29 +120,29 @@ export const nodeConfigs = {
   'num.partitions': key('INT', '1', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Partitions of a topic that is created without a count.',
+    doc: 'Default partition count for new topics.',
   }),
   'process.roles': key('LIST', null, 'HIGH', 'read-only', {
     valid: '[broker, controller]',
     required: true,
     acts: true,
-    doc: 'What this process is: broker, controller or both.',
+    doc: 'Roles of this node: broker, controller or both.',
   }),
   'producer.purgatory.purge.interval.requests': key('INT', '1000', 'MEDIUM', 'read-only'),
   'queued.max.request.bytes': key('LONG', '-1', 'MEDIUM', 'read-only', {
     acts: true,
-    doc: 'Bytes of requests that are read and handled at a time, of all connections together; -1 for no limit.',
+    doc: 'Maximum total size of in-flight requests across all connections; -1 means no limit.',
   }),
   'queued.max.requests': key('INT', '500', 'HIGH', 'read-only', { valid: '[1,...]' }),
   'quota.window.num': key('INT', '11', 'LOW', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Samples over which the usage of a client quota is averaged.',
+    doc: 'Number of samples over which client quota usage is averaged.',
   }),
   'quota.window.size.seconds': key('INT', '1', 'LOW', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Length of each of these samples.',
+    doc: 'Length of each sample in the quota window.',
   }),
   'request.timeout.ms': key('INT', '30000', 'HIGH', 'read-only', {
     acts: true,
@@ -156,30 +156,30 @@ export const nodeConfigs = {
   'socket.connection.setup.timeout.ms': key('LONG', '10000', 'MEDIUM', 'read-only'),
   'socket.listen.backlog.size': key('INT', '50', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
-    doc: 'Connections that may wait to be accepted; 512 here.',
+    doc: 'Length of the accept queue; Ottla always uses 512.',
   }),
   'socket.receive.buffer.bytes': key('INT', '102400', 'HIGH', 'read-only', {
-    doc: 'Receive buffer of client sockets; the operating system chooses here.',
+    doc: 'Receive buffer size of client sockets; Ottla leaves it to the kernel.',
   }),
   'socket.request.max.bytes': key('INT', '104857600', 'HIGH', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Largest request that is read; a bigger one closes its connection.',
+    doc: 'Maximum request size; the broker closes a connection that sends a larger request.',
   }),
   'socket.send.buffer.bytes': key('INT', '102400', 'HIGH', 'read-only', {
-    doc: 'Send buffer of client sockets; the operating system chooses here.',
+    doc: 'Send buffer size of client sockets; Ottla leaves it to the kernel.',
   }),
   'telemetry.max.bytes': key('INT', '1048576', 'LOW', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Largest push of client metrics that is taken, compressed or not.',
+    doc: 'Maximum size of a client metrics push, compressed or not.',
   }),
   'unstable.api.versions.enable': key('BOOLEAN', 'false', 'HIGH', 'read-only', {
     internal: true,
-    doc: 'Whether unreleased API versions are offered; none are here.',
+    doc: 'Whether unreleased API versions are enabled; Ottla has none.',
   }),
   'unstable.feature.versions.enable': key('BOOLEAN', 'false', 'HIGH', 'read-only', {
     internal: true,
-    doc: 'Whether unreleased feature levels are allowed; none are here.',
+    doc: 'Whether unreleased feature levels are allowed; Ottla has none.',
   }),
 } satisfies ConfigTable;

@@ -8,7 +8,7 @@ export const quorumConfigs = {
   }),
   'broker.session.timeout.ms': key('INT', '9000', 'MEDIUM', 'read-only', {
     acts: true,
-    doc: 'A broker without heartbeat for this long is fenced.',
+    doc: 'A broker that sends no heartbeat for this long is fenced.',
   }),
   'controller.performance.always.log.threshold.ms': key('LONG', '2000', 'MEDIUM', 'read-only', {
     valid: '[0,...]',
@@ -20,7 +20,7 @@ export const quorumConfigs = {
   }),
   'controller.quorum.append.linger.ms': key('INT', '25', 'MEDIUM', 'read-only', {
     valid: '[0,...]',
-    doc: 'How long the leader collects records before it writes them; as long as a write takes, here.',
+    doc: 'How long the quorum leader batches records; Ottla batches them only while the previous write is in flight.',
   }),
   'controller.quorum.auto.join.enable': key('BOOLEAN', 'false', 'LOW', 'read-only', {
     acts: true,
@@ -29,12 +29,12 @@ export const quorumConfigs = {
   'controller.quorum.bootstrap.servers': key('LIST', '', 'HIGH', 'read-only', {
     valid: 'non-empty list',
     acts: true,
-    doc: 'Addresses at which the metadata quorum is found.',
+    doc: 'Controller addresses for discovering the metadata quorum, as host:port.',
   }),
   'controller.quorum.election.backoff.max.ms': key('INT', '1000', 'HIGH', 'read-only', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Longest pause after an election without a winner.',
+    doc: 'Maximum backoff after a failed election.',
   }),
   'controller.quorum.election.timeout.ms': key('INT', '1000', 'HIGH', 'read-only', {
     valid: '[0,...]',
@@ -44,12 +44,12 @@ export const quorumConfigs = {
   'controller.quorum.fetch.max.bytes': key('INT', '1048576', 'LOW', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Most bytes of a fetch of the metadata log.',
+    doc: 'Maximum bytes per fetch of the metadata log.',
   }),
   'controller.quorum.fetch.snapshot.max.bytes': key('INT', '1048576', 'LOW', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Most bytes of one piece of a metadata snapshot.',
+    doc: 'Maximum bytes per FetchSnapshot response.',
   }),
   'controller.quorum.fetch.timeout.ms': key('INT', '2000', 'HIGH', 'read-only', {
     valid: '[0,...]',
@@ -64,22 +64,22 @@ export const quorumConfigs = {
   'controller.quorum.retry.backoff.ms': key('INT', '20', 'LOW', 'read-only', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Pause before a request in the metadata quorum is repeated.',
+    doc: 'Backoff before a request in the metadata quorum is retried.',
   }),
   'controller.quorum.voters': key('LIST', '', 'HIGH', 'read-only', {
     valid: 'non-empty list',
     acts: true,
-    doc: 'The fixed members of the metadata quorum, as id@host:port.',
+    doc: 'The voters of a static metadata quorum, as id@host:port.',
   }),
   'controller.quota.window.num': key('INT', '11', 'LOW', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Samples of the quota for changes of the metadata; together they are the burst that is allowed.',
+    doc: 'Number of samples for the controller mutation quota; the whole window determines the allowed burst.',
   }),
   'controller.quota.window.size.seconds': key('INT', '1', 'LOW', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Length of each of these samples.',
+    doc: 'Length of each sample in the quota window.',
   }),
   'controller.socket.timeout.ms': key('INT', '30000', 'MEDIUM', 'read-only'),
   'initial.broker.registration.timeout.ms': key('INT', '60000', 'MEDIUM', 'read-only', {
@@ -96,33 +96,33 @@ export const quorumConfigs = {
   'metadata.log.max.record.bytes.between.snapshots': key('LONG', '20971520', 'HIGH', 'read-only', {
     valid: '[1,...]',
     acts: true,
-    doc: 'Bytes of metadata after which a snapshot is made.',
+    doc: 'Bytes of new metadata records that trigger a snapshot.',
   }),
   'metadata.log.max.snapshot.interval.ms': key('LONG', '3600000', 'HIGH', 'read-only', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Time after which a metadata snapshot is made.',
+    doc: 'Maximum time before new metadata records trigger a snapshot.',
   }),
   'metadata.log.segment.bytes': key('INT', '1073741824', 'HIGH', 'read-only', {
     valid: '[8388608,...]',
     acts: true,
-    doc: 'Size of a metadata log segment.',
+    doc: 'Size at which a metadata log segment is rolled.',
   }),
   'metadata.log.segment.ms': key('LONG', '604800000', 'HIGH', 'read-only', {
     acts: true,
-    doc: 'A metadata log segment older than this is closed.',
+    doc: 'A metadata log segment older than this is rolled.',
   }),
   'metadata.max.idle.interval.ms': key('INT', '500', 'LOW', 'read-only', {
     valid: '[0,...]',
     acts: true,
-    doc: 'Time between the no-op records of the active controller; 0: none.',
+    doc: 'How often the active controller writes a no-op record; 0 disables them.',
   }),
   'metadata.max.retention.bytes': key('LONG', '104857600', 'HIGH', 'read-only', {
     acts: true,
-    doc: 'Size of metadata log and snapshots above which old ones are deleted.',
+    doc: 'Total size of the metadata log and its snapshots above which the oldest are deleted.',
   }),
   'metadata.max.retention.ms': key('LONG', '604800000', 'HIGH', 'read-only', {
     acts: true,
-    doc: 'Age from which metadata segments and snapshots may be deleted.',
+    doc: 'Age after which metadata segments and snapshots may be deleted.',
   }),
 } satisfies ConfigTable;

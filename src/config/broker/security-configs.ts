@@ -5,7 +5,7 @@ export const securityConfigs = {
   'authorizer.class.name': key('STRING', '', 'LOW', 'read-only', {
     valid: 'non-null string',
     acts: true,
-    doc: 'Who decides what a principal may do; every client may do everything while it is empty.',
+    doc: 'The authorizer class. Ottla has none and does not start if this is set, so every client has full access.',
   }),
   'connections.max.reauth.ms': key('LONG', '0', 'MEDIUM', 'read-only'),
   'delegation.token.expiry.check.interval.ms': key('LONG', '3600000', 'LOW', 'read-only', { valid: '[1,...]' }),
@@ -82,7 +82,7 @@ export const securityConfigs = {
   'security.inter.broker.protocol': key('STRING', 'PLAINTEXT', 'MEDIUM', 'read-only', {
     valid: '[PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL]',
     acts: true,
-    doc: 'Security protocol between brokers, where no inter.broker.listener.name names a listener.',
+    doc: 'Security protocol between brokers, used if inter.broker.listener.name is not set.',
   }),
   'security.providers': key('STRING', null, 'LOW', 'read-only'),
   'ssl.allow.dn.changes': key('BOOLEAN', 'false', 'LOW', 'read-only'),
