@@ -1,9 +1,9 @@
 /** The summary that is printed when a broker or cluster has started. */
 import { printable } from '../base/printable.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
-import { formatEndpoint } from '../config/listeners.ts';
+import { formatEndpoint, isLoopback } from '../config/listeners.ts';
 import { invocation } from './invocation.ts';
-import { type Address, firstAddress, type InstanceRecord } from './running-brokers.ts';
+import { firstAddress, type InstanceRecord } from './running-brokers.ts';
 
 /** `isBroker` is false for a node that is only a controller, and so serves no clients. */
 export function banner({ facts, isPublished }: InstanceRecord, { isBroker }: { readonly isBroker: boolean }): string {
@@ -18,7 +18,7 @@ export function banner({ facts, isPublished }: InstanceRecord, { isBroker }: { r
     ['bootstrap', bootstrapServers],
     ['listens on', listening.map(formatEndpoint).join(', ')],
     ['advertised', isBroker ? advertisedText(advertised) : null],
-    ...(isBroker && !listening.every(isLoopback) ? portMappingAdvice(advertised) : []).map(
+    ...(isBroker && !listening.every(({ host }) => isLoopback(host)) ? portMappingAdvice(advertised) : []).map(
       (line) => ['', line] as const,
     ),
     isCluster
@@ -40,10 +40,6 @@ function portMappingAdvice(advertised: readonly string[]): string[] {
     'Behind a port mapping (a container, a tunnel), that is the internal address, which clients',
     'cannot reach. Set the external address with --advertise host:port.',
   ];
-}
-
-function isLoopback({ host }: Address): boolean {
-  return host === 'localhost' || host === '::1' || host.startsWith('127.');
 }
 
 export function advertisedText(advertised: readonly string[]): string {
