@@ -32,7 +32,7 @@ const STARTING_GRACE_MS = 2000;
 /**
  * Optional initialization is delayed by this much, so that clients that were waiting for the broker are served first.
  */
-const FIRST_ANSWERS_MS = 50;
+const DEFERRED_INIT_DELAY_MS = 50;
 
 async function start(command: StartCommand): Promise<void> {
   try {
@@ -82,7 +82,7 @@ async function startBroker(command: StartCommand): Promise<void> {
           if (node === null) exit();
         });
     },
-    hurry: () => process.exit(1),
+    forceExit: () => process.exit(1),
   });
   const config = loadStartConfig(command);
   const { ephemeral, format } = command;
@@ -107,7 +107,7 @@ async function startBroker(command: StartCommand): Promise<void> {
     brokers: [{ nodeId, pid: process.pid, bootstrapServers }],
   });
   openOutput(STDERR).write(`${banner(record, { isBroker: config.isBroker })}\n`);
-  systemTimer.schedule(FIRST_ANSWERS_MS, () => {
+  systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {
     prepareForLoad();
     void warnOfUnknownHosts(advertised, logger);
   });

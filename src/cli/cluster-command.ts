@@ -22,8 +22,8 @@ import { Supervisor } from './supervisor.ts';
 const DEFAULT_PORT = 9092;
 const DEFAULT_HOST = 'localhost';
 /** Longer than a broker's shutdown takes when no controller is available to approve it. */
-const LEAVING_MS = 15_000;
-const LEAVING_CHECK_MS = 50;
+const ORPHAN_TIMEOUT_MS = 15_000;
+const ORPHAN_POLL_MS = 50;
 
 /**
  * Resolves when all brokers accept requests. A stop signal stops them and then exits the process. Rejects with
@@ -55,7 +55,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     random: systemRandom,
     logger,
   });
-  await untilLeft(directory, logger);
+  await waitForOrphanedBrokers(directory, logger);
   const { clusterId } = directory.layout;
   const listening = ports.map((each) => ({ host: host ?? DEFAULT_HOST, port: each }));
   const record = new InstanceRecord({ listening, dataDirectories: ephemeral ? [] : [path] });
@@ -94,7 +94,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
         process.exit(0);
       });
     },
-    hurry: () => void supervisor.kill().finally(() => process.exit(1)),
+    forceExit: () => void supervisor.kill().finally(() => process.exit(1)),
   });
   try {
     await supervisor.start();
@@ -114,12 +114,12 @@ export async function startCluster(command: StartCommand): Promise<void> {
  * Waits for brokers whose supervisor was killed. They shut down by themselves, but hold their ports until they have.
  * If one is still running at the deadline, startup fails later with an error that names it.
  */
-async function untilLeft(directory: ClusterDirectory, logger: Logger): Promise<void> {
+async function waitForOrphanedBrokers(directory: ClusterDirectory, logger: Logger): Promise<void> {
   if (!directory.isHeldByMembers) return;
   logger.info('waiting for the brokers of a previous start to shut down');
-  const deadlineMs = systemClock.monotonicMs() + LEAVING_MS;
+  const deadlineMs = systemClock.monotonicMs() + ORPHAN_TIMEOUT_MS;
   while (directory.isHeldByMembers && systemClock.monotonicMs() < deadlineMs) {
-    await sleep(systemTimer, LEAVING_CHECK_MS);
+    await sleep(systemTimer, ORPHAN_POLL_MS);
   }
 }
 

@@ -8,7 +8,7 @@ import type { StatusCommand, StopCommand } from './control-commands.ts';
 import type { FormatArguments } from './format-command.ts';
 import { configureHelp } from './help-text.ts';
 import type { Selector } from './running-brokers.ts';
-import { COMMAND_NAMES, type Flag, flagsSwallowedByNpm, slipOfWord, withAdvice } from './usage-hints.ts';
+import { adviceForArgument, COMMAND_NAMES, type Flag, flagsSwallowedByNpm, withAdvice } from './usage-hints.ts';
 
 export interface StartCommand {
   readonly kind: 'start';
@@ -139,7 +139,7 @@ export function parseCommandLine(
       collectTopic,
     )
     .action((propertiesFile: string | undefined, flags: StartFlags) => {
-      if (propertiesFile !== undefined && args[0] !== 'start') refuseSlip(propertiesFile);
+      if (propertiesFile !== undefined && args[0] !== 'start') refuseMistypedArgument(propertiesFile);
       command = {
         kind: 'start',
         propertiesFile: propertiesFile ?? null,
@@ -156,9 +156,9 @@ export function parseCommandLine(
         brokers: flags.brokers,
       };
     });
-  const refuseSlip = (word: string): void => {
-    const slip = slipOfWord(word, flagsOf(startCommand));
-    if (slip !== null) program.error(`error: ${slip}`);
+  const refuseMistypedArgument = (word: string): void => {
+    const advice = adviceForArgument(word, flagsOf(startCommand));
+    if (advice !== null) program.error(`error: ${advice}`);
   };
   withSelection(program.command('status').description('report whether a broker or cluster is running')).action(
     (flags: SelectionFlags) => {
@@ -239,7 +239,7 @@ export function parseCommandLine(
     if (swallowed?.isCertain === true) program.error(`error: ${swallowed.message}`);
     else if (swallowed !== null) process.stderr.write(`warning: ${swallowed.message}\n`);
     // This comes before parsing, which would complain about the options of a mistyped command instead.
-    if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseSlip(first);
+    if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseMistypedArgument(first);
     program.parse(args, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;

@@ -31,14 +31,14 @@ export function parseScramArgument(argument: string, random: Random): UserScramC
   if (!list.startsWith('[')) throw new FormatError(`--add-scram lacks the opening "[". Write it like ${EXAMPLE}.`);
   if (!list.endsWith(']')) throw new FormatError(`--add-scram lacks the closing "]". Write it like ${EXAMPLE}.`);
   const components = new Map(list.slice(1, -1).replace(/,+$/, '').split(',').map(parseComponent));
-  const taken = (key: string): string | undefined => {
+  const take = (key: string): string | undefined => {
     const value = components.get(key);
     components.delete(key);
     return value;
   };
-  const name = taken('name');
+  const name = take('name');
   if (name === undefined) throw new FormatError(`--add-scram needs a name. Write it like ${EXAMPLE}.`);
-  const secret = secretOf(mechanism, taken, random);
+  const secret = secretOf(mechanism, take, random);
   if (components.size > 0) {
     throw new FormatError(
       `--add-scram has unknown keys: ${[...components.keys()].sort().join(', ')}. ` +
@@ -51,16 +51,16 @@ export function parseScramArgument(argument: string, random: Random): UserScramC
 /** The returned function checks the range of `iterations`, so that all other errors are reported first. */
 function secretOf(
   mechanism: ScramMechanism,
-  taken: (key: string) => string | undefined,
+  take: (key: string) => string | undefined,
   random: Random,
 ): () => ScramSecret {
-  const saltText = taken('salt');
+  const saltText = take('salt');
   const salt = saltText === undefined ? null : fromBase64(saltText, 'salt');
-  const iterationsText = taken('iterations');
+  const iterationsText = take('iterations');
   if (iterationsText !== undefined && !/^[+-]?[0-9]+$/.test(iterationsText)) {
     throw new FormatError(`--add-scram needs an integer for iterations, not "${iterationsText}".`);
   }
-  const [text, saltedText] = [taken('password'), taken('saltedpassword')];
+  const [text, saltedText] = [take('password'), take('saltedpassword')];
   if (text === undefined && saltedText === undefined) {
     throw new FormatError('--add-scram needs a password or a saltedpassword.');
   }

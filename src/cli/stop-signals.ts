@@ -6,21 +6,21 @@ export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /**
  * Signals within this window count as one, because a Ctrl-C can arrive twice: from the terminal and forwarded by npm.
  */
-const ONE_WISH_MS = 1000;
+const DUPLICATE_SIGNAL_WINDOW_MS = 1000;
 
-/** Calls `stop` on the first signal. Calls `hurry` on a later one, which means that the user does not want to wait. */
+/** Calls `stop` on the first signal. Calls `forceExit` on a later one, which means that the user does not want to wait. */
 export function onStopSignals(
   clock: Clock,
-  { stop, hurry }: { readonly stop: (signal: string) => void; readonly hurry: () => void },
+  { stop, forceExit }: { readonly stop: (signal: string) => void; readonly forceExit: () => void },
 ): void {
-  let askedAtMs: number | null = null;
+  let firstSignalMs: number | null = null;
   for (const signal of STOP_SIGNALS) {
     process.on(signal, () => {
-      if (askedAtMs === null) {
-        askedAtMs = clock.monotonicMs();
+      if (firstSignalMs === null) {
+        firstSignalMs = clock.monotonicMs();
         stop(signal);
         // A closing terminal sends SIGHUP twice, once through the shell, so a repeated SIGHUP does not force an exit.
-      } else if (signal !== 'SIGHUP' && clock.monotonicMs() - askedAtMs > ONE_WISH_MS) hurry();
+      } else if (signal !== 'SIGHUP' && clock.monotonicMs() - firstSignalMs > DUPLICATE_SIGNAL_WINDOW_MS) forceExit();
     });
   }
 }

@@ -59,7 +59,7 @@ const BACKOFF_MAX_MS = 10_000;
 const STEADY_MS = 30_000;
 /** The time limit for all brokers to hand over their partitions and exit. */
 const STOP_TIMEOUT_MS = 30_000;
-const ONE_MOMENT_MS = 50;
+const GROUP_SIGNAL_WAIT_MS = 50;
 
 export class Supervisor {
   readonly #options: SupervisorOptions;
@@ -128,15 +128,15 @@ export class Supervisor {
         if (report.kind === 'left') left.add(child);
         this.#wake();
       });
-      tell(child, { kind: 'leave' });
+      send(child, { kind: 'leave' });
     }
     await this.#until(() =>
       this.#members.every(
         ({ child, bootstrapServers }) => child === null || bootstrapServers === null || left.has(child),
       ),
     );
-    for (const { child } of this.#members) if (child !== null) tell(child, { kind: 'stop' });
-    await this.#untilNoneRuns();
+    for (const { child } of this.#members) if (child !== null) send(child, { kind: 'stop' });
+    await this.#untilAllExited();
     timeout.cancel();
   }
 
@@ -147,16 +147,16 @@ export class Supervisor {
       restart?.cancel();
       child?.kill('SIGKILL');
     }
-    await this.#untilNoneRuns();
+    await this.#untilAllExited();
   }
 
-  #untilNoneRuns(): Promise<void> {
+  #untilAllExited(): Promise<void> {
     return this.#until(() => this.#members.every(({ child }) => child === null));
   }
 
   /** Waits until the condition is true, checking it after each message or exit of a child process. */
-  async #until(holds: () => boolean): Promise<void> {
-    while (!holds()) {
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) {
       const wake = this.#wake;
       await new Promise<void>((resolve) => {
         this.#wake = () => {
@@ -176,7 +176,7 @@ export class Supervisor {
     this.#reportChange();
     // Released programs match this message.
     this.#options.logger.info('a broker is started', { node: nodeId, processId: child.pid });
-    this.#passOn(nodeId, child);
+    this.#forwardOutput(nodeId, child);
     const advertise = this.#options.advertised?.[nodeId - 1];
     const flags = memberSettings(layout, {
       nodeId,
@@ -188,7 +188,7 @@ export class Supervisor {
     flags.set('ottla.log.level', this.#options.logLevel);
     const metricsPort = metricsPorts?.[nodeId - 1];
     if (metricsPort !== undefined) flags.set('ottla.metrics.port', String(metricsPort));
-    tell(child, {
+    send(child, {
       kind: 'start',
       nodeId,
       clusterSize: layout.brokers,
@@ -211,7 +211,7 @@ export class Supervisor {
           member.failures = 0;
         });
       } else if (report.kind === 'failed') reason = report.message;
-      else if (report.kind === 'signalled') this.#stopAlone(child);
+      else if (report.kind === 'signalled') this.#stopOne(child);
       this.#wake();
     });
     child.on('error', (error) => {
@@ -221,7 +221,7 @@ export class Supervisor {
       steady?.cancel();
       member.child = null;
       this.#reportChange();
-      this.#ended(member, reason ?? (signal === null ? `exit code ${code}` : `signal ${signal}`));
+      this.#onExit(member, reason ?? (signal === null ? `exit code ${code}` : `signal ${signal}`));
       this.#wake();
     });
   }
@@ -230,13 +230,13 @@ export class Supervisor {
    * Stops one broker that received a signal. It waits briefly first: if the signal went to the whole process group, the
    * supervisor receives it too, and all brokers stop together.
    */
-  #stopAlone(child: ChildProcess): void {
-    this.#options.timer.schedule(ONE_MOMENT_MS, () => {
-      if (!this.#isStopping) tell(child, { kind: 'stop' });
+  #stopOne(child: ChildProcess): void {
+    this.#options.timer.schedule(GROUP_SIGNAL_WAIT_MS, () => {
+      if (!this.#isStopping) send(child, { kind: 'stop' });
     });
   }
 
-  #ended(member: Member, reason: string): void {
+  #onExit(member: Member, reason: string): void {
     const { timer, logger } = this.#options;
     if (this.#isStopping) return;
     if (!this.#isRunning) {
@@ -253,7 +253,7 @@ export class Supervisor {
   }
 
   /** Forwards a broker's output. JSON lines already contain the node ID, and other lines get it as a prefix. */
-  #passOn(nodeId: number, child: ChildProcess): void {
+  #forwardOutput(nodeId: number, child: ChildProcess): void {
     // This module is loaded lazily, because a single broker does not need it.
     const { createInterface } = process.getBuiltinModule('node:readline');
     for (const [from, to] of [
@@ -269,7 +269,7 @@ export class Supervisor {
   }
 }
 
-function tell(child: ChildProcess, command: MemberCommand): void {
+function send(child: ChildProcess, command: MemberCommand): void {
   // Sending fails if the process has just exited, which the `close` handler deals with.
   child.send(command, () => undefined);
 }

@@ -26,7 +26,7 @@ export interface Flag {
  * Returns advice for an argument that would be read as the properties file although no `start` precedes it. Returns
  * null if it is a file or looks like a file name, in which case reading the file reports any problem.
  */
-export function slipOfWord(word: string, flags: readonly Flag[]): string | null {
+export function adviceForArgument(word: string, flags: readonly Flag[]): string | null {
   const shown = printable(word);
   if (COMMAND_NAMES.includes(word)) {
     return `the command must come before its options: ottla ${word} [options]. To read a file of that name, use: ottla start ${word}`;

@@ -4,11 +4,11 @@ import type { BrokerSettings } from './broker-settings.ts';
 import { findKey } from './config-key.ts';
 import { DIRECTORY_SETTINGS } from './directory-settings.ts';
 import { type ConfigFindings, type GivenSettings, spelledLike } from './given-settings.ts';
-import { syntaxSlip } from './setting-checks.ts';
+import { syntaxAdvice } from './setting-checks.ts';
 import { baseName, likelySetting, unknownNames } from './setting-names.ts';
 
 /** Returns a "did you mean" warning for an unknown name, or null if no setting is similar. */
-export function guessAt(given: GivenSettings, name: string): string | null {
+export function suggestionFor(given: GivenSettings, name: string): string | null {
   const [setting, likely] = [given.get(name)!, likelySetting(name)];
   if (likely === null) return null;
   return `${setting.typed} is not a broker setting and is ignored; did you mean ${spelledLike(setting, likely)}?`;
@@ -22,13 +22,13 @@ export function adviseOnNames(
   const typed = (name: string): string => given.get(name)!.typed;
   const unknown = unknownNames(given.keys());
   const ignored = [...given.keys()].filter((name) => findKey(brokerConfigs, baseName(name))?.acts === false);
-  const withoutGuess = unknown.filter((name) => {
-    const message = guessAt(given, name);
+  const withoutSuggestion = unknown.filter((name) => {
+    const message = suggestionFor(given, name);
     if (message === null) return true;
     findings.warn(message, { names: [typed(name)] });
     return false;
   });
-  if (withoutGuess.length > 0) findings.warn('ignoring unknown settings', { names: withoutGuess.map(typed) });
+  if (withoutSuggestion.length > 0) findings.warn('ignoring unknown settings', { names: withoutSuggestion.map(typed) });
   if (ignored.length > 0) findings.warn('settings that have no effect in Ottla yet', { names: ignored.map(typed) });
   return { unknown, ignored };
 }
@@ -38,9 +38,9 @@ export function adviseOnNames(
  */
 export function adviseOnValues(given: GivenSettings, findings: ConfigFindings): void {
   for (const [name, { text, typed }] of given) {
-    const slip = syntaxSlip(text);
-    if (slip === null || DIRECTORY_SETTINGS.includes(name) || findKey(brokerConfigs, name)?.acts !== true) continue;
-    findings.warn(`${typed} is taken literally. ${slip}`);
+    const advice = syntaxAdvice(text);
+    if (advice === null || DIRECTORY_SETTINGS.includes(name) || findKey(brokerConfigs, name)?.acts !== true) continue;
+    findings.warn(`${typed} is taken literally. ${advice}`);
   }
 }
 

@@ -31,14 +31,14 @@ const nullValue: ParsedValue = { value: null, text: null };
 
 /** Parses and validates a value. Only settings without a range accept a null `text`. Throws ConfigError. */
 export function parseConfig(name: string, configKey: ConfigKey, text: string | null): ParsedValue {
-  const parsed = text === null ? nullValue : withoutRepetition(name, configKey, parseType(name, configKey.type, text));
+  const parsed = text === null ? nullValue : withoutDuplicates(name, configKey, parseType(name, configKey.type, text));
   validate(name, configKey, parsed);
   return parsed;
 }
 
 /** Removes duplicates from a list, keeping the first occurrence (KIP-1161). */
-function withoutRepetition(name: string, configKey: ConfigKey, parsed: ParsedValue): ParsedValue {
-  if (configKey.type !== 'LIST' || !Array.isArray(parsed.value) || repeatedElementsAllowed.has(name)) return parsed;
+function withoutDuplicates(name: string, configKey: ConfigKey, parsed: ParsedValue): ParsedValue {
+  if (configKey.type !== 'LIST' || !Array.isArray(parsed.value) || duplicatesAllowed.has(name)) return parsed;
   if (configKey.valid === throttledReplicas) return parsed;
   const value = [...new Set(parsed.value as readonly string[])];
   return { value, text: value.join(',') };
@@ -175,7 +175,7 @@ const emptyListAllowed = new Set([
 /**
  * The client metrics lists may contain duplicates. So may the throttled replica lists, which are checked separately.
  */
-const repeatedElementsAllowed = new Set(['match', 'metrics']);
+const duplicatesAllowed = new Set(['match', 'metrics']);
 
 function validate(name: string, configKey: ConfigKey, parsed: ParsedValue): void {
   const { valid, type } = configKey;

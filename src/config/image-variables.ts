@@ -19,10 +19,10 @@ export interface ImageOptions {
 }
 
 /** These variables configure the JVM, Log4j or the image itself. They are ignored without a warning. */
-const OF_THE_JVM =
+const JVM_VARIABLES =
   /^KAFKA_(VERSION|DEBUG|OPTS|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+|ENABLE_KRAFT|SKIP_KRAFT_STORAGE_INIT|CLIENT_LISTENER_NAME)$/;
 /** Kubernetes defines these for a service named `kafka`. */
-const OF_KUBERNETES = /^KAFKA_(\w+_)?(SERVICE_(HOST|PORT\w*)|PORT_\d+_TCP\w*)$/;
+const KUBERNETES_VARIABLES = /^KAFKA_(\w+_)?(SERVICE_(HOST|PORT\w*)|PORT_\d+_TCP\w*)$/;
 const CLUSTER_ID_VARIABLES = ['CLUSTER_ID', 'KAFKA_CLUSTER_ID', 'KAFKA_KRAFT_CLUSTER_ID'];
 const READ_HERE = new Set([...CLUSTER_ID_VARIABLES, 'KAFKA_CREATE_TOPICS', 'KAFKA_CREATE_TOPICS_SEPARATOR']);
 
@@ -41,8 +41,8 @@ const LOG_LEVELS: ReadonlyMap<string, string> = new Map([
 
 export function isImageVariable(variable: string): boolean {
   return (
-    OF_THE_JVM.test(variable) ||
-    OF_KUBERNETES.test(variable) ||
+    JVM_VARIABLES.test(variable) ||
+    KUBERNETES_VARIABLES.test(variable) ||
     READ_HERE.has(variable) ||
     SECURITY_VARIABLES.some(([pattern]) => pattern.test(variable))
   );
@@ -64,12 +64,13 @@ function refuseSecurity(environment: Environment, findings: ConfigFindings): voi
         'To run without it, remove that from the environment.',
       [],
     );
-  const asking = new Map<string, string[]>();
+  const variablesByFeature = new Map<string, string[]>();
   for (const [variable, text] of Object.entries(environment)) {
     const what = SECURITY_VARIABLES.find(([pattern]) => pattern.test(variable))?.[1];
-    if (what !== undefined && text && text !== 'none') asking.set(what, [...(asking.get(what) ?? []), variable]);
+    if (what !== undefined && text && text !== 'none')
+      variablesByFeature.set(what, [...(variablesByFeature.get(what) ?? []), variable]);
   }
-  for (const [what, variables] of asking) refuse(variables, what);
+  for (const [what, variables] of variablesByFeature) refuse(variables, what);
   const allowsPlaintext = environment['ALLOW_PLAINTEXT_LISTENER'] ?? '';
   if (/^(no|false)$/i.test(allowsPlaintext)) refuse([`ALLOW_PLAINTEXT_LISTENER=${allowsPlaintext}`], 'TLS or SASL');
   // Kafka's client tools read this variable too, and a broker uses the file only for SASL listeners, which are refused.

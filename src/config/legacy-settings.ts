@@ -4,7 +4,7 @@ import type { ConfigFindings, GivenSetting, GivenSettings } from './given-settin
 import type { StartTopic } from './image-variables.ts';
 import { formatEndpoint } from './listeners.ts';
 
-const OF_ZOOKEEPER = /^zookeeper\./;
+const ZOOKEEPER_SETTINGS = /^zookeeper\./;
 const OBSOLETE = new RegExp(
   `^(${[
     ...['inter.broker.protocol.version', 'log.message.format.version', 'log.message.downconversion.enable'],
@@ -27,7 +27,7 @@ function take(given: GivenSettings, pattern: RegExp): string[] {
 
 /** Returns whether there were settings for ZooKeeper. */
 export function dropZooKeeper(given: GivenSettings, isOwnCluster: boolean, findings: ConfigFindings): boolean {
-  const names = take(given, OF_ZOOKEEPER);
+  const names = take(given, ZOOKEEPER_SETTINGS);
   if (names.length === 0) return false;
   const message = isOwnCluster
     ? 'ZooKeeper is not needed: this node runs as a single-node cluster. For several brokers, run ottla --brokers 3 --data-dir ./cluster-data without this configuration'

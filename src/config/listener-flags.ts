@@ -32,7 +32,7 @@ export interface ListenerContext {
 export function applyListenerFlags(context: ListenerContext, flags: ListenerFlags): string | null {
   const { given, settings, profile, findings } = context;
   const controllerNames = elementsOf(settings.get('controller.listener.names') ?? '').map((name) => name.toUpperCase());
-  const isOfBroker = ({ name }: NamedEndpoint): boolean => !controllerNames.includes(name);
+  const isBrokerListener = ({ name }: NamedEndpoint): boolean => !controllerNames.includes(name);
   let advertised = read(settings.get('advertised.listeners'));
   const configured = read(settings.get('listeners') ?? `PLAINTEXT://:${DEFAULT_PORT}`);
   // Malformed listeners are reported later, by validation.
@@ -46,7 +46,7 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
     }));
   }
 
-  const brokerListeners = listeners.filter(isOfBroker);
+  const brokerListeners = listeners.filter(isBrokerListener);
   const advertisedAs = (listener: NamedEndpoint): NamedEndpoint =>
     advertised?.find(({ name }) => name === listener.name) ?? listener;
   const local = brokerListeners.filter((listener) => isLoopback(advertisedAs(listener).host));
@@ -73,11 +73,13 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
     if (isFromDeployment) advertised = advertised?.map(moved) ?? null;
   }
   const dialable = (all: readonly NamedEndpoint[]): NamedEndpoint[] =>
-    all.filter(isOfBroker).map((listener) => (isEveryAddress(listener.host) ? { ...listener, host: '' } : listener));
+    all
+      .filter(isBrokerListener)
+      .map((listener) => (isEveryAddress(listener.host) ? { ...listener, host: '' } : listener));
   if (host !== null) {
     // Kafka does not allow advertising a wildcard address, so keep advertising the previous addresses.
     if (profile === 'kafka' && isEveryAddress(host)) advertised ??= dialable(listeners);
-    listeners = listeners.map((listener) => (isOfBroker(listener) ? { ...listener, host } : listener));
+    listeners = listeners.map((listener) => (isBrokerListener(listener) ? { ...listener, host } : listener));
   }
   const { advertise = null } = flags;
   if (advertise !== null && given.get('advertised.listeners')?.source !== 'override') {
@@ -94,10 +96,10 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
     settings.set('advertised.listeners', advertised.map(formatListener).join(','));
   const hasInterBroker = interBroker !== undefined || settings.has('security.inter.broker.protocol');
   if (profile === 'developer' && !hasInterBroker && !brokerListeners.some(({ name }) => name === 'PLAINTEXT')) {
-    settings.set('inter.broker.listener.name', (advertised?.find(isOfBroker) ?? client).name);
+    settings.set('inter.broker.listener.name', (advertised?.find(isBrokerListener) ?? client).name);
   }
   const unreachable = listeners.filter(
-    (listener) => isOfBroker(listener) && isLoopback(listener.host) && !isLoopback(advertisedAs(listener).host),
+    (listener) => isBrokerListener(listener) && isLoopback(listener.host) && !isLoopback(advertisedAs(listener).host),
   );
   if (unreachable.length > 0 && host === null && (given.get('listeners')?.source ?? 'flag') === 'flag') {
     findings.warn(
@@ -107,7 +109,7 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
       },
     );
   }
-  const isOnlyLocal = listeners.filter(isOfBroker).every((listener) => isLoopback(listener.host));
+  const isOnlyLocal = listeners.filter(isBrokerListener).every((listener) => isLoopback(listener.host));
   const isForeign = (listener: NamedEndpoint): boolean =>
     !isLoopback(advertisedAs(listener).host) && !isEveryAddress(advertisedAs(listener).host);
   if (isFromDeployment && advertise === null && isOnlyLocal && brokerListeners.every(isForeign)) {

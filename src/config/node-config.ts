@@ -2,7 +2,7 @@
 import { brokerConfigs } from './broker-configs.ts';
 import { BrokerSettings } from './broker-settings.ts';
 import { type ComposedSettings, composeSettings, type NodeConfigSources } from './compose-settings.ts';
-import { adviseOnNames, adviseOnReplicas, adviseOnValues, guessAt } from './config-advice.ts';
+import { adviseOnNames, adviseOnReplicas, adviseOnValues, suggestionFor } from './config-advice.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { type ParsedValue, parseConfig, resolve } from './config-value.ts';
 import type { Profile } from './developer-profile.ts';
@@ -49,7 +49,7 @@ export function loadNodeConfig(sources: NodeConfigSources): NodeConfig {
     checkSettings(new BrokerSettings(new Map([...PLACEHOLDERS, ...settings])), findings);
   }
   findings.throwProblems(() => [
-    ...unknownNames(given.keys()).flatMap((name) => guessAt(given, name) ?? []),
+    ...unknownNames(given.keys()).flatMap((name) => suggestionFor(given, name) ?? []),
     ...(isIncomplete ? [`For a single developer broker, remove ${given.get('process.roles')?.typed} instead.`] : []),
   ]);
   return config!;

@@ -157,12 +157,12 @@ function atLeast(
   ensure(config.number(upper) >= config.number(lower), `${upper} cannot be lower than ${lower}.`);
 }
 
-function isLone(config: NodeView): boolean {
+function isSingleNode(config: NodeView): boolean {
   return config.profile === 'developer' && config.isController && config.isBroker;
 }
 
 function assertQuorumIsNamed(config: NodeView): void {
-  if (config.quorumVoters.length === 0 && config.quorumBootstrapServers.length === 0 && !isLone(config)) {
+  if (config.quorumVoters.length === 0 && config.quorumBootstrapServers.length === 0 && !isSingleNode(config)) {
     throw new ConfigError(
       'process.roles is set, but no controller address is. ' +
         'List the controllers in controller.quorum.bootstrap.servers or controller.quorum.voters.',
@@ -179,7 +179,7 @@ function assertQuorum(config: NodeView): void {
       `process.roles makes node ${config.nodeId} a controller, but it is missing from ${voters}. Add it to the voters.`,
     );
     // A single node with the developer profile is the only voter, and opens no controller port.
-    if (isLone(config) && config.controllerListeners.length === 0) return;
+    if (isSingleNode(config) && config.controllerListeners.length === 0) return;
     ensure(
       config.advertisedControllerListeners.length > 0,
       'A controller needs a controller listener. Add one to listeners, with a name from controller.listener.names.',

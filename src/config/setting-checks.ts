@@ -44,22 +44,22 @@ export function removeInvalid(settings: Map<string, string>, findings: ConfigFin
 function checkValue(name: string, text: string): void {
   const configKey = findKey(brokerConfigs, name) ?? findKey(ottlaConfigs, name);
   if (configKey === undefined) return;
-  const slip = syntaxSlip(text);
+  const advice = syntaxAdvice(text);
   try {
     parseConfig(name, configKey, text);
     checkElements(name, text);
     // Listener settings are parsed together later, where the error could not name the real cause.
-    if (slip !== null && /^[a-z.]*listener(s|\.names?|\.security\.protocol\.map)$/.test(name)) {
+    if (advice !== null && /^[a-z.]*listener(s|\.names?|\.security\.protocol\.map)$/.test(name)) {
       throw new ConfigError(`${name} is ${text}`);
     }
   } catch (error) {
-    if (!(error instanceof ConfigError) || slip === null) throw error;
-    throw new ConfigError(`${error.message.replace(/\.$/, '')}. ${slip}`);
+    if (!(error instanceof ConfigError) || advice === null) throw error;
+    throw new ConfigError(`${error.message.replace(/\.$/, '')}. ${advice}`);
   }
 }
 
 /** Returns advice if the value contains shell or YAML syntax, which Kafka treats as part of the value. */
-export function syntaxSlip(text: string): string | null {
+export function syntaxAdvice(text: string): string | null {
   if (/\s#/.test(text)) return 'A comment cannot follow a value; put it on a line of its own.';
   return /^["'“‘].*["'”’]$/.test(text.trim()) ? 'Quotes are part of the value; remove them.' : null;
 }

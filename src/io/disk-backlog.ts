@@ -9,11 +9,11 @@ import type { Clock } from '../base/clock.ts';
 /** A slow disk writes this much in 10 ms. Fsyncs of single batches stay below this threshold. */
 const BACKLOG_KILOBYTES_MIN = 1024;
 /** The minimum poll interval. A poll takes up to 50 µs, and a write may wait for up to 30 MB queued between polls. */
-const LOOK_MS_MIN = 10;
+const POLL_INTERVAL_MS_MIN = 10;
 /**
  * The poll interval as a multiple of the fastest poll. Some containers emulate /proc in a process, which is far slower.
  */
-const LOOK_PAUSE_FACTOR = 100;
+const POLL_INTERVAL_FACTOR = 100;
 /**
  * How long a backlog is assumed to last. Heavy writers usually continue, and can refill the queue between two polls.
  */
@@ -28,8 +28,8 @@ const READ_SIZE = 2048;
 export function watchDiskBacklog(clock: Clock, memoryFile = '/proc/meminfo'): () => boolean {
   const buffer = Buffer.allocUnsafe(READ_SIZE);
   let descriptor: number | undefined;
-  let fastestLookMs = Number.POSITIVE_INFINITY;
-  let nextLookMs = process.platform === 'linux' ? 0 : Number.POSITIVE_INFINITY;
+  let fastestPollMs = Number.POSITIVE_INFINITY;
+  let nextPollMs = process.platform === 'linux' ? 0 : Number.POSITIVE_INFINITY;
   let backlogEndMs = 0;
 
   const queuedKilobytes = (): number => {
@@ -45,12 +45,12 @@ export function watchDiskBacklog(clock: Clock, memoryFile = '/proc/meminfo'): ()
 
   return () => {
     const nowMs = clock.monotonicMs();
-    if (nowMs >= nextLookMs) {
+    if (nowMs >= nextPollMs) {
       if (queuedKilobytes() >= BACKLOG_KILOBYTES_MIN) backlogEndMs = nowMs + BACKLOG_LINGER_MS;
       // The first poll is slow, because it opens the file and runs cold code, so it does not set the interval.
-      const isFirst = nextLookMs === 0;
-      fastestLookMs = Math.min(fastestLookMs, clock.monotonicMs() - nowMs);
-      nextLookMs = nowMs + Math.max(LOOK_MS_MIN, isFirst ? 0 : fastestLookMs * LOOK_PAUSE_FACTOR);
+      const isFirst = nextPollMs === 0;
+      fastestPollMs = Math.min(fastestPollMs, clock.monotonicMs() - nowMs);
+      nextPollMs = nowMs + Math.max(POLL_INTERVAL_MS_MIN, isFirst ? 0 : fastestPollMs * POLL_INTERVAL_FACTOR);
     }
     return nowMs < backlogEndMs;
   };

@@ -16,10 +16,10 @@ let heldCount = 0;
 let lastClosed: Promise<void> = Promise.resolve();
 
 /** Calls `replace`, which replaces the file at `path` if there is one, and propagates its errors. */
-export function freeLater(path: string, takeName: () => void): void {
+export function freeLater(path: string, replace: () => void): void {
   const descriptor = hold(path);
   try {
-    takeName();
+    replace();
   } finally {
     if (descriptor !== null) lastClosed = lastClosed.then(() => release(descriptor));
   }

@@ -182,23 +182,23 @@ export class ClusterDirectory {
   #firstStart: FirstStart | null = null;
   #isFormed: boolean;
   /** The broker count in cluster.json. A growing cluster can return to it until all new brokers have started once. */
-  #keptBrokers: number;
+  #storedBrokers: number;
 
-  private constructor(options: ClusterDirectoryOptions, lock: FileLock, kept: KeptCluster, keptBrokers: number) {
+  private constructor(options: ClusterDirectoryOptions, lock: FileLock, stored: StoredCluster, storedBrokers: number) {
     this.#fileSystem = options.fileSystem;
     this.#path = options.path;
     this.#lock = lock;
-    const { isFormed, ...layout } = kept;
+    const { isFormed, ...layout } = stored;
     this.layout = layout;
     this.#isFormed = isFormed;
-    this.#keptBrokers = keptBrokers;
+    this.#storedBrokers = storedBrokers;
   }
 
   /** Rejects with ClusterError if the directory is in use or belongs to a different cluster. */
   static async open(options: ClusterDirectoryOptions): Promise<ClusterDirectory> {
     const { fileSystem, path, brokers } = options;
     if (fileSystem.exists(`${path}/${META_PROPERTIES}`)) {
-      throw new ClusterError(whyNoCluster(fileSystem, path));
+      throw new ClusterError(notAClusterMessage(fileSystem, path));
     }
     const memberPaths = nodeIdsOf(options).map((nodeId) => memberPathOf(path, nodeId));
     const firstStart = FirstStart.begin(fileSystem, [path, ...memberPaths]);
@@ -228,10 +228,10 @@ export class ClusterDirectory {
         );
       }
       // A cluster cannot shrink, so a start that is bound to fail must not grow it.
-      const tooWide = options.topics?.find(({ replicationFactor }) => replicationFactor > brokers);
-      if (known !== null && brokers > known.brokers && tooWide !== undefined) {
+      const overReplicated = options.topics?.find(({ replicationFactor }) => replicationFactor > brokers);
+      if (known !== null && brokers > known.brokers && overReplicated !== undefined) {
         throw new ClusterError(
-          `Topic "${tooWide.name}" needs ${tooWide.replicationFactor} replicas, but the cluster would have ${brokers} brokers. ` +
+          `Topic "${overReplicated.name}" needs ${overReplicated.replicationFactor} replicas, but the cluster would have ${brokers} brokers. ` +
             'Lower its replication factor, or start more brokers.',
           { code: 'OTTLA_INVALID_OPTION' },
         );
@@ -279,9 +279,9 @@ export class ClusterDirectory {
    */
   formed(): void {
     const { brokers } = this.layout;
-    if (this.#isFormed && this.#keptBrokers === brokers) return;
+    if (this.#isFormed && this.#storedBrokers === brokers) return;
     this.#isFormed = true;
-    this.#keptBrokers = brokers;
+    this.#storedBrokers = brokers;
     this.#write();
   }
 
@@ -297,8 +297,8 @@ export class ClusterDirectory {
   }
 
   #write(): void {
-    const kept = { version: 1, ...this.layout, brokers: this.#keptBrokers, isFormed: this.#isFormed };
-    const text = JSON.stringify(kept, null, 2);
+    const stored = { version: 1, ...this.layout, brokers: this.#storedBrokers, isFormed: this.#isFormed };
+    const text = JSON.stringify(stored, null, 2);
     atomicWriteFile(this.#fileSystem, `${this.#path}/${CLUSTER_FILE}`, `${text}\n`);
   }
 }
@@ -306,7 +306,7 @@ export class ClusterDirectory {
 /**
  * Explains why a broker's directory cannot hold a cluster. Omitting --brokers is not advised for ZooKeeper-mode data.
  */
-function whyNoCluster(fileSystem: FileSystem, path: string): string {
+function notAClusterMessage(fileSystem: FileSystem, path: string): string {
   try {
     readMetaProperties(fileSystem, path);
   } catch (error) {
@@ -329,7 +329,7 @@ function lockDirectory(fileSystem: FileSystem, path: string): FileLock | LockRef
   }
 }
 
-interface KeptCluster extends ClusterLayout {
+interface StoredCluster extends ClusterLayout {
   readonly isFormed: boolean;
 }
 
@@ -337,7 +337,7 @@ interface KeptCluster extends ClusterLayout {
  * Returns a new cluster, or `known` with more brokers and, if needed, more controllers, which join the quorum at
  * startup.
  */
-async function clusterOf(options: ClusterDirectoryOptions, known: KeptCluster | null): Promise<KeptCluster> {
+async function clusterOf(options: ClusterDirectoryOptions, known: StoredCluster | null): Promise<StoredCluster> {
   const { brokers, clusterId, freePorts, random } = options;
   const controllers = [...(known?.controllers ?? [])];
   const ports = controllers.map(({ port }) => port);
@@ -352,7 +352,7 @@ async function clusterOf(options: ClusterDirectoryOptions, known: KeptCluster | 
   };
 }
 
-function parseCluster(file: string, text: string): KeptCluster {
+function parseCluster(file: string, text: string): StoredCluster {
   const unreadable = new ClusterError(
     `${file} is corrupt. It holds the ports and IDs of the cluster's controllers; restore it, or start with an empty ` +
       'directory.',
@@ -363,12 +363,12 @@ function parseCluster(file: string, text: string): KeptCluster {
   } catch {
     throw unreadable;
   }
-  if (!isKeptCluster(parsed)) throw unreadable;
+  if (!isStoredCluster(parsed)) throw unreadable;
   const { clusterId, brokers, controllers, isFormed } = parsed;
   return { clusterId, brokers, controllers, isFormed };
 }
 
-function isKeptCluster(value: unknown): value is KeptCluster {
+function isStoredCluster(value: unknown): value is StoredCluster {
   if (typeof value !== 'object' || value === null) return false;
   const { version, clusterId, brokers, controllers, isFormed } = value as Record<string, unknown>;
   return (

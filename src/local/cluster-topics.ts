@@ -38,10 +38,10 @@ export async function createTopicsAt({ host, port }: NodeAddress, topics: readon
         createTopics: async ({ topics: wanted, validateOnly }) => {
           const exchange = { request: createTopicsRequest, response: createTopicsResponse };
           const body = { topics: wanted, timeoutMs: TIMEOUT_MS, validateOnly };
-          const answer = await client.send(exchange, { body }).catch((error: unknown) => {
+          const response = await client.send(exchange, { body }).catch((error: unknown) => {
             throw new KafkaError('NETWORK_EXCEPTION', String(error));
           });
-          return answer.body.topics;
+          return response.body.topics;
         },
       },
       topics,
