@@ -7,6 +7,7 @@
  * unknown type).
  */
 import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { topicNameProblem } from '../base/topic-name.ts';
 import {
   brokerEntries,
   type ConfigEntry,
@@ -18,7 +19,6 @@ import {
 import type { ConfigType } from '../config/config-key.ts';
 import { configResourceType, configSource } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
-import { topicNameProblem } from '../config/topic-name.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import {
@@ -127,7 +127,7 @@ function describe(services: DescribeConfigsServices, resource: Resource, request
   switch (resource.resourceType) {
     case configResourceType.TOPIC: {
       const problem = topicNameProblem(name);
-      if (problem !== null) return failure(resource, problem.error, problem.message);
+      if (problem !== null) return failure(resource, 'INVALID_TOPIC_EXCEPTION', problem);
       if (!configs.topicExists(name)) return failure(resource, 'UNKNOWN_TOPIC_OR_PARTITION', '');
       return success(resource, request, topicEntries(brokerConfig, configs.topicConfigs(name)));
     }

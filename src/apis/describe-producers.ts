@@ -4,7 +4,7 @@
  * Errors: per partition INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER,
  * KAFKA_STORAGE_ERROR.
  */
-import { topicNameProblem } from '../config/topic-name.ts';
+import { topicNameProblem } from '../base/topic-name.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../wire/schema/describe-producers.ts';
@@ -62,7 +62,7 @@ export function describeProducersHandler(
 
 function problemOf(metadata: MetadataView, name: string): { error: ErrorName; message: string } | null {
   const problem = topicNameProblem(name);
-  if (problem !== null) return problem;
+  if (problem !== null) return { error: 'INVALID_TOPIC_EXCEPTION', message: problem };
   if (metadata.image.topicsByName.has(name)) return null;
   return { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: 'The topic does not exist.' };
 }

@@ -5,6 +5,8 @@
  * Broker config changes are validated by the affected broker (`DynamicBrokerConfig.validate`) before they reach the
  * controller. As in Kafka, only their resource name is checked here.
  */
+
+import { topicNameProblem } from '../base/topic-name.ts';
 import { brokerConfigs } from './broker-configs.ts';
 import type { BrokerSettings } from './broker-settings.ts';
 import { validateClientMetricsConfigs } from './client-metrics-config.ts';
@@ -17,7 +19,6 @@ import { groupConfigs } from './group-configs.ts';
 import { ipConfigs, userAndClientQuotaConfigs } from './quota-configs.ts';
 import { validateTopicConfigs } from './topic-config.ts';
 import { topicConfigs } from './topic-configs.ts';
-import { topicNameProblem } from './topic-name.ts';
 
 export type ConfigResourceKind = 'topic' | 'broker' | 'group' | 'client-metrics';
 
@@ -56,7 +57,10 @@ export class ConfigValidator {
       case 'topic':
         if (name === '')
           return invalidRequest('The topic name is empty. Set defaults for all topics in the broker configs.');
-        return topicNameProblem(name) ?? invalidConfig(validateTopicConfigs(this.#settings(), configs, existing));
+        return (
+          invalidTopic(topicNameProblem(name)) ??
+          invalidConfig(validateTopicConfigs(this.#settings(), configs, existing))
+        );
       case 'broker':
         return brokerNameProblem(name);
       case 'group':
@@ -114,6 +118,10 @@ function brokerNameProblem(name: string): ConfigProblem | null {
 
 function invalidRequest(message: string): ConfigProblem {
   return { error: 'INVALID_REQUEST', message };
+}
+
+function invalidTopic(message: string | null): ConfigProblem | null {
+  return message === null ? null : { error: 'INVALID_TOPIC_EXCEPTION', message };
 }
 
 function invalidConfig(message: string | null): ConfigProblem | null {
