@@ -1,7 +1,7 @@
-// Builds dist/: `node scripts/build.js`, or with --if-stale only when a source is newer than the last build, so that `npm start`
-// on an unchanged tree is immediate. tsc checks and emits every module with its types; rolldown then joins the modules of
-// the entries, because loading three hundred files takes longer than everything else that a start does.
-// Plain JavaScript on purpose: it runs before anything has been compiled.
+// Builds dist/. With --if-stale it builds only if a source is newer than the last build, so that `npm start` on an
+// unchanged tree is immediate. tsc checks and emits every module with its types. rolldown then bundles the entry
+// points, because loading three hundred files takes longer than the rest of startup. This file is plain JavaScript
+// because it runs before anything is compiled.
 import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
@@ -21,13 +21,18 @@ import { isInstalled } from './is-installed.js';
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const stamp = join(root, 'dist', '.built');
 
-/** Names and lines stay, one statement to a line: Node prints the line that threw an uncaught error, and then the stack. */
+/**
+ * Keeps names and one statement per line, because Node prints the source line of an uncaught error before its stack.
+ */
 const readable = {
   minify: { compress: { joinVars: false, sequences: false }, mangle: false, codegen: { removeWhitespace: false } },
   comments: false,
 };
 
-/** Loaded at each start, as many small files. They are development dependencies, because users get them inside the bundle. */
+/**
+ * Every start would load these as many small files. They are development dependencies, because users get them inside
+ * the bundle.
+ */
 const BUNDLED_DEPENDENCIES = /^(commander|pino)$/;
 
 function newestMtimeMs(path) {
@@ -52,7 +57,7 @@ function isStale() {
   return Math.max(...sources.map((source) => newestMtimeMs(join(root, source)))) > newestMtimeMs(stamp);
 }
 
-/** What is inside the command's bundle by others, each with the text of its licence. */
+/** Returns the name, version and licence text of each third-party package in the bundle. */
 function licensesOf(moduleIds) {
   const packages = new Set(
     moduleIds.flatMap((id) => /^.*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id)?.[0] ?? []),
@@ -69,15 +74,18 @@ function licensesOf(moduleIds) {
 }
 
 /**
- * A CommonJS script as the function that scripts/load.cjs calls, whole and in ASCII: read as latin1 it is the string that V8
- * takes, neither decoded nor copied.
+ * Wraps a CommonJS script in the function that scripts/load.cjs calls, and escapes it to ASCII. V8 can then use the
+ * file, read as latin1, without decoding or copying it.
  */
 function asFunction(script) {
   const body = script.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
   return `(function (exports, require, module, __filename, __dirname) {${body}\n})`;
 }
 
-/** A build without it is whole: the first process that ends would write it. */
+/**
+ * Creates V8's code cache and checks that the bundle starts. Without this, the first process to exit would write the
+ * cache.
+ */
 function warmCodeCache(bundles) {
   const directory = mkdtempSync(join(tmpdir(), 'ottla-build-'));
   try {
@@ -89,7 +97,7 @@ function warmCodeCache(bundles) {
   }
 }
 
-/** What the bundle holds: the library's exports, and the command. */
+/** A virtual entry module that exports the library and the CLI. */
 const ENTRY = 'ottla-bundle';
 const entry = {
   name: ENTRY,
@@ -109,23 +117,24 @@ async function build() {
   const bundles = join(root, 'dist/bundle');
   rmSync(bundles, { recursive: true, force: true });
   const { rolldown } = await import('rolldown');
-  // Threads of their own, which compaction-thread.ts and recovery-thread.ts look for beside themselves.
+  // Worker threads need their own entry files. compaction-thread.ts and recovery-thread.ts expect them next to the
+  // bundle.
   const workers = ['compaction-worker', 'recovery-worker'];
   const worker = await rolldown({
     input: Object.fromEntries(workers.map((name) => [name, join(root, 'dist/src/workers', `${name}.js`)])),
     platform: 'node',
-    // What is installed stays outside; node resolves it.
+    // Installed packages stay external, and Node resolves them at run time.
     external: (id) => isInstalled(id),
     logLevel: 'warn',
   });
   await worker.write({ dir: bundles, format: 'esm', ...readable });
   await worker.close();
-  // Library and command, in the form that the code cache takes: one script, with the dependencies that every start needs inside.
+  // The code cache needs a single script, so this one holds the library, the CLI and the dependencies of every start.
   const bundle = await rolldown({
     input: { ottla: ENTRY },
     plugins: [entry],
     platform: 'node',
-    // What a bundled dependency needs comes with it.
+    // The dependencies of a bundled package are bundled too.
     external: (id, importer) =>
       isInstalled(id) && id !== ENTRY && !BUNDLED_DEPENDENCIES.test(id) && importer?.includes('node_modules') !== true,
     logLevel: 'warn',
@@ -143,7 +152,7 @@ async function build() {
   writeFileSync(file, asFunction(readFileSync(file, 'utf8')), 'latin1');
   const load = readFileSync(join(root, 'scripts/load.cjs'), 'utf8').replace('BUNDLE_FILE', fileName);
   writeFileSync(join(bundles, 'load.cjs'), load);
-  // The same again, because looking for one more file takes a millisecond.
+  // main.cjs repeats the loader instead of requiring it, because resolving another file takes a millisecond.
   const command = `#!/usr/bin/env node\n${load}\nexports.runCommandLine();\n`;
   writeFileSync(join(bundles, 'main.cjs'), command, { mode: 0o755 });
   const library = `{ ${exports
@@ -151,7 +160,7 @@ async function build() {
     .sort()
     .join(', ')} }`;
   writeFileSync(join(bundles, 'index.js'), `import bundle from './load.cjs';\n\nexport const ${library} = bundle;\n`);
-  // For `require`, which not everybody can ask for a module: Jest cannot.
+  // A CommonJS entry point, for callers such as Jest that cannot `require` an ES module.
   writeFileSync(
     join(bundles, 'index.cjs'),
     `const ${library} = require('./load.cjs');\n\nmodule.exports = ${library};\n`,
@@ -159,7 +168,7 @@ async function build() {
   copyFileSync(join(root, 'scripts/index.d.cts'), join(bundles, 'index.d.cts'));
   writeFileSync(join(bundles, 'THIRD_PARTY_LICENSES'), licensesOf(moduleIds));
   warmCodeCache(bundles);
-  // As old as the start of the build: what was edited meanwhile is stale.
+  // The stamp gets the build's start time, so that a file edited during the build makes it stale.
   writeFileSync(stamp, '');
   utimesSync(stamp, startMs / 1000, startMs / 1000);
   return 0;

@@ -1,9 +1,10 @@
-// Installs what the compatibility tests need from Debian's packages: `node scripts/ci-install.js [name ...]`, without names everything.
-// What is there already stays as it is. For continuous integration; a developer's machine is never changed (the tests are skipped there).
-// Plain JavaScript: it runs before anything has been installed or compiled.
+// Installs the Debian packages that the compatibility tests need: `node scripts/ci-install.js [name ...]`. Without
+// names it installs all of them. Tools that are already present are left alone. Only CI runs this; on a developer's
+// machine, tests that lack a tool are skipped. It is plain JavaScript because it runs before anything is installed or
+// compiled.
 import { spawnSync } from 'node:child_process';
 
-/** How to see that it is there, and the packages that bring it. */
+/** For each tool, a command that detects it and the packages that provide it. */
 const tools = {
   java: { check: ['javac', '-version'], packages: ['default-jdk-headless'] },
   maven: { check: ['mvn', '-v'], packages: ['maven'] },

@@ -1,4 +1,5 @@
-// The types of `require('ottla')`, for compilers that let CommonJS name no module but by its own condition (`"module": "node16"`).
+// The types of `require('ottla')`. With `"module": "node16"`, TypeScript does not let CommonJS code use the types of an
+// ES module directly.
 import type * as ottla from '../src/index.js' with { 'resolution-mode': 'import' };
 
 export type * from '../src/index.js' with { 'resolution-mode': 'import' };

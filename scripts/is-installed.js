@@ -1,4 +1,5 @@
-// For what rolldown joins: whether an import is of a package, or of Node itself, and not a file of ours, as our own package.json is.
+// Tells rolldown whether an import refers to a package or a Node built-in. Ottla's own package.json counts as a local
+// file.
 import { isAbsolute } from 'node:path';
 
 export const isInstalled = (id) => /^[^.]/.test(id) && !isAbsolute(id) && id !== 'ottla/package.json';

@@ -1,12 +1,13 @@
-// Loads the bundle, which holds the library and the command, with V8's code cache: compiling a megabyte of source takes longer than
-// everything else that a start does. The build puts this file beside the bundle, with the bundle's name filled in.
-// The cache is written when a process ends that had none (the build runs one); another release of Node, or another system, writes its own.
-// Where the folder cannot be written, each start compiles.
+// Loads the bundle, which holds the library and the CLI, with V8's code cache. Compiling a megabyte of source would
+// take longer than the rest of startup. The build copies this file next to the bundle and fills in the bundle's name.
+// A process that finds no usable cache writes one when it exits; the build runs such a process. Each Node version and
+// platform has its own cache. If the folder is read-only, every start compiles the source.
 const { readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
 const { constants, Script } = require('node:vm');
 
-// The name has a hash of the content, and the cache its name: V8 itself would take the cache of another source of the same length.
+// The bundle's name, and so the cache's name, contains a content hash. V8 alone would accept the cache of any source of
+// the same length.
 const name = 'BUNDLE_FILE';
 const file = join(__dirname, name);
 const cacheFile = `${file}.${process.version}-${process.platform}-${process.arch}.cache`;
@@ -20,7 +21,7 @@ function readCache() {
 }
 
 const cachedData = readCache();
-// One function, in ASCII.
+// The bundle is a single function expression in ASCII.
 const script = new Script(readFileSync(file, 'latin1'), {
   // The name in stack traces. The cache keeps it, so a full path would be that of the machine where the package was built.
   filename: `ottla/dist/bundle/${name}`,
@@ -30,13 +31,13 @@ const script = new Script(readFileSync(file, 'latin1'), {
 
 if (cachedData === undefined || script.cachedDataRejected) {
   process.once('exit', () => {
-    // Renamed into place: another process may be reading it.
+    // The cache is renamed into place, because another process may be reading it.
     const written = `${cacheFile}.${process.pid}`;
     try {
       writeFileSync(written, script.createCachedData());
       renameSync(written, cacheFile);
     } catch {
-      // A read-only installation: slower starts, nothing else.
+      // The installation is read-only, which only makes startup slower.
       rmSync(written, { force: true });
     }
   });

@@ -1,5 +1,5 @@
-// The `prepare` and `prepack` script. It builds dist/ when the package is packed, installed from a git URL, or set up in a checkout.
-// Plain JavaScript without dependencies: it runs before anything has been installed or compiled.
+// The `prepare` and `prepack` script. It builds dist/ when the package is packed, installed from a git URL, or set up
+// in a checkout. Plain JavaScript without dependencies: it runs before anything has been installed or compiled.
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, unlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -17,9 +17,10 @@ function run(command, args, options) {
 }
 
 /**
- * For `npm install --global <git URL>`, npm 10 and 11 prepare their temporary clone with a second `npm install`, which inherits
- * `--global` by mistake. It replaces the package's folder, and the dependencies in it, with a link to the clone. The first npm
- * then deletes the clone and reports success. Returns the path of that link, or null in every other case.
+ * For `npm install --global <git URL>`, npm 10 and 11 prepare their temporary clone with a second `npm install`, which
+ * inherits `--global` by mistake. It replaces the package's folder, and the dependencies in it, with a link to the
+ * clone. The first npm then deletes the clone and reports success. Returns the path of that link, or null in every
+ * other case.
  */
 function linkToTemporaryClone() {
   if (!isGlobal || env._PACOTE_NO_PREPARE_ === undefined || env.npm_config_global_prefix === undefined) return null;

@@ -1,11 +1,12 @@
-// `node warm-code-cache.cjs <folder of the bundle> <empty folder>`: does what most processes do first, so that the code cache which
-// it leaves behind has the functions for that: a broker in memory, on an empty directory, on that of an earlier run, as a library
-// and as the command, and its first answer.
+// Usage: `node warm-code-cache.cjs <bundle folder> <empty folder>`. It runs the common startup paths, so that the code
+// cache written at exit contains their functions. It starts a broker in memory, on an empty directory and on an
+// existing one, through the library and through the CLI, and sends it a first request.
 const { join } = require('node:path');
 const { setFlagsFromString } = require('node:v8');
 
-// The cache notes which functions had baseline code, and V8 then makes that at their first call: in vain for what a start calls once.
-// The flag is set back before the cache is written, which only fits a process with the same flags.
+// The cache records which functions had baseline (Sparkplug) code, and V8 then compiles those on their first call. That
+// is wasted on functions that startup calls once. The flag is restored before the cache is written, because V8 accepts
+// a cache only in a process with the same flags.
 setFlagsFromString('--no-sparkplug');
 process.once('exit', () => setFlagsFromString('--sparkplug'));
 
@@ -24,7 +25,7 @@ async function warm() {
     await broker.stop();
   }
   await command('--port', '0', '--data-dir', directory);
-  // Not by `kill`, which ends a process on Windows before it hears of it.
+  // On Windows, `process.kill` would terminate the process without running its signal handlers.
   process.emit('SIGTERM', 'SIGTERM');
 }
 

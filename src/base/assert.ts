@@ -1,4 +1,7 @@
-/** A broken invariant. It stays on in production and stops the node: recovery is tested, a wrong log is forever. */
+/**
+ * A violated invariant. Assertions stay on in production and stop the node, because crash recovery is tested, whereas a
+ * corrupted log cannot be repaired.
+ */
 export class AssertionError extends Error {
   override name = 'AssertionError';
 }
@@ -8,7 +11,7 @@ export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }
 
-/** Ends a switch over a closed union: the compiler refuses it while a kind is missing. */
+/** Ends a switch over a closed union. The call fails to compile if a case is missing. */
 export function unreachable(value: never): never {
   throw new AssertionError(`unexpected value ${JSON.stringify(value)}`);
 }

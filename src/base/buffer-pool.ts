@@ -1,42 +1,42 @@
 /**
- * Large buffers that are used again. V8 counts the memory of buffers as its own and collects the whole heap for every few
- * dozen megabytes of it, so what is only passed on is better not left to it.
+ * A pool of large buffers. V8 counts buffer memory as its own and runs a full garbage collection for every few dozen
+ * megabytes allocated, so data that only passes through the broker goes into reused buffers.
  *
- *   take -> filled -> given back by the last who has it -> take
+ *   take -> filled -> returned by its last user (`give`) -> take
  *
- * A buffer that nobody gives back is collected as any other, so to forget one is safe; to give one back while somebody
- * still reads it is not.
+ * A buffer that is never returned is garbage-collected, so forgetting one is safe. Returning a buffer that is still
+ * being read is not.
  */
 
-/** Smaller ones are not worth it. */
+/** Smaller buffers are not worth pooling. */
 export const POOLED_SIZE_MIN = 65_536;
 const SIZE_STEP = 131_072;
 
-/** Of whose memory parts are passed on. */
+/** The owner of a buffer from which views are lent out. */
 export interface Lender {
-  /** Parts that are out: while there are any, the memory may not be written to. */
+  /** The number of views that have not been returned. The buffer must not be overwritten while this is above 0. */
   lentParts: number;
 }
 
 export class BufferPool {
   readonly #bytesMax: number;
-  /** By their size, which is a multiple of SIZE_STEP. */
+  /** Free buffers by size, which is a multiple of SIZE_STEP. */
   readonly #free = new Map<number, ArrayBufferLike[]>();
   #freeBytes = 0;
   readonly #lent = new WeakSet<ArrayBufferLike>();
   readonly #parts = new WeakMap<Buffer, Lender>();
 
-  /** Keeps at most `bytesMax` for later. */
+  /** The pool keeps at most `bytesMax` bytes of free buffers. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
 
-  /** Bytes that are kept. */
+  /** The total size of the free buffers. */
   get freeBytes(): number {
     return this.#freeBytes;
   }
 
-  /** `size` bytes of any content. */
+  /** Returns an uninitialized buffer of `size` bytes. */
   take(size: number): Buffer {
     if (size < POOLED_SIZE_MIN) return Buffer.allocUnsafeSlow(size);
     const rounded = Math.ceil(size / SIZE_STEP) * SIZE_STEP;
@@ -47,15 +47,15 @@ export class BufferPool {
     return Buffer.from(memory, 0, size);
   }
 
-  /** `part`, a view that nobody else has, goes to somebody who gives it back. */
+  /** Records that `part`, a view created for one borrower, is on loan until the borrower passes it to `give`. */
   lend(part: Buffer, lender: Lender): void {
     lender.lentParts++;
     this.#parts.set(part, lender);
   }
 
   /**
-   * `buffer` is a part that was lent, the very object; or one that was taken, or a view of it, and nobody looks at any other view of it
-   * any more. Others, and a second time, are nothing.
+   * Returns a buffer to the pool. `buffer` is either the same object that was passed to `lend`, or a buffer from `take`
+   * (or a view of one) whose memory is not read any more. Other buffers and repeated calls are ignored.
    */
   give(buffer: Buffer): void {
     const lender = this.#parts.get(buffer);

@@ -1,4 +1,7 @@
-/** The only way domain code learns the time. `system.ts` has the real one, simulations have a virtual one. */
+/**
+ * Domain code reads the time only through this interface. `system.ts` has the real clock; simulations use a virtual
+ * one.
+ */
 export interface Clock {
   /** Wall clock, milliseconds since 1970; may jump. */
   nowMs(): number;
@@ -11,8 +14,8 @@ export interface TimerHandle {
   cancel(): void;
 }
 
-/** The only way domain code waits. */
+/** Domain code waits only through this interface. */
 export interface Timer {
-  /** Runs `action` once, `delayMs` (>= 0) from now, however long that is. */
+  /** Runs `action` once after `delayMs` (>= 0). The delay has no upper limit. */
   schedule(delayMs: number, action: () => void): TimerHandle;
 }

@@ -1,9 +1,10 @@
 /**
- * What clients make happen, as the log reports it: one line per event, rate-limited, because a client can repeat any of them at will.
+ * Logs the events that clients cause, one line per event. Lines are rate-limited, because a client can repeat any event
+ * at will.
  *
- * Each class of line has a window that opens with its first line. Lines beyond the window's limit, and repeats of a line with a
- * `repeatKey`, are only counted; the count is logged when the window ends. Memory is bounded because the classes are fixed by the
- * code, never by a client, and a window remembers only the lines that it has written.
+ * Each class of line has a window that opens with its first line. Lines beyond the window's limit, and repeats of a
+ * line with a `repeatKey`, are only counted; the count is logged when the window ends. Memory is bounded because the
+ * classes are fixed by the code, never by a client, and a window remembers only the lines that it has written.
  */
 import type { Clock, Timer, TimerHandle } from './clock.ts';
 import type { Logger } from './logger.ts';
@@ -24,7 +25,10 @@ const KINDS = {
 export interface BrokerEvent {
   readonly kind: keyof typeof KINDS;
   readonly message: string;
-  /** Fields that are null, undefined or empty are left out. `error` must be the name of a Kafka error: each has its own limit. */
+  /**
+   * Fields that are null, undefined or empty are left out. `error` must be the name of a Kafka error: each has its own
+   * limit.
+   */
   readonly fields: Readonly<Record<string, unknown>> & { readonly error?: string };
   /** Set where clients retry: within a window, only the first event with this key is logged. */
   readonly repeatKey?: string;

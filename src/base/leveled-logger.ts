@@ -1,15 +1,16 @@
 /**
- * Puts levels that change while the broker runs (the BROKER_LOGGER config resource) in front of any Logger.
+ * Wraps a Logger with log levels that can change at run time (the BROKER_LOGGER config resource).
  *
- * Logger names are our folders, `root`, and `request`, which writes one line for each request that is done. A logger without a
- * level of its own follows `root`; `request` starts with WARN, as Kafka's request log does in the configuration that Kafka ships.
+ * The logger names are the source folders, `root`, and `request`, which logs one line per completed request. A logger
+ * without its own level inherits that of `root`. `request` defaults to WARN, like Kafka's request log in the
+ * configuration that Kafka ships.
  */
 import type { Logger } from './logger.ts';
 
 const METHODS = ['trace', 'debug', 'info', 'warn', 'error'] as const;
 type Method = (typeof METHODS)[number];
 
-/** Kafka's words, least first. Nothing of ours is logged at FATAL, so that level keeps a logger quiet. */
+/** Kafka's level names, least severe first. Ottla logs nothing at FATAL, so that level silences a logger. */
 const LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'] as const;
 
 export const loggerNames: readonly string[] = [
@@ -32,7 +33,7 @@ export class LoggerLevelTable {
   #root = 'INFO';
   readonly #own = new Map([['request', 'WARN']]);
 
-  /** Each logger with the level that it obeys now. */
+  /** Returns the effective level of each logger. */
   levels(): ReadonlyMap<string, string> {
     return new Map(loggerNames.map((name) => [name, this.#levelOf(name)]));
   }
@@ -56,7 +57,7 @@ export class LoggerLevelTable {
   }
 }
 
-/** `sink` must let everything through; `table` decides. */
+/** Filters lines by the levels in `table`. `sink` must not filter by level itself. */
 export function leveledLogger(sink: Logger, table: LoggerLevelTable, name = 'root'): Logger {
   const at =
     (method: Method) =>

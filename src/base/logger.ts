@@ -1,4 +1,4 @@
-/** Where a program wants the log lines of its brokers: `console`, say. What it leaves out is dropped. */
+/** Receives the log lines of embedded brokers; `console` is a valid sink. Levels without a method are dropped. */
 export interface LogSink {
   debug?(message: string, fields?: object): void;
   info?(message: string, fields?: object): void;
@@ -6,14 +6,14 @@ export interface LogSink {
   error?(message: string, fields?: object): void;
 }
 
-/** What domain code may log with; `node.ts` plugs pino in, tests collect or drop the lines. */
+/** The logger that domain code uses. The CLI implements it with pino; tests collect or drop the lines. */
 export interface Logger extends Required<LogSink> {
   trace(message: string, fields?: object): void;
-  /** A logger of the same sink under `name` (our folders: `log`, `raft`, …), carrying `fields` on each line. */
+  /** Returns a logger called `name` (a source folder: `log`, `raft`, …) that adds `fields` to each line. */
   child(name: string, fields?: object): Logger;
 }
 
-/** `name: message`, and the fields behind it. */
+/** Adapts a sink to a Logger. Each line is passed as `name: message`, followed by the fields. */
 export function loggerTo(sink: LogSink, name = '', bound: object = {}): Logger {
   const at =
     (level: keyof LogSink) =>
@@ -24,7 +24,7 @@ export function loggerTo(sink: LogSink, name = '', bound: object = {}): Logger {
       else sink[level]?.(line, all);
     };
   return {
-    // `console.trace` is something else.
+    // `console.trace` prints a stack trace, so trace lines go to `debug`.
     trace: at('debug'),
     debug: at('debug'),
     info: at('info'),

@@ -2,8 +2,8 @@
  * An int64 that is kept exactly, for values that clients really send beyond 2^53: timestamps in nanoseconds, committed
  * offsets that hold an application's own position, and Long.MAX_VALUE in a config.
  *
- * A Long is a `number` if it is a safe integer and a `bigint` otherwise. Each value therefore has one representation, so
- * `===`, `<` and `>` are exact, and ordinary values never allocate a BigInt. Arithmetic wraps around as Java's does.
+ * A Long is a `number` if it is a safe integer and a `bigint` otherwise. Each value therefore has one representation,
+ * so `===`, `<` and `>` are exact, and ordinary values never allocate a BigInt. Arithmetic wraps around as Java's does.
  */
 export type Long = number | bigint;
 

@@ -1,4 +1,6 @@
-/** A code never changes its meaning, and is the same for one broker and for a cluster. `docs/install.md` lists them. */
+/**
+ * A code never changes its meaning, and is the same for a broker and a cluster. `docs/embedding.md` lists the codes.
+ */
 export type OttlaErrorCode =
   | 'OTTLA_INVALID_CONFIG'
   | 'OTTLA_INVALID_OPTION'
@@ -10,7 +12,10 @@ export type OttlaErrorCode =
   | 'OTTLA_NOT_RUNNING'
   | 'OTTLA_CLUSTER_FAILED';
 
-/** The base class of the errors that the library rejects with. Programs test `code`; the message is for people and may change. */
+/**
+ * The base class of the errors that the library rejects with. Programs test `code`; the message is for people and may
+ * change.
+ */
 export abstract class OttlaError extends Error {
   abstract readonly code: OttlaErrorCode;
 }

@@ -1,12 +1,15 @@
 /**
- * Loads the packages that are needed only on demand. One may be missing: most often `node_modules` was copied from another
- * platform, or installed without the optional dependencies that hold the native binaries.
+ * Loads the packages that are needed only on demand. One may be missing: most often `node_modules` was copied from
+ * another platform, or installed without the optional dependencies that hold the native binaries.
  */
 
 import { errorMessage } from './error-text.ts';
 import type { Logger } from './logger.ts';
 
-/** It has neither `code` nor `syscall`, so nothing mistakes it for a disk failure. The message is safe to send to a client. */
+/**
+ * This error has neither `code` nor `syscall`, so it is never mistaken for a disk failure. The message is safe to send
+ * to a client.
+ */
 export class PackageLoadError extends Error {
   override name = 'PackageLoadError';
 }
@@ -19,7 +22,10 @@ export interface OnDemandPackage {
   readonly hasFallback?: boolean;
 }
 
-/** Packages belong to the process, so every node in it is told. Each logger has the names that it has already reported. */
+/**
+ * Packages are shared by the process, so every node logs a failure. Each logger maps to the packages that it has
+ * reported.
+ */
 const loggers = new Map<Logger, Set<string>>();
 /** A failed load is not repeated: it would search the file system again for every batch. */
 const failures = new Map<string, PackageLoadError>();

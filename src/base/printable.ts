@@ -2,8 +2,8 @@
 const UNPRINTABLE = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
 
 /**
- * Replaces every character that a terminal would act on with its `\uXXXX` escape, so that text from a client cannot move the cursor,
- * change colours or begin a new line. Applied to one line of JSON, it leaves the value unchanged.
+ * Replaces every character that a terminal would act on with its `\uXXXX` escape, so that text from a client cannot
+ * move the cursor, change colours or begin a new line. Applied to one line of JSON, it leaves the value unchanged.
  */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);

@@ -1,7 +1,8 @@
 /**
- * Regular expressions of RE2's dialect, matched in linear time: what clients may send must not be able to hold the event loop.
- * That time is in proportion to the expression, too, whose counted repetitions are written out: 120 characters can come to
- * 48,000 instructions, and 300 ms for each name.
+ * Regular expressions in RE2 syntax. They match in linear time, so an expression from a client cannot block the event
+ * loop through backtracking. The time also grows with the compiled program, in which counted repetitions are expanded:
+ * 120 characters can compile to 48,000 instructions and take 300 ms per name. The program size is therefore limited
+ * too.
  */
 import { loadPackage } from './packages.ts';
 import { requireFrom } from './require.ts';
@@ -10,25 +11,31 @@ type Re2 = typeof import('re2js');
 
 let loaded: Re2 | null = null;
 
-/** 500 topics by their names come to 17,000 instructions. From 25,000 on RE2JS may have no room left for what it learns from one name to the next. */
+/**
+ * An alternation of 500 topic names compiles to 17,000 instructions. From 25,000 on, RE2JS may have no memory left for
+ * the states that it caches between matches.
+ */
 const PROGRAM_SIZE_MAX = 20_000;
-/** An escape, a counted repetition, or a character: none is longer than a few, or long texts would take long to look at. */
+/**
+ * Matches an escape, a counted repetition or one character. Every token is short, so that scanning a long expression
+ * stays fast.
+ */
 const tokens = /\\.|\{(\d{1,4})(?:,(\d{0,4}))?\}|./gs;
 
-/** The message is the reason alone. */
+/** An invalid or oversized expression. The message holds only the reason, not the expression. */
 export class ExpressionError extends Error {
   override name = 'ExpressionError';
 }
 
-/** Whether the whole of a text matches. Throws ExpressionError or PackageLoadError. */
+/** Returns a function that tests whether a whole string matches. Throws ExpressionError or PackageLoadError. */
 export function compileExpression(expression: string): (text: string) => boolean {
-  // Loaded when the first one comes, because most brokers never see one.
+  // The library is loaded on first use, because most brokers never see a regular expression.
   loaded ??= loadPackage(
     { name: 're2js', consequence: 'regular expressions in subscriptions and filters cannot be used' },
     () => requireFrom(import.meta.url)('re2js') as Re2, // the package's own type
   );
   const { RE2JS, RE2JSSyntaxException } = loaded;
-  // To compile so many takes as long as to match them.
+  // The size is estimated first, because compiling a large program takes as long as matching with it.
   if (estimatedSize(expression) > PROGRAM_SIZE_MAX) throw new ExpressionError('expression too large');
   try {
     const compiled = RE2JS.compile(expression);
@@ -39,11 +46,14 @@ export function compileExpression(expression: string): (text: string) => boolean
   }
 }
 
-/** Roughly: a character, a class or an escape is one, a group two more, and what is repeated counts as often. */
+/**
+ * Estimates the program size. A character, class or escape counts as 1, a group adds 2, and a counted repetition
+ * multiplies its operand.
+ */
 function estimatedSize(expression: string): number {
-  /** Of the groups that are open, outermost first. */
+  /** The sizes of the open groups, outermost first. */
   const sizes = [0];
-  /** Of what a repetition would repeat. */
+  /** The size of the previous item, to which a repetition would apply. */
   let last = 0;
   let inClass = false;
   for (const [token, least, most] of expression.matchAll(tokens)) {

@@ -1,11 +1,12 @@
 /**
- * Finds the real timers and clocks in a process whose test runner may have replaced them. A broker cannot run on a test's fake
- * time, in which no timeout expires. Fakes installed later are harmless, because `system.ts` takes its functions at import. Fakes
- * installed earlier are detected by their behaviour, and replaced by functions that Vitest, Jest and node:test leave alone.
+ * Finds the real timers and clocks in a process whose test runner may have replaced them. A broker cannot run on a
+ * test's fake time, in which no timeout expires. Fakes installed later are harmless, because `system.ts` takes its
+ * functions at import. Fakes installed earlier are detected by their behaviour, and replaced by functions that Vitest,
+ * Jest and node:test leave alone.
  */
 import type { TimerHandle } from './clock.ts';
 
-/** Whether the timer that `start` makes is known to the event loop. */
+/** Whether the timer that `start` creates is registered with the real event loop. */
 function isReal<Handle>(start: () => Handle, cancel: (handle: Handle) => void): boolean {
   const before = process.getActiveResourcesInfo().length;
   const handle = start();
@@ -16,7 +17,10 @@ function isReal<Handle>(start: () => Handle, cancel: (handle: Handle) => void): 
 
 const nothing = (): void => undefined;
 
-/** The runners also replace the functions of `node:timers`, and node:test shadows `scheduler.wait`, but not on the prototype. */
+/**
+ * The runners also replace the functions of `node:timers`, and node:test shadows `scheduler.wait`, but not on the
+ * prototype.
+ */
 function realScheduler() {
   const { scheduler } = process.getBuiltinModule('node:timers/promises');
   const { wait, yield: yieldOnce } = Object.getPrototypeOf(scheduler) as typeof scheduler;
@@ -54,14 +58,17 @@ export function realWallClock(): () => number {
   return process.getBuiltinModule('node:vm').runInNewContext('Date.now');
 }
 
-/** `hrtime` is as fast as `performance.now()`, which would load nine of Node's modules at each start. `uptime` is slower. */
+/**
+ * Prefers `hrtime`, which is as fast as `performance.now()` but does not load nine Node modules. The fallback,
+ * `uptime`, is slower.
+ */
 export function realMonotonicClock(): () => number {
   const { hrtime, uptime } = process;
   const monotonicMs = (): number => {
     const [seconds, nanoseconds] = hrtime();
     return seconds * 1000 + nanoseconds / 1e6;
   };
-  // A fake clock stands still. If a coarse real one seems to, only some speed is lost.
+  // A fake clock does not advance. Mistaking a coarse real clock for a fake one only costs a little speed.
   const firstMs = monotonicMs();
   return monotonicMs() > firstMs ? monotonicMs : () => uptime() * 1000;
 }

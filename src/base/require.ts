@@ -1,6 +1,7 @@
 /**
- * A `require` for packages that few starts need, as the module at `from` (a path or file URL) would have it. What runs from the code cache
- * cannot `import()`, and `node:module` itself takes a millisecond to load.
+ * Returns the `require` of the module at `from` (a path or file URL), for packages that are loaded on demand. Code that
+ * runs from V8's code cache cannot use `import()`. `node:module` is loaded lazily too, because that takes a
+ * millisecond.
  */
 export function requireFrom(from: string): NodeJS.Require {
   return process.getBuiltinModule('node:module').createRequire(from);

@@ -1,8 +1,9 @@
 /**
- * Work that may be left after each `yield` for others to have their turn of the event loop.
+ * Long-running work is written as a generator that can be paused at each `yield`, so that it does not block the event
+ * loop.
  *
- * Who has such work drives it with one of two: `atOnce`, where nothing may come in between, and `inTurns`, where everything may.
- * What is read before a `yield` need not hold behind it.
+ * `atOnce` runs such a generator without pausing. `inTurns` time-slices it, so any other code may run at a `yield`, and
+ * state that was read before a `yield` may be stale after it.
  */
 import type { TurnBudget } from './turn-budget.ts';
 
@@ -18,10 +19,12 @@ export function atOnce<Result>(steps: Iterator<unknown, Result, undefined>): Res
 }
 
 /**
- * As far as this turn goes now, and the rest in turns to come: no promise is made for what has its place in this one. The first step
- * of each turn is taken without asking whether there is time.
+ * Runs `steps` until the time budget is spent, and continues in later event-loop iterations. Work that finishes in the
+ * first slice returns its result directly, without a promise. Each slice runs at least one step, even if the budget is
+ * already spent.
  *
- * `isWanted` is asked before each step. When it no longer is, the rest is left undone, and the result is null.
+ * `isWanted` is checked before each step. Once it returns false, the remaining steps are skipped and the result is
+ * null.
  */
 export function inTurns<Result>(steps: Steps<Result>, turns: Turns): Result | Promise<Result>;
 export function inTurns<Result>(
@@ -38,7 +41,10 @@ export function inTurns<Result>(
   return end === null ? furtherTurns(steps, turns, isWanted) : end.value;
 }
 
-/** A step ends after this many items where one item costs less than reading the clock. The driver decides by time whether to pause. */
+/**
+ * A step ends after this many items where one item costs less than reading the clock. The driver decides by time
+ * whether to pause.
+ */
 export const CHEAP_ITEMS_PER_STEP = 256;
 
 /** `items.map(convert)` for items of small, bounded cost. */
@@ -48,7 +54,7 @@ export function* mapInSteps<Item, Result>(items: Iterable<Item>, convert: (item:
   return results;
 }
 
-/** `[...new Set(items)]` */
+/** A time-sliced `[...new Set(items)]`. */
 export function* distinctInSteps<Item>(items: Iterable<Item>): Steps<Item[]> {
   const seen = new Set<Item>();
   const distinct: Item[] = [];
@@ -61,8 +67,8 @@ export function* distinctInSteps<Item>(items: Iterable<Item>): Steps<Item[]> {
 }
 
 /**
- * For items of unknown cost that are cheaper to handle together. Each step calls `handle` with an iterable that ends when the budget
- * is spent, after at least one item. `handle` must iterate over it completely before it returns.
+ * For items of unknown cost that are cheaper to handle together. Each step calls `handle` with an iterable that ends
+ * when the budget is spent, after at least one item. `handle` must iterate over it completely before it returns.
  */
 export function* slicesInSteps<Item, Result>(
   items: readonly Item[],
@@ -103,11 +109,11 @@ interface End<Result> {
 
 const abandoned: End<never> = { value: null };
 
-/** Null: the turn is over, the work is not. */
+/** Runs one time slice. Returns null if the budget ran out before the work finished. */
 function stepsOfTurn<Result>(steps: Steps<Result>, turns: Turns, isWanted: () => boolean): End<Result> | null {
   do {
     if (!isWanted()) {
-      // Closes what the steps hold open; what they would return then is of no interest, whatever its type.
+      // This runs the generator's `finally` blocks. The return value is discarded, so the cast is safe.
       steps.return(undefined as Result);
       return abandoned;
     }

@@ -1,4 +1,5 @@
-// The real clock, timer and random. Only node.ts and main.ts import this file (test/unit/tidy.test.ts).
+// The real clock, timer and random source. Only the entry points and the wiring import this file
+// (test/unit/tidy.test.ts).
 import { randomBytes, randomInt } from 'node:crypto';
 import type { Clock, Timer } from './clock.ts';
 import type { Random } from './random.ts';
@@ -9,7 +10,7 @@ const startImmediate = realImmediate();
 
 export const systemClock: Clock = { nowMs: realWallClock(), monotonicMs: realMonotonicClock() };
 
-/** `setTimeout` runs at once what has a longer delay. */
+/** `setTimeout` fires immediately if the delay is longer than this. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export const systemTimer: Timer = {
@@ -24,7 +25,7 @@ export const systemTimer: Timer = {
   },
 };
 
-/** Once whatever else has come in meanwhile has had its turn. */
+/** Runs `action` after pending I/O has been handled, like `setImmediate`. */
 export function nextTurn(action: () => void): void {
   startImmediate(action);
 }

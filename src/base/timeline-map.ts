@@ -1,8 +1,8 @@
 /**
- * A map that remembers what it was at past offsets, and can go back to one of them.
+ * A map that can be read as of a past offset, and reverted to it.
  *
- * `SnapshotRegistry` holds snapshots in ascending order of `epoch` (for us: an exclusive end offset). A snapshot costs
- * nothing when it is taken; each change made afterwards leaves the old value in the newest snapshot, once per key:
+ * `SnapshotRegistry` holds snapshots in ascending order of `epoch`, which is an exclusive end offset. Taking a snapshot
+ * is free. Each later change saves the old value in the newest snapshot, once per key:
  *
  *     snapshot 10 { a: old value of a }   snapshot 20 { b: absent }   current { a, b }
  *
@@ -16,7 +16,7 @@ import { assert } from './assert.ts';
 const ABSENT = Symbol('absent');
 type Absent = typeof ABSENT;
 
-/** What the registry needs of a map: putting old values back. */
+/** The registry restores a map's old values through this interface. */
 interface Restorable {
   restore(undo: Map<unknown, unknown>): void;
 }
@@ -29,7 +29,7 @@ interface Snapshot {
 export class SnapshotRegistry {
   readonly #snapshots: Snapshot[] = [];
 
-  /** Does nothing when the newest snapshot has this epoch already. Epochs ascend. */
+  /** Takes a snapshot, unless the newest one already has this epoch. Epochs must not decrease. */
   take(epoch: number): void {
     const newest = this.#snapshots.at(-1);
     if (newest !== undefined) {
@@ -43,7 +43,7 @@ export class SnapshotRegistry {
     return this.#indexOf(epoch) !== -1;
   }
 
-  /** The oldest snapshot of at least `epoch`; null when there is none. */
+  /** Returns the lowest snapshot epoch that is at least `epoch`, or null if there is none. */
   oldestFrom(epoch: number): number | null {
     return this.#snapshots.find((snapshot) => snapshot.epoch >= epoch)?.epoch ?? null;
   }
@@ -52,7 +52,7 @@ export class SnapshotRegistry {
     return this.#snapshots.map((snapshot) => snapshot.epoch);
   }
 
-  /** Puts every map back to what it was at `epoch`; that snapshot stays, later ones go. */
+  /** Reverts every map to its state at `epoch`. That snapshot is kept and later ones are deleted. */
   revertTo(epoch: number): void {
     const index = this.#indexOf(epoch);
     assert(index !== -1, `no snapshot ${epoch} to revert to`);
@@ -63,19 +63,19 @@ export class SnapshotRegistry {
     this.#snapshots[index]!.undo.clear();
   }
 
-  /** Forgets the snapshots below `epoch`; one of exactly `epoch` stays. */
+  /** Deletes the snapshots whose epoch is strictly below `epoch`. */
   deleteBelow(epoch: number): void {
     let count = 0;
     while (count < this.#snapshots.length && this.#snapshots[count]!.epoch < epoch) count++;
     if (count > 0) this.#snapshots.splice(0, count);
   }
 
-  /** Forgets all snapshots: the current state is all there is. */
+  /** Deletes all snapshots, leaving only the current state. */
   clear(): void {
     this.#snapshots.length = 0;
   }
 
-  /** For the maps alone: keeps `oldValue` of `key` unless the newest snapshot has one already. */
+  /** Saves `oldValue` of `key`, unless the newest snapshot already has a value for it. Only TimelineMap calls this. */
   keep(map: Restorable, key: unknown, oldValue: unknown): void {
     const newest = this.#snapshots.at(-1);
     if (newest === undefined) return;
@@ -87,7 +87,10 @@ export class SnapshotRegistry {
     if (!undo.has(key)) undo.set(key, oldValue);
   }
 
-  /** For the maps alone: the old values that `map` left in the snapshots from `epoch` on, oldest first. */
+  /**
+   * Returns the old values that `map` saved in the snapshots from `epoch` on, oldest first. Only TimelineMap calls
+   * this.
+   */
   undosFrom(map: Restorable, epoch: number): Map<unknown, unknown>[] {
     const index = this.#indexOf(epoch);
     assert(index !== -1, `no snapshot ${epoch} to read at`);
@@ -113,7 +116,7 @@ export class SnapshotRegistry {
   }
 }
 
-/** Reads take an optional `epoch`; left out, they see the current state. */
+/** Reads take an optional `epoch`. Without it they see the current state. */
 export class TimelineMap<K, V> {
   readonly #registry: SnapshotRegistry;
   readonly #current = new Map<K, V>();
@@ -148,7 +151,7 @@ export class TimelineMap<K, V> {
     this.#current.set(key, value);
   }
 
-  /** The removed value. */
+  /** Returns the removed value. */
   delete(key: K): V | undefined {
     const old = this.#current.get(key);
     if (old === undefined) return undefined;
@@ -177,7 +180,7 @@ export class TimelineMap<K, V> {
     return this.#current.entries();
   }
 
-  /** For the registry alone. */
+  /** Only SnapshotRegistry calls this. */
   restore(undo: Map<unknown, unknown>): void {
     // The registry hands back what `keep` was given: keys are K, values V or ABSENT.
     for (const [key, old] of undo as Map<K, V | Absent>) {
@@ -186,7 +189,7 @@ export class TimelineMap<K, V> {
     }
   }
 
-  /** The map as it was; a copy only where something changed since. */
+  /** Returns the entries as of `epoch`. The map is copied only if it has changed since then. */
   #at(epoch: number | undefined): Map<K, V> {
     if (epoch === undefined) return this.#current;
     const undos = this.#registry.undosFrom(this, epoch);

@@ -1,8 +1,9 @@
 type Schedule = (action: () => void) => void;
 
 /**
- * Like `schedule`, but all actions that wait run in one callback, in their order, and promises settle only behind the last. Work of one
- * kind in a row finds its code in the processor's caches. What an action adds waits for the next callback. Actions must not throw.
+ * Wraps `schedule` so that all pending actions run in order in one callback, and promise continuations run only after
+ * the last one. Running similar work back to back keeps its code in the CPU caches. An action that is added during the
+ * callback waits for the next one. Actions must not throw.
  */
 export function together(schedule: Schedule): Schedule {
   let waiting: (() => void)[] = [];

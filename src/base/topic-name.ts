@@ -1,4 +1,4 @@
-/** Rules for names of topics. Here, because every folder has to know them and no other folder may be imported by all. */
+/** The rules for topic names. They are in `base` because every folder needs them. */
 
 const TOPIC_NAME_LENGTH_MAX = 249;
 
@@ -11,12 +11,12 @@ const INTERNAL_TOPICS: ReadonlySet<string> = new Set([
   '__share_group_state',
 ]);
 
-/** Topics that coordinators keep their state in; clients neither write to them nor delete their records. */
+/** Whether a coordinator stores its state in this topic. Clients cannot write to such a topic or delete its records. */
 export function isInternalTopic(name: string): boolean {
   return INTERNAL_TOPICS.has(name);
 }
 
-/** Null for a name that a topic may have, else Kafka's words for what is wrong with it. */
+/** Returns null for a valid topic name, and otherwise a message that says what is wrong with it. */
 export function topicNameProblem(name: string): string | null {
   const reason = reasonInvalid(name);
   return reason === null ? null : `Topic name is invalid: ${reason}`;
@@ -35,7 +35,7 @@ function reasonInvalid(name: string): string | null {
   return null;
 }
 
-/** What names that differ only in '.' and '_' have in common; null for a name with neither. */
+/** Returns the key shared by names that differ only in '.' and '_', or null if the name contains neither. */
 export function collisionName(name: string): string | null {
   return /[._]/.test(name) ? name.replaceAll('.', '_') : null;
 }

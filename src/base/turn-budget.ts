@@ -1,36 +1,44 @@
 /**
- * How long all who share it may work in one turn of the event loop; the rest waits, in order, for turns to come. Between them timers,
- * sockets and everybody else have theirs.
+ * A shared limit on how long work may run in one event-loop iteration. Work beyond the limit is queued for later
+ * iterations, so that timers and sockets are served in between.
  *
- *   before each piece: isSpent()? ──no──▶ do it
- *                          └──yes──▶ later(the piece)
+ *   before each task: isSpent()? ──no──▶ run it
+ *                          └──yes──▶ later(task)
  *
- * Invariants: what was put off runs first in, first out, and ahead of what comes in afterwards once a turn is full; each runs in a
- * callback of its own, so that promises settle in between; at least one piece is done in each turn.
+ * Invariants:
+ * - Deferred tasks run in FIFO order. Once the budget is spent, they run before tasks that arrive later.
+ * - Each task runs in its own callback, so that promises settle between tasks.
+ * - At least one task runs in each iteration.
  */
 import type { Clock } from './clock.ts';
 
 export interface TurnBudgetOptions {
   readonly clock: Clock;
-  /** Runs the action in a later turn, or at the end of this one; in the order of the calls. */
+  /** Runs the action at the end of this event-loop iteration or in a later one. Actions run in call order. */
   readonly nextTurn: (action: () => void) => void;
   readonly limitMs: number;
 }
 
-/** Callbacks that a full turn hands on to the next. One for each of thousands who wait would take longer than their work. */
+/**
+ * The most callbacks that are carried over to the next iteration. Rescheduling one for each of thousands of waiting
+ * tasks would take longer than the tasks themselves.
+ */
 const CALLBACKS_KEPT_MAX = 256;
 
-/** A piece that ends this long after the budget could not be divided, and the next one of its loop is likely to be as long. */
+/**
+ * A task that overruns the budget by this much could not be split, and the next task of the same loop will probably
+ * take as long.
+ */
 const OVERRUN_MS = 10;
 
 export class TurnBudget {
   readonly #clock: Clock;
   readonly #nextTurn: (action: () => void) => void;
   readonly #limitMs: number;
-  /** Of the work of this turn; null before its first piece. */
+  /** When the budget of this iteration ends; null before its first task. */
   #endMs: number | null = null;
   readonly #waiting: (() => void)[] = [];
-  /** Calls of `#runOne` that are to come. */
+  /** The number of scheduled `#runOne` calls. */
   #callbacks = 0;
   readonly #runOne = (): void => this.#run();
   readonly #endTurn = (): void => {
@@ -43,7 +51,7 @@ export class TurnBudget {
     this.#limitMs = limitMs;
   }
 
-  /** Whether this turn has had enough. Who asks goes on, or leaves the rest to `later`. */
+  /** Whether the budget of this iteration is spent. If it is, the caller should pass its remaining work to `later`. */
   isSpent(): boolean {
     const nowMs = this.#clock.monotonicMs();
     if (this.#endMs !== null) return nowMs >= this.#endMs;
@@ -58,8 +66,9 @@ export class TurnBudget {
   }
 
   /**
-   * Resolves when a loop that found the budget spent may continue. After a piece that overran the budget by far, the loop joins the
-   * queue only when the sockets have been polled again. A request that arrived during that piece then runs before the next one.
+   * Resolves when a loop that found the budget spent may continue. After a task that overran the budget by far, the
+   * loop joins the queue only when the sockets have been polled again. A request that arrived during that task then
+   * runs before the next one.
    */
   nextTurn(): Promise<void> {
     const isOverrun = this.#endMs !== null && this.#clock.monotonicMs() >= this.#endMs + OVERRUN_MS;

@@ -10,7 +10,10 @@ export const ZERO_UUID: Uuid = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** Reserved by Kafka (`Uuid.ONE_UUID`, `METADATA_TOPIC_ID`). */
 export const ONE_UUID: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
 
-/** A random version-4 UUID. Kafka never hands out one whose text starts with '-' (option parsers trip over it). */
+/**
+ * Returns a random version-4 UUID. As in Kafka, its text never starts with '-', which would look like a command-line
+ * option.
+ */
 export function randomUuid(random: Random): Uuid {
   for (;;) {
     const bytes = random.bytes(16);

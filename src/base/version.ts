@@ -1,6 +1,6 @@
 import manifest from 'ottla/package.json' with { type: 'json' };
 
-/** Apache Kafka's release that Ottla speaks. */
+/** The Apache Kafka release that Ottla is compatible with. */
 export const KAFKA_RELEASE = '4.3';
 
 /** Ottla's own version. */

@@ -1,4 +1,4 @@
-/** What a scrape says of the partitions and logs of this broker. */
+/** Collects the metrics of this broker's partitions, logs and connections. */
 import type { MetricCollection, MetricSource } from '../metrics/metric-family.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 

@@ -1,11 +1,11 @@
-/** What a scrape says of the cluster, as this node's metadata image has it, and of the quorum. */
+/** Collects the metrics of the metadata quorum and of the cluster, as seen in this node's metadata image. */
 import { type MetadataImage, NO_LEADER } from '../metadata/metadata-image.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
 
 export interface ClusterView {
   image(): MetadataImage;
   isActiveController(): boolean;
-  /** Null: the quorum has no leader. */
+  /** Returns null if the quorum has no leader. */
   quorumLeaderId(): number | null;
   quorumLeaderEpoch(): number;
 }

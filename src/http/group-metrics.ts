@@ -1,6 +1,7 @@
 /**
- * What a scrape says of the groups that this broker coordinates. Kafka's broker does not tell lag; the names are those of the
- * exporter that people put beside it. A broker knows the high watermark of the partitions that it leads, and only of these.
+ * Collects the metrics of the groups that this broker coordinates. Apache Kafka does not report consumer lag, so those
+ * names follow kafka_exporter. Lag is reported only for the partitions that this broker leads, because it knows only
+ * their high watermarks.
  */
 import type { Turns } from '../base/steps.ts';
 import type { CoordinatorCounters } from '../coordinator/counters.ts';
@@ -10,7 +11,7 @@ import type { PartitionLookup } from '../replication/partition-lookup.ts';
 
 type GroupsView = Pick<GroupCoordinator, 'listGroups' | 'fetchOffsets' | 'describeGroups' | 'describeConsumerGroups'>;
 
-/** They bound the size of a scrape. What exceeds them is left out and counted. */
+/** Limits on the size of a scrape. Groups and offsets beyond them are omitted, and the affected groups are counted. */
 export interface GroupMetricsLimits {
   /** `ottla.metrics.max.groups` */
   readonly groups: number;
@@ -18,7 +19,7 @@ export interface GroupMetricsLimits {
   readonly offsets: number;
 }
 
-/** With this version a group that is not there is an error, not a dead group. */
+/** In this DescribeGroups version, an unknown group gives an error instead of a group in the Dead state. */
 const DESCRIBE_VERSION = 6;
 
 export function groupMetrics(
@@ -41,7 +42,7 @@ export function groupMetrics(
     let room = limits.offsets;
     let incompleteGroups = 0;
     for (const { groupId, groupType } of listed.slice(0, limits.groups)) {
-      // All of them together take 50 ms and more.
+      // Describing all groups can take more than 50 ms, so the loop is time-sliced.
       if (turns.isSpent()) await turns.nextTurn();
       const described =
         groupType === 'classic'
@@ -80,7 +81,7 @@ export function coordinatorMetrics(counters: {
   };
 }
 
-/** Adds at most `room` offsets. Returns their number, or `room + 1` if the group has more. */
+/** Adds at most `remaining` offsets. Returns their number, or `remaining + 1` if the group has more. */
 async function addOffsets(
   samples: MetricCollection,
   groups: GroupsView,

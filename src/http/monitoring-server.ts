@@ -1,13 +1,13 @@
 /**
- * `/metrics`, `/healthz` and `/readyz` over HTTP, on a port of their own.
+ * Serves `/metrics`, `/healthz` and `/readyz` over HTTP on a separate port.
  *
- *     GET /metrics   200 Prometheus' text; scrapes that come at the same time share one collection
- *     GET /healthz   200 while the process lives and its event loop turns
- *     GET /readyz    200 while the broker serves, else 503 with the reason
- *     anything else  404, or 405 for another method; bytes that are no HTTP close their connection
+ *     GET /metrics   200 with the Prometheus text format; concurrent scrapes share one collection
+ *     GET /healthz   200 while the process is alive and its event loop is responsive
+ *     GET /readyz    200 while the broker is serving, otherwise 503 with the reason
+ *     anything else  404, or 405 for another method; invalid HTTP closes the connection
  *
- * Invariant: whatever a client sends or fails to read, the broker is not disturbed: connections, headers and waits are
- * limited, request bodies are never read, and a scrape that fails is an answer of 500 with one log line.
+ * An HTTP client cannot disturb the broker. Connections, header sizes and waiting times are limited, request bodies are
+ * never read, and a failed scrape results in a 500 response and one log line.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { errorStack } from '../base/error-text.ts';
@@ -16,10 +16,10 @@ import type { Exposition } from '../metrics/exposition.ts';
 
 export interface MonitoringServerOptions {
   readonly host: string;
-  /** 0: a free one. */
+  /** 0 selects a free port. */
   readonly port: number;
   readonly exposition: Exposition;
-  /** Null: the broker serves; else why it does not. */
+  /** Returns the reason why the broker is not ready, or null if it is serving. */
   readonly notReadyBecause: () => string | null;
   readonly logger: Logger;
 }
@@ -49,7 +49,7 @@ export class MonitoringServer {
     this.port = port;
   }
 
-  /** Rejects with what listening failed with. */
+  /** Rejects with Node's error if the port cannot be bound. */
   static async start(options: MonitoringServerOptions): Promise<MonitoringServer> {
     const { host, port, logger } = options;
     // Loaded here, because most brokers never serve HTTP.
@@ -134,7 +134,7 @@ async function respond(answers: Answers, request: IncomingMessage, response: Ser
   const method = request.method ?? '';
   const path = (request.url ?? '').split('?', 1)[0]!;
   const isRead = method === 'GET' || method === 'HEAD';
-  // A body is of no use here, and one that is not read must not be taken for the next request.
+  // Request bodies are never read, so close the connection to keep a body from being parsed as the next request.
   if (
     !isRead ||
     request.headers['content-length'] !== undefined ||

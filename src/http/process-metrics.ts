@@ -1,4 +1,4 @@
-/** What a scrape says of the process. With several brokers in one process each of them tells the same. */
+/** Collects the metrics of the process. Brokers that share a process all report the same values. */
 import type { MetricSource } from '../metrics/metric-family.ts';
 
 export interface ProcessView {
@@ -28,7 +28,7 @@ export interface BuildView {
   readonly kafkaRelease: string;
   readonly nodeId: number;
   readonly clusterId: () => string;
-  /** Kafka's number. */
+  /** The numeric value of Kafka's BrokerState. */
   readonly brokerState: () => number;
 }
 

@@ -1,8 +1,8 @@
 /**
- * Prometheus' text format, by prom-client, which is loaded only where somebody may ask for it.
+ * Renders the Prometheus text format with prom-client, which is loaded only if the metrics port is enabled.
  *
- * Each scrape makes a registry of its own from what the sources say: nothing is registered in prom-client's global one, so
- * many brokers can be in one process, and what is gone (a deleted topic) is gone from the next scrape.
+ * Each scrape builds its own registry from the sources. prom-client's global registry is not used, so several brokers
+ * can share a process, and the series of a deleted topic disappear with the next scrape.
  */
 
 import type { Gauge as PromGauge } from 'prom-client';
@@ -16,11 +16,11 @@ type PromFamily = Awaited<ReturnType<PromGauge['get']>>;
 
 export interface Exposition {
   readonly contentType: string;
-  /** Throws what a source throws. */
+  /** Rejects if a source throws. */
   render(): Promise<string>;
 }
 
-/** A family of so many holds the event loop for about a millisecond. */
+/** Rendering a family with this many samples blocks the event loop for about a millisecond. */
 const SAMPLES_PER_TURN = 500;
 
 export function loadExposition(sources: readonly MetricSource[], timer: Timer): Exposition {
@@ -43,7 +43,7 @@ export function loadExposition(sources: readonly MetricSource[], timer: Timer): 
       return {
         name,
         help,
-        // prom-client declares an enum of numbers that does not exist at run time: it prints these very words.
+        // prom-client's types declare a numeric enum that does not exist at run time. It prints this string as it is.
         type: kind as unknown as PromFamily['type'],
         aggregator: 'sum',
         collect: () => {},
@@ -66,7 +66,7 @@ export function loadExposition(sources: readonly MetricSource[], timer: Timer): 
       for (const family of collection.families()) {
         new CollectedFamily(family, registry);
         texts.push(await registry.getSingleMetricAsString(family.name));
-        // With ten thousand partitions a family takes a while; requests get their turn in between.
+        // With ten thousand partitions a family is slow to render, so yield to let requests run.
         if (family.samples.length >= SAMPLES_PER_TURN) {
           await sleep(timer, 0);
         }

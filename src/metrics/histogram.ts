@@ -1,6 +1,6 @@
-/** Counts of values by fixed upper bounds. Recording allocates nothing. */
+/** A histogram with fixed bucket bounds. Recording a value allocates nothing. */
 export class Histogram {
-  /** Ascending, inclusive; what is above the last one is counted too. */
+  /** Inclusive upper bounds in ascending order. Values above the last bound go into an overflow bucket. */
   readonly bounds: readonly number[];
   readonly #counts: Float64Array;
   #sum = 0;
@@ -26,7 +26,7 @@ export class Histogram {
     this.#sum += value;
   }
 
-  /** How many values were at most each of the bounds. */
+  /** Returns, for each bound, the number of values that are less than or equal to it. */
   cumulativeCounts(): number[] {
     let total = 0;
     return this.bounds.map((_bound, index) => {

@@ -1,11 +1,11 @@
-/** What a scrape collects: families of samples. Counting itself happens elsewhere, in plain number fields. */
+/** The families of samples that a scrape collects. The counters themselves are plain number fields elsewhere. */
 import type { Histogram } from './histogram.ts';
 import { type MetricKind, type MetricName, type MetricRow, metricTable } from './metric-table.ts';
 
 export type Labels = Readonly<Record<string, string | number>>;
 
 export interface MetricSample {
-  /** Where it is not the family's own: `…_bucket`, `…_sum`, `…_count`. */
+  /** Set if the sample's name differs from the family's: `…_bucket`, `…_sum` or `…_count`. */
   readonly name?: string;
   readonly labels: Labels;
   readonly value: number;
@@ -18,7 +18,7 @@ export interface MetricFamily {
   readonly samples: MetricSample[];
 }
 
-/** Adds its samples; called once per scrape. */
+/** Adds samples to the collection. It is called once per scrape. */
 export type MetricSource = (samples: MetricCollection) => void | Promise<void>;
 
 const noLabels: Labels = {};
@@ -40,7 +40,7 @@ export class MetricCollection {
     });
   }
 
-  /** A family of which the table knows nothing: what clients push. Its name is not one of the table's. */
+  /** Adds a family of metrics that clients pushed. Its name must not be in `metricTable`. */
   addFamily(family: MetricFamily): void {
     this.#families.set(family.name, family);
   }

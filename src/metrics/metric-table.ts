@@ -1,10 +1,10 @@
 /**
- * Every metric of `/metrics`: name, kind, labels, meaning. The one source: what is collected is typed by these names,
- * `docs/metrics.md` is written from here, and a test compares the dashboard with it.
+ * The name, type, labels and help text of every metric in `/metrics`. The collectors are typed by these names,
+ * `docs/metrics.md` is generated from this table, and a test compares the dashboard with it.
  *
- * Names are those under which Kafka's own JMX exporter usually shows the broker's MBeans, so that dashboards fit. Where Kafka
- * has no such metric the name is that of a well-known exporter, or begins with `ottla_`. Rates are left to Prometheus:
- * a `…PerSec` of Kafka is a counter here.
+ * The names are those that the JMX exporter usually gives Kafka's MBeans, so that existing dashboards work. A metric
+ * that Kafka lacks has the name used by a well-known exporter, or the prefix `ottla_`. Kafka's `…PerSec` metrics are
+ * counters here, and Prometheus computes the rates.
  */
 export type MetricKind = 'counter' | 'gauge' | 'histogram';
 
@@ -31,7 +31,7 @@ const perCoordinator = ['coordinator'];
 const perPartition = ['topic', 'partition'];
 
 export const metricTable = {
-  // Topics. Each of these has a row per topic and one without a label for all topics together.
+  // Topics. Each metric has one series per topic, and one unlabelled series with the total.
   kafka_server_brokertopicmetrics_messagesin_total: counter(perTopic, 'Records that producers wrote.'),
   kafka_server_brokertopicmetrics_bytesin_total: counter(perTopic, 'Bytes of record batches that producers wrote.'),
   kafka_server_brokertopicmetrics_bytesout_total: counter(
@@ -162,7 +162,7 @@ export const metricTable = {
   kafka_server_raft_metrics_current_leader: gauge([], 'Node that leads the metadata quorum; -1: none.'),
   kafka_server_raft_metrics_current_epoch: gauge([], 'Leader epoch of the metadata quorum.'),
 
-  // Coordinators: of groups, of transactions.
+  // The group and transaction coordinators.
   kafka_server_group_coordinator_metrics_partition_load_time_max: gauge(
     [],
     'Longest time in milliseconds that loading a partition of __consumer_offsets took.',

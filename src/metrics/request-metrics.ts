@@ -1,10 +1,12 @@
 /**
- * What a broker counts of its requests, by API (Kafka's RequestMetrics): how many of each version, errors, and the time
- * spent in each phase.
+ * Request metrics per API, like Kafka's RequestMetrics: counts by version and by error, and the time spent in each
+ * phase.
  *
- *     received ──queue──> dispatched ──local──> handler returned ──remote──> answered ──response queue──> written ──send──> sent
+ *     received ─queue─> dispatched ─local─> handler returned ─remote─> response ready
+ *              ─response queue─> written ─send─> sent
  *
- * Nothing of this exists unless somebody looks: then each request has one `RequestTimes`, which net and apis fill in.
+ * Requests are timed only if metrics or the request log are enabled. Each request then has one `RequestTimes`, which
+ * `net` and `apis` fill in.
  */
 import type { Clock } from '../base/clock.ts';
 import { Histogram } from './histogram.ts';
@@ -60,20 +62,20 @@ export interface RequestPhases {
 
 export interface RequestTimesOptions {
   readonly clock: Clock;
-  /** Empty where only the request log wants the times. */
+  /** Empty if the times are needed only for the request log. */
   readonly metrics: readonly RequestMetrics[];
   readonly apiVersion: number;
   readonly requestBytes: number;
 }
 
-/** When one request entered each phase, in monotonic milliseconds. A phase that was passed over takes no time. */
+/** The monotonic times at which one request entered each phase. A skipped phase has a duration of 0. */
 export class RequestTimes {
   readonly apiVersion: number;
   readonly requestBytes: number;
   throttleMs = 0;
-  /** What the request log shows of the response; null where there was none, or nobody asked. */
+  /** The response as shown in the request log. It is null if there was no response or the request log is off. */
   response: unknown = null;
-  /** Told once, when the response has been sent or there is none. */
+  /** Called once, when the response has been sent or the request has ended without one. */
   onFinished: ((times: RequestTimes) => void) | null = null;
   readonly #clock: Clock;
   #metrics: readonly RequestMetrics[];
@@ -93,7 +95,7 @@ export class RequestTimes {
     this.#receivedMs = this.#startMs;
   }
 
-  /** Counted under one more name, as Kafka does with FetchConsumer and FetchFollower. */
+  /** Also records the request under a second name, as Kafka does with FetchConsumer and FetchFollower. */
   alsoAs(metrics: RequestMetrics): void {
     this.#metrics = [...this.#metrics, metrics];
   }
@@ -142,11 +144,11 @@ export class RequestTimes {
   }
 }
 
-/** The APIs that were asked for so far. */
+/** The metrics of each API that has received a request. */
 export class RequestMetricsTable {
   readonly #byName = new Map<string, RequestMetrics>();
 
-  /** `name` is an API's, so there are only so many. */
+  /** `name` must be an API name, which keeps the table bounded. */
   of(name: string): RequestMetrics {
     let metrics = this.#byName.get(name);
     if (metrics === undefined) {

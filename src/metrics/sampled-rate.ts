@@ -1,12 +1,12 @@
 /**
- * How much per second, over the last few samples of time; Kafka's formula, to the same numbers (KIP-13, KIP-124).
+ * A rate per second over a sliding window of samples. It gives the same results as Kafka's quotas (KIP-13, KIP-124).
  *
  *     | sample | sample | ...  | current |        at most `sampleCount` full samples and the current one
  *     oldest still in the window         now
  *
- * A sample is done when `sampleMs` have passed since it began; one whose last event is `sampleCount * sampleMs` ago counts no
- * longer. A window that has just begun counts as if all samples but one were full, so that one early event is not much; `elapsedOnly`
- * windows count what has passed, one sample at the least.
+ * A sample is complete `sampleMs` after it began, and expires `sampleCount * sampleMs` after its last event. A new
+ * window is treated as if all samples but one were complete, so that one early event does not produce a high rate. An
+ * `elapsedOnly` window uses the elapsed time instead, but at least one sample.
  */
 interface Sample {
   startMs: number;
@@ -17,7 +17,10 @@ interface Sample {
 export interface RateWindow {
   readonly sampleCount: number;
   readonly sampleMs: number;
-  /** As Kafka's for copies between brokers: what comes at once is much, however little came before. */
+  /**
+   * Divides by the elapsed time only, like Kafka's replication quotas, so that a burst in a new window gives a high
+   * rate.
+   */
   readonly elapsedOnly?: boolean;
 }
 
@@ -30,7 +33,7 @@ export class SampledRate {
     this.#window = window;
   }
 
-  /** `value` may be negative: taking back what was recorded. */
+  /** A negative `value` undoes an earlier recording. */
   record(value: number, nowMs: number): void {
     let sample = this.#currentSample(nowMs);
     if (nowMs - sample.startMs >= this.#window.sampleMs) sample = this.#advance(nowMs);
@@ -38,7 +41,7 @@ export class SampledRate {
     sample.lastEventMs = nowMs;
   }
 
-  /** Per second. */
+  /** Returns the rate per second. */
   rate(nowMs: number): number {
     this.#forgetOld(nowMs);
     let sum = 0;
@@ -59,13 +62,13 @@ export class SampledRate {
     return Math.max(elapsedMs + Math.max(missing, 0) * sampleMs, 1);
   }
 
-  /** How long what is above `limit` would have taken at that rate; 0 when nothing is. */
+  /** Returns the throttle time that brings the rate down to `limit`, or 0 if the rate is within the limit. */
   delayMs(limit: number, nowMs: number): number {
     const rate = this.rate(nowMs);
     return rate > limit ? Math.round(((rate - limit) / limit) * this.windowMs(nowMs)) : 0;
   }
 
-  /** Nothing was recorded since then. */
+  /** The time of the most recent recording. */
   get lastEventMs(): number {
     return this.#samples[this.#current]?.lastEventMs ?? 0;
   }

@@ -1,13 +1,13 @@
 /**
- * Tokens that come back at a steady rate, up to a burst (KIP-599). What is taken may leave a debt, which is then waited off: a
- * request is let through or not, never in parts.
+ * A token bucket that refills at a steady rate, up to a burst size (KIP-599). A request is admitted or rejected as a
+ * whole, so the balance can become negative. The client is then throttled until it is back at zero.
  */
 import type { RateWindow } from './sampled-rate.ts';
 
 export class TokenBucket {
-  /** A full bucket holds what comes back in this time. */
+  /** A full bucket holds the tokens that are refilled in this time. */
   readonly #burstSeconds: number;
-  /** Infinite until it is first looked at: a new bucket is full. */
+  /** Infinite before the first use, so that a new bucket starts full. */
   #tokens = Number.POSITIVE_INFINITY;
   #updatedMs = Number.NEGATIVE_INFINITY;
 
@@ -15,7 +15,7 @@ export class TokenBucket {
     this.#burstSeconds = (sampleCount * sampleMs) / 1000;
   }
 
-  /** Negative: a debt. `limit` is tokens per second. */
+  /** Returns the balance, which may be negative. `limit` is the refill rate in tokens per second. */
   tokens(limit: number, nowMs: number): number {
     const burst = this.#burstSeconds * limit;
     const returned = (limit * (nowMs - this.#updatedMs)) / 1000;
@@ -28,7 +28,7 @@ export class TokenBucket {
     this.#tokens = this.tokens(limit, nowMs) - count;
   }
 
-  /** How long until a debt is paid; 0 when there is none. */
+  /** Returns the time until a negative balance is back at zero, or 0 if it is not negative. */
   delayMs(limit: number, nowMs: number): number {
     const tokens = this.tokens(limit, nowMs);
     return tokens < 0 ? Math.round((-tokens / limit) * 1000) : 0;

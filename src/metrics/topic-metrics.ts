@@ -1,6 +1,6 @@
 /**
- * What producers and consumers moved, by topic and in all (Kafka's BrokerTopicStats). Plain counters that are always on:
- * an append or a fetch adds a few numbers.
+ * Produce and fetch traffic per topic and in total, like Kafka's BrokerTopicStats. The counters are always on, because
+ * an append or a fetch only adds a few numbers.
  */
 import type { MetricCollection } from './metric-family.ts';
 import type { MetricName } from './metric-table.ts';
@@ -16,7 +16,7 @@ export class TopicMetrics {
   failedProduceRequests = 0;
   fetchRequests = 0;
   failedFetchRequests = 0;
-  /** What is counted for a topic is counted here as well. */
+  /** The totals of all topics, which every update also increments. */
   readonly #all: TopicMetrics | null;
 
   constructor(all: TopicMetrics | null = null) {
@@ -92,13 +92,13 @@ export class TopicMetricsTable {
     return metrics;
   }
 
-  /** The topic is gone; what it counted stays in the sum. */
+  /** Drops the counters of a deleted topic. Its counts remain in the totals. */
   forget(topic: string): void {
     this.#byTopic.delete(topic);
   }
 
   readonly collect = (samples: MetricCollection): void => {
-    // The keys of a constant: TypeScript widens what Object.entries gives.
+    // `Object.entries` widens the keys to `string`, so the cast restores their type.
     for (const [name, field] of Object.entries(FIELDS) as [
       keyof typeof FIELDS,
       (typeof FIELDS)[keyof typeof FIELDS],

@@ -1,6 +1,6 @@
 /**
- * What has been used of a quota, by whoever shares it. Clients name themselves as they like, so that there is a limit for how
- * many are kept: the oldest begins anew where there are more. Who has used nothing for an hour is forgotten, as in Kafka.
+ * Tracks quota usage per key. Clients choose their own ids, so the table is bounded: when it is full, the oldest entry
+ * is evicted and its usage restarts at zero. As in Kafka, an entry expires after an hour without use.
  */
 const USAGES_MAX = 100_000;
 const UNUSED_MS = 3_600_000;

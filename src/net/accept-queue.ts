@@ -1,15 +1,15 @@
 /**
- * New connections of one listener on their way in: each waits for the one before it, for the connection rate limits, and for
- * a free slot below `max.connections`. They are open but not read, as they would be in the kernel's backlog.
+ * Queues the new connections of one listener. Each waits for the previous one, for the connection rate limits, and for
+ * a free slot below `max.connections`. Queued connections are open but not read, as in the kernel's backlog.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { ClientSocket } from './listening-socket.ts';
 
 export interface AcceptQueueOptions {
   readonly timer: Timer;
-  /** More than these are closed. */
+  /** New connections are closed while the queue has this length. */
   readonly lengthMax: number;
-  /** How long a connection that has just become the first has to wait. */
+  /** Returns how long the connection that has just reached the head of the queue must wait. */
   readonly delayMs: () => number;
   /** While this is false the first connection waits, until `resume` is called. */
   readonly hasCapacity: () => boolean;
@@ -34,7 +34,7 @@ export class AcceptQueue {
       return;
     }
     socket.pause();
-    // One that breaks while it waits is noticed by whoever takes it.
+    // A socket that fails while it is queued is dropped when it reaches the head.
     socket.on('error', ignore);
     this.#sockets.push(socket);
     if (this.#wait === null && this.#sockets.length === 1) this.#next();

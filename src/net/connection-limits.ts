@@ -1,10 +1,11 @@
 /**
- * How many connections there may be, and how fast they may come (KIP-402, 612): of the broker, of a listener, of an address.
+ * Limits on the number and the creation rate of connections, per broker, listener and IP address (KIP-402, KIP-612).
  *
- *     comes -> rates, then counts, of broker and listener: it waits -> rate, then count, of its address: it is closed
+ * A new connection is checked first against the rates and then the counts of the broker and the listener, and waits if
+ * one is exceeded. It is then checked against the rate and the count of its address, and is closed if one is exceeded.
  *
- * The listener of the brokers among themselves is bound by its own limits alone, where there is another one. Every change of the
- * limits takes effect at once.
+ * If there are several listeners, the inter-broker listener is subject only to its own limits. Changes to the limits
+ * take effect immediately.
  */
 import type { Clock } from '../base/clock.ts';
 import { type RateWindow, SampledRate } from '../metrics/sampled-rate.ts';
@@ -18,13 +19,13 @@ export interface CountAndRate {
 }
 
 export interface ConnectionLimitSettings extends CountAndRate {
-  /** By name; what the broker has where a listener is not named. */
+  /** The limits by listener name. A listener without an entry uses the broker's limits. */
   readonly listeners: ReadonlyMap<string, CountAndRate>;
   /** `max.connections.per.ip` */
   readonly countPerAddressMax: number;
   /** `max.connections.per.ip.overrides`, by address. */
   readonly countByAddressMax: ReadonlyMap<string, number>;
-  /** Client quotas of addresses, per second; the default one under ''. */
+  /** Connection rate quotas by address, per second. The default quota has the key ''. */
   readonly rateByAddressMax: ReadonlyMap<string, number>;
 }
 
@@ -37,14 +38,17 @@ export const unlimitedConnections: ConnectionLimitSettings = {
   rateByAddressMax: new Map(),
 };
 
-/** Null: it may stay. `delayMs`: it is closed, but not before then, so that it does not come again at once. */
+/**
+ * Why a connection is rejected, or null if it is admitted. Closing is delayed by `delayMs`, so that the client does not
+ * reconnect immediately.
+ */
 export type Refusal = { readonly reason: string; readonly delayMs: number } | null;
 
 export interface ConnectionLimitsOptions {
   readonly settings: ConnectionLimitSettings;
   /** `quota.window.num`, `quota.window.size.seconds` */
   readonly window: RateWindow;
-  /** `inter.broker.listener.name`, where there is more than one listener. */
+  /** `inter.broker.listener.name`, or null if there is only one listener. */
   readonly protectedListener: string | null;
   readonly clock: Clock;
 }
@@ -72,7 +76,7 @@ export class ConnectionLimits {
     this.#settings = settings;
   }
 
-  /** A connection has come: how long it has to wait until it is looked at. */
+  /** Records a new connection and returns how long the rate limits delay it. */
   delayOf(listener: string): number {
     const nowMs = this.#nowMs();
     const ofListener = this.#ofListener(listener);
@@ -92,7 +96,10 @@ export class ConnectionLimits {
     return !this.#isProtected(listener) && this.#count >= countMax ? `max.connections (${countMax})` : null;
   }
 
-  /** Whether the limits of its address let a connection stay, once `reachedLimit` is null; then it counts until `closed`. */
+  /**
+   * Applies the per-address limits; call it once `reachedLimit` is null. An admitted connection counts until `closed`
+   * is called.
+   */
   admit(listener: string, address: string): Refusal {
     const { countPerAddressMax, countByAddressMax } = this.#settings;
     const delayMs = this.#delayOfAddress(listener, address);
@@ -114,12 +121,15 @@ export class ConnectionLimits {
     else this.#countByAddress.set(address, count);
   }
 
-  /** The limit was lowered: a connection of the listener has to go. */
+  /** Whether the broker exceeds a lowered `max.connections`, so that a connection of this listener must be closed. */
   isExceeded(listener: string): boolean {
     return this.#count > this.#settings.countMax && !this.#isProtected(listener);
   }
 
-  /** What is refused for its address was no connection: it does not count for broker and listener. */
+  /**
+   * Applies the address's rate quota. A connection that it rejects does not count towards the broker and listener
+   * rates.
+   */
   #delayOfAddress(listener: string, address: string): number {
     const { rateByAddressMax } = this.#settings;
     const limit = rateByAddressMax.get(address) ?? rateByAddressMax.get('');
@@ -142,7 +152,7 @@ export class ConnectionLimits {
     return listener === this.#options.protectedListener;
   }
 
-  /** No wait is longer than a window. */
+  /** A delay never exceeds one quota window. */
   get #delayMsMax(): number {
     return this.#options.window.sampleMs;
   }

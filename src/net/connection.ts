@@ -1,20 +1,21 @@
 /**
- * One client connection: frames in, replies out, in the order of the requests.
+ * One client connection. It reads request frames and writes the responses in request order.
  *
  *   socket -> FrameDecoder -> dispatch -> replies (oldest first) -> socket
  *
  * Invariants:
- * - One request is handled at a time, but consecutive Produce requests wait side by side: each is dispatched (and so
- *   appended) before the next frame is looked at. Their count and bytes are limited.
- * - Nothing is dispatched while the socket still holds replies that the client has not taken, and what arrives
- *   meanwhile is left in the kernel beyond READ_AHEAD_BYTES: a client that does not read is no longer read.
- * - Frames that arrived whole are handled even when the client closed its side right after them (a producer with
- *   acks=0 that ends).
- * - A connection handles a few requests in a turn of the event loop, however many it has sent, and the others have theirs; all of
- *   them together have a limit, too, and who finds it used up is first in the next turn.
- * - What all connections hold together has limits (server-memory.ts): a request that finds no room is left in the kernel.
- * - A client that is throttled has its answer at once, and its next request is looked at when the time is over (KIP-219).
- * - Bytes that are no valid frame or request close the connection with one log line, and concern nobody else.
+ * - Requests are handled one at a time, except that consecutive Produce requests are pipelined. Each is dispatched, and
+ *   so appended, before the next frame is examined. Their number and total size are limited.
+ * - Backpressure: nothing is dispatched while the socket holds responses that the client has not read, and input beyond
+ *   READ_AHEAD_BYTES stays in the kernel.
+ * - Complete frames are handled even if the client closes its side right after sending them, as an acks=0 producer does
+ *   when it exits.
+ * - A connection handles only a few requests per event-loop iteration, and all connections share a time budget. A
+ *   connection that finds the budget spent runs first in the next iteration.
+ * - The memory of all connections together is limited (server-memory.ts). A request that does not fit stays in the
+ *   kernel.
+ * - A throttled client gets its response immediately, and its next request waits for the throttle time (KIP-219).
+ * - An invalid frame or request closes the connection with one log line, and does not affect other connections.
  */
 import { type BufferPool, POOLED_SIZE_MIN } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
@@ -26,15 +27,18 @@ import { FrameDecoder, FrameError, LENGTH_BYTES } from './frame-decoder.ts';
 import type { ClientSocket } from './listening-socket.ts';
 import type { ServerMemory, SlowReader } from './server-memory.ts';
 
-/** Must not throw. The part before its first wait is the part that happens in arrival order. */
+/** Handles one request and must not throw. Only the code before its first `await` runs in arrival order. */
 export type Dispatch = (frame: Buffer, peer: ConnectionContext) => Reply | Promise<Reply>;
 
-/** So many bytes of Produce have come. Calls `serve` now, or a moment later together with those of other connections. */
+/**
+ * Reports that `bytes` of a Produce request have arrived. It calls `serve` immediately, or shortly afterwards in a
+ * batch with other connections.
+ */
 export type Gather = (bytes: number, serve: () => void) => void;
 
-/** Read ahead of the request in hand, at most about this much and one chunk. */
+/** While a request is in flight, the connection reads ahead by at most this many bytes plus one chunk. */
 const READ_AHEAD_BYTES = 64 * 1024;
-/** What one connection may do while others wait: that many requests, or that long. */
+/** A connection yields to the others after this many requests or this much time. */
 const TURN_REQUESTS_MAX = 32;
 const TURN_MS = 2;
 const SIDE_BY_SIDE_REQUESTS_MAX = 256;
@@ -42,11 +46,11 @@ const SIDE_BY_SIDE_BYTES_MAX = 32 * 1024 * 1024;
 
 interface Pending {
   readonly frameBytes: number;
-  /** Of the memory for requests, until the handler has answered. */
+  /** The request memory that is reserved until the handler completes. */
   readonly reservedBytes: number;
   readonly isProduce: boolean;
   readonly times: SocketTimes | null;
-  /** undefined until the handler has answered. */
+  /** Undefined until the handler completes. */
   reply: Reply | undefined;
 }
 
@@ -58,14 +62,14 @@ export interface ConnectionOptions {
   readonly gather?: Gather | undefined;
   readonly clock: Clock;
   readonly timer: Timer;
-  /** Of all connections together. */
+  /** The time budget that all connections share. */
   readonly turns: TurnBudget;
   readonly memory: ServerMemory;
   readonly logger: Logger;
   /** False until the broker serves requests; see `open`. */
   readonly isOpen: boolean;
   readonly onClosed: (connection: Connection) => void;
-  /** Where memory of answers goes that the system has taken from the socket. */
+  /** The pool to which response buffers are returned once they have been written to the kernel. */
   readonly buffers?: BufferPool | undefined;
 }
 
@@ -82,12 +86,12 @@ export class Connection implements SlowReader {
   readonly #logger: Logger;
   readonly #onClosed: (connection: Connection) => void;
   readonly #buffers: BufferPool | undefined;
-  /** Requests that were dispatched and not answered yet, oldest first. */
+  /** The requests in flight, oldest first. */
   #pending: Pending[] = [];
   #pendingBytes = 0;
-  /** A whole frame that has to wait for the ones before it. */
+  /** A complete frame that is waiting to be dispatched. */
   #waiting: Buffer | null = null;
-  /** When it could first be looked at. */
+  /** When the waiting frame became available for dispatch. */
   #waitingSinceMs = 0;
   #open: boolean;
   #draining = false;
@@ -95,13 +99,13 @@ export class Connection implements SlowReader {
   #closed = false;
   #socketGone = false;
   #lastActiveMs: number;
-  /** The turn is over, and there is more to do. */
+  /** Whether the connection has used up its time slice and is waiting for the next one. */
   #yielding = false;
-  /** What the request that is being read takes of the memory for requests; 0: nothing yet. */
+  /** The request memory reserved for the request that is being read, or 0 if none is reserved yet. */
   #reservedBytes = 0;
-  /** It found no room. */
+  /** Whether the connection is waiting for request memory. */
   #starved = false;
-  /** Told to the memory for responses. */
+  /** The unsent bytes last reported to ServerMemory. */
   #unsentBytes = 0;
   unsentSinceMs = 0;
   /** Not null while the client is throttled. */
@@ -131,15 +135,15 @@ export class Connection implements SlowReader {
       this.#pump();
     });
     socket.on('end', () => this.#onEnd());
-    // Clients come and go; how a socket broke interests nobody but one who searches for it.
+    // Socket errors are routine when clients disconnect, so they are logged only at debug level.
     socket.on('error', (error) => this.#logger.debug('connection error', { ...this.#facts(), cause: error.message }));
     socket.on('close', () => this.#onSocketClosed());
     if (!this.#open) socket.pause();
   }
 
   /**
-   * Monotonic time at which the connection was last seen alive. A request being handled counts as alive, unless the client has closed its
-   * side: it may be gone, and its request wait for weeks.
+   * The monotonic time of the last activity. A connection with a request in flight counts as active, unless the client
+   * has closed its side: the client may be gone, and its request could wait for weeks.
    */
   lastActiveMs(): number {
     const waitsForUs =
@@ -153,10 +157,11 @@ export class Connection implements SlowReader {
     this.#pump();
   }
 
-  /** Takes no new request; closes once the answers of those in hand have left. */
+  /** Stops accepting requests, and closes the connection once the responses to those in flight have been sent. */
   drain(): void {
-    // A Produce that waits for its round or its turn is in hand: with acks=0 nobody would send it again.
-    // What waits for anything else (earlier answers, a throttle, memory) is not taken, as what is unread.
+    // A Produce request that is only waiting for coalescing or for a time slice is still dispatched, because an acks=0
+    // producer would not resend it. A request that is waiting for earlier responses, a throttle or memory is dropped,
+    // like unread input.
     this.#yielding = false;
     this.#pump(true);
     this.#draining = true;
@@ -169,7 +174,7 @@ export class Connection implements SlowReader {
     this.#endWhenDone();
   }
 
-  /** The client takes nothing, and room is short. */
+  /** Closes the connection because the client is not reading its responses and response memory is full. */
   giveUp(): void {
     this.#logger.warn(
       'closing a connection: the client is not reading its responses and response memory is full',
@@ -194,7 +199,7 @@ export class Connection implements SlowReader {
     const beginsProduce = this.#decoder.betweenFrames && isProduce(chunk, LENGTH_BYTES);
     this.#decoder.push(chunk);
     if (this.#yielding) return;
-    // One chunk at most waits so: with the next one, or the end, it is looked at at once.
+    // Only the first chunk is delayed for coalescing. Another chunk or the end of the stream is processed immediately.
     if (beginsProduce && this.#gather !== undefined) this.#gather(chunk.length, () => this.#pump());
     else this.#pump();
   }
@@ -203,7 +208,7 @@ export class Connection implements SlowReader {
     if (this.#closed) return;
     this.#inputEnded = true;
     if (this.#yielding) return;
-    // Thousands may leave at the same moment, and closing is most of the work.
+    // Closing is time-sliced too, because it is expensive and thousands of clients may disconnect at once.
     if (this.#turns.isSpent()) this.#yield();
     else this.#pump();
   }
@@ -214,11 +219,11 @@ export class Connection implements SlowReader {
     this.#endThrottle();
     this.#countUnsent();
     this.#onClosed(this);
-    // What arrived whole is still handled, its replies are dropped.
+    // Complete frames are still handled, but their responses are dropped.
     this.#pump();
   }
 
-  /** Dispatches every frame that may be dispatched now, then sees to the flow of bytes. */
+  /** Dispatches every frame that is ready, and then pauses or resumes reading. */
   #pump(isLastTurn = false): void {
     if (this.#closed || !this.#open) return;
     if (this.#waiting !== null || !this.#decoder.betweenFrames) this.#dispatchFrames(isLastTurn);
@@ -247,7 +252,7 @@ export class Connection implements SlowReader {
         requestsLeft--;
         const frame = this.#waiting;
         this.#waiting = null;
-        // The answers to requests that came together leave together.
+        // Corking sends the responses to pipelined requests in one write.
         if (!isCorked && !this.#decoder.betweenFrames) {
           isCorked = true;
           this.#socket.cork();
@@ -270,7 +275,9 @@ export class Connection implements SlowReader {
     });
   }
 
-  /** Whether the request that is being read, or waits, has its place in the memory for requests. */
+  /**
+   * Reserves request memory for the frame that is being read or is waiting. Returns false if it must wait for memory.
+   */
   #hasRoom(): boolean {
     if (!this.#memory.limitsRequests || this.#reservedBytes > 0) return true;
     if (this.#starved) return false;
@@ -379,7 +386,7 @@ export class Connection implements SlowReader {
     this.#countUnsent();
   }
 
-  /** An answer of one chunk, which is never lent memory: its length stands in front. */
+  /** Writes a single-chunk response. That chunk starts with the length prefix, so it is never a pooled buffer. */
   #writeOnly(chunk: Buffer, times: SocketTimes | null): void {
     const taken = this.#socket.writeAtOnce?.(chunk) ?? 0;
     if (taken === chunk.length) times?.finished();
@@ -394,12 +401,12 @@ export class Connection implements SlowReader {
     }
     this.#socket.write(chunk, (error) => {
       times?.finished();
-      // After an error nobody knows what the system still looks at.
+      // After an error the kernel may still reference the buffer, so it is not reused.
       if (error === null || error === undefined) buffers?.give(chunk);
     });
   }
 
-  /** Small answers that leave at once are not worth counting. */
+  /** Reports the unsent response bytes to ServerMemory. Amounts below the socket's high-water mark count as 0. */
   #countUnsent(): void {
     const isLeft = !this.#socketGone && this.#socket.writableNeedDrain;
     const unsentBytes = isLeft ? this.#socket.writableLength : 0;
@@ -412,7 +419,7 @@ export class Connection implements SlowReader {
 
   #throttleFor(throttleTimeMs: number): void {
     const untilMs = this.#clock.monotonicMs() + throttleTimeMs;
-    // Of several answers that leave together, the longest counts.
+    // If several responses are throttled, the latest end time applies.
     if (untilMs <= this.#throttledUntilMs || this.#closed || this.#draining || this.#socketGone) return;
     this.#throttledUntilMs = untilMs;
     this.#throttle?.cancel();
@@ -427,7 +434,7 @@ export class Connection implements SlowReader {
     this.#throttle = null;
   }
 
-  /** Takes no part in anything any more. */
+  /** Marks the connection as closed and releases its pending requests, reserved memory and throttle timer. */
   #close(): void {
     this.#closed = true;
     this.#pending = [];
@@ -436,11 +443,11 @@ export class Connection implements SlowReader {
     this.#endThrottle();
   }
 
-  /** The one log line of a connection that is closed because of what it sent. */
+  /** Closes the connection because of what the client sent, and logs the cause once. */
   #refuse(cause: string): void {
     if (this.#closed) return;
     this.#logger.warn(`closing a client's connection: ${cause}`, this.#facts());
-    // Answers of earlier requests have been handed to the socket; let them leave, but read nothing more.
+    // Flush the responses that were already written to the socket, but process no more input.
     this.#close();
     if (this.#socketGone) return;
     this.#socket.removeAllListeners('data');
@@ -474,13 +481,16 @@ export class Connection implements SlowReader {
         this.#facts(),
       );
     }
-    // Where both sides are done, there is nothing to wait for.
+    // If the client has closed its side and all output is flushed, the socket can be destroyed immediately.
     if (this.#inputEnded && this.#socket.writableLength === 0) this.#socket.destroy();
     else this.#socket.end(() => this.#socket.destroy());
   }
 }
 
-/** `dispatch` promises neither to throw nor to reject; if it does, no other client may suffer and this one not wait for ever. */
+/**
+ * `dispatch` must not throw or reject. If it does, only this connection is closed, so that its client does not wait
+ * forever.
+ */
 function failedReply(error: unknown): Reply {
   return { close: `a request failed: ${String(error)}` };
 }

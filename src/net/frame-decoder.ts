@@ -1,35 +1,38 @@
 /**
- * Cuts a byte stream into Kafka's frames: an int32 length, then that many bytes.
+ * Splits a byte stream into Kafka frames, each an int32 length followed by that many bytes.
  *
  *   chunk   | len | frame ........ | len | frame .. |      a frame inside one chunk is a view of it, not a copy
- *   chunk   | ......... | len | fra                        a frame over several chunks is gathered in one buffer
+ *   chunk   | ......... | len | fra                        a frame that spans chunks is assembled in one buffer
  *
- * Invariants: the length is checked before anything is kept for it; the gathering buffer never holds room for more than
- * FIRST_ROOM bytes, or GROWTH times what has really arrived, whatever the length says.
+ * The length is validated before any memory is allocated for it. Whatever length is declared, the assembly buffer is
+ * never larger than INITIAL_CAPACITY or GROWTH times the bytes that have actually arrived.
  */
 export const LENGTH_BYTES = 4;
-/** Room that a length alone may claim. */
+/** The most memory that is allocated on the strength of a declared length alone. */
 const FIRST_ROOM = 64 * 1024;
 const GROWTH = 4;
-/** Larger frames are copied as they come, so that no turn of the event loop has all of it to do. */
+/** Larger frames are copied incrementally as they arrive, so that one big copy does not block the event loop. */
 const COPIED_AT_ONCE_MAX = 2 * 1024 * 1024;
-/** On average: each chunk takes a few hundred bytes beside its own, and a client may send byte by byte. */
+/**
+ * Chunks are kept uncopied only if they average this size. Each has a few hundred bytes of overhead, and a client may
+ * send one byte at a time.
+ */
 const KEPT_CHUNK_BYTES_MIN = 4096;
 
-/** The stream cannot be cut any further; the message says why in plain words. */
+/** The stream does not contain valid frames. The message gives the reason. */
 export class FrameError extends Error {
   override name = 'FrameError';
 }
 
 export class FrameDecoder {
   readonly #frameSizeMax: number;
-  /** Chunks that were pushed and not looked at yet, oldest first; the first one from `#position` on. */
+  /** The unread chunks, oldest first. The first one is unread from `#position` on. */
   #chunks: Buffer[] = [];
   #position = 0;
   #unreadBytes = 0;
   /** Length of the frame being read; -1 while its length is not known. */
   #frameSize = -1;
-  /** A length whose bytes came in different chunks. */
+  /** The state of a length prefix that is split across chunks. */
   #lengthBytesSeen = 0;
   #lengthSoFar = 0;
   #gathered: Buffer | null = null;
@@ -40,7 +43,7 @@ export class FrameDecoder {
     this.#frameSizeMax = frameSizeMax;
   }
 
-  /** Bytes held for frames that were not handed out yet. */
+  /** The bytes buffered for frames that have not been returned yet. */
   get bufferedBytes(): number {
     return this.#unreadBytes + this.#gatheredBytes + this.#lengthBytesSeen;
   }
@@ -50,7 +53,7 @@ export class FrameDecoder {
     return this.#frameSize;
   }
 
-  /** The stream may end here: no frame has begun. */
+  /** Whether the decoder is at a frame boundary with no buffered bytes, where the stream may end cleanly. */
   get betweenFrames(): boolean {
     return this.#unreadBytes === 0 && this.#frameSize === -1 && this.#lengthBytesSeen === 0;
   }
@@ -79,7 +82,9 @@ export class FrameDecoder {
     return this.#gather(size);
   }
 
-  /** Large chunks stay as they are until their frame is whole, which is then copied once, into a buffer that need not grow. */
+  /**
+   * Whether to keep the chunks until the frame is complete, so that it is copied once into a buffer of its final size.
+   */
   #waitsInChunks(size: number): boolean {
     const unreadBytes = this.#unreadBytes;
     return (
@@ -159,7 +164,10 @@ export class FrameDecoder {
   }
 }
 
-/** What else speaks first on a TCP port: its first four bytes, read as a length. */
+/**
+ * Recognizes another protocol (TLS, HTTP or SSH) from the first four bytes of a connection, which were read as a
+ * length.
+ */
 function recognise(length: number): string | null {
   const first = Buffer.allocUnsafe(LENGTH_BYTES);
   first.writeInt32BE(length);

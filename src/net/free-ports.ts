@@ -1,18 +1,18 @@
-/** Ports that nobody listens on at the moment, for those who must know a port before they bind it. */
+/** Finds unused ports, for callers that must know a port before they bind it. */
 import { createServer, type Server } from 'node:net';
 import type { Random } from '../base/random.ts';
 
 /**
- * Below the range that systems give to outgoing connections (from 32768 on Linux, 49152 elsewhere): a port of that range may be
- * taken by any client before it is bound, and again while its owner restarts.
+ * The ports lie below the ephemeral range (from 32768 on Linux and 49152 elsewhere). An outgoing connection could take
+ * an ephemeral port before it is bound, or while its owner restarts.
  */
 const FIRST_PORT = 20_000;
 const PORT_COUNT = 12_000;
 const ATTEMPTS_MAX = 1_000;
 
 /**
- * Ports of 127.0.0.1 that others of our kind leave alone, in any process, although nobody may listen on them yet: only even ones are
- * given away, and whoever listens on the odd one behind it has it.
+ * Reserves ports on 127.0.0.1 against other FreePorts instances in any process, even before they are bound. Only even
+ * ports are handed out, and each is reserved by listening on the odd port above it.
  */
 export class FreePorts {
   readonly #random: Random;
@@ -22,7 +22,7 @@ export class FreePorts {
     this.#random = random;
   }
 
-  /** `count` different ones, none of `except`. */
+  /** Reserves `count` distinct ports that are not in `except`. */
   async take(count: number, except: readonly number[] = []): Promise<number[]> {
     const ports: number[] = [];
     for (let attempt = 0; ports.length < count; attempt++) {
@@ -37,13 +37,13 @@ export class FreePorts {
     return ports;
   }
 
-  /** Others may take them from now on, if nobody listens there. */
+  /** Releases the reservations. Other instances may then take any of the ports that is not bound. */
   release(): void {
     for (const guard of this.#guards.splice(0)) guard.close();
   }
 }
 
-/** Whether nobody listens on that port of 127.0.0.1 at the moment. */
+/** Whether this port of 127.0.0.1 can currently be bound. */
 export async function isFree(port: number): Promise<boolean> {
   const server = await listenOn(port);
   if (server === null) return false;
@@ -51,7 +51,7 @@ export async function isFree(port: number): Promise<boolean> {
   return true;
 }
 
-/** Null where somebody else does. It keeps no process from ending. */
+/** Listens on the port, or returns null if it cannot be bound. The server does not keep the process alive. */
 function listenOn(port: number): Promise<Server | null> {
   return new Promise((resolve) => {
     const server = createServer().unref();

@@ -1,8 +1,11 @@
-/** Names of hosts to addresses, as the operating system knows them. */
+/** Resolves host names with the operating system's resolver. */
 import { promises as dns } from 'node:dns';
 import { isIPv4, isIPv6 } from 'node:net';
 
-/** The first address that a name or a literal address stands for, one of IPv4 where there is one, as Java has it; null where there is none. */
+/**
+ * Resolves a host name or literal address to its first address, preferring IPv4 as Java does. Returns null if it does
+ * not resolve.
+ */
 export async function addressOf(host: string): Promise<string | null> {
   const literal = literalAddress(host);
   if (literal !== null) return literal;
@@ -13,12 +16,16 @@ export async function addressOf(host: string): Promise<string | null> {
   }
 }
 
-/** An address in the form that sockets give it; null for anything else. An IPv6 address may stand in brackets. */
+/**
+ * Normalizes a literal IP address to the form that sockets report, or returns null for other text. An IPv6 address may
+ * be in brackets.
+ */
 export function literalAddress(text: string): string | null {
   const address = text.replace(/^\[(.*)\]$/, '$1');
-  // Node's expression for IPv6 takes milliseconds to compile, at the moment in which the first clients are served.
+  // Avoid `isIPv6` where possible: its regular expression takes milliseconds to compile, which would delay the first
+  // clients.
   if (!address.includes(':')) return isIPv4(address) ? address : null;
   if (!isIPv6(address)) return null;
-  // One with a zone stays as it is.
+  // An address with a zone id is left unchanged.
   return address.includes('%') ? address : new URL(`http://[${address}]`).hostname.slice(1, -1);
 }

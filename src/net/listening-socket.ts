@@ -1,16 +1,16 @@
-/** A port that is listened on, behind functions, so that a simulation can put its own network there. */
+/** An abstraction of a listening port, so that a simulation can substitute its own network. */
 import { connect, createServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ShortCuts, withShortCuts } from './socket-fast-path.ts';
 
-/** What the server's side uses of a TCP socket. */
+/** The parts of a TCP socket that the server uses. */
 export type ClientSocket = Duplex &
   Partial<ShortCuts> &
   Pick<Socket, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'> & { resetAndDestroy(): void };
 
 export interface ListenEvents {
   connected(socket: ClientSocket): void;
-  /** While accepting; those who are connected go on. */
+  /** Called when accepting a connection fails. Existing connections are not affected. */
   failed(error: Error): void;
 }
 
@@ -20,18 +20,18 @@ export interface ListeningSocket {
   close(): Promise<void>;
 }
 
-/** An empty host is every address; port 0 any free one. Rejects with an error of Node's, with its `code`. */
+/** An empty host binds all addresses, and port 0 selects a free port. Rejects with Node's error, which has a `code`. */
 export type Listen = (
   address: { readonly host: string; readonly port: number; readonly backlog: number },
   events: ListenEvents,
 ) => Promise<ListeningSocket>;
 
-/** Both directions of a socket; above it a reply waits for the client to read. */
+/** Applies to both directions. Above it, responses wait for the client to read. */
 const SOCKET_HIGH_WATER_MARK = 64 * 1024;
 
 /**
- * Whether somebody accepts connections there. Who listens on all addresses has this one, too: Linux says so when it is to be bound, others
- * let both listen, and the newcomer gets the other's clients.
+ * Whether a server accepts connections at this address. This detects a server that listens on all addresses: Linux then
+ * refuses to bind the specific address, but other systems allow it, and the new listener takes the other's clients.
  */
 export function isServed(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
@@ -44,7 +44,7 @@ export function isServed(host: string, port: number): Promise<boolean> {
   });
 }
 
-/** TCP. */
+/** Listens on a real TCP port. */
 export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
   const isLoopback = host === '127.0.0.1' || host === '::1';
   if (process.platform !== 'linux' && isLoopback && port !== 0 && (await isServed(host, port))) {

@@ -1,14 +1,15 @@
 /**
- * The client's side of a connection to one other node.
+ * The client side of a connection to another node.
  *
  *     idle --send--> connecting --connected--> negotiating (ApiVersions) --> ready --broken, timed out--> idle
  *       ^                 \---- refused ---------------------------------------/
  *       '--- the next attempt waits for the backoff
  *
- * Invariants: answers are matched with requests by their order and checked by correlation id; at most `requestsInFlightMax`
- * are on their way and `requestsWaitingMax` wait for their turn; a request that is not answered in time takes its connection
- * with it, because what follows it in the stream would be answered no sooner. Nobody waits for more than one attempt to
- * connect: whoever sends again decides that.
+ * Invariants:
+ * - Responses are matched to requests by order and verified by correlation id.
+ * - At most `requestsInFlightMax` requests are in flight, and at most `requestsWaitingMax` are queued.
+ * - A timeout of a request in flight closes the connection, because later requests would be blocked behind it.
+ * - A request waits for at most one connection attempt. The caller decides whether to retry.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { asError, errorMessage } from '../base/error-text.ts';
@@ -41,7 +42,7 @@ export interface NodeConnectionOptions {
   readonly clientId: string;
   readonly softwareVersion: string;
   readonly openSocket: NodeSocketFactory;
-  /** For requests that name none of their own, and for the connection to come up. */
+  /** The default request timeout, which also limits connection setup. */
   readonly requestTimeoutMs: number;
   readonly reconnectBackoffMs: number;
   readonly reconnectBackoffMaxMs: number;
@@ -58,19 +59,19 @@ interface Request {
   readonly options: SendOptions<MessageSchema>;
   readonly resolve: (answer: Answer<MessageSchema>) => void;
   readonly reject: (error: Error) => void;
-  /** Null once it is settled. */
+  /** Null once the request's promise is settled. */
   deadline: TimerHandle | null;
 }
 
-/** A request on the wire. */
+/** A request that has been sent and awaits its response. */
 interface Flight {
   readonly correlationId: number;
-  /** Takes the whole frame. Throws when it cannot be read. */
+  /** Handles the complete response frame. Throws if it cannot be decoded. */
   readonly answered: (frame: Buffer) => void;
   readonly request: Request | null;
 }
 
-/** What a node may answer at most; its own batches are far smaller. */
+/** The largest response that is accepted. The batches that nodes exchange are far smaller. */
 const FRAME_SIZE_MAX = 1 << 30;
 const SOFTWARE_NAME = 'ottla';
 const NEWEST_API_VERSIONS = 4;
@@ -80,7 +81,7 @@ export class NodeConnection implements NodeClient {
   readonly #address: string;
   #socket: NodeSocket | null = null;
   #decoder = new FrameDecoder(FRAME_SIZE_MAX);
-  /** Null until the node has said what it speaks. */
+  /** Null until the ApiVersions response has arrived. */
   #versions: NodeVersions | null = null;
   #waiting: Request[] = [];
   #flights: Flight[] = [];
@@ -90,7 +91,7 @@ export class NodeConnection implements NodeClient {
   #failedAttempts = 0;
   #notBeforeMs = 0;
   #retry: TimerHandle | null = null;
-  /** While a connection is coming up. */
+  /** The timeout that runs while the connection is being set up. */
   #setup: TimerHandle | null = null;
   #closed = false;
 
@@ -111,7 +112,8 @@ export class NodeConnection implements NodeClient {
     return new Promise((resolve, reject) => {
       const request: Request = {
         exchange,
-        // The queue holds requests of all APIs; each is encoded and answered with its own schemas.
+        // The queue holds requests of all APIs. Each is encoded and decoded with its own schemas, so the casts are
+        // safe.
         options: options as unknown as SendOptions<MessageSchema>,
         resolve: resolve as (answer: Answer<MessageSchema>) => void,
         reject,
@@ -199,7 +201,7 @@ export class NodeConnection implements NodeClient {
   #askVersions(apiVersion: number): void {
     const body = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: this.#options.softwareVersion };
     this.#writeFrame(apiVersionsRequest, apiVersion, apiVersion >= 3 ? body : {}, null, (reader) => {
-      // An older node answers in version 0, and names no API but this one or none.
+      // An older node responds with UNSUPPORTED_VERSION in version 0, listing only ApiVersions or no API at all.
       const isRefusal = reader.buffer.readInt16BE(reader.position) === errorCode('UNSUPPORTED_VERSION');
       if (isRefusal && apiVersion > 0) {
         this.#askVersions(0);
@@ -236,7 +238,7 @@ export class NodeConnection implements NodeClient {
         if (settle(request)) request.resolve(answer);
       });
     } catch (error) {
-      // A version that cannot be spoken or a body that cannot be encoded is this request's trouble alone.
+      // An unsupported version or an encoding error fails only this request, not the connection.
       if (settle(request)) request.reject(asError(error));
     }
   }
@@ -270,7 +272,7 @@ export class NodeConnection implements NodeClient {
     const { size } = writer;
     const chunks = writer.chunks();
     chunks[0]!.writeInt32BE(size - 4, 0);
-    // ApiVersions answers with header 0 in every version.
+    // An ApiVersions response uses header version 0 in every API version.
     const headerVersion = isFlexible && schema.apiKey !== apiVersionsRequest.apiKey ? 1 : 0;
     this.#flights.push({
       correlationId,
@@ -297,11 +299,11 @@ export class NodeConnection implements NodeClient {
         try {
           flight.answered(frame);
         } catch (error) {
-          // Put back, so that it is rejected with the others.
+          // Requeue the request, so that it is rejected with the others.
           this.#flights.unshift(flight);
           throw error;
         }
-        // Whoever heard the answer may have closed this client.
+        // The response handler may have closed this client.
         if (this.#socket !== socket) return;
       }
     } catch (error) {
@@ -323,12 +325,12 @@ export class NodeConnection implements NodeClient {
     this.#failed('a request on this connection timed out');
   }
 
-  /** The connection is of no use any more. */
+  /** Closes the failed connection and sets the reconnect backoff. */
   #failed(reason: string, isRefused = false): void {
     const { clock, random, reconnectBackoffMs, reconnectBackoffMaxMs } = this.#options;
     const backoffMs = Math.min(reconnectBackoffMaxMs, reconnectBackoffMs * 2 ** Math.min(this.#failedAttempts, 30));
     this.#failedAttempts++;
-    // Within a fifth of it, so that many do not come back at once.
+    // Jitter of ±20% keeps many nodes from reconnecting at the same moment.
     const spread = 0.8 + (0.4 * random.nextInt(1000)) / 1000;
     this.#notBeforeMs = clock.monotonicMs() + backoffMs * spread;
     this.#options.logger.debug('the connection to another node failed', { node: this.#address, reason });
@@ -357,7 +359,7 @@ export class NodeConnection implements NodeClient {
   }
 }
 
-/** False when it was settled before. */
+/** Marks a request as settled. Returns false if it already was. */
 function settle(request: Request): boolean {
   if (request.deadline === null) return false;
   request.deadline.cancel();

@@ -1,12 +1,12 @@
-/** An outgoing socket behind callbacks, so that a simulation can put its own network there. */
+/** An abstraction of an outgoing socket, so that a simulation can substitute its own network. */
 import { connect } from 'node:net';
 
 export interface SocketEvents {
   connected(): void;
   data(chunk: Buffer): void;
   /**
-   * Once, and last. The message says why, in words for a log line. `isRefused`: the machine is there, and no process on it has the port;
-   * one that is only slow or stopped does not refuse.
+   * Called once, as the last event. `reason` is text for a log line. `isRefused` means that the host is reachable but
+   * no process listens on the port; a slow or paused process does not refuse connections.
    */
   closed(reason: string, isRefused: boolean): void;
 }
@@ -22,7 +22,7 @@ export type NodeSocketFactory = (
   events: SocketEvents,
 ) => NodeSocket;
 
-/** TCP. */
+/** Opens a real TCP connection. */
 export const openNodeSocket: NodeSocketFactory = ({ host, port }, events) => {
   const socket = connect({ host, port, noDelay: true, keepAlive: true });
   let failure: Error | null = null;
@@ -50,7 +50,7 @@ export const openNodeSocket: NodeSocketFactory = ({ host, port }, events) => {
   };
 };
 
-/** A name may stand for several addresses: all of them refuse. */
+/** Whether the connection was refused. If the host name has several addresses, all of them must have refused. */
 function isRefusal(error: NodeJS.ErrnoException): boolean {
   const errors: readonly NodeJS.ErrnoException[] = error instanceof AggregateError ? error.errors : [error];
   return errors.every(({ code }) => code === 'ECONNREFUSED');

@@ -1,67 +1,82 @@
 /**
- * Lets requests gather while all cores have work. A broker that is woken for each of them takes a core from a client each time, finds the
- * caches full of that client's data, and serves one or two requests: twice the processor time for each. So it sleeps a moment,
- * and then serves what has come meanwhile. That pays where more come without an answer:
+ * Coalesces requests while all CPU cores are busy. A broker that wakes up for every request preempts a client each
+ * time, runs with cold CPU caches and serves only one or two requests, which doubles the CPU time per request. The
+ * broker therefore sleeps briefly and then serves everything that has arrived. This helps only if more requests arrive
+ * without waiting for a response, which happens in two cases:
  *
- *   a crowd    dozens of clients, thousands of requests a second. Producers are served in rounds, a quarter of the crowd in each, so that
- *              the others keep the cores busy meanwhile: all are read, then all appended, then written, then answered
- *   a stream   of a producer that sends ahead of its answers; the sleep is as long as two more requests take to come
+ * - Many producers: dozens of clients send thousands of requests per second. They are served in passes of about a
+ *   quarter of the clients, while the others keep the cores busy. Each pass reads all its requests, then appends them,
+ *   then writes them, and then responds.
+ * - A pipelining producer: it sends requests without waiting for responses. The sleep lasts as long as two more
+ *   requests take to arrive.
  *
- * Nobody waits for it where a core is idle, where a few clients each wait for their answers, or where turns are full anyway. Beside a
- * crowd or a stream, the request of anybody else may meet a sleep.
+ * The broker does not sleep if a core is idle, if a few clients each wait for their responses, or if event-loop
+ * iterations are already full. While it coalesces, a sleep may also delay the requests of other clients.
  */
 import type { Clock } from '../base/clock.ts';
 import { together } from '../base/together.ts';
 import type { Dispatch, Gather } from './connection.ts';
 
 export interface Machine {
-  /** Whether all cores had work since the last call. */
+  /** Whether all CPU cores have been busy since the last call. */
   isBusy(): boolean;
-  /** The thread sleeps. */
+  /** Blocks the thread for `ms` milliseconds. */
   sleep(ms: number): void;
 }
 
 export interface RequestGatheringOptions {
   readonly machine: Machine;
   readonly clock: Clock;
-  /** Runs the action at the end of this turn of the event loop. */
+  /** Runs the action at the end of this event-loop iteration. */
   readonly nextTurn: (action: () => void) => void;
 }
 
-/** Between two looks at the traffic. */
+/** The interval between checks of the traffic pattern. */
 const LOOK_MS = 250;
-/** While nothing gathers, or a burst would be over before it is noticed. */
+/** The shorter interval used while coalescing is off, so that a burst is detected before it ends. */
 const EARLY_LOOK_MS = 25;
-/** In a row, that find a core idle. The first tells little: it is of all the time since the last burst. */
+/**
+ * Early checks stop after this many in a row find an idle core. The first says little, because it covers all the time
+ * since the previous burst.
+ */
 const EARLY_LOOKS_MAX = 4;
-/** A turn with as many requests, or bytes, has been worth its wake-up. */
+/** An event-loop iteration with this many requests or bytes is already efficient, so no sleep follows it. */
 const TURN_REQUESTS = 16;
 const TURN_BYTES = 60_000;
-/** In the time between two looks. */
+/** The many-producers mode needs this many distinct clients between two checks, and the request rate below. */
 const CROWD_CLIENTS_MIN = 32;
 const CROWD_REQUESTS_PER_MS_MIN = 2;
 const CROWD_CLIENTS_COUNTED = 256;
 const CROWD_SHARE_OF_ROUND = 0.25;
 const CROWD_SLEEP_MS_MAX = 1;
-/** In a row, with less than half of what a sleep should bring: the crowd has left, and who stays need not wait for it. */
+/**
+ * The many-producers mode ends after this many consecutive passes with less than half of the expected producers. The
+ * load has gone, and the remaining clients should not be delayed.
+ */
 const THIN_ROUNDS_MAX = 4;
-/** Of one client in a row, in one turn: it has room for two more while the broker sleeps. Producers have five under way at most. */
+/**
+ * A client counts as pipelining if it sends this many consecutive requests in one iteration. Producers have at most
+ * five requests in flight, so it can send two more while the broker sleeps.
+ */
 const STREAM_DEPTH_MIN = 3;
 const STREAM_REQUESTS_PER_MS_MIN = 0.5;
 const STREAM_SLEEP_MS_MAX = 0.5;
 const STREAM_SLEEP_REQUESTS = 2;
-/** By each request that comes right behind another. So sleeps that gather nothing soon end, as for who sends a burst now and then. */
+/**
+ * Each request that directly follows one from the same client earns this many sleeps. Sleeps that coalesce nothing
+ * therefore stop soon, for example with a client that sends only occasional bursts.
+ */
 const SLEEPS_EARNED = 3;
 const SLEEPS_EARNED_MAX = 32;
 
-/** What came between two looks. */
+/** The traffic between two checks. */
 class Traffic {
   #requests = 0;
-  /** Times that a client came with Produce, of which alone rounds consist. */
+  /** The number of times that a client sent Produce data. Passes consist only of Produce requests. */
   producers = 0;
   readonly #clients = new Map<object, { requests: number; depth: number }>();
 
-  /** `placeInRow`: 1 unless it came right behind others of this client. */
+  /** `placeInRow` is the request's position, from 1, in a run of consecutive requests from this client. */
   add(client: object, placeInRow: number): void {
     this.#requests++;
     const sent = this.#clients.get(client);
@@ -89,7 +104,7 @@ class Traffic {
   }
 }
 
-/** Until the next look. */
+/** The coalescing mode that applies until the next check. */
 type Plan =
   | { readonly kind: 'none' }
   | { readonly kind: 'crowd'; readonly roundMs: number; readonly roundClientsMin: number }
@@ -104,10 +119,13 @@ export class RequestGathering {
   #sleepsEarned = 0;
   #requestsOfTurn = 0;
   #bytesOfTurn = 0;
-  /** Who sent the last request of this turn, and how many in a row. */
+  /** The client that sent the last request of this iteration, and the number of its consecutive requests. */
   #lastClient: object | null = null;
   #requestsInRow = 0;
-  /** Somebody in this turn sends no stream, and may have the next request ready as soon as this one is answered. */
+  /**
+   * Whether this iteration served a client that is not pipelining. Its next request may follow as soon as it has the
+   * response.
+   */
   #hasOtherClient = false;
   #nextRoundMs = 0;
   #clientsOfRound = 0;
@@ -117,7 +135,7 @@ export class RequestGathering {
 
   readonly #endTurn = (): void => {
     this.#look();
-    // Not here: answers of this turn leave at its end.
+    // The sleep is deferred, because this iteration's responses are sent at its end.
     if (this.#isWorthSleeping()) this.#options.nextTurn(this.#sleep);
     this.#requestsOfTurn = 0;
     this.#bytesOfTurn = 0;
@@ -136,7 +154,7 @@ export class RequestGathering {
     this.#options = options;
   }
 
-  /** A `dispatch` that counts what it passes on. */
+  /** Wraps `dispatch` so that every request is counted. */
   before(dispatch: Dispatch): Dispatch {
     return (frame, peer) => {
       this.#requested(peer, frame.length);
@@ -160,7 +178,7 @@ export class RequestGathering {
     };
     const sleepMs = Math.min(this.#nextRoundMs - clock.monotonicMs(), CROWD_SLEEP_MS_MAX);
     if (sleepMs > 0 && this.#bytesOfRound < TURN_BYTES) machine.sleep(sleepMs);
-    // What has come meanwhile is read first.
+    // The pass starts in the next iteration, so that requests that arrived during the sleep are read first.
     nextTurn(begin);
   }
 
@@ -199,7 +217,8 @@ export class RequestGathering {
     const plan = this.#traffic.plan(elapsedMs);
     const isCoreIdle = plan.kind !== 'none' && !machine.isBusy();
     if (!isCoreIdle) this.#looksAtIdleCore = 0;
-    // An early look has few of the system's ticks to go by, and may take a machine for busy that is not. A long one settles it.
+    // An early check covers only a few kernel ticks and can mistake an idle machine for a busy one. If a full-length
+    // check finds an idle core, early checks therefore stop.
     else this.#looksAtIdleCore = isEarly ? this.#looksAtIdleCore + 1 : EARLY_LOOKS_MAX;
     this.#follow(isCoreIdle ? { kind: 'none' } : plan);
   }

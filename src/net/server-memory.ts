@@ -1,31 +1,31 @@
 /**
- * What all connections of a node together may hold in memory.
+ * Limits the memory that all connections of a node hold together.
  *
- * Requests: the bytes of those that are being read or handled, `queued.max.request.bytes`. As in Kafka, a request is let in as a
- * whole as long as there is any room, so one may be above; the others wait unread, in the order in which they came.
+ * Requests that are being read or handled count against `queued.max.request.bytes`. As in Kafka, a whole request is
+ * admitted while any capacity is left, so one request may exceed the limit. The others wait unread, in arrival order.
  *
- * Responses: what clients have not taken yet. Above the limit those who have taken nothing for SLOW_READER_MS are closed; below
- * it, answers become smaller the less room is left (`roomForResponse`).
+ * Responses count until the client has read them. Above the limit, connections that have been backed up for
+ * SLOW_READER_MS are closed. Below it, responses shrink as the free capacity shrinks (`roomForResponse`).
  */
 import type { Clock } from '../base/clock.ts';
 
 export interface ServerMemoryOptions {
-  /** Not positive: no limit. */
+  /** Zero or a negative value means no limit. */
   readonly requestBytesMax: number;
   readonly responseBytesMax: number;
   readonly clock: Clock;
 }
 
-/** A connection with bytes that its client has not taken. */
+/** A connection with response bytes that its client has not read. */
 export interface SlowReader {
-  /** Monotonic time at which the client last took everything. */
+  /** The monotonic time since which the connection has had unsent bytes. */
   readonly unsentSinceMs: number;
   giveUp(): void;
 }
 
-/** How long a client may take nothing while room is short. */
+/** How long a connection may stay backed up while response memory is over the limit. */
 export const SLOW_READER_MS = 30_000;
-/** An answer gets this part of what is left. */
+/** One response may use the free capacity divided by this number. */
 const SHARE_OF_ROOM = 4;
 
 export class ServerMemory {
@@ -48,7 +48,10 @@ export class ServerMemory {
     return this.#unsentBytes;
   }
 
-  /** False: no room. `admitted` is called when the request has it, and says whether it is still wanted. */
+  /**
+   * Reserves memory for a request. If none is free, it returns false and calls `admitted` when there is some;
+   * `admitted` returns whether the memory is still needed.
+   */
   tryTakeRequest(bytes: number, admitted: () => boolean): boolean {
     if (this.limitsRequests && !this.#hasRoom()) {
       this.#waiting.push({ bytes, admitted });
@@ -70,13 +73,13 @@ export class ServerMemory {
     return this.#requestBytes < this.#options.requestBytesMax;
   }
 
-  /** How large an answer may become that can be made smaller. */
+  /** Returns the size limit for a response whose size the broker can choose, such as a Fetch response. */
   roomForResponse(bytesMin: number, bytesMax: number): number {
     const share = Math.floor((this.#options.responseBytesMax - this.#unsentBytes) / SHARE_OF_ROOM);
     return Math.min(bytesMax, Math.max(bytesMin, share));
   }
 
-  /** What a client has not taken changed by `delta` bytes; 0 is left or not. */
+  /** Records that a connection's unsent bytes changed by `delta`. `isLeft` says whether any remain. */
   unsentChanged(reader: SlowReader, delta: number, isLeft: boolean): void {
     this.#unsentBytes += delta;
     if (isLeft) this.#slowReaders.add(reader);
@@ -86,7 +89,7 @@ export class ServerMemory {
 
   #relieve(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    // Not for each answer: there may be thousands of readers.
+    // The scan is rate-limited, because there may be thousands of slow readers.
     if (nowMs - this.#relievedMs < SLOW_READER_MS / 30) return;
     this.#relievedMs = nowMs;
     for (const reader of [...this.#slowReaders]) {

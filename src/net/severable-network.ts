@@ -1,4 +1,4 @@
-/** A node's network that can be cut, in both directions and at once, and mended: for tests of what others do then. */
+/** Wraps a node's network so that tests can disconnect it instantly in both directions, and restore it. */
 
 import { microtask } from '../base/microtask.ts';
 import type { ClientSocket, Listen } from './listening-socket.ts';
@@ -10,7 +10,7 @@ export class SeverableNetwork {
   readonly #listen: Listen;
   readonly #openSocket: NodeSocketFactory;
   readonly #incoming = new Set<ClientSocket>();
-  /** Each ends one outgoing connection. */
+  /** One function per outgoing connection, which closes it. */
   readonly #outgoing = new Set<() => void>();
   #isCut = false;
 
@@ -19,7 +19,7 @@ export class SeverableNetwork {
     this.#openSocket = beneath.openSocket;
   }
 
-  /** Connections break; new ones are closed as soon as they come, and none gets out. */
+  /** Breaks all connections. Until `mend` is called, incoming connections are reset and outgoing ones fail. */
   cut(): void {
     this.#isCut = true;
     for (const socket of [...this.#incoming]) socket.resetAndDestroy();
@@ -36,7 +36,8 @@ export class SeverableNetwork {
       connected: (socket) => {
         if (this.#isCut) {
           socket.on('error', () => undefined);
-          // By an orderly end kafkajs is caught: it waits for ever when that comes before its first request is written.
+          // Reset the connection, because kafkajs hangs if a graceful close arrives before it has written its first
+          // request.
           socket.resetAndDestroy();
           return;
         }
@@ -72,7 +73,10 @@ export class SeverableNetwork {
   };
 }
 
-/** Tells so later, as a socket does: whoever opens it has it in hand by then. */
+/**
+ * Returns a socket that fails asynchronously, like a real one, so that the caller has the socket before `closed` is
+ * called.
+ */
 function severed(events: SocketEvents): NodeSocket {
   let isDestroyed = false;
   microtask(() => {

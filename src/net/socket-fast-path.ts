@@ -1,25 +1,29 @@
 /**
- * Two ways round Node's streams, for an accepted TCP socket through which nothing is queued. For each chunk, in and out, a stream keeps
- * books and schedules a callback, which for a small request is a seventh of all that the broker does; docs/decisions/socket-short-cuts.md.
+ * Two fast paths that bypass Node's streams for an accepted TCP socket with nothing queued. A stream does bookkeeping
+ * and schedules a callback for each chunk in either direction, which is a seventh of the broker's work for a small
+ * request. See docs/performance.md.
  *
- * Invariant: whatever is not plain (a pause, bytes that wait, the end, an error, a full socket) is the stream's, as without them. So is
- * everything where Node is built otherwise than they expect.
+ * The stream still handles every other case: a pause, buffered bytes, the end of input, an error or a full socket. It
+ * also handles everything if Node's internals are not as expected.
  */
 import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 
 export interface ShortCuts {
-  /** Gives `chunk` to the system, unless something waits or the stream is corked. Returns how many bytes it took; the rest is for `write`. */
+  /**
+   * Writes `chunk` directly to the kernel, unless output is queued or the stream is corked. Returns the number of bytes
+   * written; the caller passes the rest to `write`.
+   */
   writeAtOnce(chunk: Buffer): number;
 }
 
 export function withShortCuts(socket: Socket): Socket & ShortCuts {
-  // Not documented, and -1 on Windows. It is this socket's until that is destroyed.
+  // `_handle.fd` is undocumented, and is -1 on Windows. It stays valid until the socket is destroyed.
   const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd ?? -1;
   return Object.assign(socket, { descriptor, push, writeAtOnce });
 }
 
-/** Node hands over by this what it has read. */
+/** Overrides `push`, through which Node delivers the data that it has read. */
 function push(this: Socket, chunk: Buffer | null): boolean {
   if (chunk === null || this.readableFlowing !== true || this.readableLength > 0) {
     return Socket.prototype.push.call(this, chunk);
@@ -33,7 +37,7 @@ function writeAtOnce(this: Socket & { readonly descriptor: number }, chunk: Buff
   try {
     return writeSync(this.descriptor, chunk, 0, chunk.length);
   } catch {
-    // Full, or broken: the stream waits, or finds that out, too.
+    // The socket is full or broken. The stream's `write` will wait or report the error.
     return 0;
   }
 }

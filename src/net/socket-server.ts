@@ -1,11 +1,13 @@
 /**
- * The broker's listeners: binds addresses, accepts connections within the limits, closes idle ones, stops in order.
+ * The broker's listeners. The server binds addresses, accepts connections within the limits, closes idle ones and shuts
+ * down gracefully.
  *
  *   new -> reserve() -> bind() -> open() -> stop()
  *
- * Ports that the system picks are known from `reserve` on, before the broker registers. The others refuse clients until `bind`, so that
- * those try another broker while this one starts. Between `bind` and `open` connections are accepted but not read. One timer serves
- * all connections, and none exists while there is no connection.
+ * `reserve` binds the listeners with port 0, so that their ports are known before the broker registers. Fixed ports
+ * refuse connections until `bind`, so that clients try another broker while this one starts. Between `bind` and `open`,
+ * connections are accepted but not read. All connections share one idle timer, which runs only while there are
+ * connections.
  */
 
 import type { BufferPool } from '../base/buffer-pool.ts';
@@ -28,7 +30,7 @@ export interface ListenerOptions {
   readonly addresses: readonly string[];
   /** Bound instead if the first address is unknown or is not one of this machine. */
   readonly fallbackAddress?: string | undefined;
-  /** 0: the system picks one, the same for all addresses. */
+  /** With 0, the kernel picks a port, which is then used for all addresses. */
   readonly port: number;
 }
 
@@ -44,19 +46,19 @@ export interface SocketServerOptions {
   readonly listeners: readonly ListenerOptions[];
   /** socket.request.max.bytes */
   readonly frameSizeMax: number;
-  /** connections.max.idle.ms; negative: never. */
+  /** `connections.max.idle.ms`. A negative value disables the idle timeout. */
   readonly connectionsMaxIdleMs: number;
   readonly limits: ConnectionLimits;
   readonly memory: ServerMemory;
-  /** How much the connections do in a turn of the event loop, all together. */
+  /** The time budget per event-loop iteration that all connections share. */
   readonly turns: TurnBudget;
   readonly dispatch: Dispatch;
   readonly gather?: Gather | undefined;
-  /** TCP when absent. */
+  /** Defaults to TCP. */
   readonly listen?: Listen;
-  /** Where memory of answers goes that the system has taken from a socket. */
+  /** The pool to which response buffers are returned once they have been written to the kernel. */
   readonly buffers?: BufferPool | undefined;
-  /** A connection has ended. */
+  /** Called when a connection has closed. */
   readonly onDisconnected?: (peer: ConnectionContext) => void;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -66,7 +68,7 @@ export interface SocketServerOptions {
 export interface ListenerConnections {
   readonly listener: string;
   readonly open: number;
-  /** Since the start. */
+  /** The number of connections accepted since startup. */
   readonly accepted: number;
 }
 
@@ -102,7 +104,7 @@ export class SocketServer {
     return this.#connections.size;
   }
 
-  /** By listener. */
+  /** Returns the connection counts of each listener. */
   connections(): ListenerConnections[] {
     const open = new Map<string, number>();
     for (const { peer } of this.#connections) open.set(peer.listenerName, (open.get(peer.listenerName) ?? 0) + 1);
@@ -113,7 +115,7 @@ export class SocketServer {
     }));
   }
 
-  /** Binds the listeners whose port the system picks, and sees that the ports of the others can be had. Throws BindError. */
+  /** Binds the listeners with port 0, and checks that the ports of the others are available. Throws BindError. */
   async reserve(): Promise<BoundListener[]> {
     const { listeners } = this.#options;
     for (const listener of listeners) {
@@ -138,7 +140,7 @@ export class SocketServer {
         this.#servers.set(listener, servers);
         bound.push(addresses);
       }
-      // The node was stopped while it started.
+      // The node was stopped during startup.
       if (this.#stopping) await this.#closeServers();
     } catch (error) {
       const serversClosed = this.#closeServers();
@@ -155,7 +157,10 @@ export class SocketServer {
     for (const connection of this.#connections) connection.open();
   }
 
-  /** Stops accepting, lets requests in hand finish for at most `graceMs`, then cuts what is left. */
+  /**
+   * Stops accepting connections, gives requests in flight up to `graceMs` to finish, and then closes the remaining
+   * connections.
+   */
   async stop(graceMs: number): Promise<void> {
     this.#stopping = true;
     this.#idleTimer?.cancel();
@@ -235,7 +240,7 @@ export class SocketServer {
       { ...address, backlog: BACKLOG },
       {
         connected,
-        // EMFILE while accepting: new clients wait or fail, the ones there go on.
+        // For example EMFILE. New clients wait or fail, and existing connections are not affected.
         failed: (error) => logger.error(`listener ${listener.name}: ${error.message}`),
       },
     );
@@ -269,7 +274,7 @@ export class SocketServer {
     return queue;
   }
 
-  /** The limits have changed: who was silent longest goes first where there are too many now. */
+  /** Applies changed limits. If there are too many connections, those that have been idle longest are closed first. */
   limitsChanged(): void {
     const { limits, logger } = this.#options;
     const longestFirst = [...this.#connections].sort((a, b) => a.lastActiveMs() - b.lastActiveMs());
@@ -365,7 +370,10 @@ export class SocketServer {
     this.#idleTimer = this.#options.timer.schedule(idleMs, () => this.#closeIdle());
   }
 
-  /** Closes what was idle too long and comes back when the next connection may be, yet not for each one separately. */
+  /**
+   * Closes idle connections and schedules the next check for the earliest expiry. Checks are at least 1/20 of the
+   * timeout apart.
+   */
   #closeIdle(): void {
     this.#idleTimer = null;
     const idleMs = this.#options.connectionsMaxIdleMs;
@@ -436,7 +444,7 @@ function bindError(listener: ListenerOptions, port: number, error: unknown): Bin
   }
 }
 
-/** IPv4 in its own form also where the socket is IPv6. */
+/** Converts an IPv4-mapped IPv6 address to plain IPv4. */
 function plainAddress(address: string | undefined): string {
   if (address === undefined) return '';
   return address.startsWith('::ffff:') && address.includes('.') ? address.slice('::ffff:'.length) : address;

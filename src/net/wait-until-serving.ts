@@ -1,4 +1,4 @@
-// Asks a broker, over and over, whether it serves: `ottla wait`.
+// Polls a broker until it is serving. This implements `ottla wait`.
 import { connect } from 'node:net';
 import type { Clock, Timer } from '../base/clock.ts';
 import { sleep } from '../base/sleep.ts';
@@ -12,7 +12,7 @@ import { Writer } from '../wire/writer.ts';
 
 const DEFAULT_RETRY_MS = 50;
 const ATTEMPT_MS = 2000;
-/** ApiVersions v0 is what every Kafka broker since 0.10 answers. */
+/** Every Kafka broker since 0.10 supports ApiVersions v0. */
 const API_VERSIONS_VERSION = 0;
 const RESPONSE_SIZE_MAX = 1 << 20;
 
@@ -26,7 +26,7 @@ export interface WaitOptions {
   readonly timer: Timer;
 }
 
-/** Resolves when the broker has answered an ApiVersions request; rejects with the last failure after `timeoutMs`. */
+/** Resolves when the broker responds to an ApiVersions request. Rejects with the last failure after `timeoutMs`. */
 export async function waitUntilServing(options: WaitOptions): Promise<void> {
   const retryMs = options.retryMs ?? DEFAULT_RETRY_MS;
   const deadline = options.clock.monotonicMs() + options.timeoutMs;

@@ -1,12 +1,13 @@
 /**
- * Client telemetry (KIP-714), Kafka's ClientMetricsManager: tells each client instance what to push and takes what it pushes.
+ * Client telemetry (KIP-714), the counterpart of Kafka's ClientMetricsManager. It tells each client instance which
+ * metrics to push, and receives the pushes.
  *
- *     unknown --GetTelemetrySubscriptions or PushTelemetry--> known, with the demand of now
- *     known   --subscriptions changed, and it asks or pushes--> known, with another demand and subscription id, no time to keep
- *     known   --its connection ended | three intervals without a request (at least a minute) | too many instances--> unknown
+ *     unknown --GetTelemetrySubscriptions or PushTelemetry--> known, with the current subscriptions
+ *     known   --a request after the subscriptions changed--> known, with a new subscription id and reset intervals
+ *     known   --disconnect | no request for three intervals (at least a minute) | too many instances--> unknown
  *
- * A client asks and pushes at most once per interval; the first push after an answer may come at once, and a last one, with
- * `terminating`, at any time. After that one its next push is refused.
+ * A client may request its subscription and push at most once per interval. The first push after a subscription
+ * response is accepted immediately, and a final push with `terminating` at any time. The push after that is rejected.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
@@ -26,11 +27,11 @@ export interface ClientTelemetryOptions {
   readonly timer: Timer;
   readonly random: Random;
   readonly logger: Logger;
-  /** `telemetry.max.bytes`, of what is pushed, compressed and not. */
+  /** `telemetry.max.bytes`. It limits a push both before and after decompression. */
   readonly maxBytes: number;
 }
 
-/** Who asks. */
+/** The client that sent a telemetry request. */
 export interface TelemetryClient {
   readonly connectionId: string;
   readonly clientId: string | null;
@@ -50,12 +51,12 @@ export interface TelemetryPush {
 
 interface Instance extends Demand {
   readonly attributes: ClientAttributes;
-  /** Which subscriptions the demand knows. */
+  /** The version of the subscription table from which this instance's metrics and interval were computed. */
   readonly subscriptionVersion: number;
   lastAskedMs: number;
   lastPushedMs: number;
   terminating: boolean;
-  /** Of its last request; some errors let it ask again at once. */
+  /** The error of the last request. After some errors the client may request its subscription again immediately. */
   lastError: ErrorName;
   expiry: TimerHandle | null;
 }
@@ -65,7 +66,7 @@ const EXPIRY_MS_MIN = 60_000;
 const EXPIRY_INTERVALS = 3;
 const COMPRESSION_TYPES: readonly CompressionType[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
-/** Zstd, lz4, gzip, snappy: the order in which Kafka would have them. */
+/** Zstd, lz4, gzip and snappy, in Kafka's order of preference. */
 export const ACCEPTED_COMPRESSION_TYPES: readonly number[] = [4, 3, 1, 2];
 
 export class ClientTelemetry {
@@ -88,14 +89,14 @@ export class ClientTelemetry {
     this.#pushed = new PushedMetrics(options.clock);
   }
 
-  /** Null: there is no such subscription any more. */
+  /** Sets a subscription, or removes it if `subscription` is null. */
   updateSubscription(name: string, subscription: Subscription | null): void {
     if (subscription !== null) this.#subscriptions.set(name, subscription);
     else if (!this.#subscriptions.delete(name)) return;
     this.#subscriptionVersion++;
   }
 
-  /** What an instance is to push; one without an id gets one. */
+  /** Returns the metrics that an instance should push. An instance without an id is assigned one. */
   subscriptions(
     askedInstanceId: Uuid,
     client: TelemetryClient,
@@ -122,7 +123,7 @@ export class ClientTelemetry {
     if (clientInstanceId === ZERO_UUID || clientInstanceId === ONE_UUID) return 'INVALID_REQUEST';
     const instance = this.#instance(clientInstanceId, client);
     const refusal = this.#refusal(push, instance);
-    // Also where it is refused, so that a client is refused once for having said that it ends.
+    // The flag is also stored for a rejected push, so that only one push is rejected after a terminating one.
     instance.terminating = push.terminating;
     instance.lastError = refusal;
     if (refusal !== 'NONE') {
@@ -132,7 +133,7 @@ export class ClientTelemetry {
     return push.metrics.length === 0 ? 'NONE' : this.#take(push, instance, client);
   }
 
-  /** The instances that this connection brought are gone. */
+  /** Removes the client instance that registered on this connection. */
   disconnected(connectionId: string): void {
     const clientInstanceId = this.#instanceByConnection.get(connectionId);
     if (clientInstanceId === undefined) return;
@@ -155,7 +156,7 @@ export class ClientTelemetry {
     this.#pushed.collect(samples);
   };
 
-  /** In Kafka's order. */
+  /** Validates a push. The checks run in the same order as in Kafka. */
   #refusal(push: TelemetryPush, instance: Instance): ErrorName {
     if (instance.terminating) return 'INVALID_REQUEST';
     if (!this.#maybePush(instance) && !push.terminating) {
@@ -170,7 +171,10 @@ export class ClientTelemetry {
     return push.metrics.length > this.maxBytes ? 'TELEMETRY_TOO_LARGE' : 'NONE';
   }
 
-  /** False: too early. The first push after an answer may come at once, because clients spread their pushes. */
+  /**
+   * Records a push, or returns false if it is too early. The first push after a subscription response may come at any
+   * time, because clients add jitter to it.
+   */
   #maybePush(instance: Instance): boolean {
     const nowMs = this.#options.clock.monotonicMs();
     const first = instance.lastAskedMs > instance.lastPushedMs;
@@ -203,7 +207,7 @@ export class ClientTelemetry {
     }
   }
 
-  /** The instance with the demand of now; each request keeps it for longer. */
+  /** Returns the instance, updated to the current subscriptions, and restarts its expiry timer. */
   #instance(clientInstanceId: Uuid, client: TelemetryClient): Instance {
     let instance = this.#instances.get(clientInstanceId);
     if (instance === undefined || instance.subscriptionVersion < this.#subscriptionVersion) {
@@ -211,7 +215,7 @@ export class ClientTelemetry {
       instance = this.#newInstance(instance?.attributes ?? attributesOf(clientInstanceId, client));
       this.#instanceByConnection.set(client.connectionId, clientInstanceId);
     }
-    // Behind all others: used last.
+    // Reinserting the instance marks it as the most recently used.
     this.#instances.delete(clientInstanceId);
     this.#instances.set(clientInstanceId, instance);
     if (this.#instances.size > INSTANCES_MAX) this.#forgetOldest();

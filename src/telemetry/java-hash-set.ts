@@ -1,11 +1,15 @@
 /**
- * The order in which Java's HashSet gives strings back. Kafka's subscription id is a checksum over such a set as text, and
- * brokers of one cluster must agree on it, or a client that changes brokers is told that its subscription is unknown.
+ * Reproduces the iteration order of Java's HashSet for strings. Kafka's subscription id is a checksum of such a set
+ * printed as text. All brokers of a cluster must compute the same id, or a client that switches brokers gets
+ * UNKNOWN_SUBSCRIPTION_ID.
  */
 const CAPACITY_DEFAULT = 16;
 const LOAD_FACTOR = 0.75;
 
-/** Distinct `values` as a HashSet holds them to which they were added one by one. `initialCapacity` is a power of two. */
+/**
+ * Returns the distinct `values` in the order of a HashSet to which they were added one by one. `initialCapacity` is a
+ * power of two.
+ */
 export function inJavaHashSetOrder(values: readonly string[], initialCapacity = CAPACITY_DEFAULT): string[] {
   const distinct = [...new Set(values)];
   let capacity = initialCapacity;

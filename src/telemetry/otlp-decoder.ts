@@ -1,6 +1,6 @@
 /**
- * Decodes the part of OpenTelemetry's `MetricsData` message (opentelemetry-proto, metrics/v1) that clients send: gauges,
- * sums and histograms with their attributes. Other fields are skipped, as protobuf requires.
+ * Decodes the part of OpenTelemetry's `MetricsData` message (opentelemetry-proto, metrics/v1) that clients send:
+ * gauges, sums and histograms with their attributes. Other fields are skipped, as protobuf requires.
  *
  * The input is untrusted. The library's reader checks every length against the enclosing message, and this file limits
  * the number of points, attributes and buckets. The nesting depth is fixed, because no function here is recursive.

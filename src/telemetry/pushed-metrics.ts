@@ -1,12 +1,14 @@
 /**
- * What clients have pushed, for `/metrics`: each series with the client's id and instance id as labels.
+ * Stores the metrics that clients push, for `/metrics`. Each series is labelled with the client id and instance id.
  *
- * Names: dots become underscores. Kafka's own begin with `org_apache_kafka_`; any other name gets `client_` in front, so that
- * no client can write into a family of the broker's. What is a delta on the wire is added up, as Prometheus wants it.
+ * Dots in names become underscores. Kafka's own metrics begin with `org_apache_kafka_`. Any other name gets the prefix
+ * `client_`, so that a client cannot write into one of the broker's metric families. Deltas are accumulated, because
+ * Prometheus expects cumulative values.
  *
- * Invariant: memory and work are bounded, whatever is pushed: clients, series of one client, series of all, the length of each text, and of
- * the text in which one push, or all series, would be told. What finds no room is counted and dropped; a client that no longer pushes goes after its
- * time, the oldest first, and so does a series that its client no longer pushes.
+ * Memory and work are bounded for any input. There are limits on the number of clients, the series per client, the
+ * series in total, the length of each string, and the scrape text of one push and of all series. Series beyond a limit
+ * are counted and dropped, and at the client limit the least recently active client is evicted. Clients and series
+ * expire when they stop being pushed.
  */
 import type { Clock } from '../base/clock.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -23,7 +25,10 @@ const CLIENTS_MAX = 1000;
 const SERIES_PER_CLIENT_MAX = 1000;
 const SERIES_MAX = 50_000;
 const TEXT_LENGTH_MAX = 256;
-/** Characters of names and labels, as often as a scrape tells them. A thousand series of Kafka's own clients have 400,000. */
+/**
+ * Counts the characters of names and labels, once for each time they appear in a scrape. A thousand series from Kafka's
+ * own clients have 400,000.
+ */
 const TEXT_PER_PUSH_MAX = 2 ** 20;
 const TEXT_OF_ALL_MAX = 2 ** 25;
 const OWN_NAMES = 'org_apache_kafka_';
@@ -59,7 +64,7 @@ export interface PushingClient {
 
 export class PushedMetrics {
   readonly #clock: Clock;
-  /** The one that has not pushed for longest first. */
+  /** Ordered by last push, least recent first. */
   readonly #clients = new Map<Uuid, Client>();
   #seriesCount = 0;
   #textLength = 0;
@@ -117,7 +122,7 @@ export class PushedMetrics {
           family = { name: one.name, kind: one.kind, help: one.help, samples: [] };
           families.set(one.name, family);
         }
-        // Clients may disagree about what a name is; the first one has the say.
+        // Clients may push the same name with different metric types. The first type wins.
         if (family.kind === one.kind) addSamples(family, one);
         else this.#droppedSeries++;
       }
@@ -176,13 +181,15 @@ export class PushedMetrics {
   }
 }
 
-/** Of two with the same name, the point's own comes last. */
+/** Yields the point's own attributes last, so that they override resource attributes of the same name. */
 function* attributesOf({ resource, attributes }: OtlpPoint): Iterable<[string, string]> {
   yield* resource;
   yield* attributes;
 }
 
-/** Of the point's samples: a histogram has one for each bucket, and two more. */
+/**
+ * Returns the length of the names and labels of the point's samples. A histogram has one sample per bucket, plus two.
+ */
 function textLengthOf(point: OtlpPoint): number {
   let length = Math.min(point.name.length, TEXT_LENGTH_MAX);
   for (const [label, value] of attributesOf(point)) {
@@ -191,7 +198,7 @@ function textLengthOf(point: OtlpPoint): number {
   return point.value.kind === 'histogram' ? length * (point.value.bucketCounts.length + 2) : length;
 }
 
-/** False where the value does not fit what was there. */
+/** Applies a pushed value. Returns false if a histogram delta has different bucket bounds than the series. */
 function update(series: Series, value: OtlpValue): boolean {
   switch (value.kind) {
     case 'gauge':
@@ -254,7 +261,7 @@ function familyName(name: string): string {
 
 function labelName(name: string): string {
   const plain = short(name).replace(/[^a-zA-Z0-9_]/g, '_');
-  // `le` is the bound of a histogram's bucket, and two underscores in front are Prometheus' own.
+  // Prometheus reserves `le` for histogram buckets, and names that start with two underscores for itself.
   return /^[a-zA-Z]/.test(plain) && plain !== 'le' ? plain : `attribute_${plain}`;
 }
 
@@ -262,7 +269,7 @@ function helpOf({ name, description }: OtlpPoint): string {
   return description === '' ? `Pushed by clients as ${short(name)}.` : short(description);
 }
 
-/** A copy: a part of a string keeps the whole of it in memory. */
+/** Truncates a string. The result is copied, because a V8 substring keeps the whole original in memory. */
 function short(text: string): string {
   return text.length <= TEXT_LENGTH_MAX ? text : Buffer.from(text.slice(0, TEXT_LENGTH_MAX)).toString();
 }

@@ -1,9 +1,9 @@
-/** What clients are asked to push (KIP-714): subscriptions of `client-metrics` configs, and which client each is for. */
+/** Matches clients against the subscriptions in `client-metrics` configs, which say what metrics to push (KIP-714). */
 import type { Uuid } from '../base/uuid.ts';
 import { crc32c } from '../wire/crc32c.ts';
 import { inJavaHashSetOrder } from './java-hash-set.ts';
 
-/** What a subscription may look at. Null: the client did not say. */
+/** The client attributes that a subscription can match. An attribute is null if the client did not send it. */
 export interface ClientAttributes {
   readonly client_instance_id: string;
   readonly client_id: string | null;
@@ -14,14 +14,14 @@ export interface ClientAttributes {
 }
 
 export interface Subscription {
-  /** Prefixes of metric names; `*` is all of them. */
+  /** Prefixes of metric names; `*` selects all metrics. */
   readonly metrics: readonly string[];
   readonly intervalMs: number;
-  /** All must match the whole attribute; without any, every client is meant. */
+  /** Every pattern must match its whole attribute. A subscription without patterns applies to all clients. */
   readonly match: ReadonlyMap<keyof ClientAttributes, (value: string) => boolean>;
 }
 
-/** What one client is asked, by all subscriptions that are for it. */
+/** The combination of all subscriptions that match one client. */
 export interface Demand {
   readonly metrics: readonly string[];
   readonly pushIntervalMs: number;
@@ -55,7 +55,7 @@ function isMeant(match: Subscription['match'], client: ClientAttributes): boolea
   return true;
 }
 
-/** The CRC-32C of metrics and interval, mixed with the hash that Java has of the client's id. */
+/** Computes the CRC-32C of the metrics and the interval, XORed with the Java hash code of the client instance id. */
 export function subscriptionIdOf(metrics: readonly string[], pushIntervalMs: number, clientInstanceId: Uuid): number {
   const text = Buffer.from(`[${metrics.join(', ')}]${pushIntervalMs}`);
   const id = Buffer.from(clientInstanceId, 'base64url');

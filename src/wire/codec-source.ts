@@ -1,10 +1,11 @@
 /**
- * Writes the JavaScript of one decoder or encoder: one function per struct, one statement per field, for exactly one version.
+ * Generates the JavaScript source of a decoder or encoder for one message version, with one function per struct and one
+ * statement per field.
  *
- * The text is made from our own schemas alone, never from anything received. A field that the version lacks becomes its
- * default when decoding; when encoding, a value other than that is refused unless the field is ignorable.
+ * The source is built only from our own schemas, never from received data. A field that the version lacks is decoded as
+ * its default. Encoding any other value for such a field fails, unless the field is ignorable.
  *
- * For very large messages the same text is written as generators, which yield after every few array elements (base/steps.ts).
+ * For very large messages the same code is emitted as generators, which yield every few array elements (base/steps.ts).
  */
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../base/steps.ts';
 import { defaultOf, isDefault } from './defaults.ts';
@@ -42,13 +43,13 @@ class SourceFile {
     return this.inSteps ? `{ ${statement} if (++s.count % ${CHEAP_ITEMS_PER_STEP} === 0) yield; }` : statement;
   }
 
-  /** A name for a value that cannot be written as text. */
+  /** Returns an expression that refers to a value which cannot be written as a literal. */
   constant(value: unknown): string {
     this.constants.push(value);
     return `c[${this.constants.length - 1}]`;
   }
 
-  /** The function of a struct, written once however many fields share it. */
+  /** Returns the name of a struct's function, which is generated only once even if several fields share the struct. */
   functionOf(fields: Fields, write: () => string): string {
     let name = this.#byStruct.get(fields);
     if (name === undefined) {
@@ -70,10 +71,10 @@ function compile<F>(direction: 'decode' | 'encode', schema: MessageSchema, versi
     'runtime, c',
     `'use strict';\n${file.functions.join('\n')}\nreturn ${main};\n//# sourceURL=ottla-codec/${label}.js`,
   );
-  return factory(runtime, file.constants) as F; // the text above returns just that function
+  return factory(runtime, file.constants) as F; // The generated source returns exactly this function.
 }
 
-/** What generated code calls besides the reader's and the writer's own methods. */
+/** Helpers that the generated code calls in addition to the methods of Reader and Writer. */
 const runtime = {
   Writer,
   isDefault,
@@ -83,7 +84,7 @@ const runtime = {
   endTag(reader: Reader, end: number, name: string): void {
     if (reader.position !== end) throw new WireError(`tagged field ${name} does not match its declared size`);
   },
-  /** Bytes of tagged fields, known ones (already written) and unknown ones, in ascending order of tags. */
+  /** Writes the known tagged fields (already encoded) and the unknown ones, in ascending tag order. */
   writeTagged(writer: Writer, known: [number, Writer][], unknown: readonly UnknownTaggedField[] | undefined): void {
     const all: [number, Writer | Buffer][] = known;
     if (unknown !== undefined) for (const { tag, data } of unknown) all.push([tag, data]);
@@ -103,7 +104,7 @@ const runtime = {
   },
 };
 
-/** What a field is in the version at hand. */
+/** The properties of a field in one message version. */
 interface FieldShape {
   readonly name: string;
   readonly field: Field;
@@ -196,7 +197,7 @@ function readSource(file: SourceFile, shape: FieldShape, version: number): strin
   if (type.kind === 'struct') {
     const call = file.call(structDecoder(file, type.name, type.fields, version, flexible), 'r');
     if (!nullable) return call;
-    // A tagged nullable struct says with a varint whether it is there, any other one with a signed byte.
+    // A tagged nullable struct has a varint as its presence marker; an untagged one has a signed byte.
     return shape.tag === undefined ? `(r.int8() < 0 ? null : ${call})` : `(r.uvarint() === 0 ? null : ${call})`;
   }
   if (type.kind === 'array') {
@@ -210,7 +211,7 @@ function readSource(file: SourceFile, shape: FieldShape, version: number): strin
 /** Statements that leave an array (or null) in `local`. */
 function arrayDecoder(file: SourceFile, shape: FieldShape, local: string, version: number): string[] {
   const { field, nullable, flexible, name } = shape;
-  const type = field.type as Type & { kind: 'array' }; // callers have looked at the kind
+  const type = field.type as Type & { kind: 'array' }; // The callers have checked the kind.
   const element = type.element;
   const item =
     element.kind === 'struct'

@@ -1,7 +1,7 @@
 /**
- * Encoding and decoding of messages. For each schema and version a decoder and an encoder are written out as straight-line
- * JavaScript the first time they are needed (codec-source.ts), so that no version test and no schema walk is left on
- * the hot path. See docs/decisions/generated-codecs.md.
+ * Encodes and decodes messages. On first use, a decoder and an encoder are generated as straight-line JavaScript for
+ * each schema and version (codec-source.ts), so the hot path neither checks versions nor traverses a schema. See
+ * docs/performance.md.
  */
 import type { Steps } from '../base/steps.ts';
 import { compileDecoder, compileEncoder, compileStepDecoder, compileStepEncoder } from './codec-source.ts';
@@ -19,7 +19,7 @@ interface Codec {
   encodeInSteps?: ReturnType<typeof compileStepEncoder>;
 }
 
-/** Per schema, its codecs by version; made when first used. */
+/** The codecs of each schema, indexed by version and created on first use. */
 const codecs = new WeakMap<MessageSchema, (Codec | undefined)[]>();
 
 function codecOf(schema: MessageSchema, version: number): Codec {
@@ -40,7 +40,7 @@ function codecOf(schema: MessageSchema, version: number): Codec {
   return codec;
 }
 
-/** Compiles each direction by itself: most messages travel in one direction only. */
+/** Compiles each direction separately, because most messages are only ever encoded or only decoded. */
 class LazyCodec implements Codec {
   decode: (reader: Reader) => unknown;
   encode: (writer: Writer, value: unknown) => void;
@@ -57,7 +57,7 @@ class LazyCodec implements Codec {
   }
 }
 
-/** Decodes from where `reader` stands; bytes behind the message stay unread. Throws WireError. */
+/** Decodes one message at the reader's position and leaves any following bytes unread. Throws WireError. */
 export function decodeFrom<S extends MessageSchema>(schema: S, version: number, reader: Reader): ValueOf<S> {
   // The generated decoder builds exactly the shape that ValueOf derives from the same schema.
   return codecOf(schema, version).decode(reader) as ValueOf<S>;
@@ -70,7 +70,7 @@ export function decodeInSteps<S extends MessageSchema>(schema: S, version: numbe
   return codec.decodeInSteps(reader, { count: 0 }) as Steps<ValueOf<S>>; // as in decodeFrom
 }
 
-/** Decodes a buffer that holds one message from `position` on, and nothing behind it. Throws WireError. */
+/** Decodes the message that fills `buffer` from `position` to the end. Throws WireError, also for trailing bytes. */
 export function decode<S extends MessageSchema>(schema: S, version: number, buffer: Buffer, position = 0): ValueOf<S> {
   const reader = new Reader(buffer, position);
   const value = decodeFrom(schema, version, reader);
@@ -79,8 +79,8 @@ export function decode<S extends MessageSchema>(schema: S, version: number, buff
 }
 
 /**
- * Encodes at the end of what `writer` holds. Throws WireError for a value that the version cannot carry: a null where none
- * may be, or a field other than its default that the version lacks and that is not ignorable.
+ * Appends a message to `writer`. Throws WireError for a value that the version cannot represent: null in a non-nullable
+ * field, or a non-default value in a field that the version lacks and that is not ignorable.
  */
 export function encodeInto<S extends MessageSchema>(
   schema: S,
@@ -103,7 +103,7 @@ export function encodeInSteps<S extends MessageSchema>(
   return codec.encodeInSteps(writer, value, { count: 0 });
 }
 
-/** Encodes into a buffer of its own. Throws WireError as `encodeInto` does. */
+/** Encodes into a new buffer. Throws WireError as `encodeInto` does. */
 export function encode<S extends MessageSchema>(schema: S, version: number, value: InputOf<S>): Buffer {
   const writer = new Writer();
   encodeInto(schema, version, value, writer);

@@ -4,18 +4,25 @@ import { requireFrom } from '../base/require.ts';
 /**
  * CRC-32C (Castagnoli), the checksum of record batches.
  *
- * The script beats a call into a native library for short input; the library is loaded when so much long input has come
- * that loading it pays, or when the command asks for it, and the script does its work until then and where the platform has none. The script looks up 16 bytes a step (slicing). In a long input
- * each step waits for the one before, so there it runs three lanes side by side, each of 256 bytes, and joins their results: the
- * CRC of A followed by B is that of A, moved over as many zeros as B has bytes, xor that of B. The lanes look up a word as
- * 11, 11 and 10 bits: fewer steps than four bytes, and the tables still fit the processor's first cache.
- * They are one array, so that its address and length stay in registers, and a constant, which they would not be if it were made later:
- * it is only filled when the first input comes that is long enough.
+ * For short input, JavaScript is faster than a call into the native library. The library is loaded once enough long
+ * input has been seen to repay the loading time, or when the CLI requests it. JavaScript handles all input until then,
+ * and on platforms without the library.
+ *
+ * The JavaScript version uses slicing-by-16. Each step depends on the previous one, so long input is processed as three
+ * interleaved lanes of 256 bytes whose results are combined: crc(A + B) is crc(A), advanced over as many zero bytes as
+ * B has, XOR crc(B). The lanes look up each word in parts of 11, 11 and 10 bits, which takes fewer steps than four
+ * bytes while the tables still fit in the L1 cache.
+ *
+ * The tables share one constant array, so that V8 keeps its address and length in registers. The array is therefore
+ * allocated at load time, although it is filled only when the first long input arrives.
  */
 
 /** From this size on the native library is faster, measured by bench/wire-records.ts. */
 export const NATIVE_SIZE_MIN = 256;
-/** Loading the library takes about as long as the script takes for ten times as much; a start stays below it. */
+/**
+ * The library is loaded after this much long input. Loading takes about as long as checksumming ten times as much in
+ * JavaScript. Broker startup stays below this amount.
+ */
 const NATIVE_AFTER_BYTES = 1 << 20;
 
 const POLYNOMIAL = 0x82f63b78;
@@ -23,17 +30,19 @@ const SLICES = 16;
 const LANE_BYTES = 256;
 const LANE_WORDS = LANE_BYTES / 4;
 const LANES = 3;
-/** Table n at 256 n: the effect of a byte that is followed by n more. */
+/** Table n starts at index 256 * n and holds the CRC contribution of a byte that is followed by n more bytes. */
 const tables = buildTables();
-/** What the lowest 11 bits, the next 11 (at 2048), and the highest 10 (at 4096) of a word become when four bytes have passed. */
+/**
+ * Advances a word over four bytes. It has parts for the low 11 bits, the next 11 (at 2048) and the high 10 (at 4096).
+ */
 const wordTable = new Int32Array(5 * 1024);
-/** Byte n of a CRC, moved over a lane of zeros, at 256 n. */
+/** Advances a CRC over one lane of zero bytes. The part for byte n of the CRC starts at index 256 * n. */
 const laneTable = new Int32Array(4 * 256);
 let laneTablesFilled = false;
 type NativeCrc = (input: Uint8Array, initial?: number) => number;
-/** Undefined: not tried yet. */
+/** The native function: undefined before the attempt to load it, and null if it is unavailable. */
 let native: NativeCrc | null | undefined;
-/** Of long input, before the library was tried. */
+/** The bytes of long input that JavaScript has processed before the attempt to load the library. */
 let scriptedBytes = 0;
 
 /** CRC-32C of `buffer[start, end)`, unsigned. */
@@ -43,19 +52,19 @@ export function crc32c(buffer: Uint8Array, start: number, end: number): number {
       scriptedBytes += end - start;
       if (scriptedBytes >= NATIVE_AFTER_BYTES) native = loadNative();
     }
-    // A plain view: a Buffer's own costs several times as much to make.
+    // A plain Uint8Array view is several times cheaper to create than a Buffer view.
     if (native) return native(new Uint8Array(buffer.buffer, buffer.byteOffset + start, end - start));
   }
   return scriptCrc32c(buffer, start, end);
 }
 
-/** What `crc32c` does without a native library. */
+/** The JavaScript implementation of `crc32c`. */
 export function scriptCrc32c(buffer: Uint8Array, start: number, end: number): number {
   const t = tables;
   let crc = -1;
   let i = start;
   if (end - start > LANES * LANE_BYTES + 3) {
-    // Words can only be read at multiples of their size.
+    // An Int32Array must start at a multiple of four bytes.
     for (; ((buffer.byteOffset + i) & 3) !== 0; i++) crc = t[(crc ^ buffer[i]!) & 0xff]! ^ (crc >>> 8);
     const blocks = Math.floor((end - i) / (LANES * LANE_BYTES));
     const words = new Int32Array(buffer.buffer, buffer.byteOffset + i, blocks * LANES * LANE_WORDS);
@@ -85,7 +94,7 @@ export function scriptCrc32c(buffer: Uint8Array, start: number, end: number): nu
   return ~crc >>> 0;
 }
 
-/** Three lanes at a time, a word of each per step; words are little-endian, as on every machine that runs Node. */
+/** Processes three lanes at a time, one word of each per step. Words are assumed to be little-endian. */
 function crcOfBlocks(initial: number, words: Int32Array): number {
   if (!laneTablesFilled) fillLaneTables();
   const t = wordTable;
@@ -115,13 +124,13 @@ function overLane(crc: number): number {
   );
 }
 
-/** Now, and not when much input has come. False where the platform has no native library. */
+/** Loads the native library immediately. Returns false if the platform has none. */
 export function loadNativeCrc32c(): boolean {
   if (native === undefined) native = loadNative();
   return native !== null;
 }
 
-/** For benches and tests: what machines without the native library do. */
+/** Switches the native library on or off, so that benchmarks and tests can exercise the JavaScript fallback. */
 export function useNativeCrc32c(use: boolean): void {
   native = use ? loadNative() : null;
 }
@@ -175,7 +184,10 @@ function moveOverZeros(crc: number, bytes: number): number {
   return moved;
 }
 
-/** Moving is linear: the effect of a number is that of its lowest bit and that of the rest. */
+/**
+ * Builds a lookup table from the effect of each single bit. The CRC is linear, so an entry is the XOR of the entries
+ * for its lowest bit and for its remaining bits.
+ */
 function linearTable(bits: number, effect: (bit: number) => number): Int32Array {
   const table = new Int32Array(1 << bits);
   for (let bit = 0; bit < bits; bit++) table[1 << bit] = effect(bit);

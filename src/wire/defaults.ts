@@ -3,7 +3,7 @@ import type { Field, Fields, Type } from './schema.ts';
 const NO_BYTES = Buffer.alloc(0);
 const ZERO_UUID_TEXT = 'AAAAAAAAAAAAAAAAAAAAAA';
 
-/** What decoding delivers for a field that the version lacks, and what encoding writes for one that is left out. */
+/** Returns the value that is decoded for a field that the version lacks, and encoded for a field that is omitted. */
 export function defaultOf(field: Field): unknown {
   return field.options.default !== undefined ? field.options.default : defaultOfType(field.type);
 }
@@ -33,9 +33,9 @@ function defaultStruct(fields: Fields): object {
   return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, defaultOf(field)]));
 }
 
-/** Whether `value` says no more than leaving the field out would. */
+/** Whether `value` is equivalent to omitting the field. */
 export function isDefault(field: Field, value: unknown): boolean {
-  // A default struct is told by its fields, and not made for that.
+  // A struct is compared field by field, to avoid building its default value.
   const expected = field.type.kind === 'struct' ? field.options.default : defaultOf(field);
   if (value === expected) return true;
   if (value === null || expected === null) return false;

@@ -1,5 +1,5 @@
 /**
- * The one table of Kafka's error codes. Nowhere else is a code written as a number.
+ * The table of Kafka's error codes. No other file writes a code as a number.
  *
  * `retriable`: a client may send the same request again. `refreshesMetadata`: a client fetches Metadata first.
  * Source: Apache Kafka 4.3.1, compared with the repository's own copy of `errors.json` by a test.
@@ -158,14 +158,14 @@ export function errorCode(name: ErrorName): number {
   return errors[name].code;
 }
 
-/** A code nobody has named is an unknown server error, as Kafka's clients read it. */
+/** Maps a code to its name. An unknown code becomes UNKNOWN_SERVER_ERROR, as in Kafka's clients. */
 export function errorName(code: number): ErrorName {
   return nameByCode.get(code) ?? 'UNKNOWN_SERVER_ERROR';
 }
 
 /**
- * A whole request that fails. Thrown by services and handlers, caught once, in `apis/pipeline/dispatch.ts`, which asks the handler
- * for its all-failed response. The failure of one item of a request is a value instead, never an exception.
+ * Fails a whole request. Services and handlers throw it, and `apis/pipeline/dispatch.ts` catches it and has the handler
+ * build an error response. The failure of a single item in a request is returned as a value and is never thrown.
  */
 export class KafkaError extends Error {
   override name = 'KafkaError';

@@ -1,8 +1,8 @@
 /**
- * The only file that knows that an int64 has two halves. Everywhere else it is a `number` or a `Long` (base/long.ts).
+ * Only this file handles an int64 as two 32-bit halves. Everywhere else it is a `number` or a `Long` (base/long.ts).
  *
- * `readInt64` saturates at ±(2^53-1), so a client's Long.MAX_VALUE still compares correctly with an offset or the clock.
- * `readLong` is exact. Writing never rounds.
+ * `readInt64` saturates at ±(2^53-1), so a client's Long.MAX_VALUE still compares correctly with an offset or the
+ * clock. `readLong` is exact. Writing never rounds.
  */
 import { type Long, toLong } from '../base/long.ts';
 
@@ -12,8 +12,8 @@ const HIGH_MAX = 0x1f_ffff;
 const HIGH_MIN = -0x20_0000;
 
 /**
- * Kafka's Long.MAX_VALUE as the default of a field: greater than any decoded value, so that a peer which really says
- * 2^53-1 is told apart from one that says nothing. The one unsafe number that may be written.
+ * Represents Kafka's Long.MAX_VALUE as a field default. It is greater than any decoded value, so a peer that really
+ * sends 2^53-1 can be distinguished from one that omits the field. It is the only unsafe integer that may be written.
  */
 export const INT64_MAX = 2 ** 63;
 
@@ -41,7 +41,9 @@ export function isSaturated(value: number): boolean {
   return Math.abs(value) >= Number.MAX_SAFE_INTEGER;
 }
 
-/** Throws RangeError for a number that is neither a safe integer nor INT64_MAX, and for a bigint of more than 64 bits. */
+/**
+ * Throws RangeError for a number that is neither a safe integer nor INT64_MAX, and for a bigint of more than 64 bits.
+ */
 export function writeInt64(buffer: Buffer, position: number, value: Long): void {
   if (typeof value === 'bigint') {
     buffer.writeBigInt64BE(value, position);

@@ -1,22 +1,22 @@
 /**
- * A conversation with another node as the domain folders see it: one request, one answer. `net/node-connection.ts` is the
- * real one; a simulation hands out its own.
+ * The request-response interface through which domain code talks to another node. `net/node-connection.ts` is the real
+ * implementation; simulations provide their own.
  */
 import type { InputOf, MessageSchema, ValueOf } from './schema.ts';
 import type { VersionRange } from './versions.ts';
 
-/** The two messages of one API. */
+/** The request and response schemas of one API. */
 export interface Exchange<Req extends MessageSchema, Res extends MessageSchema> {
   readonly request: Req;
   readonly response: Res;
 }
 
 export interface SendOptions<Req extends MessageSchema> {
-  /** The oldest and newest version that the caller can speak; those of the schema when left out. */
+  /** The versions that the caller supports. Defaults to all versions of the schema. */
   readonly versions?: VersionRange;
-  /** A function is given the version that both sides speak. */
+  /** The request body, or a function that builds it for the negotiated version. */
   readonly body: InputOf<Req> | ((apiVersion: number) => InputOf<Req>);
-  /** From the call to the answer; that of the client when left out. */
+  /** The time allowed from the call to the response. Defaults to the client's request timeout. */
   readonly timeoutMs?: number;
 }
 
@@ -25,7 +25,7 @@ export interface Answer<Res extends MessageSchema> {
   readonly body: ValueOf<Res>;
 }
 
-/** What a node said of itself when the connection was made. */
+/** The API versions and features that a node advertised when the connection was established. */
 export interface NodeVersions {
   /** By API key. */
   readonly apis: ReadonlyMap<number, VersionRange>;
@@ -33,21 +33,24 @@ export interface NodeVersions {
 }
 
 export interface NodeClient {
-  /** Rejects with NodeUnavailableError, where nothing is known of what became of the request; and with NodeVersionError. */
+  /**
+   * Rejects with NodeUnavailableError, in which case the request may or may not have been processed, or with
+   * NodeVersionError.
+   */
   send<Req extends MessageSchema, Res extends MessageSchema>(
     exchange: Exchange<Req, Res>,
     options: SendOptions<Req>,
   ): Promise<Answer<Res>>;
-  /** Connects if need be. Rejects with NodeUnavailableError. */
+  /** Returns the node's versions, connecting first if necessary. Rejects with NodeUnavailableError. */
   versions(): Promise<NodeVersions>;
-  /** Whatever waits is rejected; nothing can be sent any more. */
+  /** Rejects all pending and future requests. */
   close(): void;
 }
 
-/** No connection, no answer in time, or an answer that cannot be read. */
+/** The connection failed, the request timed out, or the response could not be decoded. */
 export class NodeUnavailableError extends Error {
   override name = 'NodeUnavailableError';
-  /** No process listens there, though its machine answers. */
+  /** Whether the connection was refused: the host is reachable, but no process listens on the port. */
   readonly isRefused: boolean;
 
   constructor(message: string, { isRefused }: { readonly isRefused: boolean }) {
@@ -56,7 +59,7 @@ export class NodeUnavailableError extends Error {
   }
 }
 
-/** The node does not speak the API in a version that the caller can. */
+/** The node and the caller have no version of the API in common. */
 export class NodeVersionError extends Error {
   override name = 'NodeVersionError';
 }

@@ -3,16 +3,16 @@ import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { readInt64, readLong } from './int64.ts';
 import { WireError } from './wire-error.ts';
 
-/** No message of Kafka's comes near these; a listed deviation (docs/deviations.md). */
+/** Limits that no real Kafka message comes near. They are a listed deviation (docs/deviations.md). */
 export const MAX_COLLECTION_ELEMENTS = 1_000_000;
 export const MAX_TAGGED_FIELDS = 10_000;
 
-/** The one read last: a million offsets of a topic are loaded with one text for its id. */
+/** Caches the last UUID read, so that loading a million offsets of one topic shares one string for the topic id. */
 let lastUuid = { a: 0, b: 0, c: 0, d: 0, text: ZERO_UUID };
 
 /**
- * Reads Kafka's primitive types from one buffer, front to back. Every read is checked against `end` before anything is
- * allocated: a length or count beyond the bytes left is an error, not an allocation. Buffers it returns are views.
+ * Reads Kafka's primitive types sequentially from one buffer. Every length and count is checked against `end` before
+ * anything is allocated. The returned buffers are views, not copies.
  */
 export class Reader {
   readonly buffer: Buffer;
@@ -29,7 +29,7 @@ export class Reader {
     return this.end - this.position;
   }
 
-  /** Moves on by `size` bytes and gives the position before. */
+  /** Advances by `size` bytes and returns the previous position. */
   #take(size: number): number {
     const position = this.position;
     if (position + size > this.end) throw new WireError(`truncated: need ${size} bytes, ${this.end - position} left`);
@@ -157,7 +157,10 @@ export class Reader {
     return lengthPlusOne === 0 ? null : this.view(lengthPlusOne - 1);
   }
 
-  /** Element count of an array; -1 is null. Each element takes a byte at least, so more elements than bytes are a lie. */
+  /**
+   * Reads an array's element count; -1 means null. Each element takes at least one byte, so a count above the remaining
+   * bytes is rejected.
+   */
   arrayCount(): number {
     const count = this.int32();
     return count < 0 ? -1 : this.#checkCount(count);

@@ -1,5 +1,5 @@
 /**
- * How records of the metadata log and of the coordinators' logs are wrapped.
+ * The framing of records in the metadata log and in the coordinators' logs.
  *
  * Metadata record value: frame version (1), record type, record version as unsigned varints, then the body.
  * Coordinator key: int16 record type, then the body in version 0. Coordinator value: int16 version, then the body.
@@ -16,7 +16,7 @@ const FRAME_VERSION = 1;
 
 type MetadataRecordName = keyof typeof metadataRecordSchemas;
 
-/** A decoded record of the metadata log, told apart by `type`. */
+/** A decoded record of the metadata log, discriminated by `type`. */
 export type KnownMetadataRecord = {
   [Name in MetadataRecordName]: {
     readonly type: Name;
@@ -25,7 +25,7 @@ export type KnownMetadataRecord = {
   };
 }[MetadataRecordName];
 
-/** A record type or version that this release does not know; kept as it came. */
+/** A record whose type or version this release does not know. Its bytes are kept unchanged. */
 export interface UnknownMetadataRecord {
   readonly type: 'unknown';
   readonly apiKey: number;
@@ -50,7 +50,7 @@ export function encodeMetadataRecord<S extends MessageSchema>(schema: S, version
   return writer.toBuffer();
 }
 
-/** Throws WireError when the frame is broken or a known record's body does not decode. */
+/** Throws WireError if the frame is invalid or the body of a known record cannot be decoded. */
 export function decodeMetadataRecord(bytes: Buffer): MetadataRecord {
   const reader = new Reader(bytes);
   const frameVersion = reader.uvarint();

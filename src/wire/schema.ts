@@ -1,11 +1,12 @@
 /**
- * The language in which Kafka's messages are written down: `schema/` holds one file per API or record type.
+ * The building blocks of message schemas. `schema/` holds one file per API or record type.
  *
- * A schema is data. `ValueOf` is the type of a decoded message (every field there; one that the version lacks has its
- * default), `InputOf` that of a message to encode (every field may be left out, and then has its default).
- * Names, versions, tags and defaults are Kafka's and are compared with the repository's copy of the facts by a test.
+ * A schema is plain data. `ValueOf` is the type of a decoded message, in which every field is present; a field that the
+ * version lacks has its default. `InputOf` is the type of a message to encode, in which any field may be omitted and
+ * then takes its default. Names, versions, tags and defaults are Kafka's, and a test compares them with
+ * test/golden/protocol/messages.json.
  *
- * Versions are text as Kafka writes them: '3+', '0-12', '5', 'none'.
+ * Version ranges use Kafka's notation: '3+', '0-12', '5', 'none'.
  */
 import type { Long } from '../base/long.ts';
 
@@ -23,7 +24,7 @@ export type PrimitiveName =
   | 'bytes'
   | 'records';
 
-/** `Value` is what decoding gives, `Input` what encoding takes; both exist only for the compiler. */
+/** `Value` is the decoded type and `Input` is the type that encoding accepts. Both exist only at compile time. */
 export type Type<Value = unknown, Input = unknown> = (
   | { readonly kind: PrimitiveName; readonly exact?: true }
   | { readonly kind: 'array'; readonly element: Type }
@@ -39,11 +40,11 @@ export interface FieldOptions {
   /** Versions in which the field itself is encoded compactly, where they differ from the message's. */
   readonly flexible?: string;
   readonly default?: string | number | boolean | null;
-  /** A value in a version that lacks the field is dropped; without this it is an error. */
+  /** If set, the value is dropped when encoding a version that lacks the field. Otherwise that is an error. */
   readonly ignorable?: true;
-  /** Part of the key of the collection that the struct is an element of. */
+  /** Whether the field is part of its struct's key in the enclosing collection. */
   readonly mapKey?: true;
-  /** What the value names ('topicName', 'brokerId', …). */
+  /** The kind of entity that the value identifies ('topicName', 'brokerId', …). */
   readonly entityType?: string;
   readonly zeroCopy?: true;
 }
@@ -60,7 +61,7 @@ export interface Fields {
   readonly [name: string]: Field;
 }
 
-/** A tagged field that no schema here knows; it is kept and written back. */
+/** A tagged field that is not in the schema. It is preserved and written back on encoding. */
 export interface UnknownTaggedField {
   readonly tag: number;
   readonly data: Buffer;
@@ -86,7 +87,7 @@ export const int32: Type<number, number> = { kind: 'int32' };
 export const uint32: Type<number, number> = { kind: 'uint32' };
 /** A `number`: decoding saturates at ±(2^53-1), encoding asserts a safe integer. See int64.ts. */
 export const int64: Type<number, number> = { kind: 'int64' };
-/** The same bytes, decoded without saturation. See base/long.ts. */
+/** An int64 that is decoded exactly, without saturation. See base/long.ts. */
 export const exactInt64: Type<Long, Long> = { kind: 'int64', exact: true };
 export const float64: Type<number, number> = { kind: 'float64' };
 export const string: Type<string, string> = { kind: 'string' };
@@ -94,14 +95,14 @@ export const string: Type<string, string> = { kind: 'string' };
 export const uuid: Type<string, string> = { kind: 'uuid' };
 /** A view into the received buffer, not a copy. */
 export const bytes: Type<Buffer, Buffer> = { kind: 'bytes' };
-/** Record batches, as they stand on the wire and on disk; a view, never decoded here. May be null in every version. */
+/** Record batches in their wire and disk format, as an undecoded view. The field is nullable in every version. */
 export const records: Type<Buffer | null, Buffer | null> = { kind: 'records' };
 
 export function array<V, I>(element: Type<V, I>): Type<readonly V[], readonly I[]> {
   return { kind: 'array', element };
 }
 
-/** `versions` is given only for a struct that stands beside the message because several fields share it. */
+/** `versions` is given only for a common struct, which is declared outside the message and shared by several fields. */
 export function struct<const F extends Fields>(
   name: string,
   fields: F,
@@ -147,7 +148,7 @@ export interface MessageSchema<F extends Fields = Fields> {
   readonly fields: F;
 }
 
-/** A class, because V8 makes a dictionary of each object that has a getter of its own. */
+/** This is a class because V8 puts an object literal with a getter into slow dictionary mode. */
 class LazyFields<F extends Fields> {
   readonly #make: () => F;
   #fields: F | undefined;
@@ -162,7 +163,7 @@ class LazyFields<F extends Fields> {
   }
 }
 
-/** The fields are made when they are first asked for: of the messages that a node knows it starts with few. */
+/** Defines a message. Its fields are built on first access, because startup uses only a few of the messages. */
 export function message<const F extends Fields>(
   schema: Omit<MessageSchema<F>, 'fields'> & { readonly fields: () => F },
 ): MessageSchema<F> {

@@ -1,4 +1,4 @@
-/** Both ends inclusive; `max` may be infinite. `none` has max < min. */
+/** An inclusive range of versions. `max` may be infinite, and the empty range has max < min. */
 export interface VersionRange {
   readonly min: number;
   readonly max: number;
@@ -6,7 +6,7 @@ export interface VersionRange {
 
 const NONE: VersionRange = { min: 0, max: -1 };
 
-/** '3+' | '0-12' | '5' | 'none' */
+/** Parses a range such as '3+', '0-12', '5' or 'none'. */
 export function parseVersions(text: string): VersionRange {
   if (text === 'none') return NONE;
   if (text.endsWith('+')) return { min: Number(text.slice(0, -1)), max: Number.POSITIVE_INFINITY };

@@ -1,4 +1,4 @@
-/** Bytes that are no such message, or a value that the version cannot carry. */
+/** The bytes are not a valid message, or a value cannot be encoded in the requested version. */
 export class WireError extends Error {
   override name = 'WireError';
 }

@@ -5,11 +5,13 @@ import { WireError } from './wire-error.ts';
 
 const FIRST_CHUNK_SIZE = 256;
 const MAX_CHUNK_SIZE = 65_536;
-/** From this size on, bytes are put into the list of chunks by reference; copying smaller ones is cheaper than one more iovec. */
+/**
+ * Byte arrays of at least this size are appended by reference. For smaller ones, copying is cheaper than another iovec.
+ */
 const REFERENCE_SIZE = 2048;
 export const MAX_STRING_BYTES = 32_767;
 
-/** The one written last: most answers name one topic, and the same as the one before. */
+/** Caches the last UUID written, because most responses name the same single topic as the previous one. */
 const lastUuid = { text: ZERO_UUID as string, bytes: new Uint8Array(16) };
 
 /**
@@ -32,13 +34,13 @@ export class Writer {
     return this.#size + this.#position - this.#chunkStart;
   }
 
-  /** All that was written, in order. Nothing may be written afterwards. */
+  /** Returns the written chunks in order. Nothing may be written afterwards. */
   chunks(): Buffer[] {
     this.#closeChunk();
     return this.#chunks;
   }
 
-  /** All that was written as one buffer; copies where there are several chunks. */
+  /** Returns the written bytes as one buffer, copying them if there are several chunks. */
   toBuffer(): Buffer {
     const chunks = this.chunks();
     return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks, this.#size);
@@ -51,7 +53,7 @@ export class Writer {
     this.#chunkStart = this.#position;
   }
 
-  /** Room for `size` bytes in one piece; gives the position to write at. */
+  /** Reserves `size` contiguous bytes and returns their position in the current chunk. */
   #take(size: number): number {
     const position = this.#position;
     if (position + size <= this.#chunk.length) {
@@ -162,7 +164,7 @@ export class Writer {
     }
   }
 
-  /** The bytes alone, without a length. */
+  /** Writes the bytes without a length prefix. */
   raw(value: Uint8Array): void {
     if (value.length >= REFERENCE_SIZE) {
       this.#closeChunk();
@@ -194,7 +196,7 @@ export class Writer {
     else this.compactBytes(value);
   }
 
-  /** Takes over all that `other` holds. */
+  /** Appends everything that was written to `other`. */
   append(other: Writer): void {
     for (const chunk of other.chunks()) this.raw(chunk);
   }

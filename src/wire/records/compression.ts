@@ -6,20 +6,21 @@ import { compressSnappy, decompressSnappy } from './snappy.ts';
 import { compressZstd, decompressZstd } from './zstd.ts';
 
 /**
- * The codecs of record batches, all synchronous: an append is decided without waiting. A library, Node's own too, is loaded
- * when its codec is first met.
+ * The compression codecs of record batches. All are synchronous, so that an append is validated without an `await`.
+ * Each library, including Node's zlib, is loaded on first use.
  */
 const zlib = () => process.getBuiltinModule('node:zlib');
 
 /**
- * What the records of one batch may take when decompressed: as much as a request may carry uncompressed
- * (`socket.request.max.bytes`). The official broker streams and has no such limit; a listed deviation.
+ * The limit on the decompressed size of one batch. It equals the default of `socket.request.max.bytes`, the most that
+ * an uncompressed request may carry. Apache Kafka decompresses as a stream and has no such limit; this is a listed
+ * deviation.
  */
 export const DECOMPRESSED_SIZE_MAX = 100 * 1024 * 1024;
 
 const DEFAULT_ZSTD_LEVEL = 3;
 
-/** `level`: as Kafka's `compression.….level` has it; null: the codec's own default. */
+/** `level` has the meaning of Kafka's `compression.<codec>.level`. Null selects the codec's default. */
 export function compress(type: CompressionType, level: number | null, bytes: Buffer): Buffer {
   switch (type) {
     case 'none':

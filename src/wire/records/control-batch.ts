@@ -1,11 +1,11 @@
 import { buildBatch, type Record } from './records.ts';
 
 /**
- * Control batches: what brokers and controllers write among the records of clients. The key of each record says which it is:
+ * Control batches, which brokers and controllers write between client records. The record key holds the type:
  *
  *     version int16 = 0 | type int16
  *
- * Source: KIP-98 (transaction markers), KIP-595, 630, 853 (the quorum's).
+ * Source: KIP-98 (transaction markers); KIP-595, KIP-630 and KIP-853 (KRaft control records).
  */
 export const controlRecordTypes = {
   abort: 0,
@@ -23,7 +23,7 @@ const END_TRANSACTION_MARKER_VERSION = 0;
 const END_TRANSACTION_MARKER_SIZE = 6;
 const KEY_SIZE = 4;
 
-/** Null: not the key of a control record, or of one that is not known. */
+/** Returns null if `key` is not the key of a known control record. */
 export function controlRecordType(key: Buffer | null): ControlRecordType | null {
   if (key === null || key.length < KEY_SIZE || key.readInt16BE(0) < 0) return null;
   const id = key.readInt16BE(2);
@@ -39,7 +39,10 @@ export function controlRecordKey(type: ControlRecordType): Buffer {
   return key;
 }
 
-/** From this transaction.version on, the marker of a transaction has the next producer epoch, and so has the next transaction (KIP-890). */
+/**
+ * From this transaction.version on, ending a transaction bumps the producer epoch. The marker and the next transaction
+ * use the new epoch (KIP-890).
+ */
 const EPOCH_BUMP_VERSION = 2;
 
 export function bumpsEpoch(transactionVersion: number): boolean {
@@ -51,7 +54,7 @@ export interface EndTransactionMarker {
   readonly coordinatorEpoch: number;
 }
 
-/** Null: the record is no transaction marker. */
+/** Returns null if the record is not a transaction marker. */
 export function readEndTransactionMarker(record: Record): EndTransactionMarker | null {
   const type = controlRecordType(record.key);
   if (type !== 'abort' && type !== 'commit') return null;
@@ -99,7 +102,9 @@ export interface ControlBatchOptions {
   }[];
 }
 
-/** The quorum's own records: LeaderChange, KRaftVersion, KRaftVoters, SnapshotHeader, SnapshotFooter. */
+/**
+ * Builds a batch of KRaft control records: LeaderChange, KRaftVersion, KRaftVoters, SnapshotHeader or SnapshotFooter.
+ */
 export function buildControlBatch(options: ControlBatchOptions): Buffer {
   return buildBatch({
     baseOffset: options.baseOffset ?? 0,

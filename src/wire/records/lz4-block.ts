@@ -1,20 +1,24 @@
 /**
- * How matches are found for one LZ4 block, fast or thoroughly, and how they are written down:
+ * Compresses one LZ4 block, with either a fast or a thorough match search. Each sequence is encoded as:
  *
- *     token: literals 4 bits, match length - 4 4 bits | [more literals] | literals | distance LE 2 | [more match length]
+ *     token | [more literal length] | literals | distance (2 bytes, little-endian) | [more match length]
  *
- * `decompressBlock` in lz4.ts reads it.
+ * The token has 4 bits for the literal length and 4 for the match length minus 4. `decompressBlock` in lz4.ts is the
+ * decoder.
  */
 
 const HASH_BITS = 13;
 /** Block-relative position of the last occurrence of a hash, plus one; a block has at most 2^16 bytes. */
 const hashTable = new Int32Array(1 << HASH_BITS);
-/** The last match must start this far before the end, and the last bytes are literals: rules of the format. */
+/** The format requires the last match to start this far before the end, and the last bytes to be literals. */
 const LAST_MATCH_MARGIN = 12;
 const LAST_LITERALS = 5;
 const MATCH_LENGTH_MIN = 4;
 
-/** One block of at most 64 KiB into `target[position, limit)`, fast. Returns its size, 0 when it does not fit. */
+/**
+ * Compresses at most 64 KiB into `target[position, limit)` with the fast search. Returns the size, or 0 if it does not
+ * fit.
+ */
 export function compressBlock(
   source: Buffer,
   start: number,
@@ -43,7 +47,7 @@ export function compressBlock(
       source[match + 3] !== source[from + 3] ||
       from - match > 0xffff
     ) {
-      // Hard to compress: look at fewer places the longer nothing is found.
+      // Skip ahead faster the longer no match is found, because the data is probably incompressible.
       from += 1 + (misses++ >>> 6);
       continue;
     }
@@ -69,11 +73,17 @@ export function compressBlock(
 }
 
 const CHAIN_HASH_BITS = 15;
-/** As `hashTable`, and for each position the one before it with the same hash. Made when first needed, which is seldom. */
+/**
+ * Hash chains: the last position of each hash, and for each position the previous one with the same hash. They are
+ * rarely needed and are allocated on first use.
+ */
 let chainHeads = new Int32Array(0);
 let chainNext = new Int32Array(0);
 
-/** As `compressBlock`, but of the last `depth` places that may match each is looked at, and a longer match one byte on is preferred. */
+/**
+ * Like `compressBlock`, but tries up to `depth` earlier positions for each match, and prefers a longer match that
+ * starts one byte later (lazy matching).
+ */
 export function compressBlockThoroughly(block: {
   readonly source: Buffer;
   readonly start: number;
@@ -112,7 +122,7 @@ export function compressBlockThoroughly(block: {
     for (let left = depth; candidate !== 0 && left > 0; left--, candidate = chainNext[candidate - 1]!) {
       const match = start + candidate - 1;
       if (at - match > 0xffff) return;
-      // What is no longer than the best one so far differs here.
+      // A candidate that differs at this byte cannot be longer than the best match so far.
       if (source[match + bestLength] !== source[at + bestLength]) continue;
       let length = 0;
       while (at + length < matchLimit && source[match + length] === source[at + length]) length++;
@@ -147,7 +157,7 @@ export function compressBlockThoroughly(block: {
   return to < 0 ? 0 : to - position;
 }
 
-/** Literals [anchor, from) and a match. Returns the position after them, -1 when they do not fit. */
+/** Writes the literals [anchor, from) and a match. Returns the next position, or -1 if they do not fit. */
 function writeSequence(
   source: Buffer,
   anchor: number,
@@ -171,7 +181,7 @@ function writeSequence(
   return length >= 15 ? writeLength(target, to, length - 15) : to;
 }
 
-/** Returns the position after them, -1 when they do not fit. */
+/** Writes the literals that end a block. Returns the next position, or -1 if they do not fit. */
 function writeLastLiterals(
   source: Buffer,
   anchor: number,

@@ -3,25 +3,25 @@ import { RecordError } from './record-error.ts';
 import { xxHash32 } from './xx-hash32.ts';
 
 /**
- * LZ4 frames as Kafka reads and writes them: independent blocks, no dictionary. Written here because no prebuilt binding
- * stops at a size limit or forgives what Kafka forgives; see docs/decisions/compression-lz4.md.
+ * LZ4 frames as Kafka reads and writes them: independent blocks and no dictionary. Ottla has its own implementation
+ * because no prebuilt binding enforces an output limit or tolerates the same input as Kafka; see docs/dependencies.md.
  *
  *     magic 0x184D2204 LE | FLG | BD | [content size 8] | header checksum | blocks | end mark 0 | [content checksum 4]
  *     block: size LE, highest bit set where stored uncompressed | bytes | [block checksum 4]
  *
- * Kafka does not look at the content checksum and ignores whatever follows the first frame: so do we.
+ * Like Kafka, the reader ignores the content checksum and any bytes after the first frame.
  */
 const MAGIC = 0x184d2204;
 const INCOMPRESSIBLE = 0x8000_0000;
-/** 64 KiB, what Kafka writes; a producer may choose up to 4 MiB. */
+/** Selects 64 KiB blocks, which Kafka writes. A producer may use blocks of up to 4 MiB. */
 const BLOCK_SIZE_ID = 4;
 const BLOCK_SIZE = 1 << 16;
 /** Version 1, independent blocks. */
 const FLG = 0x60;
 const HEADER_SIZE = 7;
-/** With it Kafka compresses fast, with any other level it looks for the best matches (KIP-390). */
+/** Kafka uses the fast compressor at this level and the high-compression one at any other (KIP-390). */
 const DEFAULT_LEVEL = 9;
-/** More places cost time for next to nothing: the event loop waits. */
+/** A deeper search gains almost nothing and blocks the event loop for longer. */
 const SEARCH_DEPTH_MAX = 256;
 
 export function decompressLz4(source: Buffer, maxSize: number): Buffer {
@@ -29,7 +29,7 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
   if (source.readUInt32LE(0) !== MAGIC) throw broken('not an LZ4 frame');
   const flags = source[4]!;
   const descriptor = source[5]!;
-  // Linked blocks, a dictionary, reserved bits and other versions: the official reader refuses each.
+  // Apache Kafka also rejects linked blocks, a dictionary, reserved bits and other versions.
   if (flags >>> 6 !== 1 || (flags & 0x20) === 0 || (flags & 0x03) !== 0)
     throw broken(`unsupported frame flags ${flags}`);
   const blockSizeId = descriptor >>> 4;
@@ -53,7 +53,7 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
     if (size > blockSizeMax) throw broken(`block of ${size} bytes, the frame allows ${blockSizeMax}`);
     const end = position + size;
     if (end + (blockChecksum ? 4 : 0) > source.length) throw broken('the stream is truncated');
-    // A block of n bytes holds at most 255 n.
+    // A block of n bytes decompresses to at most 255 * n bytes.
     const needed = stored ? size : Math.min(blockSizeMax, size * 255);
     if (written + needed > target.length) {
       const grown = Buffer.allocUnsafe(Math.min(maxSize, Math.max(target.length * 2, written + needed)));
@@ -80,7 +80,10 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
   return target.subarray(0, written);
 }
 
-/** One LZ4 block into `target[position, limit)`. Returns the position after it, -1 when damaged, -2 when it does not fit. */
+/**
+ * Decompresses one block into `target[position, limit)`. Returns the next position, -1 if the block is corrupt, or -2
+ * if it does not fit.
+ */
 function decompressBlock(
   source: Buffer,
   start: number,
@@ -144,7 +147,7 @@ function decompressBlock(
   }
 }
 
-/** `level`: Kafka's `compression.lz4.level`, 1 to 17; null is its default. */
+/** `level` is Kafka's `compression.lz4.level`, from 1 to 17. Null selects the default. */
 export function compressLz4(source: Buffer, level: number | null = null): Buffer {
   const depth = level === null || level === DEFAULT_LEVEL ? 0 : Math.min(SEARCH_DEPTH_MAX, 2 ** (level - 1));
   const blocks = Math.ceil(source.length / BLOCK_SIZE);

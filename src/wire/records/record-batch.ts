@@ -3,8 +3,8 @@ import { crc32c } from '../crc32c.ts';
 import { readInt64, readLong, writeInt64 } from '../int64.ts';
 
 /**
- * The header of a record batch of magic 2, read and patched in place. A batch is named by the buffer that holds it and the
- * position of its first byte; nothing is copied and nothing is checked here: `records.ts` finds batches, this reads them.
+ * Reads and patches the header of a v2 record batch in place. A batch is identified by its buffer and the position of
+ * its first byte. Nothing is copied or validated here; `records.ts` locates and validates batches.
  *
  *     position  bytes  field
  *            0      8  base offset             not under the CRC
@@ -25,7 +25,7 @@ import { readInt64, readLong, writeInt64 } from '../int64.ts';
  * Source: KIP-98, KIP-534 (delete horizon).
  */
 
-/** Base offset and length: what stands in front of every batch, whatever its magic. */
+/** The size of the base offset and length fields, which start a batch of any magic. */
 export const LOG_OVERHEAD = 12;
 /** The header of a batch of magic 2. */
 export const RECORD_BATCH_OVERHEAD = 61;
@@ -67,12 +67,12 @@ export function baseOffset(buffer: Buffer, position: number): number {
   return readInt64(buffer, position);
 }
 
-/** The length field: the batch's bytes without base offset and length. It may lie: see `sizeInBytes`. */
+/** The length field, which excludes the base offset and the length itself. It is not validated. */
 export function batchLength(buffer: Buffer, position: number): number {
   return readInt32(buffer, position + LENGTH_POSITION);
 }
 
-/** Bytes of the whole batch, as its length field has it. */
+/** The size of the whole batch, according to its length field. */
 export function sizeInBytes(buffer: Buffer, position: number): number {
   return LOG_OVERHEAD + readInt32(buffer, position + LENGTH_POSITION);
 }
@@ -81,7 +81,7 @@ export function partitionLeaderEpoch(buffer: Buffer, position: number): number {
   return readInt32(buffer, position + PARTITION_LEADER_EPOCH_POSITION);
 }
 
-/** Signed. It is at the same place in every magic. */
+/** The magic byte, signed. It has the same position in every format version. */
 export function magic(buffer: Buffer, position: number): number {
   return (buffer[position + MAGIC_POSITION]! << 24) >> 24;
 }
@@ -91,12 +91,12 @@ export function crc(buffer: Buffer, position: number): number {
   return readInt32(buffer, position + CRC_POSITION) >>> 0;
 }
 
-/** The CRC that the bytes have; the batch must be whole. */
+/** Computes the CRC from the batch's bytes. The batch must be complete. */
 export function computeCrc(buffer: Buffer, position: number): number {
   return crc32c(buffer, position + ATTRIBUTES_POSITION, position + sizeInBytes(buffer, position));
 }
 
-/** All 16 bits; only the lower seven mean something. */
+/** Returns all 16 attribute bits. Only the low seven are defined. */
 export function attributes(buffer: Buffer, position: number): number {
   return (buffer[position + ATTRIBUTES_POSITION]! << 8) | buffer[position + ATTRIBUTES_POSITION + 1]!;
 }
@@ -105,7 +105,7 @@ export function lastOffsetDelta(buffer: Buffer, position: number): number {
   return readInt32(buffer, position + LAST_OFFSET_DELTA_POSITION);
 }
 
-/** Inclusive. A batch that compaction emptied still says which offsets it covered. */
+/** The last offset, inclusive. A batch that compaction has emptied keeps its offset range. */
 export function lastOffset(buffer: Buffer, position: number): number {
   return baseOffset(buffer, position) + lastOffsetDelta(buffer, position);
 }
@@ -115,32 +115,35 @@ export function nextOffset(buffer: Buffer, position: number): number {
   return lastOffset(buffer, position) + 1;
 }
 
-/** Milliseconds; what record timestamps are relative to. Holds the delete horizon where `hasDeleteHorizon`. */
+/** The time in milliseconds that record timestamps are relative to. If `hasDeleteHorizon`, it is the delete horizon. */
 export function baseTimestamp(buffer: Buffer, position: number): Long {
   return readLong(buffer, position + BASE_TIMESTAMP_POSITION);
 }
 
-/** Of a record, from the batch's base timestamp and its own delta. It is exact because some clients send nanoseconds. */
+/**
+ * Computes a record's timestamp from the base timestamp and its delta. The sum is exact because some clients send
+ * nanoseconds.
+ */
 export function timestampAt(baseTimestamp: Long, delta: Long): Long {
   return addLongs(baseTimestamp, delta);
 }
 
-/** Milliseconds; of every record, where the timestamp type is LogAppendTime. */
+/** The largest timestamp in milliseconds. With LogAppendTime, it is the timestamp of every record. */
 export function maxTimestamp(buffer: Buffer, position: number): Long {
   return readLong(buffer, position + MAX_TIMESTAMP_POSITION);
 }
 
-/** When the tombstones and markers of this batch may go (KIP-534), or null. */
+/** The time after which compaction may remove this batch's tombstones and markers (KIP-534), or null. */
 export function deleteHorizonMs(buffer: Buffer, position: number): Long | null {
   return hasDeleteHorizon(attributes(buffer, position)) ? baseTimestamp(buffer, position) : null;
 }
 
-/** -1: none. */
+/** Returns -1 if the batch has no producer id. */
 export function producerId(buffer: Buffer, position: number): number {
   return readInt64(buffer, position + PRODUCER_ID_POSITION);
 }
 
-/** For copying and for messages: `producerId` saturates. */
+/** The producer id without the saturation of `producerId`, for copying it and for error messages. */
 export function exactProducerId(buffer: Buffer, position: number): Long {
   return readLong(buffer, position + PRODUCER_ID_POSITION);
 }
@@ -155,13 +158,13 @@ export function baseSequence(buffer: Buffer, position: number): number {
   return readInt32(buffer, position + BASE_SEQUENCE_POSITION);
 }
 
-/** Sequence of the last record: sequences wrap from 2^31-1 to 0. -1 where there is no base sequence. */
+/** The sequence of the last record, or -1 if there is no base sequence. Sequences wrap from 2^31-1 to 0. */
 export function lastSequence(buffer: Buffer, position: number): number {
   const first = baseSequence(buffer, position);
   return first === NO_SEQUENCE ? NO_SEQUENCE : incrementSequence(first, lastOffsetDelta(buffer, position));
 }
 
-/** The records that a client says are there; the reader finds out. */
+/** The record count that the header declares. It is verified only when the records are read. */
 export function recordCount(buffer: Buffer, position: number): number {
   return readInt32(buffer, position + RECORD_COUNT_POSITION);
 }
@@ -180,7 +183,7 @@ export function decrementSequence(sequence: number, decrement: number): number {
   return sequence < decrement ? 0x8000_0000 - (decrement - sequence) : sequence - decrement;
 }
 
-/** Null: an id that no codec has. */
+/** Returns null for an unknown compression id. */
 export function compressionType(attributes: number): CompressionType | null {
   return compressionTypes[attributes & COMPRESSION_MASK] ?? null;
 }
@@ -221,7 +224,7 @@ export function setPartitionLeaderEpoch(buffer: Buffer, position: number, value:
   writeInt32(buffer, position + PARTITION_LEADER_EPOCH_POSITION, value);
 }
 
-/** The following are under the CRC: `updateCrc` after the last of them. */
+/** The CRC covers this field and those of the setters below. Call `updateCrc` after the last change. */
 export function setAttributes(buffer: Buffer, position: number, value: number): void {
   buffer[position + ATTRIBUTES_POSITION] = value >>> 8;
   buffer[position + ATTRIBUTES_POSITION + 1] = value;

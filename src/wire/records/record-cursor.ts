@@ -2,8 +2,9 @@ import { type Long, toLong } from '../../base/long.ts';
 import { RecordError } from './record-error.ts';
 
 /**
- * Walks the records of one batch, decompressed, without making an object per record: `next` leaves the facts of one
- * record in the fields. Everything is checked against the bytes that are there before it is used.
+ * Iterates over the decompressed records of one batch without allocating an object per record: `next` stores the
+ * current record's properties in the cursor's fields. Every length is checked against the available bytes before it is
+ * used.
  *
  *     length varint | attributes int8 | timestamp delta varlong | offset delta varint
  *     | key length varint (negative: null) | key | value length varint (negative: null) | value
@@ -14,15 +15,15 @@ import { RecordError } from './record-error.ts';
 export class RecordCursor {
   timestampDelta: Long = 0;
   offsetDelta = 0;
-  /** Of the whole record with its length. */
+  /** The position at which the record starts, including its length prefix. */
   start = 0;
-  /** Where the key's length is: from here to `end`, a record does not depend on its place in a batch. */
+  /** The position of the key length. The bytes from here to `end` can be copied unchanged into another batch. */
   keyLengthPosition = 0;
   keyPosition = 0;
-  /** Negative: null. */
+  /** Negative if the key is null. */
   keySize = -1;
   valuePosition = 0;
-  /** Negative: null. */
+  /** Negative if the value is null. */
   valueSize = -1;
   headerCount = 0;
   headersPosition = 0;
@@ -30,7 +31,7 @@ export class RecordCursor {
 
   readonly #buffer: Buffer;
   readonly #limit: number;
-  /** The place of the varint reader. */
+  /** The position of the next varint to read. */
   #at = 0;
 
   constructor(buffer: Buffer, position: number, limit: number) {
@@ -39,7 +40,7 @@ export class RecordCursor {
     this.#limit = limit;
   }
 
-  /** False: no byte left, as it must be after the last record. */
+  /** Whether unread bytes remain. This must be false after the last record. */
   get hasRemaining(): boolean {
     return this.end < this.#limit;
   }
@@ -96,7 +97,7 @@ export class RecordCursor {
     return this.valueSize < 0 ? null : this.#buffer.subarray(this.valuePosition, this.valuePosition + this.valueSize);
   }
 
-  /** Of the current record; the bytes are views. */
+  /** Returns the headers of the current record. Their values are views, not copies. */
   headers(): { key: string; value: Buffer | null }[] {
     const headers: { key: string; value: Buffer | null }[] = [];
     this.#at = this.headersPosition;
@@ -157,7 +158,7 @@ export class RecordCursor {
     return this.#longVarlong(end);
   }
 
-  /** 8 to 10 bytes: more than a double holds. */
+  /** Reads a varlong of 8 to 10 bytes, which may exceed the precision of a double. */
   #longVarlong(end: number): Long {
     let value = 0n;
     for (let count = 0n; count < 10n; count++) {

@@ -1,17 +1,17 @@
-/** What is wrong with the bytes: each is one of the official exceptions, by its meaning. */
+/** The ways in which a batch can be invalid. Most correspond to one of Apache Kafka's exceptions. */
 export type RecordErrorKind =
-  /** The batch itself: length, magic, CRC (Kafka's CorruptRecordException). */
+  /** The batch has an invalid length, magic or CRC (Kafka's CorruptRecordException). */
   | 'corrupt-batch'
-  /** A record, or the count of them, does not fit the batch (Kafka's InvalidRecordException). */
+  /** A record or the record count is inconsistent with the batch (Kafka's InvalidRecordException). */
   | 'invalid-record'
-  /** The compressed bytes are broken (Kafka answers UNKNOWN_SERVER_ERROR). */
+  /** The compressed data is corrupt (Kafka returns UNKNOWN_SERVER_ERROR). */
   | 'broken-compression'
-  /** A compression id from 5 to 7 (Kafka answers UNKNOWN_SERVER_ERROR). */
+  /** The compression id is 5, 6 or 7 (Kafka returns UNKNOWN_SERVER_ERROR). */
   | 'unknown-compression'
-  /** More bytes than a batch may have when decompressed. */
+  /** The decompressed batch exceeds the size limit. */
   | 'too-large';
 
-/** The one error that reading record batches throws, however the bytes are broken. */
+/** The only error that is thrown for a malformed record batch. */
 export class RecordError extends Error {
   override name = 'RecordError';
   readonly kind: RecordErrorKind;

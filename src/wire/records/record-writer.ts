@@ -2,17 +2,17 @@ import type { Long } from '../../base/long.ts';
 import { compress } from './compression.ts';
 import * as header from './record-batch.ts';
 
-/** What a batch header says beside what follows from its records. */
+/** The fields of a batch header that the writer cannot derive from the records. */
 export interface BatchHeader {
   readonly baseOffset: number;
   /** Inclusive. */
   readonly lastOffset: number;
   readonly partitionLeaderEpoch: number;
   readonly compressionType: header.CompressionType;
-  /** Null: the codec's default. */
+  /** Null selects the codec's default. */
   readonly compressionLevel: number | null;
   readonly timestampType: header.TimestampType;
-  /** What the written timestamp deltas are relative to; the delete horizon where `hasDeleteHorizon`. */
+  /** The base of the timestamp deltas. If `hasDeleteHorizon` is set, it is also the delete horizon. */
   readonly baseTimestamp: Long;
   readonly maxTimestamp: Long;
   readonly producerId: Long;
@@ -28,7 +28,7 @@ interface HeaderInput {
   readonly value: Buffer | null;
 }
 
-/** Writes records one after another, leaving room for the batch header in front, and closes them into a batch. */
+/** Builds a batch by appending records after space that is reserved for the header. */
 export class RecordWriter {
   recordCount = 0;
   #buffer: Buffer;
@@ -63,14 +63,17 @@ export class RecordWriter {
     }
   }
 
-  /** A record whose key, value and headers are taken over as the bytes `source[start, end)` (`RecordCursor.keyLengthPosition`). */
+  /**
+   * Appends a record whose encoded key, value and headers are copied from `source[start, end)`. `start` is a
+   * `RecordCursor.keyLengthPosition`.
+   */
   appendEncoded(timestampDelta: Long, offsetDelta: number, source: Buffer, start: number, end: number): void {
     this.#begin(1 + varlongSize(timestampDelta) + varintSize(offsetDelta) + end - start, timestampDelta, offsetDelta);
     source.copy(this.#buffer, this.#position, start, end);
     this.#position += end - start;
   }
 
-  /** The batch with its CRC. The writer is used up. */
+  /** Returns the finished batch with its CRC. The writer must not be used afterwards. */
   close(fields: BatchHeader): Buffer {
     let batch = this.#buffer.subarray(0, this.#position);
     if (fields.compressionType !== 'none' && this.recordCount > 0) {
@@ -163,7 +166,7 @@ function bytesSize(bytes: Buffer | null): number {
 
 function varintSize(value: number): number {
   const rest = ((value << 1) ^ (value >> 31)) >>> 0;
-  // Bits, in sevens; zero takes a byte, too.
+  // Each byte holds seven bits, and zero also takes one byte.
   return Math.ceil((32 - Math.clz32(rest | 1)) / 7);
 }
 

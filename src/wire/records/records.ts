@@ -7,8 +7,8 @@ import { RecordError } from './record-error.ts';
 import { RecordWriter } from './record-writer.ts';
 
 /**
- * Finding batches in bytes, reading their records, and building batches. Only compaction, coordinators, the metadata log
- * and tools read or build records; what clients send and fetch is passed on as bytes.
+ * Locates batches in a buffer, reads their records and builds batches. Only compaction, the coordinators, the metadata
+ * log and tools read or build records. Produced and fetched data is passed on as bytes.
  */
 export interface RecordHeader {
   readonly key: string;
@@ -28,15 +28,18 @@ export interface BatchPosition {
   readonly sizeInBytes: number;
 }
 
-/** The smallest record of magic 0 without offset and length: what Kafka takes for the smallest length, whatever the magic. */
+/**
+ * The size of the smallest v0 record without its offset and length. Kafka uses it as the minimum length for every
+ * magic.
+ */
 const RECORD_OVERHEAD_MAGIC_0 = 14;
 const HEADER_SIZE_UP_TO_MAGIC = 17;
 const NO_HEADERS: readonly RecordHeader[] = [];
 
 /**
- * Size of the whole batch that begins at `position`; 0 where none does, be it the end or a batch that is cut. Throws
- * RecordError for a length or a magic that no batch has. Batches of magic 0 and 1 have a size, too: who needs magic 2
- * looks at it.
+ * Returns the size of the batch at `position`, or 0 at the end of the buffer or for a truncated batch. Throws
+ * RecordError for an invalid length or magic. Batches of magic 0 and 1 are accepted, so a caller that needs magic 2
+ * must check it.
  */
 export function batchSizeAt(buffer: Buffer, position: number): number {
   const remaining = buffer.length - position;
@@ -53,14 +56,14 @@ export function batchSizeAt(buffer: Buffer, position: number): number {
   if (magic < 0 || magic > header.CURRENT_MAGIC) {
     throw new RecordError('corrupt-batch', `The batch has the unknown magic byte ${magic}`);
   }
-  // The official reader's sum overflows and it fails; no buffer has this size.
+  // Apache Kafka's reader fails here too, because its sum overflows.
   if (length > 0x7fff_ffff - header.LOG_OVERHEAD)
     throw new RecordError('corrupt-batch', `The batch length ${length} is out of range`);
   const size = header.LOG_OVERHEAD + length;
   return size > remaining ? 0 : size;
 }
 
-/** The whole batches from the start of `buffer`. Hot paths loop over `batchSizeAt` themselves. Throws RecordError as it does. */
+/** Yields the complete batches in `buffer`. Hot paths call `batchSizeAt` directly. Throws RecordError as that does. */
 export function* batches(buffer: Buffer): Generator<BatchPosition, void, undefined> {
   let position = 0;
   for (let size = batchSizeAt(buffer, 0); size > 0; size = batchSizeAt(buffer, position)) {
@@ -69,7 +72,9 @@ export function* batches(buffer: Buffer): Generator<BatchPosition, void, undefin
   }
 }
 
-/** Throws RecordError where the batch at `position` is not of magic 2, is too short for its header, or has a wrong CRC. */
+/**
+ * Throws RecordError where the batch at `position` is not of magic 2, is too short for its header, or has a wrong CRC.
+ */
 export function ensureValidBatch(buffer: Buffer, position: number): void {
   ensureMagic(buffer, position);
   const stored = header.crc(buffer, position);
@@ -95,7 +100,10 @@ function ensureMagic(buffer: Buffer, position: number): void {
   }
 }
 
-/** The records of the whole batch at `position`, decompressed: a view where they are not compressed. Throws RecordError. */
+/**
+ * Returns the decompressed records of the complete batch at `position`, as a view if the batch is uncompressed. Throws
+ * RecordError.
+ */
 export function recordBytes(buffer: Buffer, position: number, maxSize: number = DECOMPRESSED_SIZE_MAX): Buffer {
   const attributes = header.attributes(buffer, position);
   const type = header.compressionType(attributes);
@@ -115,14 +123,14 @@ export function openRecords(buffer: Buffer, position: number, maxSize?: number):
   return new RecordCursor(bytes, 0, bytes.length);
 }
 
-/** Throws RecordError where a count of records cannot be. */
+/** Returns the declared record count. Throws RecordError if it is negative. */
 export function checkedRecordCount(buffer: Buffer, position: number): number {
   const count = header.recordCount(buffer, position);
   if (count < 0) throw new RecordError('invalid-record', `The v2 batch declares a negative record count, ${count}`);
   return count;
 }
 
-/** After the last record: throws RecordError where bytes are left. */
+/** Throws RecordError if bytes remain. Call it after the last record. */
 export function ensureNoneRemaining(cursor: RecordCursor): void {
   if (cursor.hasRemaining) {
     throw new RecordError('invalid-record', 'The batch has trailing bytes after its last declared record');
@@ -130,14 +138,14 @@ export function ensureNoneRemaining(cursor: RecordCursor): void {
 }
 
 /**
- * All records of one whole batch of magic 2, which starts at the buffer's start. Keys and values are views: of the batch,
- * or of what was decompressed. The CRC is not looked at: `ensureValidBatch`. Throws RecordError.
+ * Reads all records of the complete v2 batch at the start of the buffer. Keys and values are views of the batch or of
+ * the decompressed data. The CRC is not checked; use `ensureValidBatch` for that. Throws RecordError.
  */
 export function readRecords(batch: Buffer): Record[] {
   ensureMagic(batch, 0);
   const count = checkedRecordCount(batch, 0);
   const records: Record[] = [];
-  // What compaction has emptied, whatever its codec; the official reader, too, looks no further.
+  // A batch that compaction has emptied is not decompressed, whatever its codec. Apache Kafka does the same.
   if (count === 0) return records;
   const cursor = openRecords(batch, 0);
   const baseOffset = header.baseOffset(batch, 0);
@@ -159,17 +167,17 @@ export function readRecords(batch: Buffer): Record[] {
 }
 
 export interface RecordInput {
-  /** Milliseconds; `nowMs` of the batch when absent. */
+  /** In milliseconds. Defaults to the batch's `nowMs`. */
   readonly timestamp?: Long;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly headers?: readonly RecordHeader[];
-  /** The one after the previous record's when absent. Offsets rise; they have gaps after compaction. */
+  /** Defaults to the previous record's offset plus one. Offsets increase, and may have gaps after compaction. */
   readonly offset?: number;
 }
 
 export interface BatchOptions {
-  /** 0 when absent, as clients send it. */
+  /** Defaults to 0, which is what clients send. */
   readonly baseOffset?: number;
   readonly partitionLeaderEpoch?: number;
   readonly compressionType?: header.CompressionType;
@@ -181,25 +189,25 @@ export interface BatchOptions {
   readonly baseSequence?: number;
   readonly transactional?: boolean;
   readonly control?: boolean;
-  /** KIP-534; record timestamps are then stored relative to it. */
+  /** The delete horizon (KIP-534). If it is set, record timestamps are stored relative to it. */
   readonly deleteHorizonMs?: Long;
-  /** Inclusive; where the batch covers more offsets than its records have. */
+  /** The inclusive last offset. Set it if the batch covers offsets beyond its last record. */
   readonly lastOffset?: number;
-  /** Where it is not the greatest of the records': compaction keeps it. */
+  /** Overrides the largest record timestamp. Compaction uses it to preserve the original value. */
   readonly maxTimestamp?: Long;
   readonly nowMs: number;
-  /** None: a batch that compaction has emptied; `lastOffset` and `maxTimestamp` say what it covered. */
+  /** Empty for a batch that compaction has emptied; `lastOffset` and `maxTimestamp` then describe what it covered. */
   readonly records: readonly RecordInput[];
 }
 
-/** One batch with its CRC. */
+/** Builds one batch, including its CRC. */
 export function buildBatch(options: BatchOptions): Buffer {
   const building = beginBatch(options);
   appendRecords(building, options, options.records.length);
   return closeBatch(building, options);
 }
 
-/** The same for thousands of records, with a pause after each `recordsPerStep` of them. */
+/** Like `buildBatch`, but yields after every `recordsPerStep` records. It is meant for thousands of records. */
 export function* buildBatchInSteps(options: BatchOptions, recordsPerStep: number): Steps<Buffer> {
   const building = beginBatch(options);
   for (let end = recordsPerStep; end < options.records.length; end += recordsPerStep) {
@@ -214,7 +222,7 @@ interface BatchBuilding {
   readonly writer: RecordWriter;
   readonly baseOffset: number;
   readonly baseTimestamp: Long;
-  /** Of the records written so far. */
+  /** The last offset and the largest timestamp of the records written so far. */
   lastOffset: number;
   maxTimestamp: Long;
 }
@@ -234,7 +242,7 @@ function beginBatch(options: BatchOptions): BatchBuilding {
   };
 }
 
-/** Those that are not written yet, up to `endIndex`. */
+/** Appends the records that have not been written yet, up to but excluding `endIndex`. */
 function appendRecords(building: BatchBuilding, { records, nowMs }: BatchOptions, endIndex: number): void {
   const { writer, baseOffset, baseTimestamp } = building;
   let { lastOffset, maxTimestamp } = building;

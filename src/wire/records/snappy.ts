@@ -4,8 +4,8 @@ import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
 
 /**
- * Snappy in the two framings that Kafka's clients use. librdkafka, franz-go and others send one raw block; Java sends the
- * stream of snappy-java, which is what Kafka itself writes:
+ * Snappy in the two framings that Kafka's clients use. librdkafka, franz-go and others send one raw block; Java sends
+ * the stream of snappy-java, which is what Kafka itself writes:
  *
  *     0x82 "SNAPPY" 0x00 | version int32 | lowest compatible version int32 | chunks
  *     chunk: size int32 | raw block (32 KiB of input)
@@ -16,7 +16,7 @@ const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 const HEADER_SIZE = 16;
 const CHUNK_SIZE = 32 * 1024;
 const VERSION = 1;
-/** No element of a raw block makes more of a byte: a copy of 64 bytes takes 3. */
+/** The maximum expansion ratio of a raw block, in which a 64-byte copy is encoded in 3 bytes. */
 const EXPANSION_MAX = 22;
 
 interface SnappyModule {
@@ -62,7 +62,7 @@ function decompressStream(source: Buffer, maxSize: number): Buffer {
   const blocks: Buffer[] = [];
   let written = 0;
   let position = 0;
-  // snappy-java, too, takes fewer than four bytes at the end for the end.
+  // Like snappy-java, treat fewer than four remaining bytes as the end of the stream.
   while (source.length - position >= 4) {
     if (isStream(source, position)) {
       if (source.readInt32BE(position + 8) < VERSION) throw broken('stream version below 1');
@@ -81,7 +81,7 @@ function decompressStream(source: Buffer, maxSize: number): Buffer {
 }
 
 function decompressBlock(block: Buffer, maxSize: number): Buffer {
-  // The library allocates what the block announces: a lie must not get that far.
+  // The library allocates the size that the block declares, so the size is validated first.
   const size = announcedSize(block);
   if (size < 0 || size > block.length * EXPANSION_MAX) throw broken('invalid uncompressed size');
   if (size > maxSize) throw new RecordError('too-large', `The decompressed records exceed ${maxSize} bytes`);
@@ -93,7 +93,7 @@ function decompressBlock(block: Buffer, maxSize: number): Buffer {
   }
 }
 
-/** The varint at the start of a raw block; -1 when there is none. */
+/** Reads the uncompressed size, a varint at the start of a raw block. Returns -1 if the varint is invalid. */
 function announcedSize(block: Buffer): number {
   let size = 0;
   for (let i = 0; i < 5 && i < block.length; i++) {

@@ -4,8 +4,9 @@ import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
 
 /**
- * zstd: Node's own from 22.15 on, before that the WebAssembly build, loaded at the first use. Both are asked for at most
- * the size that the frames can have, which is known from their block headers without decompressing anything.
+ * The zstd codec. It uses Node's built-in zstd from 22.15 on, and otherwise a WebAssembly build that is loaded on first
+ * use. The output is limited to the largest size that a frame can have, which its block headers give without
+ * decompression.
  *
  *     frame: magic 0xFD2FB528 | descriptor | [window] | [dictionary id] | [content size] | blocks | [checksum 4]
  *     block: 3 bytes LE: last (1 bit), type (2), size (21) | bytes; type: 0 raw, 1 one byte repeated, 2 compressed
@@ -38,7 +39,7 @@ export function decompressZstd(source: Buffer, maxSize: number): Buffer {
     const frame = readFrame(source, position);
     if (!frame.skippable) {
       if (frame.sizeMin > maxSize - written) throw tooLarge(maxSize);
-      // One byte more than allowed: so that "too large" is told apart from "exactly as large as allowed".
+      // One extra byte distinguishes output that is too large from output of exactly the maximum size.
       const limit = Math.min(frame.sizeMax, maxSize - written + 1);
       const part = decompressFrame(loaded, source.subarray(position, frame.end), limit, frame.sizeMax > limit, maxSize);
       written += part.length;
@@ -60,7 +61,7 @@ function decompressFrame(zstd: Zstd, frame: Buffer, limit: number, cut: boolean,
   }
 }
 
-/** What the library says when the output does not fit. */
+/** Thrown when the decompressed data does not fit in the given size. */
 class OutputTooSmall extends Error {
   override name = 'OutputTooSmall';
 }
@@ -69,7 +70,7 @@ interface Frame {
   readonly skippable: boolean;
   /** Position after the frame. */
   readonly end: number;
-  /** What the content has at least and at most. */
+  /** The lower and upper bounds of the decompressed size. */
   readonly sizeMin: number;
   readonly sizeMax: number;
 }
@@ -113,7 +114,10 @@ function readFrame(source: Buffer, start: number): Frame {
     : { skippable: false, end: position, sizeMin, sizeMax };
 }
 
-/** Little-endian; beyond 2^53 only its order of magnitude counts. */
+/**
+ * Reads a little-endian integer. Values beyond 2^53 are rounded, which is harmless because they only need to compare as
+ * too large.
+ */
 function integer(source: Buffer, position: number, size: number): number {
   if (position + size > source.length) throw broken('the stream is truncated');
   let value = 0;
@@ -122,7 +126,7 @@ function integer(source: Buffer, position: number, size: number): number {
 }
 
 function load(): Zstd {
-  // Node's types for version 20 do not know them.
+  // The type definitions for Node 20 lack the zstd functions.
   const native = process.getBuiltinModule('node:zlib') as unknown as Partial<NativeZlib>;
   const { zstdCompressSync, zstdDecompressSync, constants } = native;
   if (zstdCompressSync !== undefined && zstdDecompressSync !== undefined && constants !== undefined) {
@@ -131,7 +135,7 @@ function load(): Zstd {
       compress: (source, level) => zstdCompressSync(source, { params: { [levelParameter]: level } }),
       decompress: (frame, sizeMax) => {
         try {
-          // Zero is not a limit that Node takes.
+          // Node rejects a limit of zero.
           return zstdDecompressSync(frame, { maxOutputLength: Math.max(1, sizeMax) });
         } catch (error) {
           if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') throw new OutputTooSmall();
@@ -152,7 +156,10 @@ interface NativeZlib {
   constants: { ZSTD_c_compressionLevel: number };
 }
 
-/** The parts of the package's Emscripten module that are used; its own functions can neither start synchronously nor stop at a limit. */
+/**
+ * The parts of the package's Emscripten module that Ottla calls directly. The package's own API cannot initialize
+ * synchronously or enforce an output limit.
+ */
 interface WasmModule {
   instantiateWasm: (imports: object, receive: (instance: object) => object) => object;
   init(wasm: Buffer): void;
@@ -169,10 +176,10 @@ interface WebAssemblyConstructors {
 }
 
 function loadWasm(): Zstd {
-  // The package exports only its entry; its parts are beside it.
+  // The package exports only its entry point, so its other files are resolved relative to that.
   const require = requireFrom(requireFrom(import.meta.url).resolve('@bokuweb/zstd-wasm'));
   const { Module: wasm } = require('./zstd.js') as { Module: WasmModule };
-  // Reading a package's own code is loading a module, which `require` does for every type but this one.
+  // `require` cannot load a .wasm file, so it is read directly. This is module loading, not the broker's disk I/O.
   const { readFileSync } = require('node:fs') as { readFileSync(path: string): Buffer };
   const bytes = readFileSync(require.resolve('./zstd.wasm'));
   const { Module, Instance } = (globalThis as unknown as { WebAssembly: WebAssemblyConstructors }).WebAssembly;
