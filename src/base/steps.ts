@@ -37,8 +37,8 @@ export function inTurns<Result>(
   turns: Turns,
   isWanted: () => boolean = always,
 ): Result | null | Promise<Result | null> {
-  const end = stepsOfTurn(steps, turns, isWanted);
-  return end === null ? furtherTurns(steps, turns, isWanted) : end.value;
+  const end = runSlice(steps, turns, isWanted);
+  return end === null ? runRemainingSlices(steps, turns, isWanted) : end.value;
 }
 
 /**
@@ -91,14 +91,14 @@ function* untilSpent<Item>(items: readonly Item[], cursor: { next: number }, tur
 
 const always = (): boolean => true;
 
-async function furtherTurns<Result>(
+async function runRemainingSlices<Result>(
   steps: Steps<Result>,
   turns: Turns,
   isWanted: () => boolean,
 ): Promise<Result | null> {
   for (;;) {
     await turns.nextTurn();
-    const end = stepsOfTurn(steps, turns, isWanted);
+    const end = runSlice(steps, turns, isWanted);
     if (end !== null) return end.value;
   }
 }
@@ -110,7 +110,7 @@ interface End<Result> {
 const abandoned: End<never> = { value: null };
 
 /** Runs one time slice. Returns null if the budget ran out before the work finished. */
-function stepsOfTurn<Result>(steps: Steps<Result>, turns: Turns, isWanted: () => boolean): End<Result> | null {
+function runSlice<Result>(steps: Steps<Result>, turns: Turns, isWanted: () => boolean): End<Result> | null {
   do {
     if (!isWanted()) {
       // This runs the generator's `finally` blocks. The return value is discarded, so the cast is safe.

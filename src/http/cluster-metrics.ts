@@ -10,7 +10,7 @@ export interface ClusterView {
   quorumLeaderEpoch(): number;
 }
 
-const NOBODY = -1;
+const NO_QUORUM_LEADER = -1;
 
 export function clusterMetrics(view: ClusterView): MetricSource {
   return (samples) => {
@@ -35,7 +35,7 @@ export function clusterMetrics(view: ClusterView): MetricSource {
     samples.add('kafka_controller_kafkacontroller_offlinepartitionscount', withoutLeader);
     samples.add('kafka_controller_kafkacontroller_preferredreplicaimbalancecount', notPreferred);
     samples.add('kafka_controller_kafkacontroller_lastappliedrecordoffset', image.highestOffset);
-    samples.add('kafka_server_raft_metrics_current_leader', view.quorumLeaderId() ?? NOBODY);
+    samples.add('kafka_server_raft_metrics_current_leader', view.quorumLeaderId() ?? NO_QUORUM_LEADER);
     samples.add('kafka_server_raft_metrics_current_epoch', view.quorumLeaderEpoch());
   };
 }

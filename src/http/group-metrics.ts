@@ -39,7 +39,7 @@ export function groupMetrics(
       const [protocol, state] = kind.split(' ');
       samples.add('kafka_server_group_coordinator_metrics_group_count', count, { protocol: protocol!, state: state! });
     }
-    let room = limits.offsets;
+    let remaining = limits.offsets;
     let incompleteGroups = 0;
     for (const { groupId, groupType } of listed.slice(0, limits.groups)) {
       // Describing all groups can take more than 50 ms, so the loop is time-sliced.
@@ -54,8 +54,8 @@ export function groupMetrics(
         samples.add('kafka_consumergroup_members', described[0].members.length, { consumergroup: groupId });
       }
       // Once the limit is exceeded, no more offsets are fetched, so that it also bounds the work.
-      if (room >= 0) room -= await addOffsets(samples, groups, partitions, groupId, room);
-      if (room < 0) incompleteGroups++;
+      if (remaining >= 0) remaining -= await addOffsets(samples, groups, partitions, groupId, remaining);
+      if (remaining < 0) incompleteGroups++;
     }
     samples.add('ottla_metrics_omitted_groups', Math.max(0, listed.length - limits.groups), { limit: 'groups' });
     samples.add('ottla_metrics_omitted_groups', incompleteGroups, { limit: 'offsets' });
@@ -87,7 +87,7 @@ async function addOffsets(
   groups: GroupsView,
   partitions: PartitionLookup,
   groupId: string,
-  room: number,
+  remaining: number,
 ): Promise<number> {
   const { error, topics } = await groups.fetchOffsets({
     groupId,
@@ -101,7 +101,7 @@ async function addOffsets(
   for (const { name, partitions: fetched } of topics) {
     for (const { partition, committedOffset } of fetched) {
       if (committedOffset < 0) continue;
-      if (count === room) return room + 1;
+      if (count === remaining) return remaining + 1;
       count++;
       const labels = { consumergroup: groupId, topic: name, partition };
       samples.add('kafka_consumergroup_current_offset', Number(committedOffset), labels);

@@ -34,7 +34,7 @@ const TEXT = 'text/plain; charset=utf-8';
 const PATHS = ['/metrics', '/healthz', '/readyz'] as const;
 type Path = (typeof PATHS)[number];
 
-interface Answer {
+interface HttpResult {
   readonly status: number;
   readonly contentType: string;
   readonly body: string;
@@ -54,7 +54,7 @@ export class MonitoringServer {
     const { host, port, logger } = options;
     // Loaded here, because most brokers never serve HTTP.
     const { createServer } = process.getBuiltinModule('node:http');
-    const answers = new Answers(options);
+    const endpoints = new Endpoints(options);
     const server = createServer(
       {
         maxHeaderSize: HEADER_BYTES_MAX,
@@ -63,7 +63,7 @@ export class MonitoringServer {
         connectionsCheckingInterval: HEADER_TIMEOUT_MS,
       },
       (request, response) => {
-        respond(answers, request, response).catch((error: unknown) => {
+        respond(endpoints, request, response).catch((error: unknown) => {
           logger.error('a monitoring request failed', { error: errorStack(error) });
           response.destroy();
         });
@@ -94,7 +94,7 @@ export class MonitoringServer {
   }
 }
 
-class Answers {
+class Endpoints {
   readonly #options: MonitoringServerOptions;
   #scrape: Promise<string> | null = null;
 
@@ -102,7 +102,7 @@ class Answers {
     this.#options = options;
   }
 
-  async to(path: Path): Promise<Answer> {
+  async handle(path: Path): Promise<HttpResult> {
     switch (path) {
       case '/metrics':
         return this.#metrics();
@@ -115,7 +115,7 @@ class Answers {
     }
   }
 
-  async #metrics(): Promise<Answer> {
+  async #metrics(): Promise<HttpResult> {
     const { exposition, logger } = this.#options;
     try {
       this.#scrape ??= exposition.render().finally(() => {
@@ -130,7 +130,7 @@ class Answers {
   }
 }
 
-async function respond(answers: Answers, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function respond(endpoints: Endpoints, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const method = request.method ?? '';
   const path = (request.url ?? '').split('?', 1)[0]!;
   const isRead = method === 'GET' || method === 'HEAD';
@@ -142,15 +142,15 @@ async function respond(answers: Answers, request: IncomingMessage, response: Ser
   ) {
     response.setHeader('Connection', 'close');
   }
-  let answer: Answer;
-  if (!isPath(path)) answer = text(404, `not found; the paths are ${PATHS.join(', ')}`);
-  else if (isRead) answer = await answers.to(path);
+  let result: HttpResult;
+  if (!isPath(path)) result = text(404, `not found; the paths are ${PATHS.join(', ')}`);
+  else if (isRead) result = await endpoints.handle(path);
   else {
     response.setHeader('Allow', 'GET, HEAD');
-    answer = text(405, 'method not allowed; use GET or HEAD');
+    result = text(405, 'method not allowed; use GET or HEAD');
   }
-  const body = Buffer.from(answer.body);
-  response.writeHead(answer.status, { 'Content-Type': answer.contentType, 'Content-Length': body.length });
+  const body = Buffer.from(result.body);
+  response.writeHead(result.status, { 'Content-Type': result.contentType, 'Content-Length': body.length });
   response.end(method === 'HEAD' ? undefined : body);
 }
 
@@ -158,6 +158,6 @@ function isPath(path: string): path is Path {
   return PATHS.some((known) => known === path);
 }
 
-function text(status: number, line: string): Answer {
+function text(status: number, line: string): HttpResult {
   return { status, contentType: TEXT, body: `${line}\n` };
 }

@@ -39,10 +39,10 @@ export type Gather = (bytes: number, serve: () => void) => void;
 /** While a request is in flight, the connection reads ahead by at most this many bytes plus one chunk. */
 const READ_AHEAD_BYTES = 64 * 1024;
 /** A connection yields to the others after this many requests or this much time. */
-const TURN_REQUESTS_MAX = 32;
-const TURN_MS = 2;
-const SIDE_BY_SIDE_REQUESTS_MAX = 256;
-const SIDE_BY_SIDE_BYTES_MAX = 32 * 1024 * 1024;
+const SLICE_REQUESTS_MAX = 32;
+const SLICE_MS = 2;
+const PIPELINED_REQUESTS_MAX = 256;
+const PIPELINED_BYTES_MAX = 32 * 1024 * 1024;
 
 interface Pending {
   readonly frameBytes: number;
@@ -136,7 +136,9 @@ export class Connection implements SlowReader {
     });
     socket.on('end', () => this.#onEnd());
     // Socket errors are routine when clients disconnect, so they are logged only at debug level.
-    socket.on('error', (error) => this.#logger.debug('connection error', { ...this.#facts(), cause: error.message }));
+    socket.on('error', (error) =>
+      this.#logger.debug('connection error', { ...this.#logFields(), cause: error.message }),
+    );
     socket.on('close', () => this.#onSocketClosed());
     if (!this.#open) socket.pause();
   }
@@ -168,7 +170,7 @@ export class Connection implements SlowReader {
     this.#waiting = null;
     this.#yielding = false;
     this.#starved = false;
-    this.#giveReserved();
+    this.#releaseReserved();
     this.#endThrottle();
     if (!this.#socketGone) this.#socket.pause();
     this.#endWhenDone();
@@ -178,7 +180,7 @@ export class Connection implements SlowReader {
   giveUp(): void {
     this.#logger.warn(
       'closing a connection: the client is not reading its responses and response memory is full',
-      this.#facts(),
+      this.#logFields(),
     );
     this.destroy();
   }
@@ -189,7 +191,7 @@ export class Connection implements SlowReader {
     if (!this.#socketGone) this.#socket.destroy();
   }
 
-  #facts(): object {
+  #logFields(): object {
     return { listener: this.peer.listenerName, client: `${this.peer.clientAddress}:${this.peer.clientPort}` };
   }
 
@@ -224,28 +226,28 @@ export class Connection implements SlowReader {
   }
 
   /** Dispatches every frame that is ready, and then pauses or resumes reading. */
-  #pump(isLastTurn = false): void {
+  #pump(isFinalPass = false): void {
     if (this.#closed || !this.#open) return;
-    if (this.#waiting !== null || !this.#decoder.betweenFrames) this.#dispatchFrames(isLastTurn);
+    if (this.#waiting !== null || !this.#decoder.betweenFrames) this.#dispatchFrames(isFinalPass);
     if (this.#closed) return;
-    this.#steerReading();
+    this.#applyBackpressure();
     this.#endWhenDone();
   }
 
-  #dispatchFrames(isLastTurn: boolean): void {
+  #dispatchFrames(isFinalPass: boolean): void {
     let isCorked = false;
-    let requestsLeft = TURN_REQUESTS_MAX;
-    const turnEndMs = this.#clock.monotonicMs() + TURN_MS;
+    let requestsLeft = SLICE_REQUESTS_MAX;
+    const sliceEndMs = this.#clock.monotonicMs() + SLICE_MS;
     try {
       while (!this.#draining && !this.#closed && !this.#yielding) {
         if (this.#waiting === null) {
           this.#waiting = this.#decoder.next();
           this.#waitingSinceMs = this.#lastActiveMs;
         }
-        if (!this.#hasRoom() || this.#waiting === null || !this.#mayDispatch(this.#waiting)) break;
-        const hadItsTurn =
-          requestsLeft <= 0 || (requestsLeft < TURN_REQUESTS_MAX && this.#clock.monotonicMs() >= turnEndMs);
-        if ((hadItsTurn || this.#turns.isSpent()) && !(isLastTurn && isProduce(this.#waiting))) {
+        if (!this.#reserveMemory() || this.#waiting === null || !this.#mayDispatch(this.#waiting)) break;
+        const isSliceOver =
+          requestsLeft <= 0 || (requestsLeft < SLICE_REQUESTS_MAX && this.#clock.monotonicMs() >= sliceEndMs);
+        if ((isSliceOver || this.#turns.isSpent()) && !(isFinalPass && isProduce(this.#waiting))) {
           this.#yield();
           break;
         }
@@ -278,7 +280,7 @@ export class Connection implements SlowReader {
   /**
    * Reserves request memory for the frame that is being read or is waiting. Returns false if it must wait for memory.
    */
-  #hasRoom(): boolean {
+  #reserveMemory(): boolean {
     if (!this.#memory.limitsRequests || this.#reservedBytes > 0) return true;
     if (this.#starved) return false;
     const bytes = this.#waiting?.length ?? this.#decoder.frameSize;
@@ -295,7 +297,7 @@ export class Connection implements SlowReader {
     return this.#reservedBytes > 0;
   }
 
-  #giveReserved(): void {
+  #releaseReserved(): void {
     const bytes = this.#reservedBytes;
     this.#reservedBytes = 0;
     if (bytes > 0) this.#memory.giveRequest(bytes);
@@ -308,8 +310,8 @@ export class Connection implements SlowReader {
     return (
       isProduce(frame) &&
       this.#pending[this.#pending.length - 1]!.isProduce &&
-      this.#pending.length < SIDE_BY_SIDE_REQUESTS_MAX &&
-      this.#pendingBytes + frame.length <= SIDE_BY_SIDE_BYTES_MAX
+      this.#pending.length < PIPELINED_REQUESTS_MAX &&
+      this.#pendingBytes + frame.length <= PIPELINED_BYTES_MAX
     );
   }
 
@@ -340,12 +342,12 @@ export class Connection implements SlowReader {
     this.#pending.push(pending);
     this.#pendingBytes += frame.length;
     reply.then(
-      (settled) => this.#answered(pending, settled),
-      (error: unknown) => this.#answered(pending, failedReply(error)),
+      (settled) => this.#onReply(pending, settled),
+      (error: unknown) => this.#onReply(pending, failedReply(error)),
     );
   }
 
-  #answered(pending: Pending, reply: Reply): void {
+  #onReply(pending: Pending, reply: Reply): void {
     this.#pendingBytes -= pending.frameBytes;
     if (pending.reservedBytes > 0) this.#memory.giveRequest(pending.reservedBytes);
     if (this.#closed) return;
@@ -439,14 +441,14 @@ export class Connection implements SlowReader {
     this.#closed = true;
     this.#pending = [];
     this.#waiting = null;
-    this.#giveReserved();
+    this.#releaseReserved();
     this.#endThrottle();
   }
 
   /** Closes the connection because of what the client sent, and logs the cause once. */
   #refuse(cause: string): void {
     if (this.#closed) return;
-    this.#logger.warn(`closing a client's connection: ${cause}`, this.#facts());
+    this.#logger.warn(`closing a client's connection: ${cause}`, this.#logFields());
     // Flush the responses that were already written to the socket, but process no more input.
     this.#close();
     if (this.#socketGone) return;
@@ -455,7 +457,7 @@ export class Connection implements SlowReader {
     this.#socket.resume();
   }
 
-  #steerReading(): void {
+  #applyBackpressure(): void {
     if (this.#socketGone || this.#inputEnded) return;
     const held = this.#decoder.bufferedBytes + (this.#waiting?.length ?? 0);
     const blocked = this.#waiting !== null || (this.#pending.length > 0 && !this.#pending[0]!.isProduce);
@@ -473,12 +475,12 @@ export class Connection implements SlowReader {
     if (this.#closed || !(this.#inputEnded || this.#draining)) return;
     if (this.#pending.length > 0 || this.#waiting !== null || this.#yielding || this.#starved) return;
     this.#closed = true;
-    this.#giveReserved();
+    this.#releaseReserved();
     if (this.#socketGone) return;
     if (this.#inputEnded && !this.#decoder.betweenFrames) {
       this.#logger.info(
         'a client closed its connection in the middle of a request, which was discarded',
-        this.#facts(),
+        this.#logFields(),
       );
     }
     // If the client has closed its side and all output is flushed, the socket can be destroyed immediately.

@@ -9,7 +9,7 @@
  */
 export const LENGTH_BYTES = 4;
 /** The most memory that is allocated on the strength of a declared length alone. */
-const FIRST_ROOM = 64 * 1024;
+const INITIAL_CAPACITY = 64 * 1024;
 const GROWTH = 4;
 /** Larger frames are copied incrementally as they arrive, so that one big copy does not block the event loop. */
 const COPIED_AT_ONCE_MAX = 2 * 1024 * 1024;
@@ -35,8 +35,8 @@ export class FrameDecoder {
   /** The state of a length prefix that is split across chunks. */
   #lengthBytesSeen = 0;
   #lengthSoFar = 0;
-  #gathered: Buffer | null = null;
-  #gatheredBytes = 0;
+  #assembled: Buffer | null = null;
+  #assembledBytes = 0;
   #atStart = true;
 
   constructor(frameSizeMax: number) {
@@ -45,7 +45,7 @@ export class FrameDecoder {
 
   /** The bytes buffered for frames that have not been returned yet. */
   get bufferedBytes(): number {
-    return this.#unreadBytes + this.#gatheredBytes + this.#lengthBytesSeen;
+    return this.#unreadBytes + this.#assembledBytes + this.#lengthBytesSeen;
   }
 
   /** Size of the frame that is being read; -1 while it is not known. */
@@ -68,7 +68,7 @@ export class FrameDecoder {
   next(): Buffer | null {
     if (this.#frameSize === -1 && !this.#readLength()) return null;
     const size = this.#frameSize;
-    if (this.#gathered === null) {
+    if (this.#assembled === null) {
       const chunk = this.#chunks[0];
       if (chunk === undefined && size > 0) return null;
       if (chunk === undefined || chunk.length - this.#position >= size) {
@@ -79,7 +79,7 @@ export class FrameDecoder {
       }
       if (this.#waitsInChunks(size)) return null;
     }
-    return this.#gather(size);
+    return this.#assemble(size);
   }
 
   /**
@@ -89,7 +89,7 @@ export class FrameDecoder {
     const unreadBytes = this.#unreadBytes;
     return (
       unreadBytes < size &&
-      size > FIRST_ROOM &&
+      size > INITIAL_CAPACITY &&
       size <= COPIED_AT_ONCE_MAX &&
       unreadBytes >= (this.#chunks.length - 1) * KEPT_CHUNK_BYTES_MIN
     );
@@ -127,28 +127,29 @@ export class FrameDecoder {
     return true;
   }
 
-  #gather(size: number): Buffer | null {
-    let target = this.#gathered ?? Buffer.allocUnsafeSlow(Math.min(size, Math.max(FIRST_ROOM, this.#unreadBytes)));
+  #assemble(size: number): Buffer | null {
+    let target =
+      this.#assembled ?? Buffer.allocUnsafeSlow(Math.min(size, Math.max(INITIAL_CAPACITY, this.#unreadBytes)));
     for (let chunk = this.#chunks[0]; chunk !== undefined; chunk = this.#chunks[0]) {
-      const count = Math.min(chunk.length - this.#position, size - this.#gatheredBytes);
-      if (this.#gatheredBytes + count > target.length) {
+      const count = Math.min(chunk.length - this.#position, size - this.#assembledBytes);
+      if (this.#assembledBytes + count > target.length) {
         const grown = Buffer.allocUnsafeSlow(
-          Math.min(size, Math.max(target.length, this.#gatheredBytes + count) * GROWTH),
+          Math.min(size, Math.max(target.length, this.#assembledBytes + count) * GROWTH),
         );
-        target.copy(grown, 0, 0, this.#gatheredBytes);
+        target.copy(grown, 0, 0, this.#assembledBytes);
         target = grown;
       }
-      chunk.copy(target, this.#gatheredBytes, this.#position, this.#position + count);
-      this.#gatheredBytes += count;
+      chunk.copy(target, this.#assembledBytes, this.#position, this.#position + count);
+      this.#assembledBytes += count;
       this.#consume(count);
-      if (this.#gatheredBytes === size) {
-        this.#gathered = null;
-        this.#gatheredBytes = 0;
+      if (this.#assembledBytes === size) {
+        this.#assembled = null;
+        this.#assembledBytes = 0;
         this.#frameSize = -1;
         return target;
       }
     }
-    this.#gathered = target;
+    this.#assembled = target;
     return null;
   }
 

@@ -57,17 +57,17 @@ export interface NodeConnectionOptions {
 interface Request {
   readonly exchange: Exchange<MessageSchema, MessageSchema>;
   readonly options: SendOptions<MessageSchema>;
-  readonly resolve: (answer: Answer<MessageSchema>) => void;
+  readonly resolve: (response: Answer<MessageSchema>) => void;
   readonly reject: (error: Error) => void;
   /** Null once the request's promise is settled. */
   deadline: TimerHandle | null;
 }
 
 /** A request that has been sent and awaits its response. */
-interface Flight {
+interface InFlightRequest {
   readonly correlationId: number;
   /** Handles the complete response frame. Throws if it cannot be decoded. */
-  readonly answered: (frame: Buffer) => void;
+  readonly onResponse: (frame: Buffer) => void;
   readonly request: Request | null;
 }
 
@@ -84,7 +84,7 @@ export class NodeConnection implements NodeClient {
   /** Null until the ApiVersions response has arrived. */
   #versions: NodeVersions | null = null;
   #waiting: Request[] = [];
-  #flights: Flight[] = [];
+  #inFlight: InFlightRequest[] = [];
   #versionWaiters: { readonly resolve: (versions: NodeVersions) => void; readonly reject: (error: Error) => void }[] =
     [];
   #nextCorrelationId = 0;
@@ -115,7 +115,7 @@ export class NodeConnection implements NodeClient {
         // The queue holds requests of all APIs. Each is encoded and decoded with its own schemas, so the casts are
         // safe.
         options: options as unknown as SendOptions<MessageSchema>,
-        resolve: resolve as (answer: Answer<MessageSchema>) => void,
+        resolve: resolve as (response: Answer<MessageSchema>) => void,
         reject,
         deadline: null,
       };
@@ -150,7 +150,7 @@ export class NodeConnection implements NodeClient {
     while (
       this.#versions !== null &&
       this.#waiting.length > 0 &&
-      this.#flights.length < this.#options.requestsInFlightMax
+      this.#inFlight.length < this.#options.requestsInFlightMax
     ) {
       this.#write(this.#waiting.shift()!, this.#versions);
     }
@@ -179,7 +179,7 @@ export class NodeConnection implements NodeClient {
       { host, port },
       {
         connected: () => {
-          if (current) this.#askVersions(NEWEST_API_VERSIONS);
+          if (current) this.#requestVersions(NEWEST_API_VERSIONS);
         },
         data: (chunk) => {
           if (current) this.#onData(chunk);
@@ -198,23 +198,23 @@ export class NodeConnection implements NodeClient {
     };
   }
 
-  #askVersions(apiVersion: number): void {
+  #requestVersions(apiVersion: number): void {
     const body = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: this.#options.softwareVersion };
     this.#writeFrame(apiVersionsRequest, apiVersion, apiVersion >= 3 ? body : {}, null, (reader) => {
       // An older node responds with UNSUPPORTED_VERSION in version 0, listing only ApiVersions or no API at all.
       const isRefusal = reader.buffer.readInt16BE(reader.position) === errorCode('UNSUPPORTED_VERSION');
       if (isRefusal && apiVersion > 0) {
-        this.#askVersions(0);
+        this.#requestVersions(0);
         return;
       }
-      const answer = decodeFrom(apiVersionsResponse, apiVersion, reader);
-      if (answer.errorCode !== 0) throw new Error(`ApiVersions failed with ${errorName(answer.errorCode)}`);
+      const response = decodeFrom(apiVersionsResponse, apiVersion, reader);
+      if (response.errorCode !== 0) throw new Error(`ApiVersions failed with ${errorName(response.errorCode)}`);
       this.#ready({
         apis: new Map(
-          answer.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, range(minVersion, maxVersion)]),
+          response.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, range(minVersion, maxVersion)]),
         ),
         supportedFeatures: new Map(
-          answer.supportedFeatures.map(({ name, minVersion, maxVersion }) => [name, range(minVersion, maxVersion)]),
+          response.supportedFeatures.map(({ name, minVersion, maxVersion }) => [name, range(minVersion, maxVersion)]),
         ),
       });
     });
@@ -234,8 +234,8 @@ export class NodeConnection implements NodeClient {
       const apiVersion = this.#commonVersion(exchange.request, options.versions, versions);
       const body = typeof options.body === 'function' ? options.body(apiVersion) : options.body;
       this.#writeFrame(exchange.request, apiVersion, body, request, (reader) => {
-        const answer = { apiVersion, body: decodeFrom(exchange.response, apiVersion, reader) };
-        if (settle(request)) request.resolve(answer);
+        const response = { apiVersion, body: decodeFrom(exchange.response, apiVersion, reader) };
+        if (settle(request)) request.resolve(response);
       });
     } catch (error) {
       // An unsupported version or an encoding error fails only this request, not the connection.
@@ -259,7 +259,7 @@ export class NodeConnection implements NodeClient {
     apiVersion: number,
     body: object,
     request: Request | null,
-    answered: (reader: Reader) => void,
+    onResponse: (reader: Reader) => void,
   ): void {
     const correlationId = this.#nextCorrelationId;
     this.#nextCorrelationId = (this.#nextCorrelationId + 1) & 0x7fff_ffff;
@@ -274,16 +274,16 @@ export class NodeConnection implements NodeClient {
     chunks[0]!.writeInt32BE(size - 4, 0);
     // An ApiVersions response uses header version 0 in every API version.
     const headerVersion = isFlexible && schema.apiKey !== apiVersionsRequest.apiKey ? 1 : 0;
-    this.#flights.push({
+    this.#inFlight.push({
       correlationId,
       request,
-      answered: (frame) => {
+      onResponse: (frame) => {
         const reader = new Reader(frame);
         const found: ValueOf<typeof responseHeader> = decodeFrom(responseHeader, headerVersion, reader);
         if (found.correlationId !== correlationId) {
           throw new Error(`correlation id ${found.correlationId}, expected ${correlationId}`);
         }
-        answered(reader);
+        onResponse(reader);
       },
     });
     this.#socket!.write(chunks);
@@ -294,13 +294,13 @@ export class NodeConnection implements NodeClient {
     try {
       this.#decoder.push(chunk);
       for (let frame = this.#decoder.next(); frame !== null; frame = this.#decoder.next()) {
-        const flight = this.#flights.shift();
-        if (flight === undefined) throw new Error('no request is in flight');
+        const sent = this.#inFlight.shift();
+        if (sent === undefined) throw new Error('no request is in flight');
         try {
-          flight.answered(frame);
+          sent.onResponse(frame);
         } catch (error) {
           // Requeue the request, so that it is rejected with the others.
-          this.#flights.unshift(flight);
+          this.#inFlight.unshift(sent);
           throw error;
         }
         // The response handler may have closed this client.
@@ -345,7 +345,7 @@ export class NodeConnection implements NodeClient {
     this.#versions = null;
     const error = this.#unavailable(reason, isRefused);
     const lost = [
-      ...this.#flights.splice(0).flatMap(({ request }) => (request === null ? [] : [request])),
+      ...this.#inFlight.splice(0).flatMap(({ request }) => (request === null ? [] : [request])),
       ...this.#waiting,
     ];
     this.#waiting = [];

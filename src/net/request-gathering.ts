@@ -32,36 +32,36 @@ export interface RequestGatheringOptions {
 }
 
 /** The interval between checks of the traffic pattern. */
-const LOOK_MS = 250;
+const CHECK_MS = 250;
 /** The shorter interval used while coalescing is off, so that a burst is detected before it ends. */
-const EARLY_LOOK_MS = 25;
+const EARLY_CHECK_MS = 25;
 /**
  * Early checks stop after this many in a row find an idle core. The first says little, because it covers all the time
  * since the previous burst.
  */
-const EARLY_LOOKS_MAX = 4;
+const EARLY_CHECKS_MAX = 4;
 /** An event-loop iteration with this many requests or bytes is already efficient, so no sleep follows it. */
-const TURN_REQUESTS = 16;
-const TURN_BYTES = 60_000;
+const FULL_ITERATION_REQUESTS = 16;
+const FULL_ITERATION_BYTES = 60_000;
 /** The many-producers mode needs this many distinct clients between two checks, and the request rate below. */
-const CROWD_CLIENTS_MIN = 32;
-const CROWD_REQUESTS_PER_MS_MIN = 2;
-const CROWD_CLIENTS_COUNTED = 256;
-const CROWD_SHARE_OF_ROUND = 0.25;
-const CROWD_SLEEP_MS_MAX = 1;
+const MANY_CLIENTS_MIN = 32;
+const MANY_REQUESTS_PER_MS_MIN = 2;
+const MANY_CLIENTS_COUNTED = 256;
+const PASS_SHARE_OF_CLIENTS = 0.25;
+const MANY_SLEEP_MS_MAX = 1;
 /**
  * The many-producers mode ends after this many consecutive passes with less than half of the expected producers. The
  * load has gone, and the remaining clients should not be delayed.
  */
-const THIN_ROUNDS_MAX = 4;
+const SPARSE_PASSES_MAX = 4;
 /**
  * A client counts as pipelining if it sends this many consecutive requests in one iteration. Producers have at most
  * five requests in flight, so it can send two more while the broker sleeps.
  */
-const STREAM_DEPTH_MIN = 3;
-const STREAM_REQUESTS_PER_MS_MIN = 0.5;
-const STREAM_SLEEP_MS_MAX = 0.5;
-const STREAM_SLEEP_REQUESTS = 2;
+const PIPELINE_DEPTH_MIN = 3;
+const PIPELINE_REQUESTS_PER_MS_MIN = 0.5;
+const PIPELINE_SLEEP_MS_MAX = 0.5;
+const PIPELINE_SLEEP_REQUESTS = 2;
 /**
  * Each request that directly follows one from the same client earns this many sleeps. Sleeps that coalesce nothing
  * therefore stop soon, for example with a client that sends only occasional bursts.
@@ -81,7 +81,7 @@ class Traffic {
     this.#requests++;
     const sent = this.#clients.get(client);
     if (sent === undefined) {
-      if (this.#clients.size < CROWD_CLIENTS_COUNTED) this.#clients.set(client, { requests: 1, depth: 1 });
+      if (this.#clients.size < MANY_CLIENTS_COUNTED) this.#clients.set(client, { requests: 1, depth: 1 });
       return;
     }
     sent.requests++;
@@ -90,35 +90,39 @@ class Traffic {
 
   plan(elapsedMs: number): Plan {
     const requestsPerMs = this.#requests / elapsedMs;
-    if (this.#clients.size >= CROWD_CLIENTS_MIN && requestsPerMs >= CROWD_REQUESTS_PER_MS_MIN) {
-      const roundMs = (this.#clients.size * CROWD_SHARE_OF_ROUND) / requestsPerMs;
-      const producersOfSleep = (this.producers / elapsedMs) * Math.min(roundMs, CROWD_SLEEP_MS_MAX);
-      return { kind: 'crowd', roundMs, roundClientsMin: producersOfSleep / 2 };
+    if (this.#clients.size >= MANY_CLIENTS_MIN && requestsPerMs >= MANY_REQUESTS_PER_MS_MIN) {
+      const passMs = (this.#clients.size * PASS_SHARE_OF_CLIENTS) / requestsPerMs;
+      const producersOfSleep = (this.producers / elapsedMs) * Math.min(passMs, MANY_SLEEP_MS_MAX);
+      return { kind: 'many-producers', passMs, passClientsMin: producersOfSleep / 2 };
     }
-    const streams = new Set<object>();
+    const pipelining = new Set<object>();
     for (const [client, { requests, depth }] of this.#clients) {
-      if (depth >= STREAM_DEPTH_MIN && requests >= elapsedMs * STREAM_REQUESTS_PER_MS_MIN) streams.add(client);
+      if (depth >= PIPELINE_DEPTH_MIN && requests >= elapsedMs * PIPELINE_REQUESTS_PER_MS_MIN) pipelining.add(client);
     }
-    if (streams.size === 0) return { kind: 'none' };
-    return { kind: 'streams', streams, sleepMs: Math.min(STREAM_SLEEP_REQUESTS / requestsPerMs, STREAM_SLEEP_MS_MAX) };
+    if (pipelining.size === 0) return { kind: 'none' };
+    return {
+      kind: 'pipelining',
+      clients: pipelining,
+      sleepMs: Math.min(PIPELINE_SLEEP_REQUESTS / requestsPerMs, PIPELINE_SLEEP_MS_MAX),
+    };
   }
 }
 
 /** The coalescing mode that applies until the next check. */
 type Plan =
   | { readonly kind: 'none' }
-  | { readonly kind: 'crowd'; readonly roundMs: number; readonly roundClientsMin: number }
-  | { readonly kind: 'streams'; readonly streams: ReadonlySet<object>; readonly sleepMs: number };
+  | { readonly kind: 'many-producers'; readonly passMs: number; readonly passClientsMin: number }
+  | { readonly kind: 'pipelining'; readonly clients: ReadonlySet<object>; readonly sleepMs: number };
 
 export class RequestGathering {
   readonly #options: RequestGatheringOptions;
   #traffic = new Traffic();
   #plan: Plan = { kind: 'none' };
-  #lookedMs = 0;
-  #looksAtIdleCore = 0;
+  #checkedMs = 0;
+  #checksWithIdleCore = 0;
   #sleepsEarned = 0;
-  #requestsOfTurn = 0;
-  #bytesOfTurn = 0;
+  #requestsOfIteration = 0;
+  #bytesOfIteration = 0;
   /** The client that sent the last request of this iteration, and the number of its consecutive requests. */
   #lastClient: object | null = null;
   #requestsInRow = 0;
@@ -127,25 +131,25 @@ export class RequestGathering {
    * response.
    */
   #hasOtherClient = false;
-  #nextRoundMs = 0;
-  #clientsOfRound = 0;
-  #bytesOfRound = 0;
-  #thinRounds = 0;
-  readonly #inNextRound = together((serveAll) => this.#options.nextTurn(() => this.#awaitRound(serveAll)));
+  #nextPassMs = 0;
+  #clientsOfPass = 0;
+  #bytesOfPass = 0;
+  #sparsePasses = 0;
+  readonly #inNextPass = together((serveAll) => this.#options.nextTurn(() => this.#awaitPass(serveAll)));
 
-  readonly #endTurn = (): void => {
-    this.#look();
+  readonly #endIteration = (): void => {
+    this.#checkTraffic();
     // The sleep is deferred, because this iteration's responses are sent at its end.
     if (this.#isWorthSleeping()) this.#options.nextTurn(this.#sleep);
-    this.#requestsOfTurn = 0;
-    this.#bytesOfTurn = 0;
+    this.#requestsOfIteration = 0;
+    this.#bytesOfIteration = 0;
     this.#lastClient = null;
     this.#hasOtherClient = false;
   };
 
   readonly #sleep = (): void => {
     const plan = this.#plan;
-    if (plan.kind !== 'streams' || this.#requestsOfTurn > 0) return;
+    if (plan.kind !== 'pipelining' || this.#requestsOfIteration > 0) return;
     this.#sleepsEarned--;
     this.#options.machine.sleep(plan.sleepMs);
   };
@@ -164,69 +168,70 @@ export class RequestGathering {
 
   readonly gather: Gather = (bytes, serve) => {
     this.#traffic.producers++;
-    if (this.#plan.kind !== 'crowd') return serve();
-    this.#clientsOfRound++;
-    this.#bytesOfRound += bytes;
-    this.#inNextRound(serve);
+    if (this.#plan.kind !== 'many-producers') return serve();
+    this.#clientsOfPass++;
+    this.#bytesOfPass += bytes;
+    this.#inNextPass(serve);
   };
 
-  #awaitRound(serveAll: () => void): void {
+  #awaitPass(serveAll: () => void): void {
     const { clock, machine, nextTurn } = this.#options;
     const begin = (): void => {
-      this.#planNextRound();
+      this.#planNextPass();
       serveAll();
     };
-    const sleepMs = Math.min(this.#nextRoundMs - clock.monotonicMs(), CROWD_SLEEP_MS_MAX);
-    if (sleepMs > 0 && this.#bytesOfRound < TURN_BYTES) machine.sleep(sleepMs);
+    const sleepMs = Math.min(this.#nextPassMs - clock.monotonicMs(), MANY_SLEEP_MS_MAX);
+    if (sleepMs > 0 && this.#bytesOfPass < FULL_ITERATION_BYTES) machine.sleep(sleepMs);
     // The pass starts in the next iteration, so that requests that arrived during the sleep are read first.
     nextTurn(begin);
   }
 
-  #planNextRound(): void {
+  #planNextPass(): void {
     const plan = this.#plan;
-    if (plan.kind === 'crowd') {
-      this.#nextRoundMs = this.#options.clock.monotonicMs() + plan.roundMs;
-      this.#thinRounds = this.#clientsOfRound < plan.roundClientsMin ? this.#thinRounds + 1 : 0;
-      if (this.#thinRounds === THIN_ROUNDS_MAX) this.#follow({ kind: 'none' });
+    if (plan.kind === 'many-producers') {
+      this.#nextPassMs = this.#options.clock.monotonicMs() + plan.passMs;
+      this.#sparsePasses = this.#clientsOfPass < plan.passClientsMin ? this.#sparsePasses + 1 : 0;
+      if (this.#sparsePasses === SPARSE_PASSES_MAX) this.#follow({ kind: 'none' });
     }
-    this.#clientsOfRound = 0;
-    this.#bytesOfRound = 0;
+    this.#clientsOfPass = 0;
+    this.#bytesOfPass = 0;
   }
 
   #requested(client: object, bytes: number): void {
-    if (this.#requestsOfTurn === 0) this.#options.nextTurn(this.#endTurn);
-    this.#requestsOfTurn++;
-    this.#bytesOfTurn += bytes;
+    if (this.#requestsOfIteration === 0) this.#options.nextTurn(this.#endIteration);
+    this.#requestsOfIteration++;
+    this.#bytesOfIteration += bytes;
     this.#requestsInRow = client === this.#lastClient ? this.#requestsInRow + 1 : 1;
     if (this.#requestsInRow > 1) this.#sleepsEarned = Math.min(this.#sleepsEarned + SLEEPS_EARNED, SLEEPS_EARNED_MAX);
     this.#lastClient = client;
-    this.#hasOtherClient ||= this.#plan.kind !== 'streams' || !this.#plan.streams.has(client);
+    this.#hasOtherClient ||= this.#plan.kind !== 'pipelining' || !this.#plan.clients.has(client);
     this.#traffic.add(client, this.#requestsInRow);
   }
 
   #isWorthSleeping(): boolean {
-    if (this.#requestsOfTurn >= TURN_REQUESTS || this.#bytesOfTurn >= TURN_BYTES) return false;
+    if (this.#requestsOfIteration >= FULL_ITERATION_REQUESTS || this.#bytesOfIteration >= FULL_ITERATION_BYTES)
+      return false;
     return !this.#hasOtherClient && this.#sleepsEarned > 0;
   }
 
-  #look(): void {
+  #checkTraffic(): void {
     const { clock, machine } = this.#options;
-    const elapsedMs = clock.monotonicMs() - this.#lookedMs;
-    const isEarly = this.#plan.kind === 'none' && this.#looksAtIdleCore < EARLY_LOOKS_MAX;
-    if (elapsedMs < (isEarly ? EARLY_LOOK_MS : LOOK_MS)) return;
+    const elapsedMs = clock.monotonicMs() - this.#checkedMs;
+    const isEarly = this.#plan.kind === 'none' && this.#checksWithIdleCore < EARLY_CHECKS_MAX;
+    if (elapsedMs < (isEarly ? EARLY_CHECK_MS : CHECK_MS)) return;
     const plan = this.#traffic.plan(elapsedMs);
     const isCoreIdle = plan.kind !== 'none' && !machine.isBusy();
-    if (!isCoreIdle) this.#looksAtIdleCore = 0;
+    if (!isCoreIdle) this.#checksWithIdleCore = 0;
     // An early check covers only a few kernel ticks and can mistake an idle machine for a busy one. If a full-length
     // check finds an idle core, early checks therefore stop.
-    else this.#looksAtIdleCore = isEarly ? this.#looksAtIdleCore + 1 : EARLY_LOOKS_MAX;
+    else this.#checksWithIdleCore = isEarly ? this.#checksWithIdleCore + 1 : EARLY_CHECKS_MAX;
     this.#follow(isCoreIdle ? { kind: 'none' } : plan);
   }
 
   #follow(plan: Plan): void {
     this.#plan = plan;
-    this.#lookedMs = this.#options.clock.monotonicMs();
+    this.#checkedMs = this.#options.clock.monotonicMs();
     this.#traffic = new Traffic();
-    this.#thinRounds = 0;
+    this.#sparsePasses = 0;
   }
 }

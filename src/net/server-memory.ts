@@ -26,7 +26,7 @@ export interface SlowReader {
 /** How long a connection may stay backed up while response memory is over the limit. */
 export const SLOW_READER_MS = 30_000;
 /** One response may use the free capacity divided by this number. */
-const SHARE_OF_ROOM = 4;
+const FREE_CAPACITY_DIVISOR = 4;
 
 export class ServerMemory {
   readonly #options: ServerMemoryOptions;
@@ -34,7 +34,7 @@ export class ServerMemory {
   readonly #waiting: { readonly bytes: number; readonly admitted: () => boolean }[] = [];
   #unsentBytes = 0;
   readonly #slowReaders = new Set<SlowReader>();
-  #relievedMs = Number.NEGATIVE_INFINITY;
+  #scannedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ServerMemoryOptions) {
     this.#options = options;
@@ -53,7 +53,7 @@ export class ServerMemory {
    * `admitted` returns whether the memory is still needed.
    */
   tryTakeRequest(bytes: number, admitted: () => boolean): boolean {
-    if (this.limitsRequests && !this.#hasRoom()) {
+    if (this.limitsRequests && !this.#hasCapacity()) {
       this.#waiting.push({ bytes, admitted });
       return false;
     }
@@ -63,19 +63,19 @@ export class ServerMemory {
 
   giveRequest(bytes: number): void {
     this.#requestBytes -= bytes;
-    while (this.#waiting.length > 0 && this.#hasRoom()) {
+    while (this.#waiting.length > 0 && this.#hasCapacity()) {
       const next = this.#waiting.shift()!;
       if (next.admitted()) this.#requestBytes += next.bytes;
     }
   }
 
-  #hasRoom(): boolean {
+  #hasCapacity(): boolean {
     return this.#requestBytes < this.#options.requestBytesMax;
   }
 
   /** Returns the size limit for a response whose size the broker can choose, such as a Fetch response. */
   roomForResponse(bytesMin: number, bytesMax: number): number {
-    const share = Math.floor((this.#options.responseBytesMax - this.#unsentBytes) / SHARE_OF_ROOM);
+    const share = Math.floor((this.#options.responseBytesMax - this.#unsentBytes) / FREE_CAPACITY_DIVISOR);
     return Math.min(bytesMax, Math.max(bytesMin, share));
   }
 
@@ -84,14 +84,14 @@ export class ServerMemory {
     this.#unsentBytes += delta;
     if (isLeft) this.#slowReaders.add(reader);
     else this.#slowReaders.delete(reader);
-    if (this.#unsentBytes > this.#options.responseBytesMax) this.#relieve();
+    if (this.#unsentBytes > this.#options.responseBytesMax) this.#closeSlowReaders();
   }
 
-  #relieve(): void {
+  #closeSlowReaders(): void {
     const nowMs = this.#options.clock.monotonicMs();
     // The scan is rate-limited, because there may be thousands of slow readers.
-    if (nowMs - this.#relievedMs < SLOW_READER_MS / 30) return;
-    this.#relievedMs = nowMs;
+    if (nowMs - this.#scannedMs < SLOW_READER_MS / 30) return;
+    this.#scannedMs = nowMs;
     for (const reader of [...this.#slowReaders]) {
       if (nowMs - reader.unsentSinceMs >= SLOW_READER_MS) reader.giveUp();
     }

@@ -12,29 +12,29 @@ export class SeverableNetwork {
   readonly #incoming = new Set<ClientSocket>();
   /** One function per outgoing connection, which closes it. */
   readonly #outgoing = new Set<() => void>();
-  #isCut = false;
+  #isSevered = false;
 
-  constructor(beneath: { readonly listen: Listen; readonly openSocket: NodeSocketFactory }) {
-    this.#listen = beneath.listen;
-    this.#openSocket = beneath.openSocket;
+  constructor(underlying: { readonly listen: Listen; readonly openSocket: NodeSocketFactory }) {
+    this.#listen = underlying.listen;
+    this.#openSocket = underlying.openSocket;
   }
 
   /** Breaks all connections. Until `mend` is called, incoming connections are reset and outgoing ones fail. */
   cut(): void {
-    this.#isCut = true;
+    this.#isSevered = true;
     for (const socket of [...this.#incoming]) socket.resetAndDestroy();
     for (const sever of [...this.#outgoing]) sever();
   }
 
   mend(): void {
-    this.#isCut = false;
+    this.#isSevered = false;
   }
 
   readonly listen: Listen = (address, events) =>
     this.#listen(address, {
       failed: (error) => events.failed(error),
       connected: (socket) => {
-        if (this.#isCut) {
+        if (this.#isSevered) {
           socket.on('error', () => undefined);
           // Reset the connection, because kafkajs hangs if a graceful close arrives before it has written its first
           // request.
@@ -48,7 +48,7 @@ export class SeverableNetwork {
     });
 
   readonly openSocket: NodeSocketFactory = (address, events) => {
-    if (this.#isCut) return severed(events);
+    if (this.#isSevered) return severed(events);
     const socket = this.#openSocket(address, {
       connected: () => events.connected(),
       data: (chunk) => events.data(chunk),

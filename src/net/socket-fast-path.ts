@@ -9,7 +9,7 @@
 import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 
-export interface ShortCuts {
+export interface FastPaths {
   /**
    * Writes `chunk` directly to the kernel, unless output is queued or the stream is corked. Returns the number of bytes
    * written; the caller passes the rest to `write`.
@@ -17,7 +17,7 @@ export interface ShortCuts {
   writeAtOnce(chunk: Buffer): number;
 }
 
-export function withShortCuts(socket: Socket): Socket & ShortCuts {
+export function withFastPaths(socket: Socket): Socket & FastPaths {
   // `_handle.fd` is undocumented, and is -1 on Windows. It stays valid until the socket is destroyed.
   const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd ?? -1;
   return Object.assign(socket, { descriptor, push, writeAtOnce });

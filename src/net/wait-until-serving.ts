@@ -32,7 +32,7 @@ export async function waitUntilServing(options: WaitOptions): Promise<void> {
   const deadline = options.clock.monotonicMs() + options.timeoutMs;
   for (;;) {
     try {
-      await askApiVersions(options);
+      await requestApiVersions(options);
       return;
     } catch (error) {
       if (options.clock.monotonicMs() + retryMs >= deadline) throw error;
@@ -41,7 +41,7 @@ export async function waitUntilServing(options: WaitOptions): Promise<void> {
   }
 }
 
-function askApiVersions({ host, port, timer }: WaitOptions): Promise<void> {
+function requestApiVersions({ host, port, timer }: WaitOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port });
     const received: Buffer[] = [];

@@ -20,7 +20,12 @@ import { decompress } from '../wire/records/compression.ts';
 import type { CompressionType } from '../wire/records/record-batch.ts';
 import { decodeOtlpMetrics } from './otlp-decoder.ts';
 import { PushedMetrics } from './pushed-metrics.ts';
-import { type ClientAttributes, type Demand, demandOf, type Subscription } from './subscription.ts';
+import {
+  type ClientAttributes,
+  type EffectiveSubscription,
+  effectiveSubscriptionOf,
+  type Subscription,
+} from './subscription.ts';
 
 export interface ClientTelemetryOptions {
   readonly clock: Clock;
@@ -49,11 +54,11 @@ export interface TelemetryPush {
   readonly metrics: Buffer;
 }
 
-interface Instance extends Demand {
+interface Instance extends EffectiveSubscription {
   readonly attributes: ClientAttributes;
   /** The version of the subscription table from which this instance's metrics and interval were computed. */
   readonly subscriptionVersion: number;
-  lastAskedMs: number;
+  lastSubscribedMs: number;
   lastPushedMs: number;
   terminating: boolean;
   /** The error of the last request. After some errors the client may request its subscription again immediately. */
@@ -98,14 +103,14 @@ export class ClientTelemetry {
 
   /** Returns the metrics that an instance should push. An instance without an id is assigned one. */
   subscriptions(
-    askedInstanceId: Uuid,
+    requestedInstanceId: Uuid,
     client: TelemetryClient,
-  ): (Demand & { readonly clientInstanceId: Uuid }) | { readonly error: ErrorName } {
+  ): (EffectiveSubscription & { readonly clientInstanceId: Uuid }) | { readonly error: ErrorName } {
     const nowMs = this.#options.clock.monotonicMs();
-    const clientInstanceId = askedInstanceId === ZERO_UUID ? this.#newInstanceId() : askedInstanceId;
+    const clientInstanceId = requestedInstanceId === ZERO_UUID ? this.#newInstanceId() : requestedInstanceId;
     const instance = this.#instance(clientInstanceId, client);
-    if (nowMs - Math.max(instance.lastAskedMs, instance.lastPushedMs) >= instance.pushIntervalMs) {
-      instance.lastAskedMs = nowMs;
+    if (nowMs - Math.max(instance.lastSubscribedMs, instance.lastPushedMs) >= instance.pushIntervalMs) {
+      instance.lastSubscribedMs = nowMs;
     } else if (
       instance.lastError !== 'UNKNOWN_SUBSCRIPTION_ID' &&
       instance.lastError !== 'UNSUPPORTED_COMPRESSION_TYPE'
@@ -130,7 +135,7 @@ export class ClientTelemetry {
       this.#options.logger.debug('rejected a client metrics push', { clientInstanceId, error: refusal });
       return refusal;
     }
-    return push.metrics.length === 0 ? 'NONE' : this.#take(push, instance, client);
+    return push.metrics.length === 0 ? 'NONE' : this.#ingest(push, instance, client);
   }
 
   /** Removes the client instance that registered on this connection. */
@@ -177,13 +182,13 @@ export class ClientTelemetry {
    */
   #maybePush(instance: Instance): boolean {
     const nowMs = this.#options.clock.monotonicMs();
-    const first = instance.lastAskedMs > instance.lastPushedMs;
+    const first = instance.lastSubscribedMs > instance.lastPushedMs;
     if (!first && nowMs - instance.lastPushedMs < instance.pushIntervalMs) return false;
     instance.lastPushedMs = nowMs;
     return true;
   }
 
-  #take(push: TelemetryPush, instance: Instance, client: TelemetryClient): ErrorName {
+  #ingest(push: TelemetryPush, instance: Instance, client: TelemetryClient): ErrorName {
     const { clientInstanceId } = push;
     try {
       const compressionType = COMPRESSION_TYPES[push.compressionType]!;
@@ -229,10 +234,10 @@ export class ClientTelemetry {
 
   #newInstance(attributes: ClientAttributes): Instance {
     return {
-      ...demandOf(this.#subscriptions.values(), attributes),
+      ...effectiveSubscriptionOf(this.#subscriptions.values(), attributes),
       attributes,
       subscriptionVersion: this.#subscriptionVersion,
-      lastAskedMs: Number.NEGATIVE_INFINITY,
+      lastSubscribedMs: Number.NEGATIVE_INFINITY,
       lastPushedMs: Number.NEGATIVE_INFINITY,
       terminating: false,
       lastError: 'NONE',
@@ -253,7 +258,7 @@ export class ClientTelemetry {
   }
 }
 
-function expiryMs({ pushIntervalMs }: Demand): number {
+function expiryMs({ pushIntervalMs }: EffectiveSubscription): number {
   return Math.max(EXPIRY_MS_MIN, pushIntervalMs * EXPIRY_INTERVALS);
 }
 

@@ -95,20 +95,20 @@ export class PushedMetrics {
     for (const [key, series] of client.series) {
       if (series.expiresAtMs > nowMs) continue;
       client.series.delete(key);
-      this.#left(series);
+      this.#untrack(series);
     }
     this.#clients.delete(clientInstanceId);
     if (this.#clients.size >= CLIENTS_MAX) this.#removeOldest();
     this.#clients.set(clientInstanceId, client);
-    let room = TEXT_PER_PUSH_MAX;
+    let textBudget = TEXT_PER_PUSH_MAX;
     for (const [index, point] of points.entries()) {
       const textLength = textLengthOf(point);
-      room -= textLength;
-      if (room < 0) {
+      textBudget -= textLength;
+      if (textBudget < 0) {
         this.#droppedSeries += points.length - index;
         return;
       }
-      this.#take(client, pushing, point, textLength);
+      this.#ingest(client, pushing, point, textLength);
     }
   }
 
@@ -131,11 +131,11 @@ export class PushedMetrics {
     for (const family of families.values()) samples.addFamily(family);
   };
 
-  #take(client: Client, { clientInstanceId, clientId }: PushingClient, point: OtlpPoint, textLength: number): void {
+  #ingest(client: Client, { clientInstanceId, clientId }: PushingClient, point: OtlpPoint, textLength: number): void {
     const name = familyName(point.name);
     const labels: Record<string, string> = {};
-    for (const [label, value] of attributesOf(point)) labels[labelName(label)] = short(value);
-    labels['client_id'] = short(clientId ?? '');
+    for (const [label, value] of attributesOf(point)) labels[labelName(label)] = truncated(value);
+    labels['client_id'] = truncated(clientId ?? '');
     labels['client_instance_id'] = clientInstanceId;
     const key = JSON.stringify([name, Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1))]);
     const kind = kindOf(point.value);
@@ -172,10 +172,10 @@ export class PushedMetrics {
 
   #remove(clientInstanceId: Uuid, client: Client): void {
     this.#clients.delete(clientInstanceId);
-    for (const series of client.series.values()) this.#left(series);
+    for (const series of client.series.values()) this.#untrack(series);
   }
 
-  #left(series: Series): void {
+  #untrack(series: Series): void {
     this.#seriesCount--;
     this.#textLength -= series.textLength;
   }
@@ -255,21 +255,21 @@ function kindOf(value: OtlpValue): MetricKind {
 }
 
 function familyName(name: string): string {
-  const plain = short(name).replace(/[^a-zA-Z0-9_]/g, '_');
+  const plain = truncated(name).replace(/[^a-zA-Z0-9_]/g, '_');
   return plain.startsWith(OWN_NAMES) ? plain : `${OTHER_NAMES}${plain}`;
 }
 
 function labelName(name: string): string {
-  const plain = short(name).replace(/[^a-zA-Z0-9_]/g, '_');
+  const plain = truncated(name).replace(/[^a-zA-Z0-9_]/g, '_');
   // Prometheus reserves `le` for histogram buckets, and names that start with two underscores for itself.
   return /^[a-zA-Z]/.test(plain) && plain !== 'le' ? plain : `attribute_${plain}`;
 }
 
 function helpOf({ name, description }: OtlpPoint): string {
-  return description === '' ? `Pushed by clients as ${short(name)}.` : short(description);
+  return description === '' ? `Pushed by clients as ${truncated(name)}.` : truncated(description);
 }
 
 /** Truncates a string. The result is copied, because a V8 substring keeps the whole original in memory. */
-function short(text: string): string {
+function truncated(text: string): string {
   return text.length <= TEXT_LENGTH_MAX ? text : Buffer.from(text.slice(0, TEXT_LENGTH_MAX)).toString();
 }

@@ -22,7 +22,7 @@ export interface Subscription {
 }
 
 /** The combination of all subscriptions that match one client. */
-export interface Demand {
+export interface EffectiveSubscription {
   readonly metrics: readonly string[];
   readonly pushIntervalMs: number;
   readonly subscriptionId: number;
@@ -31,11 +31,14 @@ export interface Demand {
 const ALL_METRICS = '*';
 const DEFAULT_INTERVAL_MS = 300_000;
 
-export function demandOf(subscriptions: Iterable<Subscription>, client: ClientAttributes): Demand {
+export function effectiveSubscriptionOf(
+  subscriptions: Iterable<Subscription>,
+  client: ClientAttributes,
+): EffectiveSubscription {
   let pushIntervalMs = DEFAULT_INTERVAL_MS;
   const names: string[] = [];
   for (const { metrics, intervalMs, match } of subscriptions) {
-    if (!isMeant(match, client)) continue;
+    if (!matchesClient(match, client)) continue;
     names.push(...metrics);
     pushIntervalMs = Math.min(pushIntervalMs, intervalMs);
   }
@@ -47,7 +50,7 @@ export function demandOf(subscriptions: Iterable<Subscription>, client: ClientAt
   };
 }
 
-function isMeant(match: Subscription['match'], client: ClientAttributes): boolean {
+function matchesClient(match: Subscription['match'], client: ClientAttributes): boolean {
   for (const [attribute, matches] of match) {
     const value = client[attribute];
     if (value === null || !matches(value)) return false;

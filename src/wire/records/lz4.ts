@@ -25,34 +25,34 @@ const DEFAULT_LEVEL = 9;
 const SEARCH_DEPTH_MAX = 256;
 
 export function decompressLz4(source: Buffer, maxSize: number): Buffer {
-  if (source.length < HEADER_SIZE) throw broken('the frame header is truncated');
-  if (source.readUInt32LE(0) !== MAGIC) throw broken('not an LZ4 frame');
+  if (source.length < HEADER_SIZE) throw corrupt('the frame header is truncated');
+  if (source.readUInt32LE(0) !== MAGIC) throw corrupt('not an LZ4 frame');
   const flags = source[4]!;
   const descriptor = source[5]!;
   // Apache Kafka also rejects linked blocks, a dictionary, reserved bits and other versions.
   if (flags >>> 6 !== 1 || (flags & 0x20) === 0 || (flags & 0x03) !== 0)
-    throw broken(`unsupported frame flags ${flags}`);
+    throw corrupt(`unsupported frame flags ${flags}`);
   const blockSizeId = descriptor >>> 4;
-  if ((descriptor & 0x8f) !== 0 || blockSizeId < 4) throw broken(`unsupported block descriptor ${descriptor}`);
+  if ((descriptor & 0x8f) !== 0 || blockSizeId < 4) throw corrupt(`unsupported block descriptor ${descriptor}`);
   const blockSizeMax = 1 << (2 * blockSizeId + 8);
   const blockChecksum = (flags & 0x10) !== 0;
   const headerEnd = 6 + ((flags & 0x08) !== 0 ? 8 : 0);
-  if (source.length <= headerEnd) throw broken('the frame header is truncated');
-  if (source[headerEnd] !== ((xxHash32(source, 4, headerEnd) >>> 8) & 0xff)) throw broken('wrong header checksum');
+  if (source.length <= headerEnd) throw corrupt('the frame header is truncated');
+  if (source[headerEnd] !== ((xxHash32(source, 4, headerEnd) >>> 8) & 0xff)) throw corrupt('wrong header checksum');
 
   let position = headerEnd + 1;
   let target = Buffer.allocUnsafe(Math.min(maxSize, Math.max(256, source.length * 4)));
   let written = 0;
   for (;;) {
-    if (position + 4 > source.length) throw broken('the stream is truncated');
+    if (position + 4 > source.length) throw corrupt('the stream is truncated');
     const word = source.readUInt32LE(position);
     position += 4;
     if (word === 0) break;
     const stored = word >= INCOMPRESSIBLE;
     const size = stored ? word - INCOMPRESSIBLE : word;
-    if (size > blockSizeMax) throw broken(`block of ${size} bytes, the frame allows ${blockSizeMax}`);
+    if (size > blockSizeMax) throw corrupt(`block of ${size} bytes, the frame allows ${blockSizeMax}`);
     const end = position + size;
-    if (end + (blockChecksum ? 4 : 0) > source.length) throw broken('the stream is truncated');
+    if (end + (blockChecksum ? 4 : 0) > source.length) throw corrupt('the stream is truncated');
     // A block of n bytes decompresses to at most 255 * n bytes.
     const needed = stored ? size : Math.min(blockSizeMax, size * 255);
     if (written + needed > target.length) {
@@ -67,13 +67,13 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
     } else {
       const limit = Math.min(target.length, written + blockSizeMax);
       const after = decompressBlock(source, position, end, target, written, limit);
-      if (after === -1) throw broken('a block cannot be decoded');
-      if (after === -2) throw limit === maxSize ? tooLarge(maxSize) : broken('a block is too long');
+      if (after === -1) throw corrupt('a block cannot be decoded');
+      if (after === -2) throw limit === maxSize ? tooLarge(maxSize) : corrupt('a block is too long');
       written = after;
     }
     position = end;
     if (blockChecksum) {
-      if (xxHash32(source, end - size, end) !== source.readUInt32LE(position)) throw broken('wrong block checksum');
+      if (xxHash32(source, end - size, end) !== source.readUInt32LE(position)) throw corrupt('wrong block checksum');
       position += 4;
     }
   }
@@ -178,7 +178,7 @@ export function compressLz4(source: Buffer, level: number | null = null): Buffer
   return target.subarray(0, position + 4);
 }
 
-function broken(reason: string): RecordError {
+function corrupt(reason: string): RecordError {
   return new RecordError('broken-compression', `Corrupt lz4 data: ${reason}`);
 }
 

@@ -65,13 +65,13 @@ function decompressStream(source: Buffer, maxSize: number): Buffer {
   // Like snappy-java, treat fewer than four remaining bytes as the end of the stream.
   while (source.length - position >= 4) {
     if (isStream(source, position)) {
-      if (source.readInt32BE(position + 8) < VERSION) throw broken('stream version below 1');
+      if (source.readInt32BE(position + 8) < VERSION) throw corrupt('stream version below 1');
       position += HEADER_SIZE;
       continue;
     }
     const size = source.readInt32BE(position);
     position += 4;
-    if (size < 0 || size > source.length - position) throw broken('a chunk is truncated');
+    if (size < 0 || size > source.length - position) throw corrupt('a chunk is truncated');
     const block = decompressBlock(source.subarray(position, position + size), maxSize - written);
     written += block.length;
     blocks.push(block);
@@ -83,13 +83,13 @@ function decompressStream(source: Buffer, maxSize: number): Buffer {
 function decompressBlock(block: Buffer, maxSize: number): Buffer {
   // The library allocates the size that the block declares, so the size is validated first.
   const size = announcedSize(block);
-  if (size < 0 || size > block.length * EXPANSION_MAX) throw broken('invalid uncompressed size');
+  if (size < 0 || size > block.length * EXPANSION_MAX) throw corrupt('invalid uncompressed size');
   if (size > maxSize) throw new RecordError('too-large', `The decompressed records exceed ${maxSize} bytes`);
   const { uncompressSync } = snappy();
   try {
     return uncompressSync(block, { copyOutputData: true, asBuffer: true });
   } catch (error) {
-    throw broken(errorMessage(error));
+    throw corrupt(errorMessage(error));
   }
 }
 
@@ -103,6 +103,6 @@ function announcedSize(block: Buffer): number {
   return -1;
 }
 
-function broken(reason: string): RecordError {
+function corrupt(reason: string): RecordError {
   return new RecordError('broken-compression', `Corrupt snappy data: ${reason}`);
 }

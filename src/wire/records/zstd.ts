@@ -51,13 +51,13 @@ export function decompressZstd(source: Buffer, maxSize: number): Buffer {
   return parts.length === 1 ? parts[0]! : Buffer.concat(parts, written);
 }
 
-function decompressFrame(zstd: Zstd, frame: Buffer, limit: number, cut: boolean, maxSize: number): Buffer {
+function decompressFrame(zstd: Zstd, frame: Buffer, limit: number, isCapped: boolean, maxSize: number): Buffer {
   try {
     return zstd.decompress(frame, limit);
   } catch (error) {
     if (error instanceof OutputTooSmall)
-      throw cut ? tooLarge(maxSize) : broken('the content is longer than the frame header declares');
-    throw broken(errorMessage(error));
+      throw isCapped ? tooLarge(maxSize) : corrupt('the content is longer than the frame header declares');
+    throw corrupt(errorMessage(error));
   }
 }
 
@@ -79,10 +79,10 @@ function readFrame(source: Buffer, start: number): Frame {
   const magic = integer(source, start, 4);
   if (magic >>> 4 === SKIPPABLE_MAGIC >>> 4) {
     const end = start + 8 + integer(source, start + 4, 4);
-    if (end > source.length) throw broken('the stream is truncated');
+    if (end > source.length) throw corrupt('the stream is truncated');
     return { skippable: true, end, sizeMin: 0, sizeMax: 0 };
   }
-  if (magic !== FRAME_MAGIC) throw broken('not a zstd frame');
+  if (magic !== FRAME_MAGIC) throw corrupt('not a zstd frame');
   const descriptor = integer(source, start + 4, 1);
   const singleSegment = (descriptor & 0x20) !== 0;
   const dictionaryIdSize = [0, 1, 2, 4][descriptor & 3]!;
@@ -101,14 +101,14 @@ function readFrame(source: Buffer, start: number): Frame {
     last = (header & 1) !== 0;
     const type = (header >>> 1) & 3;
     const size = header >>> 3;
-    if (type === 3 || size > BLOCK_SIZE_MAX) throw broken('a block header is invalid');
+    if (type === 3 || size > BLOCK_SIZE_MAX) throw corrupt('a block header is invalid');
     position += type === 1 ? 1 : size;
     if (type !== 2) sizeMin += size;
     sizeMax += type === 2 ? BLOCK_SIZE_MAX : size;
   }
   if ((descriptor & 4) !== 0) position += 4;
-  if (position > source.length) throw broken('the stream is truncated');
-  if (contentSize > sizeMax) throw broken('the content is shorter than the frame header declares');
+  if (position > source.length) throw corrupt('the stream is truncated');
+  if (contentSize > sizeMax) throw corrupt('the content is shorter than the frame header declares');
   return contentSize >= 0
     ? { skippable: false, end: position, sizeMin: contentSize, sizeMax: contentSize }
     : { skippable: false, end: position, sizeMin, sizeMax };
@@ -119,7 +119,7 @@ function readFrame(source: Buffer, start: number): Frame {
  * too large.
  */
 function integer(source: Buffer, position: number, size: number): number {
-  if (position + size > source.length) throw broken('the stream is truncated');
+  if (position + size > source.length) throw corrupt('the stream is truncated');
   let value = 0;
   for (let i = size - 1; i >= 0; i--) value = value * 256 + source[position + i]!;
   return value;
@@ -212,7 +212,7 @@ function loadWasm(): Zstd {
   };
 }
 
-function broken(reason: string): RecordError {
+function corrupt(reason: string): RecordError {
   return new RecordError('broken-compression', `Corrupt zstd data: ${reason}`);
 }
 

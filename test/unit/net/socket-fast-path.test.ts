@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { withShortCuts } from '../../../src/net/socket-fast-path.ts';
+import { withFastPaths } from '../../../src/net/socket-fast-path.ts';
 
 /** Both ends of a connection; the client reads nothing until it is told. */
 async function connected() {
@@ -10,7 +10,7 @@ async function connected() {
   const client = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => {});
   const [[socket]] = await Promise.all([once(server, 'connection'), once(client, 'connect')]);
   server.close();
-  const accepted = withShortCuts(socket as Socket);
+  const accepted = withFastPaths(socket as Socket);
   onTestFinished(() => {
     client.destroy();
     accepted.destroy();
