@@ -19,18 +19,18 @@ export function isInternalTopic(name: string): boolean {
 /** Returns null for a valid topic name, and otherwise a message that says what is wrong with it. */
 export function topicNameProblem(name: string): string | null {
   const reason = reasonInvalid(name);
-  return reason === null ? null : `Topic name is invalid: ${reason}`;
+  return reason === null ? null : `Cannot use this topic name: ${reason}`;
 }
 
 function reasonInvalid(name: string): string | null {
-  if (name === '') return 'the empty string is not allowed';
-  if (name === '.') return "'.' is not allowed";
-  if (name === '..') return "'..' is not allowed";
+  if (name === '') return 'it is empty.';
+  if (name === '.') return "'.' is reserved. Choose another name.";
+  if (name === '..') return "'..' is reserved. Choose another name.";
   if (name.length > TOPIC_NAME_LENGTH_MAX) {
-    return `the length of '${name}' is longer than the max allowed length ${TOPIC_NAME_LENGTH_MAX}`;
+    return `'${name}' is too long. Use at most ${TOPIC_NAME_LENGTH_MAX} characters.`;
   }
   if (!/^[a-zA-Z0-9._-]+$/.test(name)) {
-    return `'${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`;
+    return `'${name}' has an illegal character. Use only ASCII letters, digits, '.', '_' and '-'.`;
   }
   return null;
 }

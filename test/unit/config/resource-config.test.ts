@@ -123,7 +123,7 @@ describe('validation of configs that the controller is told to store', () => {
       {},
       [
         'INVALID_TOPIC_EXCEPTION',
-        "Topic name is invalid: 'a/b' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'",
+        "Cannot use this topic name: 'a/b' has an illegal character. Use only ASCII letters, digits, '.', '_' and '-'.",
       ],
     ],
     ['broker', '7', { anything: 'x' }, null],

@@ -104,13 +104,13 @@ test('topics with more records than the metadata log takes at once are refused, 
 });
 
 test.each([
-  ['', {}, 'INVALID_TOPIC_EXCEPTION', 'Topic name is invalid: the empty string is not allowed'],
-  ['..', {}, 'INVALID_TOPIC_EXCEPTION', "Topic name is invalid: '..' is not allowed"],
+  ['', {}, 'INVALID_TOPIC_EXCEPTION', 'Cannot use this topic name: it is empty.'],
+  ['..', {}, 'INVALID_TOPIC_EXCEPTION', "Cannot use this topic name: '..' is reserved. Choose another name."],
   [
     'ä',
     {},
     'INVALID_TOPIC_EXCEPTION',
-    "Topic name is invalid: 'ä' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'",
+    "Cannot use this topic name: 'ä' has an illegal character. Use only ASCII letters, digits, '.', '_' and '-'.",
   ],
   ['here', {}, 'TOPIC_ALREADY_EXISTS', "A topic named 'here' already exists."],
   [
