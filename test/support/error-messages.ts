@@ -7,7 +7,8 @@ const FACT = /(?<!\w)'([^'\s]+)'|"([^"\s]+)"|<[\w ]+>|(?<![\w.])-?\w+(?:[._-]\w+
 const NOT_A_FACT =
   /^(org\.apache\.|java\.|kafka\.\w+\.|non-[a-z]+$|e\.g$|i\.e$|(in-sync|auto-\w+|comma-separated|\d+-bit)$)/;
 const EXCEPTION = /\b[\w.]+(?:Exception|Error)\b/g;
-const ERROR_LINE = /Exception|\berror\b|\bfailed\b|\bcould not\b/i;
+/** The last alternative is how kafka-reassign-partitions prints the error of one partition. */
+const ERROR_LINE = /Exception|\berror\b|\bfailed\b|\bcould not\b|^[\w.-]+-\d+: [A-Z]/i;
 
 export function factsOf(message: string): string[] {
   const facts = [...message.matchAll(FACT)].map(([whole, single, double]) => single ?? double ?? whole);
