@@ -305,6 +305,7 @@ class RecordValidator {
     return null;
   }
 
+  /** apis/shared/produce-events.ts recognises this message and the next one by their wording. */
   #refuseKey(batchIndex: number): void {
     const { topic, partition } = this.#options;
     this.#refuse(batchIndex, `The record has no key, but ${topic}-${partition} is compacted. Give every record a key.`);

@@ -58,7 +58,7 @@ function explain(
   if (error === 'INVALID_TIMESTAMP') {
     return ['records rejected: a timestamp is invalid', { setting: timestampSetting(reason), reason }];
   }
-  if (error === 'INVALID_RECORD' && reason?.startsWith('Compacted topic') === true) {
+  if (error === 'INVALID_RECORD' && reason?.startsWith('The record has no key') === true) {
     return ['records rejected: a compacted topic requires a key', { setting: 'cleanup.policy' }];
   }
   if (error === 'NOT_ENOUGH_REPLICAS' || error === 'NOT_ENOUGH_REPLICAS_AFTER_APPEND') {
@@ -71,9 +71,9 @@ function explain(
   return ['records rejected', { reason }];
 }
 
-/** Which end of the allowed range the timestamp missed, read from the record's error message, whose wording is Kafka's. */
+/** Returns the config whose limit the timestamp exceeded. It parses the record's message from log/log-validator.ts. */
 function timestampSetting(reason: string | null): string | null {
-  const [, timestamp, earliest] = /^Timestamp (-?\d+) .* within \[(-?\d+),/.exec(reason ?? '') ?? [];
+  const [, timestamp, earliest] = /has timestamp (-?\d+), .* \[(-?\d+),/.exec(reason ?? '') ?? [];
   if (timestamp === undefined || earliest === undefined) return null;
   return BigInt(timestamp) < BigInt(earliest) ? 'message.timestamp.before.max.ms' : 'message.timestamp.after.max.ms';
 }
