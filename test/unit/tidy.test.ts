@@ -26,7 +26,7 @@ const rules: Record<string, readonly string[]> = {
   metadata: ['base', 'wire'],
   controller: ['base', 'wire', 'metadata', 'metrics'],
   coordinator: ['base', 'wire', 'metadata', 'metrics'],
-  security: ['base', 'wire', 'metadata', 'metrics'],
+  security: ['base', 'wire', 'config', 'metadata', 'metrics'],
   replication: ['base', 'wire', 'log', 'metadata', 'metrics'],
   quorum: ['base', 'wire', 'io', 'log', 'raft', 'metadata', 'controller'],
   peers: ['base', 'wire', 'net', 'raft', 'metadata', 'controller', 'coordinator', 'replication'],

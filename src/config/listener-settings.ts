@@ -1,0 +1,41 @@
+/**
+ * The settings of one listener. As in Kafka, `listener.name.<listener>.<key>` overrides `<key>`, key by key, and the SASL
+ * settings of one mechanism are named `listener.name.<listener>.<mechanism>.<key>`. Both prefixes are in lower case.
+ */
+import type { BrokerConfigName } from './broker-configs.ts';
+import { BrokerSettings } from './broker-settings.ts';
+
+export class ListenerSettings extends BrokerSettings {
+  readonly listenerName: string;
+  /** The full name of each setting that has a prefix, by its name without the prefix. */
+  readonly #prefixedNames: ReadonlyMap<string, string>;
+
+  /** Throws ConfigError if a prefixed value is invalid. */
+  constructor(broker: BrokerSettings, listenerName: string, mechanism?: string) {
+    const listenerPrefix = `listener.name.${listenerName.toLowerCase()}.`;
+    const prefixes =
+      mechanism === undefined ? [listenerPrefix] : [listenerPrefix, `${listenerPrefix}${mechanism.toLowerCase()}.`];
+    const settings = new Map(broker.settings);
+    const prefixedNames = new Map<string, string>();
+    for (const prefix of prefixes) {
+      for (const [name, text] of broker.settings) {
+        if (!name.startsWith(prefix)) continue;
+        settings.set(name.slice(prefix.length), text);
+        prefixedNames.set(name.slice(prefix.length), name);
+      }
+    }
+    super(settings);
+    this.listenerName = listenerName;
+    this.#prefixedNames = prefixedNames;
+  }
+
+  /** Whether the value was set for this listener rather than inherited. */
+  isPrefixed(name: BrokerConfigName): boolean {
+    return this.#prefixedNames.has(name);
+  }
+
+  /** Returns the name under which the user set the value, for error messages. */
+  nameAsSet(name: BrokerConfigName): string {
+    return this.#prefixedNames.get(name) ?? name;
+  }
+}
