@@ -47,11 +47,11 @@ export function addPartitionsToTxnHandler(
         return { resultsByTopicV3AndBelow: results(transaction, await decide(services, transaction, apiVersion)) };
       }
       // All transactions are submitted before any is awaited, so each shard sees them in request order.
-      const answers = await Promise.all(request.transactions.map((each) => decide(services, each, apiVersion)));
+      const outcomes = await Promise.all(request.transactions.map((each) => decide(services, each, apiVersion)));
       return {
         resultsByTransaction: request.transactions.map((transaction, index) => ({
           transactionalId: transaction.transactionalId,
-          topicResults: results(transaction, answers[index]!),
+          topicResults: results(transaction, outcomes[index]!),
         })),
       };
     },

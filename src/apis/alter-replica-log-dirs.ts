@@ -27,14 +27,14 @@ export function alterReplicaLogDirsHandler(
     request: alterReplicaLogDirsRequest,
     response: alterReplicaLogDirsResponse,
 
-    handle: ({ dirs }) => answered(dirs, (topic, partition, path) => services.logDirs.alter(topic, partition, path)),
+    handle: ({ dirs }) => responseOf(dirs, (topic, partition, path) => services.logDirs.alter(topic, partition, path)),
 
-    failed: ({ dirs }, error) => answered(dirs, () => error),
+    failed: ({ dirs }, error) => responseOf(dirs, () => error),
   };
 }
 
 /** If a partition is listed twice, its last directory wins, as in Apache Kafka. */
-function answered(
+function responseOf(
   dirs: AlterReplicaLogDirsRequest['dirs'],
   alter: (topic: string, partition: number, path: string) => ErrorName,
 ) {

@@ -10,7 +10,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { consumerGroupDescribeRequest, consumerGroupDescribeResponse } from '../wire/schema/consumer-group-describe.ts';
 import type { Handler } from './handler.ts';
-import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
+import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 export interface ConsumerGroupDescribeServices {
   readonly groups: Pick<GroupCoordinator, 'describeConsumerGroups'>;
@@ -35,8 +35,9 @@ export function consumerGroupDescribeHandler(
         if (groups.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
         const [group] = await services.groups.describeConsumerGroups([groupId]);
         for (const { assignment, targetAssignment } of group!.members) {
-          usage.answers(1);
-          for (const { partitions } of [...assignment, ...targetAssignment]) usage.answers(partitions.length);
+          usage.addResponseEntries(1);
+          for (const { partitions } of [...assignment, ...targetAssignment])
+            usage.addResponseEntries(partitions.length);
         }
         groups.push(responseGroup(group!, request.includeAuthorizedOperations));
       }
@@ -60,6 +61,6 @@ function responseGroup({ error, members, ...group }: DescribedConsumerGroup, wit
       targetAssignment: { topicPartitions: targetAssignment },
       memberType: usesClassicProtocol ? memberType.classic : memberType.consumer,
     })),
-    authorizedOperations: withOperations && error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_NOT_ASKED,
+    authorizedOperations: withOperations && error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_OMITTED,
   });
 }

@@ -19,7 +19,7 @@ import {
   assemble,
   invalidRequest,
   isStoredResourceType,
-  loggerNameProblem,
+  nodeIdProblem,
   type ResourceName,
 } from './admin/alter-configs-preprocess.ts';
 import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
@@ -50,14 +50,16 @@ export function controllerIncrementalAlterConfigsHandler(services: {
     response: incrementalAlterConfigsResponse,
     handle({ resources, validateOnly }) {
       const ofLoggers = resources.filter(({ resourceType }) => resourceType === configResourceType.BROKER_LOGGER);
-      const answered = new Map(
+      const localResults = new Map(
         ofLoggers.map((resource) => [
           resource,
-          loggerNameProblem(brokerConfig, resource.resourceName) ??
+          nodeIdProblem(brokerConfig, resource.resourceName) ??
             alterLoggerLevels(loggers, resource.configs, validateOnly),
         ]),
       );
-      return alter(resources, answered, (remaining) => controller.incrementalAlterConfigs(remaining, { validateOnly }));
+      return alter(resources, localResults, (remaining) =>
+        controller.incrementalAlterConfigs(remaining, { validateOnly }),
+      );
     },
     failed: (request, error, message) => allFailed(request, error, message),
   };
@@ -69,27 +71,27 @@ const repeatedResourceProblem = invalidRequest('The request lists this resource 
 /** `localResults` holds the resources that this node has already applied or rejected. */
 async function alter<R extends ResourceName>(
   resources: readonly R[],
-  answered: ReadonlyMap<R, Problem | null>,
+  localResults: ReadonlyMap<R, Problem | null>,
   alterRemaining: (resources: readonly R[]) => Promise<readonly AlterConfigsResult[]>,
 ) {
-  const verdicts = new Map(answered);
+  const outcomes = new Map(localResults);
   /** Keyed by type and name. Unlike a broker, a controller returns one result for a duplicate resource. */
   const named = new Map<string, R>();
-  const told = resources.filter((resource) => {
-    if (answered.has(resource)) return true;
+  const reported = resources.filter((resource) => {
+    if (localResults.has(resource)) return true;
     const problem = typeProblem(resource);
-    if (problem !== null) verdicts.set(resource, problem);
+    if (problem !== null) outcomes.set(resource, problem);
     const id = `${resource.resourceType}:${resource.resourceName}`;
     const earlier = named.get(id);
     if (problem !== null || earlier === undefined) {
       named.set(id, resource);
       return true;
     }
-    verdicts.set(earlier, repeatedResourceProblem);
+    outcomes.set(earlier, repeatedResourceProblem);
     return false;
   });
-  const remaining = told.filter((resource) => !verdicts.has(resource));
-  return assemble(told, verdicts, remaining.length === 0 ? [] : await alterRemaining(remaining));
+  const remaining = reported.filter((resource) => !outcomes.has(resource));
+  return assemble(reported, outcomes, remaining.length === 0 ? [] : await alterRemaining(remaining));
 }
 
 function typeProblem({ resourceType }: ResourceName): Problem | null {

@@ -30,12 +30,15 @@ export function deleteRecordsHandler(
     response: deleteRecordsResponse,
 
     async handle(request, { usage }) {
-      const asked = askedOffsets(request);
-      const begun = await inTurns(usage.charged(deleteInSteps(services, asked, request.timeoutMs)), services.turns);
-      const results = (await Promise.all(begun)).flat();
+      const requested = requestedOffsets(request);
+      const pending = await inTurns(
+        usage.charged(deleteInSteps(services, requested, request.timeoutMs)),
+        services.turns,
+      );
+      const results = (await Promise.all(pending)).flat();
       let next = 0;
       return {
-        topics: Array.from(asked, ([name, offsets]) => ({
+        topics: Array.from(requested, ([name, offsets]) => ({
           name,
           partitions: Array.from(offsets.keys(), (partitionIndex) => {
             const { error, lowWatermark } = results[next++]!;
@@ -66,26 +69,26 @@ export function deleteRecordsHandler(
  */
 function* deleteInSteps(
   { partitions }: DeleteRecordsServices,
-  asked: ReadonlyMap<string, ReadonlyMap<number, Offset>>,
+  requested: ReadonlyMap<string, ReadonlyMap<number, Offset>>,
   timeoutMs: number,
 ): Steps<(DeletedRecords[] | Promise<DeletedRecords[]>)[]> {
-  const begun: (DeletedRecords[] | Promise<DeletedRecords[]>)[] = [];
-  for (const [topic, offsets] of asked) {
+  const pending: (DeletedRecords[] | Promise<DeletedRecords[]>)[] = [];
+  for (const [topic, offsets] of requested) {
     for (const [partition, beforeOffset] of offsets) {
-      if (begun.length > 0) yield;
-      begun.push(partitions.deleteRecords([{ topic, partition, beforeOffset }], timeoutMs));
+      if (pending.length > 0) yield;
+      pending.push(partitions.deleteRecords([{ topic, partition, beforeOffset }], timeoutMs));
     }
   }
-  return begun;
+  return pending;
 }
 
 /** Returns the offsets by topic and partition. If a partition is listed twice, its last offset wins. */
-function askedOffsets(request: DeleteRecordsRequest): Map<string, Map<number, Offset>> {
-  const asked = new Map<string, Map<number, Offset>>();
+function requestedOffsets(request: DeleteRecordsRequest): Map<string, Map<number, Offset>> {
+  const requested = new Map<string, Map<number, Offset>>();
   for (const { name, partitions } of request.topics) {
-    const offsets = asked.get(name) ?? new Map<number, Offset>();
-    if (partitions.length > 0) asked.set(name, offsets);
+    const offsets = requested.get(name) ?? new Map<number, Offset>();
+    if (partitions.length > 0) requested.set(name, offsets);
     for (const { partitionIndex, offset } of partitions) offsets.set(partitionIndex, offset);
   }
-  return asked;
+  return requested;
 }

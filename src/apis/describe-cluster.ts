@@ -8,7 +8,7 @@ import { errorCode } from '../wire/errors.ts';
 import { describeClusterRequest, describeClusterResponse } from '../wire/schema/describe-cluster.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler } from './handler.ts';
-import { ALL_CLUSTER_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
+import { ALL_CLUSTER_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 import { controllerIdForClients, endpointFor, type MetadataView } from './shared/metadata-view.ts';
 
 const BROKER_ENDPOINT = 1;
@@ -30,7 +30,8 @@ export function describeClusterHandler(services: {
         return {
           errorCode: errorCode(context.apiVersion === 0 ? 'INVALID_REQUEST' : error),
           errorMessage: isController
-            ? 'This is a BROKER listener, but the client expects a CONTROLLER listener. Connect to a controller, or use bootstrap.servers.'
+            ? 'This is a BROKER listener, but the client expects a CONTROLLER listener. ' +
+              'Connect to a controller, or use bootstrap.servers.'
             : `DescribeCluster does not support endpoint type ${request.endpointType}.`,
         };
       }
@@ -54,7 +55,7 @@ export function describeClusterHandler(services: {
         controllerId: brokers.some((broker) => broker.brokerId === controllerId) ? controllerId : -1,
         clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
           ? ALL_CLUSTER_OPERATIONS
-          : OPERATIONS_NOT_ASKED,
+          : OPERATIONS_OMITTED,
         brokers,
         endpointType: BROKER_ENDPOINT,
       };

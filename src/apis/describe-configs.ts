@@ -100,7 +100,7 @@ function* describeInSteps(
   const results: Result[] = [];
   for (const resource of request.resources) {
     const result = describe(services, resource, request);
-    usage.answers(result.configs?.length ?? 0);
+    usage.addResponseEntries(result.configs?.length ?? 0);
     results.push(result);
     yield;
   }
@@ -166,14 +166,14 @@ function otherBrokerProblem(services: DescribeConfigsServices, name: string): st
 }
 
 function success(resource: Resource, request: DescribeConfigsRequest, entries: readonly ConfigEntry[]): Result {
-  const isAskedFor = filterOf(resource);
+  const isRequested = filterOf(resource);
   return {
     errorCode: errorCode('NONE'),
     errorMessage: '',
     resourceType: resource.resourceType,
     resourceName: resource.resourceName,
     configs: entries
-      .filter((entry) => isAskedFor(entry.name))
+      .filter((entry) => isRequested(entry.name))
       .map((entry) => ({
         name: entry.name,
         value: entry.value,
@@ -194,14 +194,14 @@ function filterOf({ configurationKeys }: Resource): (name: string) => boolean {
 }
 
 function loggers(resource: Resource, levels: LoggerLevels): Result {
-  const isAskedFor = filterOf(resource);
+  const isRequested = filterOf(resource);
   return {
     errorCode: errorCode('NONE'),
     errorMessage: '',
     resourceType: resource.resourceType,
     resourceName: resource.resourceName,
     configs: [...levels.levels()]
-      .filter(([name]) => isAskedFor(name))
+      .filter(([name]) => isRequested(name))
       .map(([name, level]) => ({
         name,
         value: level,

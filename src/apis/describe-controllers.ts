@@ -8,7 +8,7 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeClusterRequest, describeClusterResponse } from '../wire/schema/describe-cluster.ts';
 import type { Handler } from './handler.ts';
-import { ALL_CLUSTER_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
+import { ALL_CLUSTER_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 const BROKER_ENDPOINT = 1;
 const CONTROLLER_ENDPOINT = 2;
@@ -36,7 +36,8 @@ export function describeControllersHandler(services: {
         return {
           errorCode: errorCode(context.apiVersion === 0 ? 'INVALID_REQUEST' : error),
           errorMessage: isBroker
-            ? 'This is a CONTROLLER listener, but the client expects a BROKER listener. Connect to a broker, or use bootstrap.controllers.'
+            ? 'This is a CONTROLLER listener, but the client expects a BROKER listener. Connect to a broker, ' +
+              'or use bootstrap.controllers.'
             : `DescribeCluster does not support endpoint type ${request.endpointType}.`,
         };
       }
@@ -50,7 +51,7 @@ export function describeControllersHandler(services: {
         controllerId: leaderId !== null && brokers.some(({ brokerId }) => brokerId === leaderId) ? leaderId : -1,
         clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
           ? ALL_CLUSTER_OPERATIONS
-          : OPERATIONS_NOT_ASKED,
+          : OPERATIONS_OMITTED,
         brokers,
         endpointType: CONTROLLER_ENDPOINT,
       };

@@ -11,7 +11,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../wire/schema/describe-groups.ts';
 import type { Handler } from './handler.ts';
-import { ALL_GROUP_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
+import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 export interface DescribeGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'describeGroups'>;
@@ -33,7 +33,7 @@ export function describeGroupsHandler(
       for (const groupId of request.groups) {
         if (groups.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
         const group = (await services.groups.describeGroups([groupId], apiVersion))[0]!;
-        usage.answers(group.members.length);
+        usage.addResponseEntries(group.members.length);
         groups.push({
           errorCode: errorCode(group.error),
           errorMessage: group.errorMessage,
@@ -43,7 +43,7 @@ export function describeGroupsHandler(
           protocolData: group.protocolData,
           members: group.members,
           authorizedOperations:
-            request.includeAuthorizedOperations && group.error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_NOT_ASKED,
+            request.includeAuthorizedOperations && group.error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_OMITTED,
         });
       }
       return { groups };

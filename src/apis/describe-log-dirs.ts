@@ -28,13 +28,13 @@ export function describeLogDirsHandler(
     request: describeLogDirsRequest,
     response: describeLogDirsResponse,
 
-    handle: (request) => inTurns(answerInSteps(services, request), services.turns),
+    handle: (request) => inTurns(respondInSteps(services, request), services.turns),
 
     failed: (_, error) => ({ errorCode: errorCode(error) }),
   };
 }
 
-function* answerInSteps(
+function* respondInSteps(
   { logDirs }: DescribeLogDirsServices,
   { topics }: DescribeLogDirsRequest,
 ): Steps<InputOf<typeof describeLogDirsResponse>> {

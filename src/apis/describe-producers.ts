@@ -34,7 +34,7 @@ export function describeProducersHandler(
             }
             const producers = services.partitions.activeProducers(name, partitionIndex);
             if (typeof producers === 'string') return { partitionIndex, errorCode: errorCode(producers) };
-            usage.answers(producers.length);
+            usage.addResponseEntries(producers.length);
             return {
               partitionIndex,
               activeProducers: producers.map((producer) => ({

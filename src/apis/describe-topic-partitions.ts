@@ -41,18 +41,18 @@ export function describeTopicPartitionsHandler(
       const { image } = metadata;
       const names = selectNames(request, image);
       const limit = Math.max(Math.min(limits.maxRequestPartitionSizeLimit, request.responsePartitionLimit), 1);
-      const asksForAll = request.topics.length === 0;
+      const requestsAll = request.topics.length === 0;
       const topics: ResponseTopic[] = [];
-      let room = limit;
+      let remaining = limit;
       for (const name of names) {
-        if (room === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
+        if (remaining === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
         const topic = image.topicsByName.get(name);
         if (topic === undefined) {
-          if (!asksForAll) topics.push(describeMissing(name));
+          if (!requestsAll) topics.push(describeMissing(name));
           continue;
         }
         const start = request.cursor?.topicName === name ? request.cursor.partitionIndex : 0;
-        const end = Math.min(topic.partitions.size, start + room);
+        const end = Math.min(topic.partitions.size, start + remaining);
         const partitions = describePartitions(topic, { start, end }, image, context.connection.listenerName);
         topics.push({
           name,
@@ -62,7 +62,7 @@ export function describeTopicPartitionsHandler(
           topicAuthorizedOperations: ALL_TOPIC_OPERATIONS,
         });
         if (end < topic.partitions.size) return { topics, nextCursor: { topicName: name, partitionIndex: end } };
-        room -= partitions.length;
+        remaining -= partitions.length;
       }
       return { topics };
     },
@@ -75,10 +75,10 @@ export function describeTopicPartitionsHandler(
 /** Returns the distinct topic names from the cursor onwards. JavaScript sorts strings in the same order as Java. */
 function selectNames(request: DescribeTopicPartitionsRequest, image: MetadataImage): string[] {
   const { cursor } = request;
-  const asked =
+  const requested =
     request.topics.length === 0 ? [...image.topicsByName.keys()] : request.topics.map((topic) => topic.name);
   const from = cursor?.topicName ?? '';
-  const names = new Set(asked.filter((name) => name >= from));
+  const names = new Set(requested.filter((name) => name >= from));
   if (cursor !== null) {
     if (request.topics.length > 0 && !names.has(cursor.topicName)) {
       throw new KafkaError(

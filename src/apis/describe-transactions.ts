@@ -44,7 +44,7 @@ function* describeInSteps(
   for (const transactionalId of transactionalIds) {
     if (transactionStates.length > 0) yield;
     const described = services.transactions.describeTransaction(transactionalId);
-    for (const { partitions } of described.partitions) usage.answers(partitions.length);
+    for (const { partitions } of described.partitions) usage.addResponseEntries(partitions.length);
     transactionStates.push({
       errorCode: errorCode(described.error),
       transactionalId,

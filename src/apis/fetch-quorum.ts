@@ -31,10 +31,10 @@ export function fetchQuorumHandler(services: FetchQuorumServices): Handler<typeo
       const request = fetchFrom(body, apiVersion);
       if (request === null) throw new KafkaError('INVALID_REQUEST');
       // A negative wait time gets the same error as a negative offset.
-      const asked = body.maxWaitMs < 0 ? { ...request, fetchOffset: -1 } : request;
+      const checked = body.maxWaitMs < 0 ? { ...request, fetchOffset: -1 } : request;
       const maxBytes = Math.max(1, Math.min(body.maxBytes, services.quorumFetchMaxBytes));
       const limits = { maxWaitMs: Math.min(body.maxWaitMs, MAX_WAIT_MS), maxBytes };
-      const { response, leaderAddress } = await services.quorum.handle(asked, limits);
+      const { response, leaderAddress } = await services.quorum.handle(checked, limits);
       if (response.kind !== 'fetch') throw new Error(`unexpected ${response.kind} response to Fetch`);
       return fetchBodyOf(response, apiVersion >= 17 ? leaderAddress : null);
     },

@@ -84,15 +84,15 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
     const replicaId = version >= firstVersionWithReplicaState ? request.replicaState.replicaId : request.replicaId;
     services.monitor?.alsoAs(replicaId >= 0 ? 'FetchFollower' : 'FetchConsumer', context);
     const session = sessions.begin(sessionRequest(request, version, replicaId, metadata, clock.nowMs()));
-    const { interesting, erroneous } = sortOut(session.partitions, metadata, version);
-    const answer = (read: readonly FetchResult[]): Response | Promise<Response> => {
+    const { interesting, erroneous } = splitUnknown(session.partitions, metadata, version);
+    const complete = (read: readonly FetchResult[]): Response | Promise<Response> => {
       const results = erroneous.length === 0 ? read : [...read, ...erroneous];
       const outcome = { session, results, fromFollower: replicaId >= 0 };
       return results.length < PARTITIONS_PER_LOOK
         ? respond(services, context, outcome)
         : respondInTurns(services, context, outcome);
     };
-    if (interesting.length === 0) return answer([]);
+    if (interesting.length === 0) return complete([]);
 
     const quotaBytes = replicaId >= 0 ? Number.POSITIVE_INFINITY : services.quotas.fetchBytesMax(context);
     const maxBytes = Math.min(request.maxBytes, services.fetchMaxBytes(), quotaBytes);
@@ -107,7 +107,7 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
       partitions: interesting,
       ...preferringReplicas(services, request, replicaId, context),
     });
-    return results instanceof Promise ? results.then(answer) : answer(results);
+    return results instanceof Promise ? results.then(complete) : complete(results);
   };
   return {
     request: fetchRequest,
@@ -115,7 +115,7 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
 
     handle(request, context) {
       // Decoding a request with many partitions may have used up the time budget.
-      const isLong = namesMany(request) && turns.isSpent();
+      const isLong = hasManyPartitions(request) && turns.isSpent();
       return isLong ? turns.nextTurn().then(() => fetch(request, context)) : fetch(request, context);
     },
 
@@ -133,7 +133,7 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
   };
 }
 
-function namesMany({ topics }: FetchRequest): boolean {
+function hasManyPartitions({ topics }: FetchRequest): boolean {
   let count = 0;
   for (const { partitions } of topics) count += partitions.length;
   return count >= PARTITIONS_PER_LOOK;
@@ -220,7 +220,7 @@ function withoutRepeats(partitions: RequestedPartition[]): readonly RequestedPar
 }
 
 /** Separates the partitions that must be read from those that the metadata alone shows to be unknown. */
-function sortOut(
+function splitUnknown(
   partitions: readonly RequestedPartition[],
   metadata: MetadataView,
   version: number,
@@ -269,12 +269,12 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
   const { session, results, fromFollower } = outcome;
   // Followers are subject to replication quotas, not to client quotas.
   if (fromFollower) context.usage.timeCharged = true;
-  const mayBeTold = fromFollower || isWithinQuota(services, context, results);
-  const answer = mayBeTold ? session.respond(results, services.clock.nowMs()) : session.throttled();
+  const maySend = fromFollower || isWithinQuota(services, context, results);
+  const selected = maySend ? session.respond(results, services.clock.nowMs()) : session.throttled();
   const leaders = new CurrentLeaders(services.metadata, context.connection);
   const responses: { topic: string; topicId: string; partitions: PartitionResponse[] }[] = [];
   let last: (typeof responses)[number] | null = null;
-  for (const result of answer.results) {
+  for (const result of selected.results) {
     const { topic, topicId } = result.request;
     // Consecutive partitions of a topic share an entry, as in Kafka. The session's rotation may split a topic over
     // several entries.
@@ -285,8 +285,8 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
     last.partitions.push(partitionResponse(context.apiVersion, leaders, result));
   }
   return {
-    errorCode: errorCode(answer.error),
-    sessionId: answer.sessionId,
+    errorCode: errorCode(selected.error),
+    sessionId: selected.sessionId,
     responses,
     // Followers already know the brokers' endpoints from the metadata.
     nodeEndpoints: fromFollower ? [] : leaders.endpoints,

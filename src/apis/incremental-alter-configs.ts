@@ -22,7 +22,7 @@ import {
   configsProblem,
   invalidRequest,
   isStoredResourceType,
-  loggerNameProblem,
+  nodeIdProblem,
   repeatedResourceProblem,
   repeatedResources,
 } from './admin/alter-configs-preprocess.ts';
@@ -55,18 +55,18 @@ export function incrementalAlterConfigsHandler(
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);
       // A null value means that the resource was applied on this broker and does not go to the controller.
-      const answered = new Map<Resource, Problem | null>();
+      const localResults = new Map<Resource, Problem | null>();
       for (const resource of resources) {
         const isLogger = resource.resourceType === configResourceType.BROKER_LOGGER;
         const problem = repeated.has(resource)
           ? repeatedResourceProblem
           : resourceProblem(services, resource, validateOnly);
-        if (problem !== null || isLogger) answered.set(resource, problem);
+        if (problem !== null || isLogger) localResults.set(resource, problem);
       }
-      const remaining = resources.filter((resource) => !answered.has(resource));
+      const remaining = resources.filter((resource) => !localResults.has(resource));
       const results =
         remaining.length === 0 ? [] : await services.controller.incrementalAlterConfigs(remaining, { validateOnly });
-      return assemble(resources, answered, results);
+      return assemble(resources, localResults, results);
     },
     failed: (request, error, message) => allFailed(request, error, message),
   };
@@ -83,7 +83,7 @@ function resourceProblem(
   if (problem !== null) return problem;
   switch (resourceType) {
     case configResourceType.BROKER_LOGGER:
-      return loggerNameProblem(brokerConfig, resourceName) ?? alterLoggerLevels(loggers, configs, validateOnly);
+      return nodeIdProblem(brokerConfig, resourceName) ?? alterLoggerLevels(loggers, configs, validateOnly);
     case configResourceType.BROKER:
       return brokerNameProblem(brokerConfig, resourceName) ?? brokerChangesProblem(brokerConfig, resource);
     default: {

@@ -43,9 +43,10 @@ export function listConfigResourcesHandler(services: {
     request: listConfigResourcesRequest,
     response: listConfigResourcesResponse,
     handle({ resourceTypes }, { apiVersion }) {
-      const asked = apiVersion === 0 ? [configResourceType.CLIENT_METRICS] : resourceTypes;
-      if (asked.some((type) => !listableTypes.includes(type))) return { errorCode: errorCode('UNSUPPORTED_VERSION') };
-      const types = asked.length === 0 ? listableTypes : [...new Set(asked)];
+      const requested = apiVersion === 0 ? [configResourceType.CLIENT_METRICS] : resourceTypes;
+      if (requested.some((type) => !listableTypes.includes(type)))
+        return { errorCode: errorCode('UNSUPPORTED_VERSION') };
+      const types = requested.length === 0 ? listableTypes : [...new Set(requested)];
       return {
         configResources: types.flatMap((resourceType) =>
           namesOf(resourceType).map((resourceName) => ({ resourceName, resourceType })),

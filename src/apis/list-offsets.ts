@@ -84,7 +84,7 @@ export function listOffsetsHandler(
           leaderOnly: replicaId !== debuggingReplicaId,
         });
       };
-      return respond(answerInSteps(request, listed, apiVersion), services.turns);
+      return respond(respondInSteps(request, listed, apiVersion), services.turns);
     },
 
     failed(request, error, _message, { apiVersion }) {
@@ -101,13 +101,13 @@ export function listOffsetsHandler(
 }
 
 /** Yields wherever the request may pause. The value is the timestamp search in flight, or null if there is none. */
-type Answering = Generator<Promise<void> | null, Response, void>;
+type ResponseSteps = Generator<Promise<void> | null, Response, void>;
 
 /**
  * Runs timestamp searches one at a time. Each may decompress a large batch, so queueing all of them at once would delay
  * other clients' requests.
  */
-function respond(steps: Answering, turns: Turns): Response | Promise<Response> {
+function respond(steps: ResponseSteps, turns: Turns): Response | Promise<Response> {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
@@ -115,7 +115,7 @@ function respond(steps: Answering, turns: Turns): Response | Promise<Response> {
   }
 }
 
-async function respondLater(steps: Answering, turns: Turns, firstSearch: Promise<void> | null): Promise<Response> {
+async function respondLater(steps: ResponseSteps, turns: Turns, firstSearch: Promise<void> | null): Promise<Response> {
   await (firstSearch ?? turns.nextTurn());
   for (;;) {
     const step = steps.next();
@@ -126,17 +126,17 @@ async function respondLater(steps: Answering, turns: Turns, firstSearch: Promise
   }
 }
 
-function* answerInSteps(
+function* respondInSteps(
   request: ListOffsetsRequest,
   listed: (topic: string, partition: Partition | 'repeated') => ListedOffset | Promise<ListedOffset>,
   apiVersion: number,
-): Answering {
+): ResponseSteps {
   const topics: { name: string; partitions: PartitionResponse[] }[] = [];
   let count = 0;
-  for (const [name, asked] of askedPartitions(request)) {
+  for (const [name, requested] of requestedPartitions(request)) {
     const partitions: PartitionResponse[] = [];
     topics.push({ name, partitions });
-    for (const [index, partition] of asked) {
+    for (const [index, partition] of requested) {
       const offset = listed(name, partition);
       if (offset instanceof Promise) {
         yield offset.then((found) => void partitions.push(partitionResponse(index, found, apiVersion)));
@@ -151,17 +151,17 @@ function* answerInSteps(
 }
 
 /** Groups the request by topic and partition. A duplicate topic is merged, and a duplicate partition is marked. */
-function askedPartitions(request: ListOffsetsRequest): Map<string, Map<number, Partition | 'repeated'>> {
-  const asked = new Map<string, Map<number, Partition | 'repeated'>>();
+function requestedPartitions(request: ListOffsetsRequest): Map<string, Map<number, Partition | 'repeated'>> {
+  const requested = new Map<string, Map<number, Partition | 'repeated'>>();
   for (const { name, partitions } of request.topics) {
     if (partitions.length === 0) continue;
-    const known = asked.get(name) ?? new Map<number, Partition | 'repeated'>();
-    asked.set(name, known);
+    const known = requested.get(name) ?? new Map<number, Partition | 'repeated'>();
+    requested.set(name, known);
     for (const partition of partitions) {
       known.set(partition.partitionIndex, known.has(partition.partitionIndex) ? 'repeated' : partition);
     }
   }
-  return asked;
+  return requested;
 }
 
 function partitionResponse(partitionIndex: number, listed: ListedOffset, version: number): PartitionResponse {

@@ -18,7 +18,7 @@ import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type MetadataRequest, metadataRequest, metadataResponse } from '../wire/schema/metadata.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler, RequestContext } from './handler.ts';
-import { ALL_CLUSTER_OPERATIONS, ALL_TOPIC_OPERATIONS, OPERATIONS_NOT_ASKED } from './shared/authorized-operations.ts';
+import { ALL_CLUSTER_OPERATIONS, ALL_TOPIC_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 import {
   aliveBrokers,
   aliveReplicas,
@@ -54,23 +54,27 @@ type ResponsePartition = NonNullable<ResponseTopic['partitions']>[number];
 
 export function metadataHandler(services: MetadataServices): Handler<typeof metadataRequest, typeof metadataResponse> {
   const { metadata, autoTopicCreation, turns } = services;
-  const respond = (request: MetadataRequest, context: RequestContext, { names }: Asked): Response | Promise<Response> =>
+  const respond = (
+    request: MetadataRequest,
+    context: RequestContext,
+    { names }: RequestedTopics,
+  ): Response | Promise<Response> =>
     inTurns(context.usage.charged(respondInSteps(request, names, context, metadata)), turns);
-  const createAndRespond = (request: MetadataRequest, context: RequestContext, asked: Asked) =>
-    asked.creatable.length === 0
-      ? respond(request, context, asked)
+  const createAndRespond = (request: MetadataRequest, context: RequestContext, requested: RequestedTopics) =>
+    requested.creatable.length === 0
+      ? respond(request, context, requested)
       : autoTopicCreation
-          .create(asked.creatable, context)
-          .then(async (refused) => withRefusals(await respond(request, context, asked), refused));
+          .create(requested.creatable, context)
+          .then(async (refused) => withRefusals(await respond(request, context, requested), refused));
   return {
     request: metadataRequest,
     response: metadataResponse,
     handle(request, context) {
       checkTopics(request, context.apiVersion);
-      const asked = inTurns(context.usage.charged(askedInSteps(request, services)), turns);
-      return asked instanceof Promise
-        ? asked.then((known) => createAndRespond(request, context, known))
-        : createAndRespond(request, context, asked);
+      const requested = inTurns(context.usage.charged(requestedTopicsInSteps(request, services)), turns);
+      return requested instanceof Promise
+        ? requested.then((known) => createAndRespond(request, context, known))
+        : createAndRespond(request, context, requested);
     },
     failed: (request, error) => ({
       errorCode: errorCode(error),
@@ -95,7 +99,7 @@ function withRefusals(response: Response, refused: ReadonlySet<string>): Respons
 
 function checkTopics(request: MetadataRequest, apiVersion: number): void {
   if (request.topics === null) return;
-  const byTopicId = asksByTopicId(request);
+  const byTopicId = requestsByTopicId(request);
   for (const topic of request.topics) {
     if (apiVersion < 12) {
       if (topic.name === null)
@@ -112,24 +116,24 @@ function checkTopics(request: MetadataRequest, apiVersion: number): void {
   }
 }
 
-function asksForAllTopics(request: MetadataRequest, apiVersion: number): boolean {
+function requestsAllTopics(request: MetadataRequest, apiVersion: number): boolean {
   return request.topics === null || (apiVersion === 0 && request.topics.length === 0);
 }
 
-function asksByTopicId(request: MetadataRequest): boolean {
+function requestsByTopicId(request: MetadataRequest): boolean {
   return request.topics?.some((topic) => topic.topicId !== ZERO_UUID) ?? false;
 }
 
-interface Asked {
+interface RequestedTopics {
   /** The distinct names, in request order. Empty if the request is for all topics or uses topic ids. */
   readonly names: readonly string[];
   /** The unknown topics to create before responding. */
   readonly creatable: readonly string[];
 }
 
-function* askedInSteps(request: MetadataRequest, services: MetadataServices): Steps<Asked> {
+function* requestedTopicsInSteps(request: MetadataRequest, services: MetadataServices): Steps<RequestedTopics> {
   const creatable: string[] = [];
-  if (request.topics === null || asksByTopicId(request)) return { names: [], creatable };
+  if (request.topics === null || requestsByTopicId(request)) return { names: [], creatable };
   // `checkTopics` has rejected null names.
   const names = yield* distinctInSteps(request.topics.map(({ name }) => name!));
   if (!request.allowAutoTopicCreation || !services.autoTopicCreation.enabled) return { names, creatable };
@@ -153,7 +157,7 @@ function* respondInSteps(
   const { apiVersion, connection } = context;
   const { image } = view;
   const operations =
-    apiVersion >= 8 && request.includeTopicAuthorizedOperations ? ALL_TOPIC_OPERATIONS : OPERATIONS_NOT_ASKED;
+    apiVersion >= 8 && request.includeTopicAuthorizedOperations ? ALL_TOPIC_OPERATIONS : OPERATIONS_OMITTED;
   const brokers = aliveBrokers(view, connection).map(({ broker, endpoint }) => ({
     nodeId: broker.brokerId,
     host: endpoint.host,
@@ -164,9 +168,9 @@ function* respondInSteps(
   const viewpoint: Viewpoint = { image, connection, apiVersion, operations, partitionCount: 0 };
 
   let topics: ResponseTopic[] = [];
-  if (asksForAllTopics(request, apiVersion)) {
+  if (requestsAllTopics(request, apiVersion)) {
     for (const topic of image.topicsByName.values()) topics.push(yield* describeTopic(topic, viewpoint));
-  } else if (asksByTopicId(request)) {
+  } else if (requestsByTopicId(request)) {
     // If any topic is requested by id, Kafka ignores all names.
     const known: ResponseTopic[] = [];
     for (const topicId of yield* distinctInSteps((request.topics ?? []).map((topic) => topic.topicId))) {
@@ -199,7 +203,7 @@ function* respondInSteps(
     topics,
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? ALL_CLUSTER_OPERATIONS
-      : OPERATIONS_NOT_ASKED,
+      : OPERATIONS_OMITTED,
   };
 }
 

@@ -19,7 +19,7 @@ export interface OffsetCommitServices {
   readonly metadata: MetadataView;
 }
 
-interface AnsweredTopic {
+interface TopicResult {
   readonly name: string;
   readonly topicId: Uuid;
   readonly partitions: { readonly partitionIndex: number; readonly errorCode: number }[];
@@ -38,13 +38,13 @@ export function offsetCommitHandler(
       const { image } = services.metadata;
       const useTopicIds = apiVersion >= firstVersionWithTopicIds;
       // Each topic appears once in the response, and its unknown partitions come first.
-      const answered = new Map<string, AnsweredTopic>();
-      const answer = (topic: { name: string; topicId: Uuid }, partitionIndex: number, error: ErrorName): void => {
+      const results = new Map<string, TopicResult>();
+      const addResult = (topic: { name: string; topicId: Uuid }, partitionIndex: number, error: ErrorName): void => {
         const key = useTopicIds ? topic.topicId : topic.name;
-        let entry = answered.get(key);
+        let entry = results.get(key);
         if (entry === undefined) {
           entry = { name: topic.name, topicId: topic.topicId, partitions: [] };
-          answered.set(key, entry);
+          results.set(key, entry);
         }
         entry.partitions.push({ partitionIndex, errorCode: errorCode(error) });
       };
@@ -52,14 +52,14 @@ export function offsetCommitHandler(
       const topics: OffsetCommitInput['topics'][number][] = [];
       for (const topic of request.topics) {
         const known = useTopicIds ? image.topicsById.get(topic.topicId) : image.topicsByName.get(topic.name);
-        const asked = { name: known?.name ?? topic.name, topicId: known?.topicId ?? topic.topicId };
+        const resolved = { name: known?.name ?? topic.name, topicId: known?.topicId ?? topic.topicId };
         const partitions: OffsetCommitInput['topics'][number]['partitions'][number][] = [];
         for (const partition of topic.partitions) {
           const { partitionIndex } = partition;
           if (known === undefined) {
-            answer(asked, partitionIndex, useTopicIds ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION');
+            addResult(resolved, partitionIndex, useTopicIds ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION');
           } else if (!known.partitions.has(partitionIndex)) {
-            answer(asked, partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION');
+            addResult(resolved, partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION');
           } else {
             partitions.push({
               partition: partitionIndex,
@@ -69,7 +69,7 @@ export function offsetCommitHandler(
             });
           }
         }
-        if (partitions.length > 0) topics.push({ name: asked.name, topicId: asked.topicId, partitions });
+        if (partitions.length > 0) topics.push({ name: resolved.name, topicId: resolved.topicId, partitions });
       }
 
       if (topics.length > 0) {
@@ -86,11 +86,11 @@ export function offsetCommitHandler(
           const topic = topics[i]!;
           for (let j = 0; j < topic.partitions.length; j++) {
             const error = result.error === 'NONE' ? result.topics[i]!.partitions[j]!.error : result.error;
-            answer(topic, topic.partitions[j]!.partition, error);
+            addResult(topic, topic.partitions[j]!.partition, error);
           }
         }
       }
-      return { topics: [...answered.values()].map((topic) => nameOrId(topic, useTopicIds)) };
+      return { topics: [...results.values()].map((topic) => nameOrId(topic, useTopicIds)) };
     },
 
     failed(request, error, _message, { apiVersion }) {
@@ -100,11 +100,11 @@ export function offsetCommitHandler(
   };
 }
 
-function nameOrId(topic: AnsweredTopic, useTopicIds: boolean): AnsweredTopic {
+function nameOrId(topic: TopicResult, useTopicIds: boolean): TopicResult {
   return useTopicIds ? { ...topic, name: '' } : { ...topic, topicId: ZERO_UUID };
 }
 
-function failedTopic(topic: OffsetCommitRequest['topics'][number], error: ErrorName): AnsweredTopic {
+function failedTopic(topic: OffsetCommitRequest['topics'][number], error: ErrorName): TopicResult {
   return {
     name: topic.name,
     topicId: topic.topicId,

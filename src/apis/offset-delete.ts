@@ -24,11 +24,11 @@ export function offsetDeleteHandler(
 
     async handle(request) {
       const { image } = services.metadata;
-      const answered = new Map<string, { partitionIndex: number; errorCode: number }[]>();
-      const answer = (name: string, partitionIndex: number, error: ErrorName): void => {
-        const partitions = answered.get(name);
+      const results = new Map<string, { partitionIndex: number; errorCode: number }[]>();
+      const addResult = (name: string, partitionIndex: number, error: ErrorName): void => {
+        const partitions = results.get(name);
         const entry = { partitionIndex, errorCode: errorCode(error) };
-        if (partitions === undefined) answered.set(name, [entry]);
+        if (partitions === undefined) results.set(name, [entry]);
         else partitions.push(entry);
       };
       const topics: { name: string; partitions: number[] }[] = [];
@@ -37,17 +37,17 @@ export function offsetDeleteHandler(
         const existing: number[] = [];
         for (const { partitionIndex } of partitions) {
           if (known?.partitions.has(partitionIndex)) existing.push(partitionIndex);
-          else answer(name, partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION');
+          else addResult(name, partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION');
         }
         if (existing.length > 0) topics.push({ name, partitions: existing });
       }
       const result = await services.groups.deleteOffsets(request.groupId, topics);
       for (const { name, partitions } of result.topics) {
-        for (const { partition, error } of partitions) answer(name, partition, error);
+        for (const { partition, error } of partitions) addResult(name, partition, error);
       }
       return {
         errorCode: errorCode(result.error),
-        topics: [...answered].map(([name, partitions]) => ({ name, partitions })),
+        topics: [...results].map(([name, partitions]) => ({ name, partitions })),
       };
     },
 

@@ -35,7 +35,7 @@ const firstVersionWithTopicIds = 10;
  * Fetches of stable offsets may have to wait, so this many run concurrently. Their results count towards the response
  * size limit only after the whole batch has finished.
  */
-const groupsAtOnce = 32;
+const concurrentGroups = 32;
 
 export function offsetFetchHandler(
   services: OffsetFetchServices,
@@ -52,9 +52,9 @@ export function offsetFetchHandler(
         );
       }
       const groups: ResponseGroup[] = [];
-      for (let start = 0; start < request.groups.length; start += groupsAtOnce) {
+      for (let start = 0; start < request.groups.length; start += concurrentGroups) {
         const fetched: Promise<ResponseGroup>[] = [];
-        for (const group of request.groups.slice(start, start + groupsAtOnce)) {
+        for (const group of request.groups.slice(start, start + concurrentGroups)) {
           if (start + fetched.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
           const fetching = fetchGroup(services, group, request.requireStable, apiVersion);
           fetched.push(fetching);
@@ -64,7 +64,7 @@ export function offsetFetchHandler(
           await (request.requireStable ? null : settled);
         }
         for (const group of await Promise.all(fetched)) {
-          for (const { partitions } of group.topics ?? []) usage.answers(partitions?.length ?? 0);
+          for (const { partitions } of group.topics ?? []) usage.addResponseEntries(partitions?.length ?? 0);
           groups.push(group);
         }
       }
@@ -105,23 +105,23 @@ async function fetchGroup(
     requireStable,
   });
   if (result.error !== 'NONE') return failedGroup(group, result.error, apiVersion);
-  const answers: ResponseTopics[number][] = [];
+  const topicResults: ResponseTopics[number][] = [];
   for (const topic of result.topics) {
     const topicId = useTopicIds ? image.topicsByName.get(topic.name)?.topicId : ZERO_UUID;
     // A request for all topics may find offsets of a deleted topic. It has no id to report, so it is omitted.
     if (topicId !== undefined)
-      answers.push(answerOf(topic, useTopicIds ? { name: '', topicId } : { name: topic.name, topicId }));
+      topicResults.push(topicResultOf(topic, useTopicIds ? { name: '', topicId } : { name: topic.name, topicId }));
   }
   for (const { topicId, partitions } of unknown) {
-    answers.push({
+    topicResults.push({
       topicId,
       partitions: partitions.map((partition) => failedPartition(partition, 'UNKNOWN_TOPIC_ID')),
     });
   }
-  return { groupId: group.groupId, topics: answers, errorCode: errorCode('NONE') };
+  return { groupId: group.groupId, topics: topicResults, errorCode: errorCode('NONE') };
 }
 
-function answerOf(
+function topicResultOf(
   topic: OffsetFetchResult['topics'][number],
   id: { readonly name: string; readonly topicId: Uuid },
 ): ResponseTopics[number] {

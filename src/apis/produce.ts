@@ -36,7 +36,7 @@ import { RejectedFirstBatches } from './shared/rejected-first-batches.ts';
 import {
   type Admit,
   rejectAllIfOneIsTooLarge,
-  rejectWithoutRoom,
+  rejectUnadmitted,
   rewindsWholeRequest,
 } from './shared/whole-request-rewind.ts';
 
@@ -70,7 +70,7 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
   /** The most recent request of each connection that has not been fully appended yet. */
   const waiting = new WeakMap<ConnectionContext, Promise<unknown>>();
   const firstBatches = new RejectedFirstBatches();
-  const waitBehind = (connection: ConnectionContext, appended: Promise<unknown>): void => {
+  const holdLaterRequests = (connection: ConnectionContext, appended: Promise<unknown>): void => {
     // The entry is removed a few microtasks after the append. A request that finds it then is only briefly delayed.
     const ended = appended
       .catch(() => {})
@@ -84,12 +84,12 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
     response: produceResponse,
     advertised: { min: 0, max: 13 },
 
-    handle(asked, context) {
-      if (asked.transactionalId === null && hasTransactionalBatch(asked)) {
+    handle(received, context) {
+      if (received.transactionalId === null && hasTransactionalBatch(received)) {
         throw new KafkaError('TRANSACTIONAL_ID_AUTHORIZATION_FAILED');
       }
       const { connection } = context;
-      const request = withoutRepeats(asked, context.apiVersion);
+      const request = withoutRepeats(received, context.apiVersion);
       const entries = entriesOf(request, context.apiVersion, services.metadata);
       if (entries.unknownTopicIds !== null) {
         for (const entry of unknownEntriesOf(request, entries.unknownTopicIds)) {
@@ -102,16 +102,16 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
         ? services.waitForNewTopics?.(entries.known)
         : undefined;
       const before = topicsKnown === undefined ? earlier : Promise.all([earlier, topicsKnown]);
-      const answer = (appended: readonly Appended[]) => {
+      const complete = (appended: readonly Appended[]) => {
         const results = joined(appended);
-        const told = (known: readonly EntryResult[]) => {
+        const finish = (known: readonly EntryResult[]) => {
           for (let i = 0; i < known.length; i++) {
             const result = known[i]!;
             if (result.error !== 'NONE') services.onBatchRejected?.({ ...entries.known[i]!, result }, context);
           }
           return respond(services, request, context, entries.unknownTopicIds, known);
         };
-        return results instanceof Promise ? results.then(told) : told(results);
+        return results instanceof Promise ? results.then(finish) : finish(results);
       };
       const appended =
         before === undefined && !(verified instanceof Promise)
@@ -121,9 +121,9 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
               if (services.turns.isSpent()) await services.turns.nextTurn();
               return append(services, firstBatches, request, context, known);
             });
-      if (!(appended instanceof Promise)) return answer(appended);
-      waitBehind(connection, appended);
-      return appended.then(answer);
+      if (!(appended instanceof Promise)) return complete(appended);
+      holdLaterRequests(connection, appended);
+      return appended.then(complete);
     },
 
     failed(request, error, message) {
@@ -151,7 +151,7 @@ function append(
   const { connection } = context;
   const rewinds = rewindsWholeRequest(context.apiVersion);
   const screened = rewinds ? rejectAllIfOneIsTooLarge(verified) : firstBatches.screen(connection, verified);
-  const entries = services.admit === undefined ? screened : rejectWithoutRoom(screened, services.admit, rewinds);
+  const entries = services.admit === undefined ? screened : rejectUnadmitted(screened, services.admit, rewinds);
   const appendSome = (some: Iterable<AppendEntry>): Appended =>
     services.partitions.append({
       acks: request.acks,

@@ -50,11 +50,11 @@ export function txnOffsetCommitHandler(
 
     async handle(request, { apiVersion }) {
       const { image } = services.metadata;
-      const answered = new Map<string, { partitionIndex: number; errorCode: number }[]>();
-      const answer = (name: string, partitionIndex: number, error: ErrorName): void => {
+      const results = new Map<string, { partitionIndex: number; errorCode: number }[]>();
+      const addResult = (name: string, partitionIndex: number, error: ErrorName): void => {
         const entry = { partitionIndex, errorCode: errorCode(knownError(error, apiVersion)) };
-        const partitions = answered.get(name);
-        if (partitions === undefined) answered.set(name, [entry]);
+        const partitions = results.get(name);
+        if (partitions === undefined) results.set(name, [entry]);
         else partitions.push(entry);
       };
       const topics: Topic[] = [];
@@ -70,7 +70,7 @@ export function txnOffsetCommitHandler(
               metadata: committedMetadata,
             });
           } else {
-            answer(name, partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION');
+            addResult(name, partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION');
           }
         }
         if (known !== undefined && existing.length > 0) {
@@ -82,11 +82,11 @@ export function txnOffsetCommitHandler(
         for (const [index, { name, partitions }] of topics.entries()) {
           for (const [place, { partition }] of partitions.entries()) {
             const error = result.error === 'NONE' ? result.topics[index]!.partitions[place]!.error : result.error;
-            answer(name, partition, error);
+            addResult(name, partition, error);
           }
         }
       }
-      return { topics: [...answered].map(([name, partitions]) => ({ name, partitions })) };
+      return { topics: [...results].map(([name, partitions]) => ({ name, partitions })) };
     },
 
     failed: (request, error) => ({

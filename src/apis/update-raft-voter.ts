@@ -19,7 +19,7 @@ export function updateRaftVoterHandler(
   services: QuorumServices,
 ): Handler<typeof updateRaftVoterRequest, typeof updateRaftVoterResponse> {
   const { quorum } = services;
-  const answer = (error: ErrorName): InputOf<typeof updateRaftVoterResponse> => {
+  const responseOf = (error: ErrorName): InputOf<typeof updateRaftVoterResponse> => {
     const { leaderId, leaderEpoch, leaderAddress } = quorum;
     const { host, port } = leaderAddress ?? { host: '', port: 0 };
     return { errorCode: errorCode(error), currentLeader: { leaderId: leaderId ?? -1, leaderEpoch, host, port } };
@@ -35,7 +35,7 @@ export function updateRaftVoterHandler(
     response: updateRaftVoterResponse,
     async handle(request) {
       const problem = problemOf(request);
-      if (problem !== 'NONE') return answer(problem);
+      if (problem !== 'NONE') return responseOf(problem);
       const { minSupportedVersion, maxSupportedVersion } = request.kRaftVersionFeature;
       const { error } = await quorum.voterChanges.update({
         voterId: request.voterId,
@@ -43,8 +43,8 @@ export function updateRaftVoterHandler(
         endpoints: request.listeners,
         kraftVersions: { min: minSupportedVersion, max: maxSupportedVersion },
       });
-      return answer(error);
+      return responseOf(error);
     },
-    failed: (_request, error) => answer(error),
+    failed: (_request, error) => responseOf(error),
   };
 }

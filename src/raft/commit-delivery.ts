@@ -27,7 +27,7 @@ export class CommitDelivery {
   #calls: Promise<void> = Promise.resolve();
   #isScheduled = false;
   /** The leadership that the listener has yet to be notified of, or null if there is none. */
-  #leadershipToTell: { readonly leaderEpoch: LeaderEpoch; readonly epochStartOffset: Offset } | null = null;
+  #pendingLeadership: { readonly leaderEpoch: LeaderEpoch; readonly epochStartOffset: Offset } | null = null;
 
   constructor(options: {
     readonly listener: RaftListener;
@@ -53,7 +53,7 @@ export class CommitDelivery {
 
   /** Records that this replica became the leader or, with null, that it lost the leadership. */
   leads(since: { readonly leaderEpoch: LeaderEpoch; readonly epochStartOffset: Offset } | null): void {
-    this.#leadershipToTell = since;
+    this.#pendingLeadership = since;
   }
 
   truncateTo(endOffset: Offset): void {
@@ -107,9 +107,9 @@ export class CommitDelivery {
     while (count < this.#undelivered.length && this.#undelivered[count]!.lastOffset < highWatermark) count++;
     const committed = this.#undelivered.splice(0, count);
     if (committed.length > 0) await this.#listener.handleCommit(committed);
-    const leadership = this.#leadershipToTell;
+    const leadership = this.#pendingLeadership;
     if (leadership !== null && highWatermark > leadership.epochStartOffset) {
-      this.#leadershipToTell = null;
+      this.#pendingLeadership = null;
       await this.#listener.handleLeadership(leadership.leaderEpoch);
     }
   }

@@ -102,17 +102,17 @@ export class CoreState {
   }
 
   /** Returns the fields that every request from this replica carries. */
-  signature(): { from: ReplicaKey; epoch: LeaderEpoch } {
+  requestFields(): { from: ReplicaKey; epoch: LeaderEpoch } {
     return { from: this.self, epoch: this.epoch };
   }
 
   /** Returns the fields that every response from this replica carries. */
-  answer(error: ErrorName): { error: ErrorName; epoch: LeaderEpoch; leaderId: number } {
+  responseFields(error: ErrorName): { error: ErrorName; epoch: LeaderEpoch; leaderId: number } {
     return { error, epoch: this.epoch, leaderId: this.leaderId ?? NONE };
   }
 
-  ask(to: ReplicaKey | null, request: RaftRequest): void {
-    this.effect({ kind: 'ask', to, request });
+  send(to: ReplicaKey | null, request: RaftRequest): void {
+    this.effect({ kind: 'send', to, request });
   }
 
   respond(request: RaftRequest, response: RaftResponse): void {

@@ -39,7 +39,7 @@ import { QuorumPeers } from './quorum-peers.ts';
 import { type QuorumView, viewQuorum } from './quorum-view.ts';
 import { RaftCore } from './raft-core.ts';
 import type { FetchRequest, FetchResponse, RaftRequest, ReplicaKey } from './raft-message.ts';
-import type { AskFailure, Moment, RaftEffect, RaftStateKind } from './raft-state.ts';
+import type { Moment, RaftEffect, RaftStateKind, RequestFailure } from './raft-state.ts';
 import { type Address, QuorumRefusal, type RaftAnswer } from './raft-transport.ts';
 import { readSnapshotFile, type SnapshotContent } from './snapshot-file.ts';
 import { VoterChanges } from './voter-changes.ts';
@@ -58,7 +58,7 @@ export class NotLeaderError extends Error {
 }
 
 const stopping = (): KafkaError => new KafkaError('BROKER_NOT_AVAILABLE', 'This controller is shutting down.');
-const CHANCES = 1 << 30;
+const JITTER_STEPS = 1 << 30;
 /** A tick that is this late indicates that the process, or the whole machine, was paused. */
 const LATE_MS = 50;
 /** How long a leader that shuts down waits for the responses to its EndQuorumEpoch requests. */
@@ -81,10 +81,10 @@ export class RaftDriver {
   #leading: LeaderEpoch | null = null;
   #tick: TimerHandle | null = null;
   /** The deadline that expired while the process was paused, and the time to which it is postponed. */
-  #putOff = { deadlineMs: Number.NaN, untilMs: 0 };
+  #postponed = { deadlineMs: Number.NaN, untilMs: 0 };
   #incoming: { readonly snapshotId: SnapshotId; readonly pieces: Buffer[] } | null = null;
   /** The EndQuorumEpoch requests that announce this leader's resignation. */
-  #farewells: Promise<void>[] = [];
+  #resignationRequests: Promise<void>[] = [];
   #stopped = false;
 
   private constructor(options: RaftDriverOptions, quorum: QuorumAt) {
@@ -222,10 +222,10 @@ export class RaftDriver {
     if (request.kind === 'beginQuorumEpoch' && request.epoch >= this.#core.epoch) {
       this.#peers.learn(request.from.replicaId, senderAddress);
     }
-    const answered = this.#waitingRequests.enter(request, limits);
+    const pending = this.#waitingRequests.enter(request, limits);
     this.#step((moment) => this.#core.receive(request, moment));
     if (this.#stopped) throw stopping();
-    const response = await answered;
+    const response = await pending;
     return { response, leaderAddress: response.leaderId < 0 ? null : this.#addressOf(response.leaderId) };
   }
 
@@ -287,7 +287,7 @@ export class RaftDriver {
     this.#tick?.cancel();
     this.#delivery.failWaiting(new NotLeaderError('the quorum replica is stopping'));
     await this.#delivery.delivered;
-    await this.#saidFarewell();
+    await this.#awaitResignationResponses();
     this.#options.transport?.close();
   }
 
@@ -300,11 +300,11 @@ export class RaftDriver {
     this.#options.transport?.close();
   }
 
-  async #saidFarewell(): Promise<void> {
-    if (this.#farewells.length === 0) return;
+  async #awaitResignationResponses(): Promise<void> {
+    if (this.#resignationRequests.length === 0) return;
     await new Promise<void>((resolve) => {
       const timeout = this.#options.timer.schedule(RESIGN_GRACE_MS, resolve);
-      void Promise.all(this.#farewells).then(() => {
+      void Promise.all(this.#resignationRequests).then(() => {
         timeout.cancel();
         resolve();
       });
@@ -327,8 +327,8 @@ export class RaftDriver {
 
   #act(act: (moment: Moment) => readonly RaftEffect[]): void {
     const { clock, random } = this.#options;
-    const moment = { nowMs: clock.monotonicMs(), chance: random.nextInt(CHANCES) / CHANCES };
-    this.#carryOut(act(moment));
+    const moment = { nowMs: clock.monotonicMs(), jitter: random.nextInt(JITTER_STEPS) / JITTER_STEPS };
+    this.#execute(act(moment));
     this.#scheduleTick();
   }
 
@@ -338,10 +338,10 @@ export class RaftDriver {
     const { deadlineMs } = this.#core;
     if (this.#stopped || !Number.isFinite(deadlineMs)) return;
     const { clock, timer } = this.#options;
-    const dueMs = deadlineMs === this.#putOff.deadlineMs ? this.#putOff.untilMs : deadlineMs;
+    const dueMs = deadlineMs === this.#postponed.deadlineMs ? this.#postponed.untilMs : deadlineMs;
     const delayMs = Math.max(0, dueMs - clock.monotonicMs());
     this.#tick = timer.schedule(delayMs, () => {
-      if (!this.#maybePutOff(deadlineMs)) this.#step((moment) => this.#core.tick(moment));
+      if (!this.#maybePostpone(deadlineMs)) this.#step((moment) => this.#core.tick(moment));
     });
   }
 
@@ -350,17 +350,17 @@ export class RaftDriver {
    * they may have been paused too. Each deadline is therefore postponed once, by the length of the pause or by the
    * fetch timeout, whichever is shorter.
    */
-  #maybePutOff(deadlineMs: number): boolean {
+  #maybePostpone(deadlineMs: number): boolean {
     const { clock, timeouts } = this.#options;
     const nowMs = clock.monotonicMs();
     const lateMs = nowMs - deadlineMs;
-    if (lateMs < LATE_MS || deadlineMs === this.#putOff.deadlineMs) return false;
-    this.#putOff = { deadlineMs, untilMs: nowMs + Math.min(lateMs, timeouts.fetchTimeoutMs) };
+    if (lateMs < LATE_MS || deadlineMs === this.#postponed.deadlineMs) return false;
+    this.#postponed = { deadlineMs, untilMs: nowMs + Math.min(lateMs, timeouts.fetchTimeoutMs) };
     this.#scheduleTick();
     return true;
   }
 
-  #carryOut(effects: readonly RaftEffect[]): void {
+  #execute(effects: readonly RaftEffect[]): void {
     const states = effects.filter((effect) => effect.kind === 'persistQuorumState');
     const last = states.at(-1);
     if (last !== undefined) {
@@ -371,8 +371,8 @@ export class RaftDriver {
       switch (effect.kind) {
         case 'persistQuorumState':
           break;
-        case 'ask':
-          this.#ask(effect.to, effect.request);
+        case 'send':
+          this.#send(effect.to, effect.request);
           break;
         case 'respond':
           this.#waitingRequests.respond(effect.request, effect.response);
@@ -416,35 +416,36 @@ export class RaftDriver {
       : this.#peers.addressOf(replicaId, this.#quorum.voters);
   }
 
-  #ask(to: ReplicaKey | null, request: RaftRequest): void {
+  #send(to: ReplicaKey | null, request: RaftRequest): void {
     const { transport } = this.#options;
     const { voters } = this.#quorum;
-    const address = to === null ? this.#peers.nextToAsk(voters) : this.#peers.addressOf(to.replicaId, voters);
-    const asked =
+    const address =
+      to === null ? this.#peers.nextDiscoveryAddress(voters) : this.#peers.addressOf(to.replicaId, voters);
+    const sent =
       transport === null || address === null
         ? Promise.reject(new Error('no controller address is known'))
         : transport.ask(address, request);
-    const heard = asked.then(
+    const handled = sent.then(
       ({ response, leaderAddress }) => {
         if (this.#stopped) return;
         if (request.kind === 'fetch' && response.kind === 'fetch' && !this.#isUsable(request, response)) {
-          this.#step((moment) => this.#core.failed(request, to, { moment, why: 'unanswered' }));
+          this.#step((moment) => this.#core.failed(request, to, { moment, why: 'no-response' }));
           return;
         }
         if (response.epoch >= this.#core.epoch) this.#peers.learn(response.leaderId, leaderAddress);
-        this.#ownVoter.sayIfDouble(response);
-        this.#step((moment) => this.#core.answered(request, response, moment));
-        if (request.kind === 'fetch') this.#ownVoter.seeTo();
+        this.#ownVoter.reportDuplicateNodeId(response);
+        this.#step((moment) => this.#core.handleResponse(request, response, moment));
+        if (request.kind === 'fetch') this.#ownVoter.maybeUpdateVoterSet();
       },
       (error: unknown) => {
         if (this.#stopped) return;
-        this.#ownVoter.sayIfForeign(error, address);
+        this.#ownVoter.reportClusterIdMismatch(error, address);
         this.#step((moment) => this.#core.failed(request, to, { moment, why: failureOf(error) }));
       },
     );
     // An exception while handling the response is fatal to this replica. No caller is waiting to receive it.
-    heard.catch((error: unknown) => this.#fatal(error));
-    if (request.kind === 'endQuorumEpoch') this.#farewells.push(heard);
+    handled.catch((error: unknown) => this.#fatal(error));
+    if (request.kind === 'endQuorumEpoch') this.#resignationRequests.push(handled);
   }
 
   #isUsable(request: FetchRequest, { epoch, records }: FetchResponse): boolean {
@@ -630,7 +631,7 @@ export class RaftDriver {
   }
 }
 
-function failureOf(error: unknown): AskFailure {
+function failureOf(error: unknown): RequestFailure {
   if (error instanceof QuorumRefusal) return 'refused';
-  return error instanceof NodeUnavailableError && error.isRefused ? 'down' : 'unanswered';
+  return error instanceof NodeUnavailableError && error.isRefused ? 'down' : 'no-response';
 }

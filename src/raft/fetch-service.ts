@@ -28,14 +28,14 @@ export class FetchService {
 
   serve(request: FetchRequest, response: FetchResponse): void {
     const { log, waiting, leads, resume, failed } = this.#options;
-    const hasNews = log.endOffset > request.fetchOffset || response.highWatermark > request.highWatermark;
-    if (!hasNews && waiting.park(request, () => resume(request))) return;
+    const hasNewData = log.endOffset > request.fetchOffset || response.highWatermark > request.highWatermark;
+    if (!hasNewData && waiting.park(request, () => resume(request))) return;
     // The read is asynchronous. Meanwhile this replica may lose the leadership and truncate its log, or the records may
     // be deleted after a snapshot.
-    const isOvertaken = () => !leads(response.epoch) || request.fetchOffset < log.startOffset;
+    const isStale = () => !leads(response.epoch) || request.fetchOffset < log.startOffset;
     log.read(request.fetchOffset, Math.min(waiting.maxBytes(request), READ_BYTES_MAX)).then(
-      (records) => (isOvertaken() ? resume(request) : waiting.respond(request, { ...response, records })),
-      (error: unknown) => (isOvertaken() ? resume(request) : failed(error)),
+      (records) => (isStale() ? resume(request) : waiting.respond(request, { ...response, records })),
+      (error: unknown) => (isStale() ? resume(request) : failed(error)),
     );
   }
 

@@ -43,17 +43,22 @@ export class FollowerFetches {
       snapshot === null
         ? {
             kind: 'fetch',
-            ...this.#core.signature(),
+            ...this.#core.requestFields(),
             fetchOffset: endOffset,
             lastFetchedEpoch: lastEpoch,
             highWatermark: this.#core.highWatermark,
           }
-        : { kind: 'fetchSnapshot', ...this.#core.signature(), snapshotId: snapshot.id, position: snapshot.position };
+        : {
+            kind: 'fetchSnapshot',
+            ...this.#core.requestFields(),
+            snapshotId: snapshot.id,
+            position: snapshot.position,
+          };
     this.#core.fetching = request;
-    this.#core.ask(to, request);
+    this.#core.send(to, request);
   }
 
-  answered(request: RaftRequest, response: RaftResponse, moment: Moment): void {
+  handleResponse(request: RaftRequest, response: RaftResponse, moment: Moment): void {
     const state = this.#core.state;
     if (state.kind !== 'follower' || response.error !== 'NONE' || response.leaderId !== state.leaderId) {
       if (state.kind === 'follower') state.snapshot = null;
@@ -62,11 +67,11 @@ export class FollowerFetches {
     }
     state.deadlineMs = moment.nowMs + this.#core.timeouts.fetchTimeoutMs;
     state.hasFetched = true;
-    if (response.kind === 'fetchSnapshot') this.#snapshotAnswered(state, response, moment);
-    else if (response.kind === 'fetch' && request.kind === 'fetch') this.#recordsAnswered(request, response);
+    if (response.kind === 'fetchSnapshot') this.#handleSnapshotResponse(state, response, moment);
+    else if (response.kind === 'fetch' && request.kind === 'fetch') this.#handleFetchResponse(request, response);
   }
 
-  #recordsAnswered({ fetchOffset }: FetchRequest, response: FetchResponse): void {
+  #handleFetchResponse({ fetchOffset }: FetchRequest, response: FetchResponse): void {
     const state = this.#core.state;
     assert(
       state.kind === 'follower' && fetchOffset === this.#core.log.endOffset,
@@ -95,7 +100,7 @@ export class FollowerFetches {
     this.maybeFetch();
   }
 
-  #snapshotAnswered(state: State & { kind: 'follower' }, response: FetchSnapshotResponse, moment: Moment): void {
+  #handleSnapshotResponse(state: State & { kind: 'follower' }, response: FetchSnapshotResponse, moment: Moment): void {
     const { snapshot } = state;
     if (
       snapshot === null ||
@@ -138,7 +143,8 @@ export function ensureFetched({ fetchOffset, lastFetchedEpoch, epoch }: FetchReq
     const baseOffset = header.baseOffset(records, position);
     if (baseOffset < nextOffset || batchEpoch < leaderEpoch || batchEpoch > epoch) {
       throw new Error(
-        `a batch at offset ${baseOffset} with epoch ${batchEpoch} cannot follow log end offset ${nextOffset} with epoch ${leaderEpoch}`,
+        `a batch at offset ${baseOffset} with epoch ${batchEpoch} cannot follow log end offset ` +
+          `${nextOffset} with epoch ${leaderEpoch}`,
       );
     }
     nextOffset = header.nextOffset(records, position);

@@ -28,7 +28,7 @@ export class LeaderFetches {
     const state = this.#core.state;
     if (
       state.kind === 'leader' &&
-      isSensible(request) &&
+      isValidFetch(request) &&
       request.epoch === this.#core.epoch &&
       fetchPosition(this.#core.log, request).kind === 'valid'
     ) {
@@ -40,9 +40,9 @@ export class LeaderFetches {
 
   /** Decides how to respond to a fetch. It is called again when a parked fetch is resumed. */
   serve(request: FetchRequest): void {
-    const error = isSensible(request) ? this.#leaderProblem(request.epoch) : 'INVALID_REQUEST';
+    const error = isValidFetch(request) ? this.#leaderProblem(request.epoch) : 'INVALID_REQUEST';
     const response: FetchResponse = {
-      ...this.#core.answer(error),
+      ...this.#core.responseFields(error),
       kind: 'fetch',
       highWatermark: error === 'NONE' ? this.#core.highWatermark : -1,
       logStartOffset: this.#core.log.startOffset,
@@ -73,7 +73,7 @@ export class LeaderFetches {
   snapshotRequest(request: FetchSnapshotRequest, moment: Moment): void {
     const { snapshotId, position } = request;
     const respond = (error: ErrorName): FetchSnapshotResponse => ({
-      ...this.#core.answer(error),
+      ...this.#core.responseFields(error),
       kind: 'fetchSnapshot',
       snapshotId,
       size: 0,
@@ -117,6 +117,6 @@ export class LeaderFetches {
   }
 }
 
-function isSensible({ epoch, fetchOffset, lastFetchedEpoch }: FetchRequest): boolean {
+function isValidFetch({ epoch, fetchOffset, lastFetchedEpoch }: FetchRequest): boolean {
   return epoch >= 0 && fetchOffset >= 0 && lastFetchedEpoch >= 0;
 }

@@ -34,12 +34,12 @@ export interface OwnVoterDriver {
 export class OwnVoterUpkeep {
   readonly #options: OwnVoterOptions;
   readonly #driver: OwnVoterDriver;
-  #asking = false;
+  #changeInFlight = false;
   /** The epoch whose leader has been sent this replica's directory id. With kraft.version 0 the log lacks it. */
   #reportedInEpoch = -1;
   /** The addresses that have already been logged as belonging to another cluster. */
-  readonly #foreigners = new Set<string>();
-  #hasSaidDouble = false;
+  readonly #foreignAddresses = new Set<string>();
+  #hasReportedDuplicate = false;
   #problem: string | null = null;
 
   constructor(options: OwnVoterOptions, driver: OwnVoterDriver) {
@@ -53,14 +53,15 @@ export class OwnVoterUpkeep {
   }
 
   /** Logs a cluster id mismatch once per address. The replica keeps retrying, because the other node may be fixed. */
-  sayIfForeign(error: unknown, address: Address | null): void {
+  reportClusterIdMismatch(error: unknown, address: Address | null): void {
     const isForeign = error instanceof QuorumRefusal && error.error === 'INCONSISTENT_CLUSTER_ID';
     if (!isForeign || address === null) return;
     const key = `${address.host}:${address.port}`;
-    if (this.#foreigners.has(key)) return;
-    this.#foreigners.add(key);
-    this.#say(
-      `the controller at ${key} belongs to another cluster: check the cluster id that this node was formatted with, and ` +
+    if (this.#foreignAddresses.has(key)) return;
+    this.#foreignAddresses.add(key);
+    this.#setProblem(
+      `the controller at ${key} belongs to another cluster: ` +
+        'check the cluster id that this node was formatted with, and ' +
         'the addresses in controller.quorum.bootstrap.servers or controller.quorum.voters',
     );
   }
@@ -69,31 +70,33 @@ export class OwnVoterUpkeep {
    * Logs an error if the leader has this node's id but another directory, which means that two nodes share an id.
    * Responses that refer to this replica's own earlier leadership are ignored.
    */
-  sayIfDouble({ leaderId, epoch }: RaftResponse): void {
+  reportDuplicateNodeId({ leaderId, epoch }: RaftResponse): void {
     const { self } = this.#options;
     const core = this.#driver.core();
-    if (leaderId !== self.replicaId || core.isVoter || epoch < core.epoch || this.#hasSaidDouble) return;
+    if (leaderId !== self.replicaId || core.isVoter || epoch < core.epoch || this.#hasReportedDuplicate) return;
     if (core.state === 'leader' || core.state === 'resigned') return;
-    this.#hasSaidDouble = true;
-    this.#say(
-      `another controller with node.id ${leaderId} already leads the quorum (this node's directory id is ${self.directoryId}): ` +
+    this.#hasReportedDuplicate = true;
+    this.#setProblem(
+      `another controller with node.id ${leaderId} already leads the quorum (this node's directory id ` +
+        `is ${self.directoryId}): ` +
         'give each node a unique node.id',
     );
   }
 
-  #say(problem: string): void {
+  #setProblem(problem: string): void {
     this.#problem = problem;
     this.#options.logger.error(problem);
   }
 
   /** Sends the leader a voter update if this voter's endpoints have changed, or a request to auto-join (KIP-853). */
-  seeTo(): void {
+  maybeUpdateVoterSet(): void {
     const { transport, logger, timer, requestTimeoutMs } = this.#options;
     const address = this.#driver.leaderAddress();
-    if (this.#driver.core().state !== 'follower' || address === null || transport === null || this.#asking) return;
+    if (this.#driver.core().state !== 'follower' || address === null || transport === null || this.#changeInFlight)
+      return;
     const change = this.#change(transport, address);
     if (change === null) return;
-    this.#asking = true;
+    this.#changeInFlight = true;
     change
       .catch((error: unknown) =>
         logger.info('the quorum leader did not apply the voter change; retrying', { error: String(error) }),
@@ -101,7 +104,7 @@ export class OwnVoterUpkeep {
       .finally(() => {
         // Wait before the next attempt, because the new voter record first has to be replicated to this node.
         timer.schedule(requestTimeoutMs, () => {
-          this.#asking = false;
+          this.#changeInFlight = false;
         });
       });
   }

@@ -17,7 +17,7 @@ export class QuorumPeers {
   readonly #options: QuorumPeersOptions;
   /** The most recently announced leader address, which takes precedence over the voter set. */
   #leader: { readonly leaderId: number; readonly address: Address } | null = null;
-  #turn: number | null = null;
+  #nextIndex: number | null = null;
 
   constructor(options: QuorumPeersOptions) {
     this.#options = options;
@@ -42,7 +42,7 @@ export class QuorumPeers {
    * Returns the next node to query for the leader, in round-robin order, or null if there is none. The voters are
    * included, because a node that was removed from the voter set may have only itself as a bootstrap server.
    */
-  nextToAsk(voters: VoterSet): Address | null {
+  nextDiscoveryAddress(voters: VoterSet): Address | null {
     const { self, endpoints, bootstrapServers, random } = this.#options;
     const others = voters.voters.filter(({ voterId }) => voterId !== self.replicaId);
     const known = new Map(
@@ -53,8 +53,8 @@ export class QuorumPeers {
     );
     for (const own of endpoints) known.delete(keyOf(own));
     if (known.size === 0) return null;
-    this.#turn = this.#turn === null ? random.nextInt(known.size) : this.#turn + 1;
-    return [...known.values()][this.#turn % known.size]!;
+    this.#nextIndex = this.#nextIndex === null ? random.nextInt(known.size) : this.#nextIndex + 1;
+    return [...known.values()][this.#nextIndex % known.size]!;
   }
 
   #endpointOf(endpoints: readonly VoterEndpoint[]): Address | null {

@@ -42,7 +42,7 @@ import {
   type VoteRequest,
   type VoteResponse,
 } from './raft-message.ts';
-import type { AskFailure, Election, Moment, RaftEffect, RaftStateKind } from './raft-state.ts';
+import type { Election, Moment, RaftEffect, RaftStateKind, RequestFailure } from './raft-state.ts';
 import type { VoterSet } from './voter-set.ts';
 
 /**
@@ -172,7 +172,7 @@ export class RaftCore {
     const state = this.#core.state;
     if (state.kind === 'prospective' || state.kind === 'candidate') {
       const again = this.#others().filter(({ replicaId }) => state.unreached.delete(replicaId));
-      this.#askForVotes(again);
+      this.#requestVotes(again);
     }
     this.#fetches.maybeFetch();
   }
@@ -208,7 +208,7 @@ export class RaftCore {
   }
 
   /** Handles the response to a request from a `send` effect. */
-  answered(request: RaftRequest, response: RaftResponse, moment: Moment): readonly RaftEffect[] {
+  handleResponse(request: RaftRequest, response: RaftResponse, moment: Moment): readonly RaftEffect[] {
     const isFetch = request === this.#core.fetching;
     if (isFetch) this.#core.fetching = null;
     if (response.epoch > this.#core.epoch) {
@@ -219,12 +219,12 @@ export class RaftCore {
     }
     const { leaderId } = response;
     if (leaderId !== NONE && (!this.#isLost(leaderId) || isLeaderItself(request, response))) {
-      this.#leaderShows(leaderId, moment);
+      this.#leaderDiscovered(leaderId, moment);
     }
     if (request.kind === 'vote' && response.kind === 'vote') this.#voteResponse(request, response, moment);
     // If this response revealed the leader, the replica has already sent a new fetch and ignores the rest of it.
     else if (isFetch && this.#core.fetching === null) {
-      if (request.epoch === this.#core.epoch) this.#fetches.answered(request, response, moment);
+      if (request.epoch === this.#core.epoch) this.#fetches.handleResponse(request, response, moment);
       else this.#core.retryLater(moment);
     }
     return this.#core.takeEffects();
@@ -234,7 +234,7 @@ export class RaftCore {
   failed(
     request: RaftRequest,
     to: ReplicaKey | null,
-    { moment, why }: { readonly moment: Moment; readonly why: AskFailure },
+    { moment, why }: { readonly moment: Moment; readonly why: RequestFailure },
   ): readonly RaftEffect[] {
     const state = this.#core.state;
     if (request === this.#core.fetching) {
@@ -305,7 +305,7 @@ export class RaftCore {
     if (this.#core.state.kind === 'leader') {
       const preferredSuccessors = this.#core.state.progress.successors(this.#core.voters);
       for (const to of preferredSuccessors) {
-        this.#core.ask(to, { kind: 'endQuorumEpoch', ...this.#core.signature(), preferredSuccessors });
+        this.#core.send(to, { kind: 'endQuorumEpoch', ...this.#core.requestFields(), preferredSuccessors });
       }
       this.#becomeResigned(moment);
     }
@@ -316,11 +316,15 @@ export class RaftCore {
 
   #voteRequest(request: VoteRequest, moment: Moment): void {
     if (!this.#isAddressee(request.voter)) {
-      this.#core.respond(request, { ...this.#core.answer('INVALID_VOTER_KEY'), kind: 'vote', granted: false });
+      this.#core.respond(request, { ...this.#core.responseFields('INVALID_VOTER_KEY'), kind: 'vote', granted: false });
       return;
     }
     if (request.epoch < this.#core.epoch) {
-      this.#core.respond(request, { ...this.#core.answer('FENCED_LEADER_EPOCH'), kind: 'vote', granted: false });
+      this.#core.respond(request, {
+        ...this.#core.responseFields('FENCED_LEADER_EPOCH'),
+        kind: 'vote',
+        granted: false,
+      });
       return;
     }
     if (request.epoch > this.#core.epoch) this.#becomeUnattached(request.epoch, moment);
@@ -331,7 +335,7 @@ export class RaftCore {
       this.#core.enter({ kind: 'unattached', deadlineMs: this.#electionDeadline(moment) });
       this.#core.persist();
     }
-    this.#core.respond(request, { ...this.#core.answer('NONE'), kind: 'vote', granted });
+    this.#core.respond(request, { ...this.#core.responseFields('NONE'), kind: 'vote', granted });
   }
 
   #wouldVoteFor({ from, preVote, lastEpoch, lastEpochEndOffset }: VoteRequest): boolean {
@@ -382,12 +386,12 @@ export class RaftCore {
    * Ends an election early if it cannot be won, as when two candidates reject each other and the third voter is the
    * dead leader. The next attempt follows a random backoff, so that the candidates do not collide again.
    */
-  #maybeLose({ nowMs, chance }: Moment): void {
+  #maybeLose({ nowMs, jitter }: Moment): void {
     const state = this.#core.state;
     if ((state.kind !== 'prospective' && state.kind !== 'candidate') || state.isLost) return;
     if (state.rejected.size === 0 || !this.#isEnoughToLose(state.rejected.size + state.unreached.size)) return;
     state.isLost = true;
-    state.deadlineMs = Math.min(state.deadlineMs, nowMs + chance * this.#core.timeouts.electionBackoffMaxMs);
+    state.deadlineMs = Math.min(state.deadlineMs, nowMs + jitter * this.#core.timeouts.electionBackoffMaxMs);
   }
 
   #isEnoughToLose(count: number): boolean {
@@ -400,20 +404,20 @@ export class RaftCore {
     else if (request.epoch < this.#core.epoch) error = 'FENCED_LEADER_EPOCH';
     else {
       if (request.epoch > this.#core.epoch) this.#becomeUnattached(request.epoch, moment);
-      this.#leaderShows(request.from.replicaId, moment);
+      this.#leaderDiscovered(request.from.replicaId, moment);
     }
-    this.#core.respond(request, { ...this.#core.answer(error), kind: 'epoch' });
+    this.#core.respond(request, { ...this.#core.responseFields(error), kind: 'epoch' });
   }
 
   #endQuorumEpoch(request: EndQuorumEpochRequest, moment: Moment): void {
     if (request.epoch < this.#core.epoch) {
-      this.#core.respond(request, { ...this.#core.answer('FENCED_LEADER_EPOCH'), kind: 'epoch' });
+      this.#core.respond(request, { ...this.#core.responseFields('FENCED_LEADER_EPOCH'), kind: 'epoch' });
       return;
     }
     if (request.epoch > this.#core.epoch) this.#becomeUnattached(request.epoch, moment);
-    this.#leaderShows(request.from.replicaId, moment);
+    this.#leaderDiscovered(request.from.replicaId, moment);
     if (this.#core.state.kind === 'follower' && this.#core.isVoter) this.#succeed(request.preferredSuccessors, moment);
-    this.#core.respond(request, { ...this.#core.answer('NONE'), kind: 'epoch' });
+    this.#core.respond(request, { ...this.#core.responseFields('NONE'), kind: 'epoch' });
   }
 
   /**
@@ -436,11 +440,11 @@ export class RaftCore {
    * timeout. Followers that can still reach the leader reject the pre-vote as usual. Jitter ensures that one of the
    * voters that detect the failure starts its election first.
    */
-  #leaderIsDown({ nowMs, chance }: Moment): void {
+  #leaderIsDown({ nowMs, jitter }: Moment): void {
     const state = this.#core.state;
     if (state.kind !== 'follower' || !state.hasFetched) return;
     state.hasFetched = false;
-    const pauseMs = chance * this.#core.timeouts.electionBackoffMaxMs * SUCCESSION_SHARE;
+    const pauseMs = jitter * this.#core.timeouts.electionBackoffMaxMs * SUCCESSION_SHARE;
     state.deadlineMs = Math.min(state.deadlineMs, nowMs + pauseMs);
   }
 
@@ -449,7 +453,7 @@ export class RaftCore {
     return this.#core.state.kind === 'prospective' && this.#core.state.lostLeaderId === leaderId;
   }
 
-  #leaderShows(leaderId: number, moment: Moment): void {
+  #leaderDiscovered(leaderId: number, moment: Moment): void {
     switch (this.#core.state.kind) {
       case 'leader':
         assert(leaderId === this.#core.self.replicaId, `two leaders in epoch ${this.#core.epoch}`);
@@ -498,7 +502,7 @@ export class RaftCore {
       this.#core.persist();
       this.#core.effect({ kind: 'leaderChanged', leaderId: null, leaderEpoch: this.#core.epoch });
     }
-    this.#askForVotes(this.#others());
+    this.#requestVotes(this.#others());
   }
 
   /**
@@ -519,7 +523,7 @@ export class RaftCore {
     this.#core.enter({ kind: 'candidate', ...election, deadlineMs: this.#electionDeadline(moment) });
     this.#core.persist();
     if (election.granted.size >= this.#core.voters.majority) this.#becomeLeader(moment);
-    else this.#askForVotes(this.#others());
+    else this.#requestVotes(this.#others());
   }
 
   #becomeLeader(moment: Moment): void {
@@ -535,7 +539,7 @@ export class RaftCore {
   }
 
   #beginEpochAt(to: ReplicaKey): void {
-    this.#core.ask(to, { kind: 'beginQuorumEpoch', ...this.#core.signature(), voter: to });
+    this.#core.send(to, { kind: 'beginQuorumEpoch', ...this.#core.requestFields(), voter: to });
   }
 
   #becomeFollower(leaderId: number, moment: Moment, persist: boolean): void {
@@ -593,13 +597,13 @@ export class RaftCore {
     };
   }
 
-  #askForVotes(voters: readonly ReplicaKey[]): void {
+  #requestVotes(voters: readonly ReplicaKey[]): void {
     const { lastEpoch, endOffset: lastEpochEndOffset } = this.#core.log;
     const preVote = this.#core.state.kind === 'prospective';
     for (const to of voters) {
-      this.#core.ask(to, {
+      this.#core.send(to, {
         kind: 'vote',
-        ...this.#core.signature(),
+        ...this.#core.requestFields(),
         voter: to,
         preVote,
         lastEpoch,
@@ -608,8 +612,8 @@ export class RaftCore {
     }
   }
 
-  #electionDeadline({ nowMs, chance }: Moment): number {
-    return nowMs + this.#core.timeouts.electionTimeoutMs * (1 + chance);
+  #electionDeadline({ nowMs, jitter }: Moment): number {
+    return nowMs + this.#core.timeouts.electionTimeoutMs * (1 + jitter);
   }
 
   #nextCheckMs(nowMs: number): number {

@@ -15,14 +15,14 @@ import type {
 /** The current time, and a random fraction in [0, 1) that adds jitter to timeouts. */
 export interface Moment {
   readonly nowMs: number;
-  readonly chance: number;
+  readonly jitter: number;
 }
 
 /**
  * Why a request failed. `refused` means that the peer returned a top-level error without any quorum state. `down` means
  * that no process is listening at its address.
  */
-export type AskFailure = 'unanswered' | 'refused' | 'down';
+export type RequestFailure = 'no-response' | 'refused' | 'down';
 
 export interface RaftTimeouts {
   /** `controller.quorum.election.timeout.ms` */
@@ -42,7 +42,7 @@ export type RaftEffect =
    * Sends a request. If `to` is null, it goes to any node that may know the leader. The driver must then call
    * `handleResponse` or `failed` with the same request object.
    */
-  | { readonly kind: 'ask'; readonly to: ReplicaKey | null; readonly request: RaftRequest }
+  | { readonly kind: 'send'; readonly to: ReplicaKey | null; readonly request: RaftRequest }
   | { readonly kind: 'respond'; readonly request: RaftRequest; readonly response: RaftResponse }
   /** Responds to the fetch with the records from `fetchOffset` onwards. */
   | { readonly kind: 'serveFetch'; readonly request: FetchRequest; readonly response: FetchResponse }

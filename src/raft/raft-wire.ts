@@ -64,25 +64,25 @@ export async function askOver(client: NodeClient, request: RaftRequest, sender: 
   switch (request.kind) {
     case 'vote': {
       const exchange = { request: voteRequest, response: voteResponse };
-      const answer = await client.send(exchange, { body: voteBody(request, sender) });
-      const { partition, leaderAddress } = only(answer.body);
+      const received = await client.send(exchange, { body: voteBody(request, sender) });
+      const { partition, leaderAddress } = only(received.body);
       return { response: { kind: 'vote', ...facts(partition), granted: partition.voteGranted }, leaderAddress };
     }
     case 'beginQuorumEpoch': {
       const exchange = { request: beginQuorumEpochRequest, response: beginQuorumEpochResponse };
-      return epochAnswer(await client.send(exchange, { body: beginQuorumEpochBody(request, sender) }));
+      return epochResultOf(await client.send(exchange, { body: beginQuorumEpochBody(request, sender) }));
     }
     case 'endQuorumEpoch': {
       const exchange = { request: endQuorumEpochRequest, response: endQuorumEpochResponse };
-      return epochAnswer(await client.send(exchange, { body: endQuorumEpochBody(request, sender) }));
+      return epochResultOf(await client.send(exchange, { body: endQuorumEpochBody(request, sender) }));
     }
     case 'fetch': {
       const exchange = { request: fetchRequest, response: fetchResponse };
-      return fetchAnswer(await client.send(exchange, fetchOptions(request, sender)));
+      return fetchResultOf(await client.send(exchange, fetchOptions(request, sender)));
     }
     case 'fetchSnapshot': {
       const exchange = { request: fetchSnapshotRequest, response: fetchSnapshotResponse };
-      return snapshotAnswer(await client.send(exchange, { body: fetchSnapshotBody(request, sender) }));
+      return snapshotResultOf(await client.send(exchange, { body: fetchSnapshotBody(request, sender) }));
     }
   }
 }
@@ -241,14 +241,14 @@ function facts(partition: { readonly errorCode: number; readonly leaderId: numbe
   return { error: errorName(partition.errorCode), leaderId: partition.leaderId, epoch: partition.leaderEpoch };
 }
 
-function epochAnswer({
+function epochResultOf({
   body,
 }: Answer<typeof beginQuorumEpochResponse> | Answer<typeof endQuorumEpochResponse>): RaftAnswer {
   const { partition, leaderAddress } = only(body);
   return { response: { kind: 'epoch', ...facts(partition) }, leaderAddress };
 }
 
-function fetchAnswer({ body }: Answer<typeof fetchResponse>): RaftAnswer {
+function fetchResultOf({ body }: Answer<typeof fetchResponse>): RaftAnswer {
   const partition = body.responses[0]?.partitions[0];
   if (body.errorCode !== 0 || partition === undefined) throw new QuorumRefusal(errorName(body.errorCode));
   const { leaderId, leaderEpoch } = partition.currentLeader;
@@ -268,7 +268,7 @@ function fetchAnswer({ body }: Answer<typeof fetchResponse>): RaftAnswer {
   return { response, leaderAddress: addressIn(body, leaderId) };
 }
 
-function snapshotAnswer({ body }: Answer<typeof fetchSnapshotResponse>): RaftAnswer {
+function snapshotResultOf({ body }: Answer<typeof fetchSnapshotResponse>): RaftAnswer {
   const partition = body.topics[0]?.partitions[0];
   if (body.errorCode !== 0 || partition === undefined) throw new QuorumRefusal(errorName(body.errorCode));
   const { leaderId, leaderEpoch } = partition.currentLeader;

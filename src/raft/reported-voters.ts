@@ -40,5 +40,8 @@ export function kraftVersionProblem(voters: VoterSet, kraftVersion: number): str
       directoryId !== ZERO_UUID && min <= kraftVersion && kraftVersion <= max,
   );
   if (ready) return null;
-  return `kraft.version cannot be raised to ${kraftVersion} until every voter has reported support for it. Check that all controllers are running and up to date.`;
+  return (
+    `kraft.version cannot be raised to ${kraftVersion} until every voter has reported support for ` +
+    'it. Check that all controllers are running and up to date.'
+  );
 }

@@ -78,10 +78,11 @@ export class VoterChanges {
       const endpoints = voter.endpoints.map(({ name, host, port }) => `${name}://${host}:${port}`);
       return failed(
         'INVALID_REQUEST',
-        `The new voter needs an endpoint for the listener ${this.#leader.listenerName}, but has only [${endpoints.join(', ')}].`,
+        `The new voter needs an endpoint for the listener ${this.#leader.listenerName}, ` +
+          `but has only [${endpoints.join(', ')}].`,
       );
     }
-    return this.#alone('adding', async ({ voters, kraftVersion }, leaderEpoch) => {
+    return this.#exclusively('adding', async ({ voters, kraftVersion }, leaderEpoch) => {
       const key = keyText({ replicaId: voter.voterId, directoryId: voter.directoryId });
       if (voters.voter(voter.voterId) !== undefined) {
         const text = `Cannot add voter ${key}: its id is in use. The voters are ${setText(voters)}.`;
@@ -99,7 +100,8 @@ export class VoterChanges {
       if (kraftVersions.min > kraftVersion || kraftVersions.max < kraftVersion) {
         return failed(
           'INVALID_REQUEST',
-          `Cannot add voter ${key}: it supports kraft.version ${kraftVersions.min} to ${kraftVersions.max}, but the cluster ` +
+          `Cannot add voter ${key}: it supports kraft.version ${kraftVersions.min} to ` +
+            `${kraftVersions.max}, but the cluster ` +
             `uses ${kraftVersion}.`,
         );
       }
@@ -123,10 +125,12 @@ export class VoterChanges {
     if (replica.replicaId < 0 || replica.directoryId === ZERO_UUID) {
       return failed('INVALID_REQUEST', INVALID_VOTER);
     }
-    return this.#alone('removing', async ({ voters }) => {
+    return this.#exclusively('removing', async ({ voters }) => {
       const present = voters.voter(replica.replicaId);
       if (present?.directoryId !== replica.directoryId || voters.voters.length === 1) {
-        const text = `Voter ${keyText(replica)} is either unknown or the only voter, so it cannot be removed. The voters are ${setText(voters)}.`;
+        const text =
+          `Voter ${keyText(replica)} is either unknown or the only voter, so it cannot be removed. ` +
+          `The voters are ${setText(voters)}.`;
         return failed('VOTER_NOT_FOUND', text);
       }
       return this.#within(this.#leader.timeoutMs, this.#leader.append({ voters: voters.removing(replica.replicaId) }));
@@ -140,7 +144,7 @@ export class VoterChanges {
     if (voter.voterId < 0 || voter.directoryId === ZERO_UUID || min < 0 || max < min)
       return failed('INVALID_REQUEST', null);
     if (!voter.endpoints.some(({ name }) => name === this.#leader.listenerName)) return failed('INVALID_REQUEST', null);
-    return this.#alone('updating', async ({ voters, kraftVersion }, leaderEpoch) => {
+    return this.#exclusively('updating', async ({ voters, kraftVersion }, leaderEpoch) => {
       if (min > kraftVersion || max < kraftVersion) return failed('INVALID_REQUEST', null);
       const known = voters.voter(voter.voterId);
       if (kraftVersion === 0) {
@@ -173,7 +177,7 @@ export class VoterChanges {
     this.#leader.append({ kraftVersion, voters }).catch(() => {});
   }
 
-  async #alone(
+  async #exclusively(
     doing: 'adding' | 'removing' | 'updating',
     change: (quorum: QuorumAt, leaderEpoch: LeaderEpoch) => Promise<VoterChangeResult>,
   ): Promise<VoterChangeResult> {
@@ -195,7 +199,8 @@ export class VoterChanges {
     if (quorum.offset >= highWatermark) {
       return failed(
         'REQUEST_TIMED_OUT',
-        `The voter change at offset ${quorum.offset} is not committed yet (the high watermark is ${highWatermark}). Retry later.`,
+        `The voter change at offset ${quorum.offset} is not committed yet (the high watermark is ` +
+          `${highWatermark}). Retry later.`,
       );
     }
     this.#pending = true;

@@ -68,11 +68,11 @@ export function configsProblem<T extends NamedValue>(
 /** A broker accepts changes to its own configs and to the cluster default, but not to another broker's. */
 export function brokerNameProblem(brokerConfig: DynamicBrokerConfig, name: string): Problem | null {
   if (name === '') return null;
-  return loggerNameProblem(brokerConfig, name);
+  return nodeIdProblem(brokerConfig, name);
 }
 
 /** Returns a problem unless the resource name is this node's id. */
-export function loggerNameProblem(brokerConfig: DynamicBrokerConfig, name: string): Problem | null {
+export function nodeIdProblem(brokerConfig: DynamicBrokerConfig, name: string): Problem | null {
   const nodeId = parseNodeId(name);
   if (nodeId === null) return invalidRequest(`The resource name ${name} is not a node id. Use an integer.`);
   if (nodeId === brokerConfig.node.nodeId) return null;
@@ -112,13 +112,13 @@ export function assemble<R extends ResourceName>(
   return {
     responses: resources.map((resource) => {
       const { resourceType, resourceName } = resource;
-      const verdict = refused.has(resource) ? refused.get(resource) : byName.get(`${resourceType}:${resourceName}`);
-      if (verdict === undefined) {
+      const outcome = refused.has(resource) ? refused.get(resource) : byName.get(`${resourceType}:${resourceName}`);
+      if (outcome === undefined) {
         return { errorCode: errorCode('UNKNOWN_SERVER_ERROR'), errorMessage: null, resourceType, resourceName };
       }
       return {
-        errorCode: errorCode(verdict?.error ?? 'NONE'),
-        errorMessage: verdict?.message ?? null,
+        errorCode: errorCode(outcome?.error ?? 'NONE'),
+        errorMessage: outcome?.message ?? null,
         resourceType,
         resourceName,
       };

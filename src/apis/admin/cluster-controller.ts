@@ -6,18 +6,18 @@
 import type { CommandTable } from '../../controller/commands.ts';
 
 type Command<K extends keyof CommandTable> = CommandTable[K]['command'];
-type Answer<K extends keyof CommandTable> = Promise<CommandTable[K]['response']>;
+type Result<K extends keyof CommandTable> = Promise<CommandTable[K]['response']>;
 
 interface Limited {
   readonly timeoutMs: number;
 }
 
 export interface ClusterController {
-  electLeaders(command: Command<'electLeaders'> & Limited): Answer<'electLeaders'>;
+  electLeaders(command: Command<'electLeaders'> & Limited): Result<'electLeaders'>;
   alterPartitionReassignments(
     command: Command<'alterPartitionReassignments'> & Limited,
-  ): Answer<'alterPartitionReassignments'>;
-  listPartitionReassignments(command: Command<'listPartitionReassignments'>): Answer<'listPartitionReassignments'>;
-  unregisterBroker(brokerId: number): Answer<'unregisterBroker'>;
-  updateFeatures(command: Omit<Command<'updateFeatures'>, 'kraft'>): Answer<'updateFeatures'>;
+  ): Result<'alterPartitionReassignments'>;
+  listPartitionReassignments(command: Command<'listPartitionReassignments'>): Result<'listPartitionReassignments'>;
+  unregisterBroker(brokerId: number): Result<'unregisterBroker'>;
+  updateFeatures(command: Omit<Command<'updateFeatures'>, 'kraft'>): Result<'updateFeatures'>;
 }

@@ -42,7 +42,7 @@ export function transactionTopicConfigs(options: {
 export class InternalTopicCreation implements InternalTopics {
   readonly #controller: Pick<TopicController, 'createTopics'>;
   readonly #settings: ReadonlyMap<string, InternalTopicSettings>;
-  readonly #underWay = new Map<string, Promise<void>>();
+  readonly #inFlight = new Map<string, Promise<void>>();
 
   constructor(controller: Pick<TopicController, 'createTopics'>, settings: ReadonlyMap<string, InternalTopicSettings>) {
     this.#controller = controller;
@@ -50,10 +50,10 @@ export class InternalTopicCreation implements InternalTopics {
   }
 
   create(topic: string, context: RequestContext): Promise<void> {
-    let creation = this.#underWay.get(topic);
+    let creation = this.#inFlight.get(topic);
     if (creation === undefined) {
-      creation = this.#create(topic, context).finally(() => this.#underWay.delete(topic));
-      this.#underWay.set(topic, creation);
+      creation = this.#create(topic, context).finally(() => this.#inFlight.delete(topic));
+      this.#inFlight.set(topic, creation);
     }
     return creation;
   }

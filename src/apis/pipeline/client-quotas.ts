@@ -164,7 +164,7 @@ interface Quota<Usage> {
 
 /** Usage is keyed by a client id prefix of this length, because an id may be 32 KB long. */
 const CLIENT_ID_LENGTH_MAX = 1000;
-const NOBODY = '';
+const ABSENT = '';
 const DEFAULT = '\u0000';
 const SEPARATOR = '\u0001';
 
@@ -201,17 +201,17 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
 
   #find(user: string, client: string, nowMs: number): Quota<Usage> | null {
     return (
-      (client === NOBODY
+      (client === ABSENT
         ? null
         : (this.#quota(user, client, user, client, nowMs) ?? this.#quota(user, DEFAULT, user, client, nowMs))) ??
-      this.#quota(user, NOBODY, user, NOBODY, nowMs) ??
-      (client === NOBODY
+      this.#quota(user, ABSENT, user, ABSENT, nowMs) ??
+      (client === ABSENT
         ? null
         : (this.#quota(DEFAULT, client, user, client, nowMs) ?? this.#quota(DEFAULT, DEFAULT, user, client, nowMs))) ??
-      this.#quota(DEFAULT, NOBODY, user, NOBODY, nowMs) ??
-      (client === NOBODY
+      this.#quota(DEFAULT, ABSENT, user, ABSENT, nowMs) ??
+      (client === ABSENT
         ? null
-        : (this.#quota(NOBODY, client, NOBODY, client, nowMs) ?? this.#quota(NOBODY, DEFAULT, NOBODY, client, nowMs)))
+        : (this.#quota(ABSENT, client, ABSENT, client, nowMs) ?? this.#quota(ABSENT, DEFAULT, ABSENT, client, nowMs)))
     );
   }
 
@@ -226,7 +226,7 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
 /** Returns the entity's name for this entity type, or '' if it has no part of that type. */
 function nameOf(entity: readonly QuotaEntityPart[], entityType: string): string {
   const part = entity.find((each) => each.entityType === entityType);
-  return part === undefined ? NOBODY : (part.entityName ?? DEFAULT);
+  return part === undefined ? ABSENT : (part.entityName ?? DEFAULT);
 }
 
 function entityKey(user: string, client: string): string {

@@ -49,7 +49,7 @@ export interface Api {
   readonly advertised: VersionRange;
   /** The first version that uses request header v2, or infinity if there is none. */
   readonly flexibleFrom: number;
-  serve(reader: Reader, context: RequestContext, surroundings: Surroundings): Reply | Promise<Reply>;
+  serve(reader: Reader, context: RequestContext, dependencies: DispatchDependencies): Reply | Promise<Reply>;
 }
 
 /** The APIs by key, in the order in which ApiVersions lists them. */
@@ -65,7 +65,7 @@ export function apiTableOf(apis: readonly Api[]): ApiTable {
   return table;
 }
 
-export interface Surroundings {
+export interface DispatchDependencies {
   readonly quotas: TimeQuota;
   /** Null if requests are not monitored. */
   readonly monitor: RequestMonitor | null;
@@ -100,7 +100,7 @@ export function createDispatch(
 ): (frame: Buffer, connection: ConnectionContext) => Reply | Promise<Reply> {
   const { table, clock } = options;
   const monitor = options.monitor ?? null;
-  const surroundings: Surroundings = {
+  const dependencies: DispatchDependencies = {
     quotas: options.quotas,
     monitor,
     turns: options.turns ?? null,
@@ -140,7 +140,9 @@ export function createDispatch(
         );
       }
       return {
-        close: `${api.name} version ${apiVersion} is not supported (supported: ${api.versions.min} to ${api.versions.max})`,
+        close:
+          `${api.name} version ${apiVersion} is not supported (supported: ` +
+          `${api.versions.min} to ${api.versions.max})`,
       };
     }
     const reader = new Reader(frame);
@@ -161,7 +163,7 @@ export function createDispatch(
     } catch (error) {
       return { close: `${api.name} request (version ${apiVersion}) with an unreadable header: ${errorMessage(error)}` };
     }
-    return api.serve(reader, context, surroundings);
+    return api.serve(reader, context, dependencies);
   };
 }
 
@@ -182,10 +184,10 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
 
   const isSliceable = mayBeTimeSliced(apiKey);
 
-  const answer = (
+  const respond = (
     body: InputOf<Res> | null,
     context: RequestContext,
-    { monitor, quotas, turns }: Surroundings,
+    { monitor, quotas, turns }: DispatchDependencies,
   ): Reply | Promise<Reply> => {
     const { apiVersion, correlationId, times, usage } = context;
     if (body !== null && !handler.exemptFromQuota) {
@@ -195,22 +197,27 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     if (times !== null && times !== undefined) times.throttleMs = throttleTimeMs;
     if (body === null) return throttleTimeMs === 0 ? null : { throttled: null, throttleTimeMs };
     // The encoder ignores the throttle time if the response has no such field.
-    const told = throttleTimeMs === 0 ? body : { ...body, throttleTimeMs };
+    const outgoing = throttleTimeMs === 0 ? body : { ...body, throttleTimeMs };
     const headerVersion = responseHeaderVersion(apiVersion);
-    if (!isSliceable || turns === null || !isLargeResponse(told, usage)) {
-      return replyOf(encodeResponse(response, apiVersion, headerVersion, correlationId, told), told, context, monitor);
+    if (!isSliceable || turns === null || !isLargeResponse(outgoing, usage)) {
+      return replyOf(
+        encodeResponse(response, apiVersion, headerVersion, correlationId, outgoing),
+        outgoing,
+        context,
+        monitor,
+      );
     }
-    const frame = inTurns(encodeResponseInSteps(response, apiVersion, headerVersion, correlationId, told), turns);
-    return Promise.resolve(frame).then((chunks) => replyOf(chunks, told, context, monitor));
+    const frame = inTurns(encodeResponseInSteps(response, apiVersion, headerVersion, correlationId, outgoing), turns);
+    return Promise.resolve(frame).then((chunks) => replyOf(chunks, outgoing, context, monitor));
   };
 
   const replyOf = (
     frame: Buffer[],
-    told: InputOf<Res>,
+    outgoing: InputOf<Res>,
     { times, usage }: RequestContext,
     monitor: RequestMonitor | null,
   ): Reply => {
-    if (times !== null && times !== undefined) monitor?.responded(name, told, errorCodes, times);
+    if (times !== null && times !== undefined) monitor?.responded(name, outgoing, errorCodes, times);
     const { throttleTimeMs } = usage;
     return throttleTimeMs === 0 ? frame : { throttled: frame, throttleTimeMs };
   };
@@ -219,7 +226,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     error: unknown,
     body: ValueOf<Req>,
     context: RequestContext,
-    surroundings: Surroundings,
+    dependencies: DispatchDependencies,
   ): Reply | Promise<Reply> => {
     let errorName: ErrorName = 'UNKNOWN_SERVER_ERROR';
     let message: string | null = UNEXPECTED_ERROR_MESSAGE;
@@ -227,20 +234,20 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
       errorName = error.error;
       message = error.message === error.error ? null : error.message;
     } else {
-      surroundings.unexpected(error, name, body, context);
+      dependencies.unexpected(error, name, body, context);
     }
     const close: Reply = {
       close: `${name} request failed with ${errorName}${message === null ? '' : ` (${message})`} and has no response`,
       error: errorName,
     };
     const failedAgain = (second: unknown): Reply => {
-      surroundings.unexpected(second, name, body, context);
+      dependencies.unexpected(second, name, body, context);
       return close;
     };
     try {
       const failed = handler.failed(body, errorName, message, context);
-      if (failed !== null) surroundings.observers?.get(apiKey)?.(body, failed, context);
-      const reply = failed === null ? close : answer(failed, context, surroundings);
+      if (failed !== null) dependencies.observers?.get(apiKey)?.(body, failed, context);
+      const reply = failed === null ? close : respond(failed, context, dependencies);
       return reply instanceof Promise ? reply.catch(failedAgain) : reply;
     } catch (second) {
       return failedAgain(second);
@@ -249,46 +256,50 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
 
   const settle = (
     body: InputOf<Res> | null,
-    asked: ValueOf<Req>,
+    requestBody: ValueOf<Req>,
     context: RequestContext,
-    surroundings: Surroundings,
+    dependencies: DispatchDependencies,
   ): Reply | Promise<Reply> => {
     try {
-      if (body !== null) surroundings.observers?.get(apiKey)?.(asked, body, context);
-      const reply = answer(body, context, surroundings);
+      if (body !== null) dependencies.observers?.get(apiKey)?.(requestBody, body, context);
+      const reply = respond(body, context, dependencies);
       return reply instanceof Promise
-        ? reply.catch((error: unknown) => fail(error, asked, context, surroundings))
+        ? reply.catch((error: unknown) => fail(error, requestBody, context, dependencies))
         : reply;
     } catch (error) {
-      return fail(error, asked, context, surroundings);
+      return fail(error, requestBody, context, dependencies);
     }
   };
 
-  const handle = (body: ValueOf<Req>, context: RequestContext, surroundings: Surroundings): Reply | Promise<Reply> => {
+  const handle = (
+    body: ValueOf<Req>,
+    context: RequestContext,
+    dependencies: DispatchDependencies,
+  ): Reply | Promise<Reply> => {
     const { times, usage } = context;
-    surroundings.monitor?.decoded({ apiKey, name }, body, context);
+    dependencies.monitor?.decoded({ apiKey, name }, body, context);
     let result: InputOf<Res> | null | Promise<InputOf<Res> | null>;
     try {
       result = handler.handle(body, context);
     } catch (error) {
-      return fail(error, body, context, surroundings);
+      return fail(error, body, context, dependencies);
     }
     if (!(result instanceof Promise)) {
-      const reply = settle(result, body, context, surroundings);
+      const reply = settle(result, body, context, dependencies);
       times?.handled();
       return reply;
     }
     times?.handled();
     usage.pause();
-    const answered = (answer: () => Reply | Promise<Reply>): Reply | Promise<Reply> => {
+    const resumed = (respond: () => Reply | Promise<Reply>): Reply | Promise<Reply> => {
       usage.resume();
-      const reply = answer();
+      const reply = respond();
       times?.answered();
       return reply;
     };
     return result.then(
-      (value) => answered(() => settle(value, body, context, surroundings)),
-      (error: unknown) => answered(() => fail(error, body, context, surroundings)),
+      (value) => resumed(() => settle(value, body, context, dependencies)),
+      (error: unknown) => resumed(() => fail(error, body, context, dependencies)),
     );
   };
 
@@ -302,9 +313,9 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     versions,
     advertised: handler.advertised ?? versions,
     flexibleFrom,
-    serve(reader, context, surroundings) {
+    serve(reader, context, dependencies) {
       const { apiVersion, usage } = context;
-      const { turns } = surroundings;
+      const { turns } = dependencies;
       let body: ValueOf<Req> | Promise<ValueOf<Req>>;
       try {
         // Bytes after the body are ignored, as in Kafka, because librdkafka sends some with Metadata.
@@ -315,12 +326,12 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
       } catch (error) {
         return undecodable(error, context);
       }
-      if (!(body instanceof Promise)) return handle(body, context, surroundings);
+      if (!(body instanceof Promise)) return handle(body, context, dependencies);
       usage.pause();
       return body.then(
         (decoded) => {
           usage.resume();
-          return handle(decoded, context, surroundings);
+          return handle(decoded, context, dependencies);
         },
         (error: unknown) => undecodable(error, context),
       );

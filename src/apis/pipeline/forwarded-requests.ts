@@ -57,7 +57,7 @@ export class ForwardedRequests implements Forwarding {
   }
 
   async atActiveController<T>(
-    ways: { readonly here: (controller: Controller) => Promise<T>; readonly elsewhere: () => Promise<T> },
+    routes: { readonly here: (controller: Controller) => Promise<T>; readonly elsewhere: () => Promise<T> },
     timeoutMs = this.#options.timeoutMs,
   ): Promise<T> {
     const { channel, clock, timer } = this.#options;
@@ -65,7 +65,7 @@ export class ForwardedRequests implements Forwarding {
     for (;;) {
       const { local } = channel;
       try {
-        return await (local === null ? ways.elsewhere() : ways.here(local));
+        return await (local === null ? routes.elsewhere() : routes.here(local));
       } catch (error) {
         if (!(error instanceof KafkaError) || error.error !== 'NOT_CONTROLLER') throw error;
       }
@@ -80,9 +80,9 @@ export class ForwardedRequests implements Forwarding {
     context: RequestContext,
   ): Promise<InputOf<Res>> {
     // The cast is safe: a decoded request can be encoded again, because absent fields hold their defaults.
-    const answer = await this.ask(exchange, context.apiVersion, body as unknown as InputOf<Req>, context);
+    const response = await this.ask(exchange, context.apiVersion, body as unknown as InputOf<Req>, context);
     // Likewise, a decoded response has every field that the encoder requires.
-    return answer as unknown as InputOf<Res>;
+    return response as unknown as InputOf<Res>;
   }
 
   /** Like `forward`, but for a request that the broker builds itself, optionally on behalf of a client. */
@@ -92,21 +92,21 @@ export class ForwardedRequests implements Forwarding {
     body: InputOf<Req>,
     { clientId, correlationId, connection }: AskingClient = THIS_BROKER,
   ): Promise<ValueOf<Res>> {
-    const answer = await this.#send({
+    const response = await this.#send({
       requestData: encodeRequest(exchange.request, { apiVersion, clientId, correlationId }, body),
       requestPrincipal: encodePrincipal(connection.principal),
       clientHostAddress: encodeAddress(connection.clientAddress),
     });
-    return decodeResponse(exchange, apiVersion, answer);
+    return decodeResponse(exchange, apiVersion, response);
   }
 
   /** Rejects with NOT_CONTROLLER also if the active controller is unknown or unreachable. */
   async #send(body: InputOf<typeof envelopeRequest>): Promise<Buffer> {
     const exchange = { request: envelopeRequest, response: envelopeResponse };
-    const answer = await this.#options.channel.send(exchange, { body }).catch((error: unknown) => {
+    const response = await this.#options.channel.send(exchange, { body }).catch((error: unknown) => {
       throw error instanceof KafkaError ? error : new KafkaError('NOT_CONTROLLER');
     });
-    const { errorCode, responseData } = answer.body;
+    const { errorCode, responseData } = response.body;
     if (errorCode !== 0) throw new KafkaError(errorName(errorCode));
     if (responseData === null) throw new KafkaError('UNKNOWN_SERVER_ERROR');
     return responseData;

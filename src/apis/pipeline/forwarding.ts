@@ -14,7 +14,7 @@ export interface Forwarding {
    * Calls `here` if the active controller is in this process, and `elsewhere` otherwise. Retries as long as they reject
    * with NOT_CONTROLLER, and rejects with REQUEST_TIMED_OUT if no controller responds in time.
    */
-  atActiveController<T>(ways: { readonly here: () => Promise<T>; readonly elsewhere: () => Promise<T> }): Promise<T>;
+  atActiveController<T>(routes: { readonly here: () => Promise<T>; readonly elsewhere: () => Promise<T> }): Promise<T>;
   /**
    * Makes one attempt to send the request to a remote active controller. Rejects with a KafkaError, which is
    * NOT_CONTROLLER if there is no such controller.
@@ -30,7 +30,7 @@ export interface Forwarding {
 export function forwarded<Req extends MessageSchema, Res extends MessageSchema>(
   handler: Handler<Req, Res>,
   forwarding: Forwarding,
-  answered: (request: ValueOf<Req>, answer: InputOf<Res>) => Promise<void> = async () => undefined,
+  beforeResponse: (request: ValueOf<Req>, response: InputOf<Res>) => Promise<void> = async () => undefined,
 ): Handler<Req, Res> {
   const { handle } = ofActiveController(handler);
   return {
@@ -39,11 +39,11 @@ export function forwarded<Req extends MessageSchema, Res extends MessageSchema>(
       forwarding.atActiveController<InputOf<Res> | null>({
         here: async () => handle(request, context),
         elsewhere: async () => {
-          const answer = await forwarding.forward(handler, request, context);
-          await answered(request, answer);
+          const response = await forwarding.forward(handler, request, context);
+          await beforeResponse(request, response);
           // The controller tracks the mutation quota, but this broker throttles the client (KIP-599).
-          if ('throttleTimeMs' in answer) context.usage.throttleTimeMs = Number(answer.throttleTimeMs);
-          return answer;
+          if ('throttleTimeMs' in response) context.usage.throttleTimeMs = Number(response.throttleTimeMs);
+          return response;
         },
       }),
   };
@@ -64,13 +64,13 @@ export function ofActiveController<Req extends MessageSchema, Res extends Messag
   return {
     ...handler,
     async handle(request, context) {
-      const answer = await handler.handle(request, context);
+      const response = await handler.handle(request, context);
       let isRefused = false;
-      errorCodes(answer ?? {}, (code) => {
+      errorCodes(response ?? {}, (code) => {
         isRefused ||= code === refusal;
       });
       if (isRefused) throw new KafkaError('NOT_CONTROLLER');
-      return answer;
+      return response;
     },
     failed: (request, error, message, context) =>
       error === 'NOT_CONTROLLER' ? null : handler.failed(request, error, message, context),

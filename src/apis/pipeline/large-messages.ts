@@ -28,7 +28,7 @@ export function isLargeRequest(usage: RequestUsage): boolean {
  * from the number of entries that the handler has counted.
  */
 export function isLargeResponse(response: Readonly<Record<string, unknown>>, usage: RequestUsage): boolean {
-  if (isLargeRequest(usage) || usage.answeredCount >= LARGE_RESPONSE_ELEMENTS) return true;
+  if (isLargeRequest(usage) || usage.responseEntryCount >= LARGE_RESPONSE_ELEMENTS) return true;
   for (const name in response) {
     const value = response[name];
     if (Array.isArray(value) && value.length >= LARGE_RESPONSE_ELEMENTS) return true;

@@ -7,7 +7,7 @@ import { KafkaError } from '../../wire/errors.ts';
  * The maximum number of entries (configs, offsets, members and so on) in a response. Without a limit, a small request
  * could produce a huge response by listing the same resource many times.
  */
-const ANSWERED_MAX = 1_000_000;
+const RESPONSE_ENTRIES_MAX = 1_000_000;
 
 export class RequestUsage {
   /** The size of the whole request in bytes, including its header. */
@@ -19,7 +19,7 @@ export class RequestUsage {
   /** Null if no client has a request time quota, in which case time is not measured. */
   readonly #clock: Clock | null;
   #busyMs = 0;
-  #answered = 0;
+  #responseEntries = 0;
   /** Null while the request waits for something. */
   #busySinceMs: number | null;
 
@@ -30,18 +30,18 @@ export class RequestUsage {
   }
 
   /** Counts entries while the response is being built. Throws a KafkaError if the total exceeds the limit. */
-  answers(count: number): void {
-    this.#answered += count;
-    if (this.#answered <= ANSWERED_MAX) return;
+  addResponseEntries(count: number): void {
+    this.#responseEntries += count;
+    if (this.#responseEntries <= RESPONSE_ENTRIES_MAX) return;
     throw new KafkaError(
       'INVALID_REQUEST',
-      `The response would have more than ${ANSWERED_MAX} entries. Split the request into smaller ones.`,
+      `The response would have more than ${RESPONSE_ENTRIES_MAX} entries. Split the request into smaller ones.`,
     );
   }
 
   /** The total that `addResponseEntries` has counted. */
-  get answeredCount(): number {
-    return this.#answered;
+  get responseEntryCount(): number {
+    return this.#responseEntries;
   }
 
   /** Wraps `steps` so that steps in later event-loop iterations also count towards `busyMs`. */

@@ -20,7 +20,7 @@ export function errorCodesOf(schema: MessageSchema): ErrorCodes {
   let errors: Errors | null | undefined;
   return (response, count) => {
     if (errors === undefined) errors = errorsIn(schema.fields);
-    if (errors !== null) walk(errors, response as Readonly<Record<string, unknown>>, count);
+    if (errors !== null) visit(errors, response as Readonly<Record<string, unknown>>, count);
   };
 }
 
@@ -36,14 +36,14 @@ function errorsIn(fields: Fields): Errors | null {
   return hasCode || branches.length > 0 ? { hasCode, branches } : null;
 }
 
-function walk(errors: Errors, value: Readonly<Record<string, unknown>>, count: (code: number) => void): void {
+function visit(errors: Errors, value: Readonly<Record<string, unknown>>, count: (code: number) => void): void {
   if (errors.hasCode) count(typeof value['errorCode'] === 'number' ? value['errorCode'] : 0);
   for (const { field, isArray, errors: inner } of errors.branches) {
     const child = value[field];
     if (child === null || child === undefined) continue;
     // The schema determines whether the field is an array or a struct, so the casts are safe.
     if (isArray)
-      for (const element of child as readonly Readonly<Record<string, unknown>>[]) walk(inner, element, count);
-    else walk(inner, child as Readonly<Record<string, unknown>>, count);
+      for (const element of child as readonly Readonly<Record<string, unknown>>[]) visit(inner, element, count);
+    else visit(inner, child as Readonly<Record<string, unknown>>, count);
   }
 }

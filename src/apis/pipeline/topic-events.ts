@@ -100,12 +100,12 @@ export type CreationOrigin =
 
 export function reportCreation(
   services: TopicEventServices,
-  asked: readonly CreatableTopic[],
+  requested: readonly CreatableTopic[],
   results: readonly CreatableTopicResult[],
   origin: CreationOrigin,
 ): void {
   const { events } = services;
-  const factors = new Map(asked.map(({ name, replicationFactor }) => [name, replicationFactor]));
+  const factors = new Map(requested.map(({ name, replicationFactor }) => [name, replicationFactor]));
   for (const { name: topic = '', errorCode = 0, errorMessage: reason } of results) {
     const error = errorName(errorCode);
     if (error === 'NONE') {

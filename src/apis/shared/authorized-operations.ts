@@ -16,7 +16,7 @@ const ALTER_CONFIGS = 1 << 11;
 const IDEMPOTENT_WRITE = 1 << 12;
 
 /** The value of the field if the client did not request the authorized operations. */
-export const OPERATIONS_NOT_ASKED = -2147483648;
+export const OPERATIONS_OMITTED = -2147483648;
 
 export const ALL_TOPIC_OPERATIONS =
   READ | WRITE | CREATE | DELETE | ALTER | DESCRIBE | DESCRIBE_CONFIGS | ALTER_CONFIGS;

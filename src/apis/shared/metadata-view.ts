@@ -33,8 +33,8 @@ export function endpointFor(broker: BrokerImage, view: MetadataView, connection:
   // Every broker must advertise the same address for a given broker. If the address changes, kafkajs and librdkafka
   // disconnect and abandon their in-flight requests.
   const own = view.image.brokers.get(view.brokerId);
-  const isBeside = own !== undefined && listenerOf(own, connection.listenerName)?.host === host;
-  return { host: isBeside ? localHost : host, port };
+  const isOnSameHost = own !== undefined && listenerOf(own, connection.listenerName)?.host === host;
+  return { host: isOnSameHost ? localHost : host, port };
 }
 
 /** Returns the unfenced brokers that have an endpoint for the client's listener. */

@@ -58,11 +58,11 @@ export class ProduceVerification {
     const unverified = starts.filter((start): start is Unverified => start.kind === 'unverified');
     ensureOneProducer(starts);
     if (unverified.length === 0) return entries.map((entry, index) => withVerification(entry, starts[index]!, null));
-    const asked = entries.filter((_entry, index) => starts[index]!.kind === 'unverified');
+    const toVerify = entries.filter((_entry, index) => starts[index]!.kind === 'unverified');
     const { producerId, producerEpoch } = unverified[0]!;
-    const producer = { transactionalId, producerId, producerEpoch, partitions: byTopic(asked) };
-    const answers = adds ? this.#add(producer) : this.#verify(producer, produceVersion);
-    return answers.then((errorOf) =>
+    const producer = { transactionalId, producerId, producerEpoch, partitions: byTopic(toVerify) };
+    const outcomes = adds ? this.#add(producer) : this.#verify(producer, produceVersion);
+    return outcomes.then((errorOf) =>
       entries.map((entry, index) => withVerification(entry, starts[index]!, errorOf(entry), produceVersion)),
     );
   }
@@ -172,6 +172,8 @@ function refusal(error: ErrorName, produceVersion: number): TransactionVerificat
   return {
     kind: 'refused',
     error: 'NOT_ENOUGH_REPLICAS',
-    message: `The transaction coordinator could not confirm that the transaction includes this partition (${error}). Retry the request.`,
+    message:
+      'The transaction coordinator could not confirm that the transaction includes this partition ' +
+      `(${error}). Retry the request.`,
   };
 }

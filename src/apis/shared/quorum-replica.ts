@@ -48,7 +48,10 @@ export function clusterProblem(clusterId: string | null, { quorum }: QuorumServi
 }
 
 export function clusterProblemMessage(clusterId: string | null, { quorum }: QuorumServices): string {
-  return `The request is for cluster "${clusterId}", but this is cluster "${quorum.clusterId}". Check the address and the cluster id.`;
+  return (
+    `The request is for cluster "${clusterId}", but this is cluster "${quorum.clusterId}". ` +
+    'Check the address and the cluster id.'
+  );
 }
 
 /** Handles BeginQuorumEpoch and EndQuorumEpoch. `from` returns null for a partition other than the metadata log. */

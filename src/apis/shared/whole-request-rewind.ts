@@ -34,7 +34,7 @@ export function rejectAllIfOneIsTooLarge(entries: readonly AppendEntry[]): reado
 export type Admit = (entries: readonly AppendEntry[], isIdempotent: boolean) => readonly (string | null)[] | null;
 
 /** Rejects the entries that are not admitted. If the client may rewind, one such entry rejects all of them. */
-export function rejectWithoutRoom(
+export function rejectUnadmitted(
   entries: readonly AppendEntry[],
   admit: Admit,
   rewinds: boolean,

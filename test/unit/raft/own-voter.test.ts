@@ -30,7 +30,7 @@ function said(state: RaftCore['state'], epoch: number): string[] {
       leaderAddress: () => null,
     },
   );
-  upkeep.sayIfDouble({ leaderId: 1, epoch: 3 } as RaftResponse);
+  upkeep.reportDuplicateNodeId({ leaderId: 1, epoch: 3 } as RaftResponse);
   return messages;
 }
 
@@ -87,7 +87,7 @@ test('with kraft.version 0 a voter tells each leader once who it is, and once mo
     },
   );
   const fetched = async () => {
-    upkeep.seeTo();
+    upkeep.maybeUpdateVoterSet();
     await new Promise((resolve) => setImmediate(resolve));
     again();
   };

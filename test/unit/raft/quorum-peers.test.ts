@@ -27,7 +27,7 @@ function peersOf(bootstrapServers: readonly number[]): QuorumPeers {
 
 function asked(peers: QuorumPeers, voters: VoterSet, times: number): (number | null)[] {
   return Array.from({ length: times }, () => {
-    const address = peers.nextToAsk(voters);
+    const address = peers.nextDiscoveryAddress(voters);
     return address === null ? null : address.port - 9090;
   });
 }

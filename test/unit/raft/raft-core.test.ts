@@ -15,7 +15,7 @@ import { VoterSet } from '../../../src/raft/voter-set.ts';
 import { FakeQuorumLog } from './fake-quorum-log.ts';
 
 const timeouts = { electionTimeoutMs: 1000, fetchTimeoutMs: 2000, electionBackoffMaxMs: 1000, retryBackoffMs: 20 };
-const at = (nowMs: number) => ({ nowMs, chance: 0 });
+const at = (nowMs: number) => ({ nowMs, jitter: 0 });
 const key = (replicaId: number): ReplicaKey => ({ replicaId, directoryId: ZERO_UUID });
 
 function voters(...ids: number[]): VoterSet {
@@ -37,7 +37,7 @@ function told(effects: readonly RaftEffect[]): string[] {
         const { leaderEpoch, leaderId, votedId } = effect.state;
         return `persist epoch ${leaderEpoch} leader ${leaderId} voted ${votedId}`;
       }
-      case 'ask':
+      case 'send':
         return `${effect.request.kind} to ${effect.to?.replicaId ?? 'anyone'}`;
       case 'respond':
         return `${effect.response.kind}: ${effect.response.error}`;
@@ -72,9 +72,9 @@ function response(effects: readonly RaftEffect[]): RaftResponse {
 function asked(effects: readonly RaftEffect[], kind: RaftRequest['kind'], to?: number): RaftRequest {
   const found = effects.find(
     (effect) =>
-      effect.kind === 'ask' && effect.request.kind === kind && (to ?? effect.to?.replicaId) === effect.to?.replicaId,
+      effect.kind === 'send' && effect.request.kind === kind && (to ?? effect.to?.replicaId) === effect.to?.replicaId,
   );
-  if (found?.kind !== 'ask') throw new Error(`no ${kind}`);
+  if (found?.kind !== 'send') throw new Error(`no ${kind}`);
   return found.request;
 }
 
@@ -110,8 +110,8 @@ function leader(log = new FakeQuorumLog(), epoch = 0): RaftCore {
     at(0),
   );
   const preVote = asked(core.tick(at(1000)), 'vote', 2);
-  const real = asked(core.answered(preVote, granted(epoch), at(1001)), 'vote', 2);
-  core.answered(real, granted(epoch + 1), at(1002));
+  const real = asked(core.handleResponse(preVote, granted(epoch), at(1001)), 'vote', 2);
+  core.handleResponse(real, granted(epoch + 1), at(1002));
   expect(core.state).toBe('leader');
   const startOffset = log.endOffset;
   log.appendAt(epoch + 1, 1);
@@ -161,7 +161,7 @@ describe('elections', () => {
   test('an observer never asks for votes; it looks for a leader', () => {
     const core = replica(9, [1, 2, 3]);
     const fetch = asked(core.start(null, at(0)), 'fetch');
-    expect(told(core.failed(fetch, null, { moment: at(5), why: 'unanswered' }))).toEqual([]);
+    expect(told(core.failed(fetch, null, { moment: at(5), why: 'no-response' }))).toEqual([]);
     expect(told(core.tick(at(25)))).toEqual(['fetch to anyone']);
     expect(told(core.tick(at(10_000)))).toEqual(['fetch to anyone']);
     expect(core.state).toBe('unattached');
@@ -174,11 +174,11 @@ describe('elections', () => {
     expect(told(first)).toEqual(['vote to 2', 'vote to 3']);
     expect(core.epoch).toBe(0);
     const [preVote, other] = [asked(first, 'vote', 2), asked(first, 'vote', 3)];
-    const second = core.answered(preVote, granted(0), at(1001));
+    const second = core.handleResponse(preVote, granted(0), at(1001));
     expect(told(second)).toEqual(['persist epoch 1 leader -1 voted 1', 'vote to 2', 'vote to 3']);
     // A late answer to the pre-vote is no vote.
-    expect(told(core.answered(other, granted(1), at(1002)))).toEqual([]);
-    expect(told(core.answered(asked(second, 'vote', 2), granted(1), at(1003)))).toEqual([
+    expect(told(core.handleResponse(other, granted(1), at(1002)))).toEqual([]);
+    expect(told(core.handleResponse(asked(second, 'vote', 2), granted(1), at(1003)))).toEqual([
       'persist epoch 1 leader 1 voted -1',
       'lead 1 by 1,2',
       'leader 1 of 1',
@@ -191,7 +191,7 @@ describe('elections', () => {
     const core = replica(1, [1, 2, 3]);
     core.start(null, at(0));
     const asking = core.tick(at(1000));
-    core.failed(asked(asking, 'vote', 3), key(3), { moment: at(1001), why: 'unanswered' });
+    core.failed(asked(asking, 'vote', 3), key(3), { moment: at(1001), why: 'no-response' });
     expect(told(core.tick(at(1021)))).toEqual(['vote to 3']);
     expect(told(core.tick(at(1041)))).toEqual([]);
   });
@@ -250,7 +250,7 @@ describe('elections', () => {
     other.start(file, at(0));
     const answer = response(other.receive(asked(started, 'vote', 2), at(1)));
     expect(answer).toMatchObject({ granted: true, epoch: 4, leaderId: 1 });
-    expect(told(core.answered(asked(started, 'vote', 2), answer, at(2)))).toEqual([
+    expect(told(core.handleResponse(asked(started, 'vote', 2), answer, at(2)))).toEqual([
       'persist epoch 5 leader -1 voted 1',
       'vote to 2',
       'vote to 3',
@@ -276,19 +276,19 @@ describe('elections', () => {
     const { core, fetch } = follower();
     expect(core.leaderId).toBe(2);
     expect(response(core.receive(vote(3, 1, { preVote: true }), at(2)))).toMatchObject({ granted: true });
-    core.answered(fetch, fetched(), at(3));
+    core.handleResponse(fetch, fetched(), at(3));
     expect(response(core.receive(vote(3, 1, { preVote: true }), at(4)))).toMatchObject({ granted: false });
   });
 
   test('a leader whose process is gone is not waited for', () => {
     const { core, fetch } = follower();
-    const again = asked(core.answered(fetch, fetched(), at(10)), 'fetch', 2);
+    const again = asked(core.handleResponse(fetch, fetched(), at(10)), 'fetch', 2);
     // A connection that broke says nothing yet.
-    core.failed(again, key(2), { moment: at(20), why: 'unanswered' });
+    core.failed(again, key(2), { moment: at(20), why: 'no-response' });
     expect(core.deadlineMs).toBe(40);
     const third = asked(core.tick(at(40)), 'fetch', 2);
     expect(response(core.receive(vote(3, 1, { preVote: true }), at(41)))).toMatchObject({ granted: false });
-    core.failed(third, key(2), { moment: { nowMs: 50, chance: 0.5 }, why: 'down' });
+    core.failed(third, key(2), { moment: { nowMs: 50, jitter: 0.5 }, why: 'down' });
     // Whoever saw it, too, may go first.
     expect(response(core.receive(vote(3, 1, { preVote: true }), at(51)))).toMatchObject({ granted: true });
     // One pause of chance: that it is refused again changes nothing.
@@ -311,11 +311,11 @@ describe('elections', () => {
     const core = replica(1, [1, 2, 3]);
     core.start(null, at(0));
     const preVotes = core.tick(at(1000));
-    const votes = core.answered(asked(preVotes, 'vote', 3), granted(0), at(1001));
+    const votes = core.handleResponse(asked(preVotes, 'vote', 3), granted(0), at(1001));
     core.failed(asked(votes, 'vote', 2), key(2), { moment: at(1002), why: 'down' });
     expect(core.state).toBe('candidate');
     // 3 stands itself.
-    core.answered(asked(votes, 'vote', 3), rejected(1), { nowMs: 1003, chance: 0.2 });
+    core.handleResponse(asked(votes, 'vote', 3), rejected(1), { nowMs: 1003, jitter: 0.2 });
     core.tick(at(1202));
     expect(core.state).toBe('candidate');
     core.tick(at(1203));
@@ -326,17 +326,17 @@ describe('elections', () => {
     const { core } = follower();
     const asking = core.tick(at(2001));
     expect(core.state).toBe('prospective');
-    core.answered(asked(asking, 'vote', 3), rejected(1, 2), at(2002));
+    core.handleResponse(asked(asking, 'vote', 3), rejected(1, 2), at(2002));
     expect(core.state).toBe('prospective');
     // But by a majority that hears it.
-    core.answered(asked(asking, 'vote', 2), rejected(1, 2), at(2003));
+    core.handleResponse(asked(asking, 'vote', 2), rejected(1, 2), at(2003));
     expect(core.state).toBe('follower');
   });
 
   test('who lost its leader believes it when it says itself that it leads', () => {
     const { core } = follower();
     const asking = core.tick(at(2001));
-    expect(told(core.answered(asked(asking, 'vote', 2), rejected(1, 2), at(2002)))).toContain('fetch to 2');
+    expect(told(core.handleResponse(asked(asking, 'vote', 2), rejected(1, 2), at(2002)))).toContain('fetch to 2');
   });
 
   test('who hears no voter asks around for a leader, too: the voters may have been replaced (KIP-853)', () => {
@@ -345,7 +345,11 @@ describe('elections', () => {
     expect(told(core.tick(at(1000)))).toEqual(['vote to 2', 'vote to 3']);
     const again = core.tick(at(2000));
     expect(told(again)).toEqual(['vote to 2', 'vote to 3', 'fetch to anyone']);
-    core.answered(asked(again, 'fetch'), fetched({ error: 'FENCED_LEADER_EPOCH', epoch: 7, leaderId: 5 }), at(2001));
+    core.handleResponse(
+      asked(again, 'fetch'),
+      fetched({ error: 'FENCED_LEADER_EPOCH', epoch: 7, leaderId: 5 }),
+      at(2001),
+    );
     expect(core.leaderId).toBe(5);
   });
 
@@ -357,10 +361,10 @@ describe('elections', () => {
       preferredSuccessors: successors.map(key),
     });
     const first = follower();
-    first.core.answered(first.fetch, fetched(), at(3));
+    first.core.handleResponse(first.fetch, fetched(), at(3));
     expect(told(first.core.receive(end([1, 3]), at(4)))).toContain('vote to 3');
     const second = follower();
-    second.core.answered(second.fetch, fetched(), at(3));
+    second.core.handleResponse(second.fetch, fetched(), at(3));
     second.core.receive(end([3, 1]), at(4));
     expect(second.core.deadlineMs).toBe(504);
     expect(response(second.core.receive(vote(3, 1, { preVote: true }), at(5)))).toMatchObject({ granted: true });
@@ -471,7 +475,7 @@ describe('a follower', () => {
   test('tells nothing that is not synced', () => {
     const log = new FakeQuorumLog();
     const { core, fetch } = follower(log);
-    expect(told(core.answered(fetch, fetched({ records: Buffer.from('x'), highWatermark: 2 }), at(2)))).toEqual([
+    expect(told(core.handleResponse(fetch, fetched({ records: Buffer.from('x'), highWatermark: 2 }), at(2)))).toEqual([
       'appendFetched',
     ]);
     log.synced = 0;
@@ -486,7 +490,7 @@ describe('a follower', () => {
     log.appendAt(0, 5);
     const { core, fetch } = follower(log);
     const diverging = { leaderEpoch: 0, endOffset: 3 };
-    expect(told(core.answered(fetch, fetched({ diverging }), at(2)))).toEqual(['truncate']);
+    expect(told(core.handleResponse(fetch, fetched({ diverging }), at(2)))).toEqual(['truncate']);
     expect(told(core.tick(at(9000)))).toEqual([]);
     expect(core.state).toBe('follower');
     log.epochs.length = 3;
@@ -501,7 +505,7 @@ describe('a follower', () => {
   test('takes a snapshot piece by piece, and goes on behind it', () => {
     const { core, fetch } = follower();
     const snapshotId = { endOffset: 40, epoch: 1 };
-    const first = core.answered(fetch, fetched({ snapshotId }), at(2));
+    const first = core.handleResponse(fetch, fetched({ snapshotId }), at(2));
     const ask = asked(first, 'fetchSnapshot', 2);
     expect(ask).toMatchObject({ snapshotId, position: 0 });
     const piece = (position: number, data: string): RaftResponse => ({
@@ -514,17 +518,17 @@ describe('a follower', () => {
       position,
       data: Buffer.from(data),
     });
-    const second = core.answered(ask, piece(0, 'abcd'), at(3));
+    const second = core.handleResponse(ask, piece(0, 'abcd'), at(3));
     expect(told(second)).toEqual(['snapshotPiece', 'fetchSnapshot to 2']);
-    const third = core.answered(asked(second, 'fetchSnapshot', 2), piece(4, 'ef'), at(4));
+    const third = core.handleResponse(asked(second, 'fetchSnapshot', 2), piece(4, 'ef'), at(4));
     expect(third).toMatchObject([{ kind: 'snapshotPiece', last: true, position: 4 }]);
     expect(told(core.snapshotInstalled(snapshotId))).toEqual(['committed 40', 'fetch to 2']);
   });
 
   test('goes on with a snapshot after a lost answer, and asks anew where the leader refuses to send it', () => {
     const { core, fetch } = follower();
-    const first = core.answered(fetch, fetched({ snapshotId: { endOffset: 40, epoch: 1 } }), at(2));
-    core.failed(asked(first, 'fetchSnapshot', 2), key(2), { moment: at(3), why: 'unanswered' });
+    const first = core.handleResponse(fetch, fetched({ snapshotId: { endOffset: 40, epoch: 1 } }), at(2));
+    core.failed(asked(first, 'fetchSnapshot', 2), key(2), { moment: at(3), why: 'no-response' });
     const again = core.tick(at(30));
     expect(told(again)).toEqual(['fetchSnapshot to 2']);
     core.failed(asked(again, 'fetchSnapshot', 2), key(2), { moment: at(31), why: 'refused' });
@@ -534,7 +538,7 @@ describe('a follower', () => {
   test('an answer to an earlier fetch changes nothing', () => {
     const { core, fetch } = follower();
     core.receive(beginEpoch(3, 2), at(2));
-    expect(told(core.answered(fetch, fetched({ records: Buffer.from('x') }), at(3)))).toEqual([]);
+    expect(told(core.handleResponse(fetch, fetched({ records: Buffer.from('x') }), at(3)))).toEqual([]);
     expect(core.leaderId).toBe(3);
   });
 });
