@@ -120,8 +120,8 @@ export class CoordinatorRuntime<
       this.counters.failedLoads++;
       this.#options.logger.error('coordinator partition could not be loaded', { partition, leaderEpoch, error });
       if (!(error instanceof KafkaError)) return;
-      const again = this.#options.timer.schedule(RELOAD_MS, () => void this.load(partition, leaderEpoch));
-      slot.unwatch = () => again.cancel();
+      const reload = this.#options.timer.schedule(RELOAD_MS, () => void this.load(partition, leaderEpoch));
+      slot.unwatch = () => reload.cancel();
     });
     return slot.loaded;
   }
@@ -176,8 +176,8 @@ export class CoordinatorRuntime<
       const keys = found.kind === 'done' ? found.value : [];
       let outcome: Outcome<unknown> = found;
       for (let start = 0; start < keys.length && outcome.kind === 'done'; start += CHEAP_ITEMS_PER_STEP) {
-        const some = keys.slice(start, start + CHEAP_ITEMS_PER_STEP);
-        outcome = this.read(partition, (shard, committedOffset) => visit(shard, committedOffset, some));
+        const stepKeys = keys.slice(start, start + CHEAP_ITEMS_PER_STEP);
+        outcome = this.read(partition, (shard, committedOffset) => visit(shard, committedOffset, stepKeys));
         yield;
       }
       if (outcome.kind === 'failed' && outcome.error !== 'NOT_COORDINATOR') return outcome.error;
@@ -218,12 +218,12 @@ export class CoordinatorRuntime<
     let nextOffset = offsets.logStartOffset;
     // Reads see only committed state, so take a snapshot at every batch boundary from the high watermark on.
     const writtenEnds: Offset[] = [];
-    const passed = (endOffset: Offset, highWatermark: Offset): void => {
+    const snapshotAt = (endOffset: Offset, highWatermark: Offset): void => {
       if (endOffset < highWatermark) return;
       registry.take(endOffset);
       if (writtenEnds.at(-1) !== endOffset) writtenEnds.push(endOffset);
     };
-    passed(nextOffset, offsets.highWatermark);
+    snapshotAt(nextOffset, offsets.highWatermark);
     for (;;) {
       const now = writer.offsets(topicPartition);
       if (now === null) throw new Error(`this broker lost leadership of ${topic}-${partition} while loading it`);
@@ -238,7 +238,7 @@ export class CoordinatorRuntime<
           if (isClosed(slot)) return;
         }
         nextOffset = Math.max(nextOffset, lastOffset(batch, 0) + 1, baseOffset(batch, 0) + 1);
-        passed(nextOffset, now.highWatermark);
+        snapshotAt(nextOffset, now.highWatermark);
       }
       if (nextOffset === before) nextOffset = now.logEndOffset; // No batch remains between here and the log end.
     }

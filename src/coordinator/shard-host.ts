@@ -69,11 +69,11 @@ export interface ShardHostOptions<Command, Response, LogRecord, Reply> {
   readonly counters: CoordinatorCounters;
 }
 
-type Answer<Response> = (outcome: Outcome<Response>) => void;
+type Respond<Response> = (outcome: Outcome<Response>) => void;
 
 type Event<Command, Response> =
-  | { readonly kind: 'command'; readonly command: Command; readonly answer: Answer<Response> }
-  | { readonly kind: 'end-transaction'; readonly end: TransactionEnd; readonly answer: Answer<Response> }
+  | { readonly kind: 'command'; readonly command: Command; readonly respond: Respond<Response> }
+  | { readonly kind: 'end-transaction'; readonly end: TransactionEnd; readonly respond: Respond<Response> }
   | { readonly kind: 'timer'; readonly key: string; readonly handle: object }
   | { readonly kind: 'high-watermark'; readonly highWatermark: Offset }
   | { readonly kind: 'write-timeout' }
@@ -84,7 +84,7 @@ interface Waiting<Command, Response> {
   readonly endOffset: Offset;
   readonly deadlineMs: number;
   readonly response: Response;
-  readonly answer: Answer<Response> | null;
+  readonly respond: Respond<Response> | null;
   readonly settled: ((error: ErrorName | null) => Command) | undefined;
   readonly events?: readonly BrokerEvent[] | undefined;
 }
@@ -168,25 +168,25 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     this.#loadedEndOffset = last;
     for (let i = 1; i < writtenEnds.length; i++) this.#writtenEnds.push(writtenEnds[i]!);
     this.#advance(highWatermark);
-    this.#carryOut(this.shard.loaded(this.#options.clock.nowMs()), null);
+    this.#apply(this.shard.loaded(this.#options.clock.nowMs()), null);
     this.#flush();
   }
 
-  submit(command: Command, answer: Answer<Response>): void {
-    if (this.#closed) answer({ kind: 'failed', error: 'NOT_COORDINATOR' });
+  submit(command: Command, respond: Respond<Response>): void {
+    if (this.#closed) respond({ kind: 'failed', error: 'NOT_COORDINATOR' });
     else if (this.#queue.length >= this.#options.queueCountMax) {
       this.#options.counters.refusedCommands++;
-      answer({ kind: 'failed', error: 'COORDINATOR_NOT_AVAILABLE' });
-    } else this.#enqueue({ kind: 'command', command, answer });
+      respond({ kind: 'failed', error: 'COORDINATOR_NOT_AVAILABLE' });
+    } else this.#enqueue({ kind: 'command', command, respond });
   }
 
   /**
    * Writes the marker that ends a producer's transaction. `respond` is called when the marker is committed; the value
    * that it receives has no meaning.
    */
-  endTransaction(end: TransactionEnd, answer: Answer<Response>): void {
-    if (this.#closed) answer({ kind: 'failed', error: 'NOT_COORDINATOR' });
-    else this.#enqueue({ kind: 'end-transaction', end, answer });
+  endTransaction(end: TransactionEnd, respond: Respond<Response>): void {
+    if (this.#closed) respond({ kind: 'failed', error: 'NOT_COORDINATOR' });
+    else this.#enqueue({ kind: 'end-transaction', end, respond });
   }
 
   highWatermarkAdvanced(highWatermark: Offset): void {
@@ -210,8 +210,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     this.#waiting = [];
     this.#batchWaiting = [];
     this.#queue = [];
-    for (const each of waiting) each.answer?.(failed);
-    for (const event of queue) if ('answer' in event) event.answer(failed);
+    for (const each of waiting) each.respond?.(failed);
+    for (const event of queue) if ('respond' in event) event.respond(failed);
     for (const effect of this.shard.unloaded()) if (effect.kind === 'reply') this.#options.reply(effect.reply);
   }
 
@@ -249,15 +249,15 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
 
   #process(event: Event<Command, Response>): void {
     if (this.#closed) {
-      if ('answer' in event) event.answer({ kind: 'failed', error: 'NOT_COORDINATOR' });
+      if ('respond' in event) event.respond({ kind: 'failed', error: 'NOT_COORDINATOR' });
       return;
     }
     switch (event.kind) {
       case 'command':
-        this.#run(event.command, event.answer);
+        this.#run(event.command, event.respond);
         return;
       case 'end-transaction':
-        this.#endTransaction(event.end, event.answer);
+        this.#endTransaction(event.end, event.respond);
         return;
       case 'timer': {
         const timer = this.#timers.get(event.key);
@@ -284,10 +284,10 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     if (outcome.kind === 'done' || this.#closed || this.#timers.has(key)) return;
     // A write that timed out is still in the log, and one that failed with a server error would fail again.
     if (outcome.error === 'REQUEST_TIMED_OUT' || outcome.error === 'UNKNOWN_SERVER_ERROR') return;
-    this.#perform([{ kind: 'schedule', key, delayMs: TIMER_RETRY_BACKOFF_MS, command }]);
+    this.#runEffects([{ kind: 'schedule', key, delayMs: TIMER_RETRY_BACKOFF_MS, command }]);
   }
 
-  #run(command: Command, answer: Answer<Response> | null): void {
+  #run(command: Command, respond: Respond<Response> | null): void {
     this.#options.counters.commands++;
     let decision: Decision<Command, Response, LogRecord, Reply>;
     try {
@@ -297,24 +297,24 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
       if (name === 'UNKNOWN_SERVER_ERROR') {
         this.#options.logger.error('coordinator command failed', { command: command.kind, error });
       }
-      answer?.({ kind: 'failed', error: name });
+      respond?.({ kind: 'failed', error: name });
       return;
     }
-    this.#carryOut(decision, answer);
+    this.#apply(decision, respond);
   }
 
-  #carryOut<R extends Response | null>(
+  #apply<R extends Response | null>(
     decision: Decision<Command, R, LogRecord, Reply>,
-    answer: Answer<R & Response> | null,
+    respond: Respond<R & Response> | null,
   ): void {
     const error = decision.records.length === 0 ? null : this.#addToBatch(decision);
     if (error !== null) {
-      this.#perform(decision.effects);
-      this.#fail(this.#waitingOf(decision, answer), error);
+      this.#runEffects(decision.effects);
+      this.#fail(this.#waitingOf(decision, respond), error);
       return;
     }
-    this.#perform(decision.effects);
-    const waiting = this.#waitingOf(decision, answer);
+    this.#runEffects(decision.effects);
+    const waiting = this.#waitingOf(decision, respond);
     if (this.#batch.length > 0) this.#batchWaiting.push(waiting);
     else if (this.#writtenEnds.length > 0) this.#wait(waiting);
     else this.#release(waiting);
@@ -324,14 +324,14 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
 
   #waitingOf<R extends Response | null>(
     decision: Decision<Command, R, LogRecord, Reply>,
-    answer: Answer<R & Response> | null,
+    respond: Respond<R & Response> | null,
   ): Waiting<Command, Response> {
     return {
       endOffset: this.#nextOffset,
       deadlineMs: this.#options.clock.monotonicMs() + this.#options.writeTimeoutMs,
       // Only `loaded` has a `null` response, and it has no callback that could receive it.
       response: decision.response as Response,
-      answer: answer as Answer<Response> | null,
+      respond: respond as Respond<Response> | null,
       settled: decision.settled,
       events: decision.events,
     };
@@ -341,7 +341,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     return this.#lastWritten + this.#batch.length;
   }
 
-  #endTransaction(end: TransactionEnd, answer: Answer<Response>): void {
+  #endTransaction(end: TransactionEnd, respond: Respond<Response>): void {
     this.#flush();
     const { writer, partition, clock } = this.#options;
     const { producerId, producerEpoch, coordinatorEpoch, committed, transactionVersion } = end;
@@ -358,19 +358,19 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     // The append may have discovered that leadership is lost.
     if (this.#closed || result === null || result.kind === 'failed') {
       const error = result?.kind === 'failed' ? result.error : 'NOT_COORDINATOR';
-      answer({ kind: 'failed', error });
+      respond({ kind: 'failed', error });
       return;
     }
     if (result.firstOffset !== this.#lastWritten) {
       this.#options.outOfSync();
-      answer({ kind: 'failed', error: 'NOT_COORDINATOR' });
+      respond({ kind: 'failed', error: 'NOT_COORDINATOR' });
       return;
     }
     this.shard.replayEndTransaction(end);
     const deadlineMs = clock.monotonicMs() + this.#options.writeTimeoutMs;
     this.#written(result.lastOffset + 1, [
       // The caller ignores the response value of a marker.
-      { endOffset: result.lastOffset + 1, deadlineMs, response: null as Response, answer, settled: undefined },
+      { endOffset: result.lastOffset + 1, deadlineMs, response: null as Response, respond, settled: undefined },
     ]);
   }
 
@@ -385,8 +385,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     // The open batch is not transactional, so flush it first. If that fails, this decision fails too, because it was
     // based on the records in that batch.
     if (producer !== null) {
-      const lost = this.#flush();
-      if (lost !== null) return lost;
+      const flushError = this.#flush();
+      if (flushError !== null) return flushError;
     }
     this.#batchProducer = producer;
     this.#batchGuard = decision.transactionGuard;
@@ -405,14 +405,14 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     const fits = size + BATCH_OVERHEAD_BYTES <= sizeMax;
     if (!fits && decision.divisible === undefined) return 'RECORD_LIST_TOO_LARGE';
     if (this.#batchSize + size > sizeMax) {
-      const lost = this.#flush();
-      if (lost !== null) return lost;
+      const flushError = this.#flush();
+      if (flushError !== null) return flushError;
     }
     const { producerId, producerEpoch } = producer ?? NO_PRODUCER;
     for (let i = 0; i < encoded.length; i++) {
       if (!fits && this.#batch.length > 0 && this.#batchSize + sizes[i]! > sizeMax) {
-        const lost = this.#flush();
-        if (lost !== null) return lost;
+        const flushError = this.#flush();
+        if (flushError !== null) return flushError;
       }
       const origin = { offset: this.#nextOffset, producerId, producerEpoch };
       this.#batch.push(encoded[i]!);
@@ -435,7 +435,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     this.#batchSize = BATCH_OVERHEAD_BYTES;
     this.#batchWaiting = [];
     this.#options.registry.revertTo(this.#lastWritten);
-    this.#perform(this.shard.rolledBack(error));
+    this.#runEffects(this.shard.rolledBack(error));
     for (const each of waiting) this.#fail(each, error);
   }
 
@@ -529,14 +529,14 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
   #release(waiting: Waiting<Command, Response>): void {
     this.#report(waiting);
     if (waiting.settled !== undefined) this.#run(waiting.settled(null), null);
-    waiting.answer?.({ kind: 'done', value: waiting.response });
+    waiting.respond?.({ kind: 'done', value: waiting.response });
   }
 
   #fail(waiting: Waiting<Command, Response>, error: ErrorName): void {
     // A write that timed out is still in the log, and its state is not rolled back.
     if (error === 'REQUEST_TIMED_OUT') this.#report(waiting);
     if (waiting.settled !== undefined) this.#run(waiting.settled(error), null);
-    waiting.answer?.({ kind: 'failed', error });
+    waiting.respond?.({ kind: 'failed', error });
   }
 
   #failTimedOut(): void {
@@ -550,7 +550,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     if (oldest !== undefined) this.#writeTimer ??= this.#armWriteTimer(oldest.deadlineMs);
   }
 
-  #perform(effects: readonly Effect<Command, Reply>[]): void {
+  #runEffects(effects: readonly Effect<Command, Reply>[]): void {
     for (const effect of effects) {
       switch (effect.kind) {
         case 'reply':

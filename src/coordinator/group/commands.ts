@@ -217,7 +217,7 @@ export function syncGroupFailure(error: ErrorName): SyncGroupResult {
 }
 
 /** Collects the records, effects and events of one command. */
-export class Turn {
+export class DecisionBuilder {
   readonly nowMs: number;
   readonly records: GroupRecord[] = [];
   readonly effects: GroupEffect[] = [];
@@ -250,14 +250,14 @@ export class Turn {
   }
 
   /** Discards everything collected so far, because the request turned out to be invalid. */
-  forget(): void {
+  discard(): void {
     this.records.length = 0;
     this.effects.length = 0;
     this.events.length = 0;
     this.settled = undefined;
   }
 
-  decision(response: GroupResponse, divisible?: true): GroupDecision {
+  build(response: GroupResponse, divisible?: true): GroupDecision {
     return {
       records: this.records,
       response,

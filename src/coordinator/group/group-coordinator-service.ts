@@ -28,7 +28,8 @@ import {
 } from './commands.ts';
 import { noConsumerGroup } from './consumer/consumer-group-description.ts';
 import { heartbeatFailure } from './consumer/consumer-groups.ts';
-import { refuseConsumerHeartbeat } from './consumer/consumer-heartbeat-check.ts';
+import { validateConsumerHeartbeat } from './consumer/consumer-heartbeat-check.ts';
+import { submitInChunks } from './group-chunks.ts';
 import type { GroupConfig } from './group-config.ts';
 import {
   type ConsumerGroupHeartbeatInput,
@@ -55,7 +56,6 @@ import {
   type SyncGroupResult,
   type TransactionalOffsetCommitInput,
 } from './group-coordinator.ts';
-import { submitInPieces } from './group-pieces.ts';
 import { type GroupRecord, groupRecordCodec } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
 
@@ -169,7 +169,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
           topics,
           groupIds: groupIds.filter((groupId) => !early.has(groupId)),
         });
-      pending = pending.concat(await this.#submitInPieces(partition, found.value, submit));
+      pending = pending.concat(await this.#submitInChunks(partition, found.value, submit));
     }
     const outcomes = await Promise.all(pending);
     this.#deletions.delete(topics);
@@ -261,8 +261,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     if (!this.#active) return heartbeatFailure('COORDINATOR_NOT_AVAILABLE', null);
     const { consumer } = this.#options.config;
     if (!consumer.enabled()) return heartbeatFailure('UNSUPPORTED_VERSION', null);
-    const refused = refuseConsumerHeartbeat(input, apiVersion, consumer.assignors);
-    if (refused !== null) return heartbeatFailure(refused.error, refused.message);
+    const invalid = validateConsumerHeartbeat(input, apiVersion, consumer.assignors);
+    if (invalid !== null) return heartbeatFailure(invalid.error, invalid.message);
     const newMemberId = input.memberId === '' ? randomUuid(this.#options.random) : '';
     const outcome = await this.#submit({ kind: 'consumerHeartbeat', input, client, newMemberId });
     return outcome.kind === 'done' ? outcome.value : heartbeatFailure(toGroupError(outcome.error), null);
@@ -371,22 +371,22 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     await inTurns(mapInSteps(groupIds, assign), turns);
     let pending: Promise<readonly DeletedGroup[]>[] = [];
     for (const [partition, ids] of byPartition) {
-      const submit = async (some: readonly string[]): Promise<readonly DeletedGroup[]> => {
-        const outcome = await this.#submitTo(partition, { kind: 'deleteGroups', groupIds: some });
+      const submit = async (chunkIds: readonly string[]): Promise<readonly DeletedGroup[]> => {
+        const outcome = await this.#submitTo(partition, { kind: 'deleteGroups', groupIds: chunkIds });
         if (outcome.kind === 'done') return outcome.value;
-        return some.map((groupId) => ({ groupId, error: toGroupError(outcome.error) }));
+        return chunkIds.map((groupId) => ({ groupId, error: toGroupError(outcome.error) }));
       };
-      pending = pending.concat(await this.#submitInPieces(partition, ids, submit));
+      pending = pending.concat(await this.#submitInChunks(partition, ids, submit));
     }
     const results: DeletedGroup[] = [];
-    for (const piece of await Promise.all(pending)) {
+    for (const chunk of await Promise.all(pending)) {
       if (turns.isSpent()) await turns.nextTurn();
-      results.push(...piece);
+      results.push(...chunk);
     }
     return results;
   }
 
-  #submitInPieces<Result>(
+  #submitInChunks<Result>(
     partition: number,
     groupIds: readonly string[],
     submit: (groupIds: readonly string[]) => Promise<Result>,
@@ -395,10 +395,10 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       const count = this.#runtime.read(partition, (shard) => shard.offsetCountOf(groupId));
       return count.kind === 'done' ? count.value : 0;
     };
-    return submitInPieces({ groupIds, offsetCountOf, submit, turns: this.#options.turns });
+    return submitInChunks({ groupIds, offsetCountOf, submit, turns: this.#options.turns });
   }
 
-  #submit<K extends KindOfRequest>(command: Extract<GroupCommand, { kind: K }>): Promise<Outcome<GroupResponses[K]>> {
+  #submit<K extends RequestKind>(command: Extract<GroupCommand, { kind: K }>): Promise<Outcome<GroupResponses[K]>> {
     const groupId = 'input' in command ? command.input.groupId : 'groupId' in command ? command.groupId : '';
     return this.#submitTo(this.partitionFor(groupId), command);
   }
@@ -439,7 +439,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   }
 }
 
-type KindOfRequest =
+type RequestKind =
   | 'consumerHeartbeat'
   | 'joinGroup'
   | 'syncGroup'

@@ -30,7 +30,7 @@ export interface JoinGroupInput {
   readonly reason: string | null;
   /** KIP-394 (JoinGroup v4+): a new dynamic member receives its id in an error response and must rejoin with it. */
   readonly requiresKnownMemberId: boolean;
-  /** KIP-814 (JoinGroup v9+): a returning static leader is told to skip the assignment. */
+  /** KIP-814 (JoinGroup v9+): the response tells a returning static leader to skip the assignment. */
   readonly supportsSkippingAssignment: boolean;
 }
 

@@ -12,7 +12,7 @@ import { KafkaError } from '../../wire/errors.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import { ClassicGroup, metadataOf } from './classic/classic-group.ts';
 import type { ClassicGroups } from './classic/classic-groups.ts';
-import { joinGroupFailure, syncGroupFailure, type Turn } from './commands.ts';
+import { type DecisionBuilder, joinGroupFailure, syncGroupFailure } from './commands.ts';
 import {
   type Assignment,
   type ConsumerGroup,
@@ -22,7 +22,7 @@ import {
   newCurrentRecord,
   newMemberRecord,
   newTargetRecord,
-  sortedOnce,
+  sortedUnique,
 } from './consumer/consumer-group.ts';
 import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
 import type { Migration, Replacement } from './consumer/consumer-groups.ts';
@@ -80,7 +80,7 @@ export class GroupMigration implements Migration {
         rackId: subscription.rackId,
         clientId: member.clientId,
         clientHost: member.clientHost,
-        subscribedTopicNames: sortedOnce(subscription.topics),
+        subscribedTopicNames: sortedUnique(subscription.topics),
         rebalanceTimeoutMs: member.rebalanceTimeoutMs,
         classic: { sessionTimeoutMs: member.sessionTimeoutMs, supportedProtocols: member.protocols },
         memberEpoch: generationId,
@@ -113,14 +113,14 @@ export class GroupMigration implements Migration {
    * Fails the classic group's pending requests, so that the members rejoin. The group's timers keep running: if the
    * upgrade cannot be written, the group remains classic, and members whose clients have died must still expire.
    */
-  upgraded(groupId: string, turn: Turn): void {
+  upgraded(groupId: string, decision: DecisionBuilder): void {
     const group = this.#classic.get(groupId);
     if (group === undefined) return;
     for (const member of group.members.values()) {
-      group.completeJoin(member, joinGroupFailure(member.memberId, 'REBALANCE_IN_PROGRESS'), turn);
-      const waited = group.completeSync(member, syncGroupFailure('REBALANCE_IN_PROGRESS'), turn);
+      group.completeJoin(member, joinGroupFailure(member.memberId, 'REBALANCE_IN_PROGRESS'), decision);
+      const waited = group.completeSync(member, syncGroupFailure('REBALANCE_IN_PROGRESS'), decision);
       // The session timer is ignored while a member waits, so it may have fired already.
-      if (waited) this.#classic.rebalance.scheduleSession(group, member, turn);
+      if (waited) this.#classic.rebalance.scheduleSession(group, member, decision);
     }
   }
 
@@ -134,35 +134,39 @@ export class GroupMigration implements Migration {
     return true;
   }
 
-  maybeDowngrade(group: ConsumerGroup, leaving: ReadonlySet<string>, turn: Turn): boolean {
+  maybeDowngrade(group: ConsumerGroup, leaving: ReadonlySet<string>, decision: DecisionBuilder): boolean {
     const rest = [...group.members()].filter(({ memberId }) => !leaving.has(memberId));
     if (!this.mayDowngrade(group, leaving, rest.length)) return false;
-    const classic = this.#convert(group, rest, group.target.bind(group), turn);
-    turn.records.push(...groupTombstones(group), this.#adopt(classic, turn));
-    this.#classic.rebalance.prepare(classic, { cause: 'protocol-downgraded' }, turn);
+    const classic = this.#convert(group, rest, group.target.bind(group), decision);
+    decision.records.push(...groupTombstones(group), this.#adopt(classic, decision));
+    this.#classic.rebalance.prepare(classic, { cause: 'protocol-downgraded' }, decision);
     return true;
   }
 
-  downgradeReplacing(group: ConsumerGroup, { replaced, joining, isStale }: Replacement, turn: Turn): void {
+  downgradeReplacing(
+    group: ConsumerGroup,
+    { replaced, joining, isStale }: Replacement,
+    decision: DecisionBuilder,
+  ): void {
     const rest = [...group.members()].filter(({ memberId }) => memberId !== replaced.memberId);
     const targetOf = (memberId: string) => group.target(memberId === joining.memberId ? replaced.memberId : memberId);
-    const classic = this.#convert(group, [...rest, joining], targetOf, turn);
+    const classic = this.#convert(group, [...rest, joining], targetOf, decision);
     const ids = [...group.members()].map(({ memberId }) =>
       memberId === replaced.memberId ? joining.memberId : memberId,
     );
-    turn.records.push(...groupTombstones(group, ids), this.#adopt(classic, turn));
+    decision.records.push(...groupTombstones(group, ids), this.#adopt(classic, decision));
     // The joining member inherits the replaced member's partitions, so a rebalance is needed only if the assignment is
     // stale.
-    if (isStale) this.#classic.rebalance.prepare(classic, { cause: 'protocol-downgraded' }, turn);
+    if (isStale) this.#classic.rebalance.prepare(classic, { cause: 'protocol-downgraded' }, decision);
   }
 
   #convert(
     group: ConsumerGroup,
     members: readonly ConsumerMember[],
     targetOf: (memberId: string) => Assignment,
-    turn: Turn,
+    decision: DecisionBuilder,
   ): ClassicGroup {
-    const classic = new ClassicGroup(group.groupId, turn.nowMs);
+    const classic = new ClassicGroup(group.groupId, decision.nowMs);
     classic.state = 'Stable';
     classic.generationId = group.epochs().groupEpoch;
     for (const member of members) {
@@ -192,10 +196,10 @@ export class GroupMigration implements Migration {
   }
 
   /** Installs the classic group, starts its session timers, and returns its GroupMetadata record. */
-  #adopt(classic: ClassicGroup, turn: Turn): GroupRecord {
+  #adopt(classic: ClassicGroup, decision: DecisionBuilder): GroupRecord {
     const assignments = new Map([...classic.members.values()].map((member) => [member.memberId, member.assignment]));
     this.#classic.adopt(classic);
-    for (const member of classic.members.values()) this.#classic.rebalance.scheduleSession(classic, member, turn);
+    for (const member of classic.members.values()) this.#classic.rebalance.scheduleSession(classic, member, decision);
     return newGroupMetadataRecord(classic.groupId, classic.metadataValue(assignments));
   }
 }

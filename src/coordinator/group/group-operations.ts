@@ -7,7 +7,7 @@
  */
 import type { Offset } from '../../base/flavor.ts';
 import type { ErrorName } from '../../wire/errors.ts';
-import type { Turn } from './commands.ts';
+import type { DecisionBuilder } from './commands.ts';
 import type {
   DescribedConsumerGroup,
   DescribedGroup,
@@ -47,7 +47,7 @@ export interface GroupOperations {
   checkOffsetCommit(input: OffsetCommitInput): ErrorName;
   checkTransactionalOffsetCommit(input: TransactionalOffsetCommitInput): ErrorName;
   /** Called when an OffsetCommit request has passed `checkOffsetCommit`. */
-  offsetCommitAccepted?(memberId: string, turn: Turn): void;
+  offsetCommitAccepted?(memberId: string, decision: DecisionBuilder): void;
   /** Checks against the latest state if `atOffset` is omitted. */
   checkOffsetFetch(input: OffsetFetchInput, atOffset?: Offset): ErrorName;
   checkOffsetDelete(): ErrorName;

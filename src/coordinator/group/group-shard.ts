@@ -12,13 +12,13 @@ import type { CoordinatorShard, RecordOrigin } from '../shard.ts';
 import { noClassicGroup } from './classic/classic-group-operations.ts';
 import { ClassicGroups } from './classic/classic-groups.ts';
 import {
+  DecisionBuilder,
   type DeletedGroup,
   type GroupCommand,
   type GroupDecision,
   type GroupEffect,
   type GroupReply,
   type GroupResponse,
-  Turn,
 } from './commands.ts';
 import { ConsumerClassicMembers } from './consumer/consumer-classic-members.ts';
 import { noConsumerGroup } from './consumer/consumer-group-description.ts';
@@ -66,64 +66,64 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   }
 
   handle(command: GroupCommand, nowMs: number): GroupDecision {
-    const turn = new Turn(nowMs);
+    const decision = new DecisionBuilder(nowMs);
     switch (command.kind) {
       case 'consumerHeartbeat':
-        return turn.decision(this.#consumer.heartbeat(command, turn));
+        return decision.build(this.#consumer.heartbeat(command, decision));
       case 'topicsChanged':
         this.#consumer.topicsChanged(command.names, command.createdAtVersion);
-        return turn.decision(null);
+        return decision.build(null);
       case 'consumerMemberExpired':
         this.#classicMembers.expired(command.groupId, command.memberId);
-        this.#consumer.memberExpired(command.groupId, command.memberId, command.cause ?? 'session-timeout', turn);
-        return turn.decision(null);
+        this.#consumer.memberExpired(command.groupId, command.memberId, command.cause ?? 'session-timeout', decision);
+        return decision.build(null);
       case 'consumerRebalanceExpired':
-        this.#consumer.rebalanceExpired(command.groupId, command.memberId, command.memberEpoch, turn);
-        return turn.decision(null);
+        this.#consumer.rebalanceExpired(command.groupId, command.memberId, command.memberEpoch, decision);
+        return decision.build(null);
       case 'resolveConsumerRegexes':
-        this.#consumer.resolveRegexes(command.groupId, turn);
-        return turn.decision(null);
+        this.#consumer.resolveRegexes(command.groupId, decision);
+        return decision.build(null);
       case 'joinGroup':
       case 'syncGroup':
       case 'heartbeat':
       case 'leaveGroup':
-        return this.#handleClassicProtocol(command, turn);
+        return this.#handleClassicProtocol(command, decision);
       case 'classicMemberWritten':
-        this.#classicMembers.written(command, turn);
-        return turn.decision(null);
+        this.#classicMembers.written(command, decision);
+        return decision.build(null);
       case 'commitOffsets':
-        return turn.decision(this.#groupOffsets.commit(command.input, turn));
+        return decision.build(this.#groupOffsets.commit(command.input, decision));
       case 'commitTransactionalOffsets': {
         const { producerId, producerEpoch, transactionGuard } = command.input;
-        const result = this.#groupOffsets.commitTransactional(command.input, turn);
-        return { ...turn.decision(result), transaction: { producerId, producerEpoch }, transactionGuard };
+        const result = this.#groupOffsets.commitTransactional(command.input, decision);
+        return { ...decision.build(result), transaction: { producerId, producerEpoch }, transactionGuard };
       }
       case 'fetchOffsets':
-        return turn.decision(this.#groupOffsets.fetch(command.input));
+        return decision.build(this.#groupOffsets.fetch(command.input));
       case 'deleteOffsets':
-        return turn.decision(this.#groupOffsets.deleteOffsets(command.groupId, command.topics, turn));
+        return decision.build(this.#groupOffsets.deleteOffsets(command.groupId, command.topics, decision));
       case 'deleteGroups':
-        return turn.decision(command.groupIds.map((groupId) => this.#deleteGroup(groupId, turn)));
+        return decision.build(command.groupIds.map((groupId) => this.#deleteGroup(groupId, decision)));
       case 'topicsDeleted':
-        this.#groupOffsets.topicsDeleted(command.topics, turn, command.groupIds);
-        return turn.decision(null, true);
+        this.#groupOffsets.topicsDeleted(command.topics, decision, command.groupIds);
+        return decision.build(null, true);
       case 'expireOffsets':
-        return this.#expireOffsets(turn);
+        return this.#expireOffsets(decision);
       case 'groupCreated':
-        this.#classic.groupCreated(command.requestId, command.error, turn);
-        return turn.decision(null);
+        this.#classic.groupCreated(command.requestId, command.error, decision);
+        return decision.build(null);
       case 'assignmentWritten':
-        this.#classic.assignmentWritten(command, turn);
-        return turn.decision(null);
+        this.#classic.assignmentWritten(command, decision);
+        return decision.build(null);
       case 'staticMemberWritten':
-        this.#classic.staticMemberWritten(command, turn);
-        return turn.decision(null);
+        this.#classic.staticMemberWritten(command, decision);
+        return decision.build(null);
       case 'memberExpired':
       case 'initialDelayPassed':
       case 'joinPhaseExpired':
       case 'syncPhaseExpired':
-        this.#timerFired(command, turn);
-        return turn.decision(null);
+        this.#timerFired(command, decision);
+        return decision.build(null);
       default:
         return unreachable(command);
     }
@@ -134,29 +134,29 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
    */
   #handleClassicProtocol(
     command: Extract<GroupCommand, { kind: 'joinGroup' | 'syncGroup' | 'heartbeat' | 'leaveGroup' }>,
-    turn: Turn,
+    decision: DecisionBuilder,
   ): GroupDecision {
-    const mixed = this.#consumer.get('input' in command ? command.input.groupId : command.groupId);
+    const consumerGroup = this.#consumer.get('input' in command ? command.input.groupId : command.groupId);
     switch (command.kind) {
       case 'joinGroup':
-        if (mixed === undefined || mixed.memberCount === 0) this.#classic.join(command, turn);
-        else this.#classicMembers.join(mixed, command, turn);
-        return turn.decision(null);
+        if (consumerGroup === undefined || consumerGroup.memberCount === 0) this.#classic.join(command, decision);
+        else this.#classicMembers.join(consumerGroup, command, decision);
+        return decision.build(null);
       case 'syncGroup':
-        if (mixed === undefined) this.#classic.sync(command, turn);
-        else this.#classicMembers.sync(mixed, command, turn);
-        return turn.decision(null);
+        if (consumerGroup === undefined) this.#classic.sync(command, decision);
+        else this.#classicMembers.sync(consumerGroup, command, decision);
+        return decision.build(null);
       case 'heartbeat':
-        return turn.decision(
-          mixed === undefined
-            ? this.#classic.heartbeat(command.input, turn)
-            : this.#classicMembers.heartbeat(mixed, command.input, turn),
+        return decision.build(
+          consumerGroup === undefined
+            ? this.#classic.heartbeat(command.input, decision)
+            : this.#classicMembers.heartbeat(consumerGroup, command.input, decision),
         );
       case 'leaveGroup':
-        return turn.decision(
-          mixed === undefined
-            ? this.#classic.leave(command.groupId, command.members, turn)
-            : this.#classicMembers.leave(mixed, command.members, turn),
+        return decision.build(
+          consumerGroup === undefined
+            ? this.#classic.leave(command.groupId, command.members, decision)
+            : this.#classicMembers.leave(consumerGroup, command.members, decision),
         );
     }
   }
@@ -166,42 +166,42 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       GroupCommand,
       { kind: 'memberExpired' | 'initialDelayPassed' | 'joinPhaseExpired' | 'syncPhaseExpired' }
     >,
-    turn: Turn,
+    decision: DecisionBuilder,
   ): void {
     const group = this.#classic.get(command.groupId);
     if (group === undefined) return;
     const { rebalance } = this.#classic;
     switch (command.kind) {
       case 'memberExpired':
-        rebalance.memberExpired(group, command.memberId, turn);
+        rebalance.memberExpired(group, command.memberId, decision);
         return;
       case 'initialDelayPassed':
-        rebalance.initialDelayPassed(group, command, turn);
+        rebalance.initialDelayPassed(group, command, decision);
         return;
       case 'joinPhaseExpired':
-        rebalance.completeJoin(group, turn);
+        rebalance.completeJoin(group, decision);
         return;
       case 'syncPhaseExpired':
-        rebalance.syncPhaseExpired(group, command.generationId, turn);
+        rebalance.syncPhaseExpired(group, command.generationId, decision);
         return;
       default:
         unreachable(command);
     }
   }
 
-  #expireOffsets(turn: Turn): GroupDecision {
-    const isOver = this.#expiry.piece(turn);
-    this.#scheduleExpiry(turn, isOver ? this.#config.offsetsRetentionCheckIntervalMs : 0);
-    return turn.decision(null, true);
+  #expireOffsets(decision: DecisionBuilder): GroupDecision {
+    const isPassComplete = this.#expiry.runSlice(decision);
+    this.#scheduleExpiry(decision, isPassComplete ? this.#config.offsetsRetentionCheckIntervalMs : 0);
+    return decision.build(null, true);
   }
 
-  #deleteGroup(groupId: string, turn: Turn): DeletedGroup {
+  #deleteGroup(groupId: string, decision: DecisionBuilder): DeletedGroup {
     const group = this.#lookup.forWrite(groupId);
     if (group === undefined) return { groupId, error: 'GROUP_ID_NOT_FOUND' };
     const error = group.checkDelete();
     if (error === 'NONE') {
-      this.#groupOffsets.deleteAll(groupId, turn);
-      turn.records.push(...group.tombstones());
+      this.#groupOffsets.deleteAll(groupId, decision);
+      decision.records.push(...group.tombstones());
     }
     return { groupId, error };
   }
@@ -233,11 +233,11 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   }
 
   loaded(nowMs: number): GroupDecision {
-    const turn = new Turn(nowMs);
-    this.#classic.loaded(turn);
-    this.#consumer.loaded(turn);
-    this.#scheduleExpiry(turn, this.#config.offsetsRetentionCheckIntervalMs);
-    return turn.decision(null);
+    const decision = new DecisionBuilder(nowMs);
+    this.#classic.loaded(decision);
+    this.#consumer.loaded(decision);
+    this.#scheduleExpiry(decision, this.#config.offsetsRetentionCheckIntervalMs);
+    return decision.build(null);
   }
 
   unloaded(): readonly GroupEffect[] {
@@ -248,8 +248,8 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return this.#classic.rolledBack(error);
   }
 
-  #scheduleExpiry(turn: Turn, delayMs: number): void {
-    turn.scheduleLongWork(EXPIRY_KEY, delayMs, { kind: 'expireOffsets' });
+  #scheduleExpiry(decision: DecisionBuilder, delayMs: number): void {
+    decision.scheduleLongWork(EXPIRY_KEY, delayMs, { kind: 'expireOffsets' });
   }
 
   // Reads see the committed groups and offsets, but the current soft state of a classic group.

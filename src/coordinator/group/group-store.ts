@@ -161,19 +161,19 @@ export class GroupStore {
     const kind = otherKindOf(record.type);
     if (kind === null || record.groupId === null) return;
     const group = this.#groups.get(record.groupId);
-    const mine = group?.kind === kind ? group : null;
+    const existing = group?.kind === kind ? group : null;
     const { groupType, memberType } = otherKinds[kind];
     if (record.value === null) {
-      if (mine === null) return;
+      if (existing === null) return;
       if (record.type === groupType) this.#groups.delete(record.groupId);
       else if (record.type === memberType && known) {
-        this.#groups.set(record.groupId, { kind, memberCount: mine.memberCount - 1 });
+        this.#groups.set(record.groupId, { kind, memberCount: existing.memberCount - 1 });
       }
       return;
     }
     // The group replaces a simple group, which an earlier offset commit in the log created, but no other group.
-    if (mine === null && group !== undefined && !isSimple(group)) return;
-    const memberCount = (mine?.memberCount ?? 0) + (record.type === memberType && !known ? 1 : 0);
+    if (existing === null && group !== undefined && !isSimple(group)) return;
+    const memberCount = (existing?.memberCount ?? 0) + (record.type === memberType && !known ? 1 : 0);
     this.#groups.set(record.groupId, { kind, memberCount });
   }
 

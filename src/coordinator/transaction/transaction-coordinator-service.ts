@@ -86,8 +86,8 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
    * Transactions whose markers are in flight. A shard that is reloaded in the same epoch requests them again, and this
    * set filters out the duplicates.
    */
-  readonly #ending = new Set<string>();
-  readonly #pauses = new Map<TimerHandle, () => void>();
+  readonly #markersInFlight = new Set<string>();
+  readonly #backoffs = new Map<TimerHandle, () => void>();
   #active = true;
 
   constructor(options: TransactionCoordinatorOptions) {
@@ -141,11 +141,11 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     this.#active = false;
     this.#coordinatorEpochs.clear();
     this.#runtime.close();
-    for (const [timer, go] of this.#pauses) {
+    for (const [timer, resume] of this.#backoffs) {
       timer.cancel();
-      go();
+      resume();
     }
-    this.#pauses.clear();
+    this.#backoffs.clear();
   }
 
   partitionFor(transactionalId: string): number {
@@ -210,13 +210,13 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
   }
 
   describeTransaction(transactionalId: string): DescribedTransaction {
-    if (!this.#active) return undescribed(transactionalId, 'COORDINATOR_NOT_AVAILABLE');
-    if (transactionalId === '') return undescribed(transactionalId, 'INVALID_REQUEST');
+    if (!this.#active) return describeFailure(transactionalId, 'COORDINATOR_NOT_AVAILABLE');
+    if (transactionalId === '') return describeFailure(transactionalId, 'INVALID_REQUEST');
     const outcome = this.#runtime.read(this.partitionFor(transactionalId), (shard, committed) =>
       shard.describe(transactionalId, committed),
     );
-    if (outcome.kind === 'failed') return undescribed(transactionalId, outcome.error);
-    return outcome.value ?? undescribed(transactionalId, 'TRANSACTIONAL_ID_NOT_FOUND');
+    if (outcome.kind === 'failed') return describeFailure(transactionalId, outcome.error);
+    return outcome.value ?? describeFailure(transactionalId, 'TRANSACTIONAL_ID_NOT_FOUND');
   }
 
   /** Most commands need no new producer id, so one is allocated only if the shard asks for it. */
@@ -260,11 +260,11 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     // These promises never reject, because `write` and `submit` return errors as values.
     for (const transaction of reply.transactions) {
       const { producerId, producerEpoch, decidedAtMs, transactionalId } = transaction;
-      const ending = `${coordinatorEpoch} ${producerId} ${producerEpoch} ${decidedAtMs} ${transactionalId}`;
-      if (this.#ending.has(ending)) continue;
-      this.#ending.add(ending);
+      const key = `${coordinatorEpoch} ${producerId} ${producerEpoch} ${decidedAtMs} ${transactionalId}`;
+      if (this.#markersInFlight.has(key)) continue;
+      this.#markersInFlight.add(key);
       void this.#writeMarkers({ ...transaction, statePartition, coordinatorEpoch }).then(() =>
-        this.#ending.delete(ending),
+        this.#markersInFlight.delete(key),
       );
     }
   }
@@ -282,10 +282,10 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     const { transactionalId, producerId, producerEpoch, decidedAtMs, statePartition, coordinatorEpoch } = decided;
     const { committed, transactionVersion } = decided;
     const end = { producerId, producerEpoch, committed, coordinatorEpoch, transactionVersion };
-    const isMine = () => this.#coordinatorEpochs.get(statePartition) === coordinatorEpoch;
+    const isStillCoordinator = () => this.#coordinatorEpochs.get(statePartition) === coordinatorEpoch;
     // Each partition retries independently, so an unresponsive leader does not delay the other partitions' markers.
     const write = async (partition: TopicPartition): Promise<void> => {
-      while (isMine()) {
+      while (isStillCoordinator()) {
         const result = await this.#options.markers.write(partition, end);
         // The partition has seen a newer epoch, which only another coordinator can have issued. There is nothing left
         // to end.
@@ -297,34 +297,34 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
           });
         }
         if (result !== 'retry') return;
-        await this.#pause();
+        await this.#backOff();
       }
     };
     await Promise.all(
       decided.partitions.flatMap(({ topic, partitions }) => partitions.map((partition) => write({ topic, partition }))),
     );
-    if (!isMine()) return;
+    if (!isStillCoordinator()) return;
     const producer = { transactionalId, producerId, producerEpoch };
     for (;;) {
       const outcome = await this.#submitTo(statePartition, { kind: 'markersWritten', producer, decidedAtMs });
-      if (outcome.kind === 'done' || !isMine()) return;
-      await this.#pause();
+      if (outcome.kind === 'done' || !isStillCoordinator()) return;
+      await this.#backOff();
     }
   }
 
-  #pause(): Promise<void> {
+  #backOff(): Promise<void> {
     return new Promise((resolve) => {
       if (!this.#active) return resolve();
       const timer = this.#options.timer.schedule(MARKER_RETRY_BACKOFF_MS, () => {
-        this.#pauses.delete(timer);
+        this.#backoffs.delete(timer);
         resolve();
       });
-      this.#pauses.set(timer, resolve);
+      this.#backoffs.set(timer, resolve);
     });
   }
 }
 
-function undescribed(transactionalId: string, error: ErrorName): DescribedTransaction {
+function describeFailure(transactionalId: string, error: ErrorName): DescribedTransaction {
   return {
     error,
     transactionalId,

@@ -63,8 +63,8 @@ export interface TransactionConfig {
 const ABORT_KEY = 'abort timed out transactions';
 const EXPIRY_KEY = 'remove expired transactional ids';
 /** The work limit of one slice of an expiry pass. Checking an id costs 1, and writing a tombstone costs more. */
-const EXPIRY_LOOKED_AT_MAX = 4000;
-const EXPIRY_LOOKS_PER_TOMBSTONE = 20;
+const EXPIRY_SLICE_COST_MAX = 4000;
+const EXPIRY_TOMBSTONE_COST = 20;
 
 type InitCommand = Extract<TransactionCommand, { kind: 'initProducerId' }>;
 
@@ -90,7 +90,7 @@ export class TransactionShard
       case 'addPartitions':
         return this.#addPartitions(command.input, nowMs);
       case 'verifyPartitions':
-        return answer(this.#verifyPartitions(command.input));
+        return respond(this.#verifyPartitions(command.input));
       case 'endTransaction':
         return this.#endTransaction(command.input, command.newProducerId, nowMs);
       case 'abortTimedOut':
@@ -114,7 +114,7 @@ export class TransactionShard
     const { transactionalId, timeoutMs } = input;
     const metadata = this.#transactions.get(transactionalId);
     if (metadata === undefined) {
-      if (newProducerId === null) return answer('needsProducerId');
+      if (newProducerId === null) return respond('needsProducerId');
       return this.#initialise(transactionalId, newTransactionMetadata(newProducerId, timeoutMs, nowMs));
     }
     // The previous transaction's markers are still being written. The producer retries.
@@ -125,7 +125,7 @@ export class TransactionShard
 
     const { producerEpoch, lastProducerEpoch } = metadata;
     if (isEpochExhausted(producerEpoch) && (!expects || input.producerEpoch === producerEpoch)) {
-      if (newProducerId === null) return answer('needsProducerId');
+      if (newProducerId === null) return respond('needsProducerId');
       const rotated = { producerId: newProducerId, producerEpoch: 0, timeoutMs, nowMs };
       const last = expects ? producerEpoch : NO_PRODUCER_EPOCH;
       return this.#initialise(transactionalId, initialised(metadata, { ...rotated, lastProducerEpoch: last }));
@@ -161,7 +161,7 @@ export class TransactionShard
   ): TransactionDecision {
     const transactionVersion = this.#config.transactionVersion();
     const rotates = bumpsEpoch(transactionVersion) && isEpochExhausted(metadata.producerEpoch);
-    if (rotates && newProducerId === null) return answer('needsProducerId');
+    if (rotates && newProducerId === null) return respond('needsProducerId');
     const nextProducerId = rotates ? newProducerId! : NO_PRODUCER_ID;
     const next = fenced(metadata, { transactionVersion, nextProducerId, nowMs });
     return this.#decide([[transactionalId, next]], producerFailure('CONCURRENT_TRANSACTIONS'));
@@ -176,17 +176,17 @@ export class TransactionShard
 
   #addPartitions(input: AddPartitionsInput, nowMs: number): TransactionDecision {
     const metadata = this.#transactions.get(input.transactionalId);
-    if (metadata === undefined) return answer<ErrorName>('INVALID_PRODUCER_ID_MAPPING');
+    if (metadata === undefined) return respond<ErrorName>('INVALID_PRODUCER_ID_MAPPING');
     // Check this first: with transaction.version 2, the producer may already use the id and epoch that take effect on
     // completion.
-    if (isPrepared(metadata)) return answer<ErrorName>('CONCURRENT_TRANSACTIONS');
+    if (isPrepared(metadata)) return respond<ErrorName>('CONCURRENT_TRANSACTIONS');
     const error = checkProducer(metadata, input);
-    if (error !== 'NONE') return answer(error);
+    if (error !== 'NONE') return respond(error);
     // If the epoch is not bumped per transaction, a deposed coordinator could mistake the producer's next transaction
     // for the one that it knows. In that case always write a record, because only a committed write proves that this
     // coordinator is still current.
     const isSameTransaction = metadata.state === 'Ongoing' && bumpsEpoch(input.clientTransactionVersion);
-    if (isSameTransaction && containsAll(metadata, input.partitions)) return answer<ErrorName>('NONE');
+    if (isSameTransaction && containsAll(metadata, input.partitions)) return respond<ErrorName>('NONE');
     const next = withPartitions(metadata, input.partitions, input.clientTransactionVersion, nowMs);
     return this.#write(input.transactionalId, next, 'NONE');
   }
@@ -230,7 +230,7 @@ export class TransactionShard
             return refuse(input.committed ? 'PRODUCER_FENCED' : 'INVALID_TXN_STATE');
           }
           const { producerId, producerEpoch } = metadata;
-          return answer<ProducerIdResult>({ error: 'NONE', producerId, producerEpoch });
+          return respond<ProducerIdResult>({ error: 'NONE', producerId, producerEpoch });
         }
         break;
       default:
@@ -249,7 +249,7 @@ export class TransactionShard
     nowMs: number,
   ): TransactionDecision {
     const rotates = isEpochExhausted(metadata.producerEpoch);
-    if (rotates && newProducerId === null) return answer('needsProducerId');
+    if (rotates && newProducerId === null) return respond('needsProducerId');
     const nextProducerId = rotates ? newProducerId! : NO_PRODUCER_ID;
     const { committed, clientTransactionVersion } = input;
     const next = prepared(metadata, { committed, clientTransactionVersion, nextProducerId, beginsNow, nowMs });
@@ -282,9 +282,9 @@ export class TransactionShard
       case 'PrepareAbort':
         return refuse('CONCURRENT_TRANSACTIONS');
       case 'CompleteCommit':
-        return input.committed ? answer(done) : refuse('INVALID_TXN_STATE');
+        return input.committed ? respond(done) : refuse('INVALID_TXN_STATE');
       case 'CompleteAbort':
-        return input.committed ? refuse('INVALID_TXN_STATE') : answer(done);
+        return input.committed ? refuse('INVALID_TXN_STATE') : respond(done);
       default:
         return refuse('INVALID_TXN_STATE');
     }
@@ -309,7 +309,7 @@ export class TransactionShard
 
   #decided(transactionalIds: readonly string[], error: ErrorName | null): TransactionDecision {
     // The next coordinator finds the prepared transactions when it loads the partition.
-    if (error === 'NOT_COORDINATOR') return answer(null);
+    if (error === 'NOT_COORDINATOR') return respond(null);
     const transactions = transactionalIds.flatMap((transactionalId): DecidedTransaction[] => {
       const metadata = this.#transactions.get(transactionalId);
       if (metadata === undefined || !isPrepared(metadata)) return [];
@@ -318,24 +318,24 @@ export class TransactionShard
       const transactionVersion = metadata.clientTransactionVersion;
       return [{ transactionalId, producerId, producerEpoch, committed, decidedAtMs, transactionVersion, partitions }];
     });
-    if (transactions.length === 0) return answer(null);
+    if (transactions.length === 0) return respond(null);
     if (error !== null) {
       // A transaction that is still prepared was not rolled back, so its record may yet be committed: only some of the
       // decisions may have failed, or the error came from another batch. Check again when the pending writes settle.
       const prepared = transactions.map(({ transactionalId }) => transactionalId);
-      return { ...answer(null), settled: (later) => ({ kind: 'decided', transactionalIds: prepared, error: later }) };
+      return { ...respond(null), settled: (later) => ({ kind: 'decided', transactionalIds: prepared, error: later }) };
     }
     const reply: TransactionReply = { kind: 'writeMarkers', statePartition: this.#statePartition, transactions };
-    return { ...answer(null), effects: [{ kind: 'reply', reply }] };
+    return { ...respond(null), effects: [{ kind: 'reply', reply }] };
   }
 
   /** Must be idempotent, because the command is resubmitted if its record is not committed in time. */
   #markersWritten(producer: ProducerOfTransaction, decidedAtMs: number, nowMs: number): TransactionDecision {
     const metadata = this.#transactions.get(producer.transactionalId);
     if (metadata === undefined || !isPrepared(metadata) || checkProducer(metadata, producer) !== 'NONE') {
-      return answer(null);
+      return respond(null);
     }
-    if (metadata.lastUpdateTimestampMs !== decidedAtMs) return answer(null);
+    if (metadata.lastUpdateTimestampMs !== decidedAtMs) return respond(null);
     return this.#write(producer.transactionalId, completed(metadata, nowMs), null);
   }
 
@@ -358,14 +358,14 @@ export class TransactionShard
       decisions.push([transactionalId, next]);
     }
     effects.push(this.#schedule(ABORT_KEY, this.#config.abortTimedOutIntervalMs, { kind: 'abortAllTimedOut' }));
-    if (decisions.length === 0) return { ...answer(null), effects };
+    if (decisions.length === 0) return { ...respond(null), effects };
     return { ...this.#decide(decisions, null), effects, divisible: true };
   }
 
   #abortTimedOut(producer: ProducerOfTransaction, newProducerId: number, nowMs: number): TransactionDecision {
     const metadata = this.#transactions.get(producer.transactionalId);
-    if (metadata === undefined || !isTimedOut(metadata, nowMs)) return answer(null);
-    if (checkProducer(metadata, producer) !== 'NONE') return answer(null);
+    if (metadata === undefined || !isTimedOut(metadata, nowMs)) return respond(null);
+    if (checkProducer(metadata, producer) !== 'NONE') return respond(null);
     const transactionVersion = this.#config.transactionVersion();
     const next = fenced(metadata, { transactionVersion, nextProducerId: newProducerId, nowMs });
     return this.#decide([[producer.transactionalId, next]], null);
@@ -378,7 +378,7 @@ export class TransactionShard
   #removeExpired(nowMs: number): TransactionDecision {
     const records: TransactionLogRecord[] = [];
     this.#expiring ??= this.#transactions.entries();
-    for (let left = EXPIRY_LOOKED_AT_MAX; left > 0 && this.#expiring !== null; left--) {
+    for (let budget = EXPIRY_SLICE_COST_MAX; budget > 0 && this.#expiring !== null; budget--) {
       const next = this.#expiring.next();
       if (next.done === true) {
         this.#expiring = null;
@@ -388,7 +388,7 @@ export class TransactionShard
       if (state !== 'Empty' && state !== 'CompleteCommit' && state !== 'CompleteAbort') continue;
       if (nowMs - lastUpdateTimestampMs < this.#config.transactionalIdExpirationMs) continue;
       records.push(newTransactionTombstone(transactionalId));
-      left -= EXPIRY_LOOKS_PER_TOMBSTONE;
+      budget -= EXPIRY_TOMBSTONE_COST;
     }
     const timer = this.#scheduleExpiry(this.#expiring === null ? this.#config.removeExpiredIntervalMs : 0);
     return { records, response: null, effects: [timer], divisible: true };
@@ -486,7 +486,7 @@ export class TransactionShard
   }
 }
 
-function answer<R extends TransactionResponse>(response: R): TransactionDecision<R> {
+function respond<R extends TransactionResponse>(response: R): TransactionDecision<R> {
   return { records: [], response, effects: [] };
 }
 
@@ -495,7 +495,7 @@ export function producerFailure(error: ErrorName): ProducerIdResult {
 }
 
 function refuse(error: ErrorName): TransactionDecision {
-  return answer(producerFailure(error));
+  return respond(producerFailure(error));
 }
 
 function checkProducer(metadata: TransactionMetadata, producer: ProducerOfTransaction): ErrorName {

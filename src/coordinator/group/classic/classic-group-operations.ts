@@ -1,6 +1,6 @@
 /** Listing, describing, deletion and the offset rules of a classic group. */
 import type { ErrorName } from '../../../wire/errors.ts';
-import type { Turn } from '../commands.ts';
+import type { DecisionBuilder } from '../commands.ts';
 import type {
   DescribedGroup,
   ListedGroup,
@@ -89,11 +89,11 @@ export class ClassicGroupOperations implements GroupOperations {
   }
 
   /** A commit renews the member's session: before KIP-62, clients sent no heartbeats while they processed records. */
-  offsetCommitAccepted(memberId: string, turn: Turn): void {
+  offsetCommitAccepted(memberId: string, decision: DecisionBuilder): void {
     const group = this.#latest();
     const member = group.members.get(memberId);
     if (member !== undefined && (group.state === 'Stable' || group.state === 'PreparingRebalance')) {
-      this.#groups.rebalance.scheduleSession(group, member, turn);
+      this.#groups.rebalance.scheduleSession(group, member, decision);
     }
   }
 

@@ -18,7 +18,7 @@ import { Reader } from '../../../wire/reader.ts';
 import { consumerProtocolSubscription } from '../../../wire/schema/consumer-protocol-subscription.ts';
 import type { GroupMetadataValue } from '../../../wire/schema/group-metadata-record.ts';
 import { WireError } from '../../../wire/wire-error.ts';
-import type { Turn } from '../commands.ts';
+import type { DecisionBuilder } from '../commands.ts';
 import type { JoinGroupResult, SyncGroupResult } from '../group-coordinator.ts';
 import type { PersistedClassicGroup } from '../group-store.ts';
 
@@ -160,15 +160,15 @@ export class ClassicGroup {
   /** Gives the static member a new member id. Pending requests under the old id fail with FENCED_INSTANCE_ID. */
   replaceStaticMember(
     ids: { readonly groupInstanceId: string; readonly oldMemberId: string; readonly newMemberId: string },
-    turn: Turn,
+    decision: DecisionBuilder,
   ): ClassicMember {
     const old = this.members.get(ids.oldMemberId);
     assert(old !== undefined, 'only a member can be replaced');
-    this.completeJoin(old, { ...this.#noGeneration(ids.oldMemberId), error: 'FENCED_INSTANCE_ID' }, turn);
+    this.completeJoin(old, { ...this.#noGeneration(ids.oldMemberId), error: 'FENCED_INSTANCE_ID' }, decision);
     this.completeSync(
       old,
       { error: 'FENCED_INSTANCE_ID', protocolType: null, protocolName: null, assignment: NO_BYTES },
-      turn,
+      decision,
     );
     this.members.delete(ids.oldMemberId);
     const member: ClassicMember = { ...old, memberId: ids.newMemberId, isNew: false };
@@ -300,16 +300,16 @@ export class ClassicGroup {
     };
   }
 
-  completeJoin(member: ClassicMember, result: JoinGroupResult, turn: Turn): void {
+  completeJoin(member: ClassicMember, result: JoinGroupResult, decision: DecisionBuilder): void {
     if (member.awaitingJoin === null) return;
-    turn.replyToJoin(member.awaitingJoin, result);
+    decision.replyToJoin(member.awaitingJoin, result);
     member.awaitingJoin = null;
   }
 
   /** Responds to the member's pending SyncGroup request, and returns whether there was one. */
-  completeSync(member: ClassicMember, result: SyncGroupResult, turn: Turn): boolean {
+  completeSync(member: ClassicMember, result: SyncGroupResult, decision: DecisionBuilder): boolean {
     if (member.awaitingSync === null) return false;
-    turn.replyToSync(member.awaitingSync, result);
+    decision.replyToSync(member.awaitingSync, result);
     member.awaitingSync = null;
     return true;
   }

@@ -7,13 +7,13 @@
 import type { ErrorName } from '../../../wire/errors.ts';
 import {
   type AssignmentWrittenCommand,
+  DecisionBuilder,
   type GroupEffect,
   type JoinGroupCommand,
   joinGroupFailure,
   type StaticMemberWrittenCommand,
   type SyncGroupCommand,
   syncGroupFailure,
-  Turn,
 } from '../commands.ts';
 import { groupTombstones } from '../consumer/consumer-group.ts';
 import type { GroupConfig } from '../group-config.ts';
@@ -83,57 +83,57 @@ export class ClassicGroups {
     this.#groups.delete(groupId);
   }
 
-  join(command: JoinGroupCommand, turn: Turn): void {
+  join(command: JoinGroupCommand, decision: DecisionBuilder): void {
     const { input, requestId } = command;
     const { groupId } = input;
     const persisted = this.#store.get(groupId);
     const parts = { config: this.#config, rebalance: this.rebalance };
     if (persisted?.kind === 'classic') {
-      joinClassicGroup(this.get(groupId)!, command, parts, turn);
+      joinClassicGroup(this.get(groupId)!, command, parts, decision);
       return;
     }
     if (persisted !== undefined) {
       // An empty KIP-848 group becomes a classic group when a classic member joins. It keeps its offsets.
       if (persisted.kind !== 'consumer' || persisted.memberCount > 0) {
-        turn.replyToJoin(requestId, joinGroupFailure('', 'INCONSISTENT_GROUP_PROTOCOL'));
+        decision.replyToJoin(requestId, joinGroupFailure('', 'INCONSISTENT_GROUP_PROTOCOL'));
         return;
       }
     }
     if (input.memberId !== '') {
-      turn.replyToJoin(requestId, joinGroupFailure(input.memberId, 'UNKNOWN_MEMBER_ID'));
+      decision.replyToJoin(requestId, joinGroupFailure(input.memberId, 'UNKNOWN_MEMBER_ID'));
       return;
     }
     if (persisted?.kind === 'consumer') {
-      turn.records.push(...groupTombstones(persisted));
+      decision.records.push(...groupTombstones(persisted));
     }
-    const group = new ClassicGroup(groupId, turn.nowMs);
+    const group = new ClassicGroup(groupId, decision.nowMs);
     this.#groups.set(groupId, group);
-    joinClassicGroup(group, command, parts, turn);
+    joinClassicGroup(group, command, parts, decision);
     // Write the group before its first generation, so that it can be listed and survives a reload.
-    turn.records.push(newGroupMetadataRecord(groupId, group.emptyMetadataValue()));
-    turn.settled = (error) => ({ kind: 'groupCreated', groupId, requestId, error });
+    decision.records.push(newGroupMetadataRecord(groupId, group.emptyMetadataValue()));
+    decision.settled = (error) => ({ kind: 'groupCreated', groupId, requestId, error });
   }
 
-  sync(command: SyncGroupCommand, turn: Turn): void {
+  sync(command: SyncGroupCommand, decision: DecisionBuilder): void {
     const { input, requestId } = command;
     const group = this.get(input.groupId);
     if (group === undefined || group.state === 'Empty') {
-      turn.replyToSync(requestId, syncGroupFailure('UNKNOWN_MEMBER_ID'));
+      decision.replyToSync(requestId, syncGroupFailure('UNKNOWN_MEMBER_ID'));
       return;
     }
     const error = checkSync(group, input);
     const member = group.members.get(input.memberId);
     if (error !== 'NONE' || member === undefined) {
-      turn.replyToSync(requestId, syncGroupFailure(error));
+      decision.replyToSync(requestId, syncGroupFailure(error));
       return;
     }
     switch (group.state) {
       case 'PreparingRebalance':
-        turn.replyToSync(requestId, syncGroupFailure('REBALANCE_IN_PROGRESS'));
+        decision.replyToSync(requestId, syncGroupFailure('REBALANCE_IN_PROGRESS'));
         return;
       case 'Stable':
-        this.rebalance.syncReceived(group, input.memberId, turn);
-        turn.replyToSync(requestId, {
+        this.rebalance.syncReceived(group, input.memberId, decision);
+        decision.replyToSync(requestId, {
           error: 'NONE',
           protocolType: group.protocolType,
           protocolName: group.protocolName,
@@ -141,15 +141,15 @@ export class ClassicGroups {
         });
         return;
       case 'CompletingRebalance': {
-        group.completeSync(member, syncGroupFailure('REBALANCE_IN_PROGRESS'), turn);
+        group.completeSync(member, syncGroupFailure('REBALANCE_IN_PROGRESS'), decision);
         member.awaitingSync = requestId;
-        this.rebalance.syncReceived(group, input.memberId, turn);
+        this.rebalance.syncReceived(group, input.memberId, decision);
         if (!group.isLeader(input.memberId)) return;
         // Copy the assignments, because the request's buffer belongs to the connection.
         const assignments = new Map(input.assignments.map((each) => [each.memberId, Buffer.from(each.assignment)]));
-        turn.records.push(newGroupMetadataRecord(group.groupId, group.metadataValue(assignments)));
+        decision.records.push(newGroupMetadataRecord(group.groupId, group.metadataValue(assignments)));
         const { generationId, groupId } = group;
-        turn.settled = (appendError) => ({
+        decision.settled = (appendError) => ({
           kind: 'assignmentWritten',
           groupId,
           generationId,
@@ -162,29 +162,29 @@ export class ClassicGroups {
     }
   }
 
-  assignmentWritten(command: AssignmentWrittenCommand, turn: Turn): void {
+  assignmentWritten(command: AssignmentWrittenCommand, decision: DecisionBuilder): void {
     const group = this.get(command.groupId);
     // Another rebalance may have begun while the record was being written.
     if (group?.state !== 'CompletingRebalance' || group.generationId !== command.generationId) return;
     if (command.error === null) {
-      this.rebalance.propagateAssignments(group, command.assignments, turn);
-      group.transitionTo('Stable', turn.nowMs);
+      this.rebalance.propagateAssignments(group, command.assignments, decision);
+      group.transitionTo('Stable', decision.nowMs);
     } else {
-      this.rebalance.failSyncs(group, command.error, turn);
-      this.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'assignment-not-written' }, turn);
+      this.rebalance.failSyncs(group, command.error, decision);
+      this.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'assignment-not-written' }, decision);
     }
   }
 
-  groupCreated(requestId: number, error: ErrorName | null, turn: Turn): void {
-    if (error !== null) turn.replyToJoin(requestId, joinGroupFailure('', error));
+  groupCreated(requestId: number, error: ErrorName | null, decision: DecisionBuilder): void {
+    if (error !== null) decision.replyToJoin(requestId, joinGroupFailure('', error));
   }
 
-  staticMemberWritten(command: StaticMemberWrittenCommand, turn: Turn): void {
+  staticMemberWritten(command: StaticMemberWrittenCommand, decision: DecisionBuilder): void {
     const group = this.get(command.groupId);
-    if (group !== undefined) staticMemberWritten(group, command, this.rebalance, turn);
+    if (group !== undefined) staticMemberWritten(group, command, this.rebalance, decision);
   }
 
-  heartbeat(input: HeartbeatInput, turn: Turn): ErrorName {
+  heartbeat(input: HeartbeatInput, decision: DecisionBuilder): ErrorName {
     const group = this.get(input.groupId);
     if (group === undefined) return 'UNKNOWN_MEMBER_ID';
     const error = group.checkMember(input.memberId, input.groupInstanceId);
@@ -195,94 +195,98 @@ export class ClassicGroups {
       case 'Empty':
         return 'UNKNOWN_MEMBER_ID';
       case 'PreparingRebalance':
-        this.rebalance.scheduleSession(group, member, turn);
+        this.rebalance.scheduleSession(group, member, decision);
         return 'REBALANCE_IN_PROGRESS';
       case 'CompletingRebalance':
       case 'Stable':
-        this.rebalance.scheduleSession(group, member, turn);
+        this.rebalance.scheduleSession(group, member, decision);
         return 'NONE';
     }
   }
 
-  leave(groupId: string, leaving: readonly LeavingMember[], turn: Turn): LeaveGroupResult {
+  leave(groupId: string, leaving: readonly LeavingMember[], decision: DecisionBuilder): LeaveGroupResult {
     const group = this.get(groupId);
     if (group === undefined) {
       return { error: 'NONE', members: leaving.map((member) => left(member, 'UNKNOWN_MEMBER_ID')) };
     }
-    const members = leaving.map((member) => left(member, this.#leaveOne(group, member, turn)));
+    const members = leaving.map((member) => left(member, this.#leaveOne(group, member, decision)));
     const first = members.find((member) => member.error === 'NONE');
     if (first !== undefined) {
       if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
-        this.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-left', memberId: first.memberId }, turn);
+        this.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-left', memberId: first.memberId }, decision);
       } else if (group.state === 'PreparingRebalance') {
-        this.rebalance.maybeCompleteJoin(group, turn);
+        this.rebalance.maybeCompleteJoin(group, decision);
       }
     }
     return { error: 'NONE', members };
   }
 
-  #leaveOne(group: ClassicGroup, leaving: LeavingMember, turn: Turn): ErrorName {
+  #leaveOne(group: ClassicGroup, leaving: LeavingMember, decision: DecisionBuilder): ErrorName {
     const { memberId, groupInstanceId, reason } = leaving;
     if (memberId === '') {
       // KIP-345: an administrator removes a static member by its instance id.
       const staticMemberId = groupInstanceId === null ? undefined : group.staticMembers.get(groupInstanceId);
       if (staticMemberId === undefined) return 'UNKNOWN_MEMBER_ID';
-      this.#remove(group, { memberId: staticMemberId, reason }, turn);
+      this.#remove(group, { memberId: staticMemberId, reason }, decision);
       return 'NONE';
     }
     if (group.pendingJoinMembers.has(memberId)) {
       group.remove(memberId);
-      this.rebalance.cancelSession(group, memberId, turn);
+      this.rebalance.cancelSession(group, memberId, decision);
       return 'NONE';
     }
     const error = group.checkMember(memberId, groupInstanceId);
-    if (error === 'NONE') this.#remove(group, leaving, turn);
+    if (error === 'NONE') this.#remove(group, leaving, decision);
     return error;
   }
 
-  #remove(group: ClassicGroup, { memberId, reason }: Pick<LeavingMember, 'memberId' | 'reason'>, turn: Turn): void {
-    this.rebalance.cancelSession(group, memberId, turn);
+  #remove(
+    group: ClassicGroup,
+    { memberId, reason }: Pick<LeavingMember, 'memberId' | 'reason'>,
+    decision: DecisionBuilder,
+  ): void {
+    this.rebalance.cancelSession(group, memberId, decision);
     const member = group.members.get(memberId);
-    if (member !== undefined) this.rebalance.removeMember(group, member, { cause: 'left', reason }, turn);
+    if (member !== undefined) this.rebalance.removeMember(group, member, { cause: 'left', reason }, decision);
   }
 
   /** Starts the session timer of every member after the shard is loaded. */
-  loaded(turn: Turn): void {
+  loaded(decision: DecisionBuilder): void {
     for (const [groupId, persisted] of this.#store.entries()) {
       if (persisted.kind !== 'classic' || persisted.members.length === 0) continue;
       const group = this.get(groupId)!;
-      for (const member of group.members.values()) this.rebalance.scheduleSession(group, member, turn);
+      for (const member of group.members.values()) this.rebalance.scheduleSession(group, member, decision);
       // `group.max.size` may have been lowered since the record was written.
       if (group.members.size > this.#config.groupSizeMax)
-        this.rebalance.prepare(group, { cause: 'group-too-large' }, turn);
+        this.rebalance.prepare(group, { cause: 'group-too-large' }, decision);
     }
     this.#loaded = true;
   }
 
   unloaded(): readonly GroupEffect[] {
-    const turn = new Turn(0);
-    for (const group of this.#groups.values()) failWaiting(group, 'NOT_COORDINATOR', turn);
+    const decision = new DecisionBuilder(0);
+    for (const group of this.#groups.values()) failWaiting(group, 'NOT_COORDINATOR', decision);
     this.#groups.clear();
-    return turn.effects;
+    return decision.effects;
   }
 
   rolledBack(error: ErrorName): readonly GroupEffect[] {
-    const turn = new Turn(0);
+    const decision = new DecisionBuilder(0);
     for (const [groupId, group] of this.#groups) {
       const persisted = this.#store.get(groupId);
       if (persisted?.kind !== 'classic') {
-        failWaiting(group, error, turn);
+        failWaiting(group, error, decision);
         this.#groups.delete(groupId);
       }
     }
-    return turn.effects;
+    return decision.effects;
   }
 }
 
-function failWaiting(group: ClassicGroup, error: ErrorName, turn: Turn): void {
+function failWaiting(group: ClassicGroup, error: ErrorName, decision: DecisionBuilder): void {
   for (const member of group.members.values()) {
-    group.completeJoin(member, joinGroupFailure(member.memberId, error), turn);
-    group.completeSync(member, syncGroupFailure(error), turn);
+    group.completeJoin(member, joinGroupFailure(member.memberId, error), decision);
+    group.completeSync(member, syncGroupFailure(error), decision);
   }
 }
 
@@ -296,8 +300,8 @@ function checkSync(group: ClassicGroup, input: SyncGroupInput): ErrorName {
   return 'NONE';
 }
 
-function differs(asked: string | null, ours: string | null): boolean {
-  return asked !== null && ours !== null && asked !== ours;
+function differs(requested: string | null, actual: string | null): boolean {
+  return requested !== null && actual !== null && requested !== actual;
 }
 
 function left(member: LeavingMember, error: ErrorName): LeaveGroupResult['members'][number] {

@@ -3,7 +3,12 @@
  * static (KIP-345).
  */
 
-import { type JoinGroupCommand, joinGroupFailure, type StaticMemberWrittenCommand, type Turn } from '../commands.ts';
+import {
+  type DecisionBuilder,
+  type JoinGroupCommand,
+  joinGroupFailure,
+  type StaticMemberWrittenCommand,
+} from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';
 import type { JoinGroupInput } from '../group-coordinator.ts';
 import { memberJoined } from '../group-events.ts';
@@ -17,18 +22,18 @@ export function joinClassicGroup(
   group: ClassicGroup,
   command: JoinGroupCommand,
   parts: { readonly config: GroupConfig; readonly rebalance: Rebalance },
-  turn: Turn,
+  decision: DecisionBuilder,
 ): void {
   const { input, requestId } = command;
   if (!acceptsMember(group, input, parts.config.groupSizeMax)) {
     group.remove(input.memberId);
-    turn.replyToJoin(requestId, joinGroupFailure('', 'GROUP_MAX_SIZE_REACHED'));
+    decision.replyToJoin(requestId, joinGroupFailure('', 'GROUP_MAX_SIZE_REACHED'));
   } else if (!group.supportsProtocols(input.protocolType, input.protocols)) {
-    turn.replyToJoin(requestId, joinGroupFailure(input.memberId, 'INCONSISTENT_GROUP_PROTOCOL'));
+    decision.replyToJoin(requestId, joinGroupFailure(input.memberId, 'INCONSISTENT_GROUP_PROTOCOL'));
   } else if (input.memberId === '') {
-    joinNew(group, command, parts, turn);
+    joinNew(group, command, parts, decision);
   } else {
-    joinExisting(group, command, parts, turn);
+    joinExisting(group, command, parts, decision);
   }
 }
 
@@ -55,21 +60,25 @@ function joinNew(
   group: ClassicGroup,
   command: JoinGroupCommand,
   parts: { readonly rebalance: Rebalance; readonly config: GroupConfig },
-  turn: Turn,
+  decision: DecisionBuilder,
 ): void {
   const { input, client, requestId } = command;
   const { groupInstanceId } = input;
   const newMemberId = `${groupInstanceId ?? client.clientId}-${command.newMemberIdSuffix}`;
   if (groupInstanceId !== null) {
     const oldMemberId = group.staticMembers.get(groupInstanceId);
-    if (oldMemberId === undefined) addMember(group, command, newMemberId, parts, turn);
-    else returnAsStaticMember(group, command, { groupInstanceId, oldMemberId, newMemberId }, parts.rebalance, turn);
+    if (oldMemberId === undefined) addMember(group, command, newMemberId, parts, decision);
+    else returnAsStaticMember(group, command, { groupInstanceId, oldMemberId, newMemberId }, parts.rebalance, decision);
   } else if (input.requiresKnownMemberId) {
     group.pendingJoinMembers.add(newMemberId);
-    parts.rebalance.scheduleSessionOf({ groupId: group.groupId, memberId: newMemberId }, input.sessionTimeoutMs, turn);
-    turn.replyToJoin(requestId, joinGroupFailure(newMemberId, 'MEMBER_ID_REQUIRED'));
+    parts.rebalance.scheduleSessionOf(
+      { groupId: group.groupId, memberId: newMemberId },
+      input.sessionTimeoutMs,
+      decision,
+    );
+    decision.replyToJoin(requestId, joinGroupFailure(newMemberId, 'MEMBER_ID_REQUIRED'));
   } else {
-    addMember(group, command, newMemberId, parts, turn);
+    addMember(group, command, newMemberId, parts, decision);
   }
 }
 
@@ -77,20 +86,20 @@ function joinExisting(
   group: ClassicGroup,
   command: JoinGroupCommand,
   parts: { readonly rebalance: Rebalance; readonly config: GroupConfig },
-  turn: Turn,
+  decision: DecisionBuilder,
 ): void {
   const { input, requestId } = command;
   const { memberId } = input;
   if (group.pendingJoinMembers.has(memberId)) {
     // Only dynamic members get a pending id, so rejoining with an instance id violates the protocol.
-    if (input.groupInstanceId !== null) turn.replyToJoin(requestId, joinGroupFailure('', 'UNKNOWN_SERVER_ERROR'));
-    else addMember(group, command, memberId, parts, turn);
+    if (input.groupInstanceId !== null) decision.replyToJoin(requestId, joinGroupFailure('', 'UNKNOWN_SERVER_ERROR'));
+    else addMember(group, command, memberId, parts, decision);
     return;
   }
   const error = group.checkMember(memberId, input.groupInstanceId);
   const member = group.members.get(memberId);
   if (error !== 'NONE' || member === undefined) {
-    turn.replyToJoin(requestId, joinGroupFailure(memberId, error));
+    decision.replyToJoin(requestId, joinGroupFailure(memberId, error));
     return;
   }
   const unchanged = sameProtocols(member, input.protocols);
@@ -100,7 +109,7 @@ function joinExisting(
     case 'CompletingRebalance':
       if (!unchanged) break;
       // The member probably missed its JoinGroup response, so send the current generation again.
-      turn.replyToJoin(
+      decision.replyToJoin(
         requestId,
         group.joinResult(memberId, { members: group.isLeader(memberId) ? group.membersForLeader() : [] }),
       );
@@ -109,16 +118,20 @@ function joinExisting(
       // A leader that rejoins always triggers a rebalance, because it may have seen changes that its metadata does not
       // show.
       if (group.isLeader(memberId) || !unchanged) break;
-      turn.replyToJoin(requestId, group.joinResult(memberId, { members: [] }));
+      decision.replyToJoin(requestId, group.joinResult(memberId, { members: [] }));
       return;
     case 'Empty':
-      turn.replyToJoin(requestId, joinGroupFailure(memberId, 'UNKNOWN_MEMBER_ID'));
+      decision.replyToJoin(requestId, joinGroupFailure(memberId, 'UNKNOWN_MEMBER_ID'));
       return;
   }
-  updateMember(group, member, input, turn);
+  updateMember(group, member, input, decision);
   member.awaitingJoin = requestId;
   // Changed metadata does not imply a new subscription, because it also lists the partitions that the member owns.
-  parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-rejoined', memberId, reason: input.reason }, turn);
+  parts.rebalance.maybePrepareOrCompleteJoin(
+    group,
+    { cause: 'member-rejoined', memberId, reason: input.reason },
+    decision,
+  );
 }
 
 function addMember(
@@ -126,7 +139,7 @@ function addMember(
   command: JoinGroupCommand,
   memberId: string,
   parts: { readonly rebalance: Rebalance; readonly config: GroupConfig },
-  turn: Turn,
+  decision: DecisionBuilder,
 ): void {
   const { input, client } = command;
   const member: ClassicMember = {
@@ -145,16 +158,21 @@ function addMember(
   };
   if (group.state === 'PreparingRebalance' && group.previousState === 'Empty') group.newMemberAdded = true;
   group.add(member);
-  turn.events.push(memberJoined(group.groupId, member));
+  decision.events.push(memberJoined(group.groupId, member));
   // A new member does not know its id and cannot send heartbeats. A client that disconnects and retries would leave a
   // dead member behind each time, so the first join has its own timeout.
-  parts.rebalance.scheduleSession(group, member, turn, parts.config.newMemberJoinTimeoutMs);
-  parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-joined', memberId }, turn);
+  parts.rebalance.scheduleSession(group, member, decision, parts.config.newMemberJoinTimeoutMs);
+  parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-joined', memberId }, decision);
 }
 
 /** Updates the member from a new JoinGroup request, and fails its earlier one, which the client has abandoned. */
-function updateMember(group: ClassicGroup, member: ClassicMember, input: JoinGroupInput, turn: Turn): void {
-  group.completeJoin(member, joinGroupFailure(member.memberId, 'REBALANCE_IN_PROGRESS'), turn);
+function updateMember(
+  group: ClassicGroup,
+  member: ClassicMember,
+  input: JoinGroupInput,
+  decision: DecisionBuilder,
+): void {
+  group.completeJoin(member, joinGroupFailure(member.memberId, 'REBALANCE_IN_PROGRESS'), decision);
   member.protocols = ownedProtocols(input);
   member.rebalanceTimeoutMs = input.rebalanceTimeoutMs;
   member.sessionTimeoutMs = input.sessionTimeoutMs;
@@ -166,29 +184,29 @@ function returnAsStaticMember(
   command: JoinGroupCommand,
   ids: { readonly groupInstanceId: string; readonly oldMemberId: string; readonly newMemberId: string },
   rebalance: Rebalance,
-  turn: Turn,
+  decision: DecisionBuilder,
 ): void {
   const { input, requestId } = command;
   const oldLeader = group.leaderId;
-  const member = group.replaceStaticMember(ids, turn);
-  turn.events.push(memberJoined(group.groupId, member, ids.oldMemberId));
-  rebalance.scheduleSession(group, member, turn);
+  const member = group.replaceStaticMember(ids, decision);
+  decision.events.push(memberJoined(group.groupId, member, ids.oldMemberId));
+  rebalance.scheduleSession(group, member, decision);
   const before = {
     oldRebalanceTimeoutMs: member.rebalanceTimeoutMs,
     oldSessionTimeoutMs: member.sessionTimeoutMs,
     oldProtocols: member.protocols,
   };
-  updateMember(group, member, input, turn);
+  updateMember(group, member, input, decision);
   member.awaitingJoin = requestId;
   switch (group.state) {
     case 'Stable':
       if (group.protocolName !== group.selectProtocol()) {
-        rebalance.maybePrepareOrCompleteJoin(group, { cause: 'assignor-changed', memberId: member.memberId }, turn);
+        rebalance.maybePrepareOrCompleteJoin(group, { cause: 'assignor-changed', memberId: member.memberId }, decision);
         return;
       }
       // The change does not affect the other members, so write the new member id without a rebalance.
-      turn.records.push(newGroupMetadataRecord(group.groupId, group.metadataValue(assignmentsOf(group))));
-      turn.settled = (error) => ({
+      decision.records.push(newGroupMetadataRecord(group.groupId, group.metadataValue(assignmentsOf(group))));
+      decision.settled = (error) => ({
         kind: 'staticMemberWritten',
         groupId: group.groupId,
         requestId,
@@ -201,11 +219,11 @@ function returnAsStaticMember(
       return;
     case 'CompletingRebalance':
       // The leader may be computing an assignment for the old member id.
-      rebalance.prepare(group, { cause: 'member-joined', memberId: member.memberId }, turn);
+      rebalance.prepare(group, { cause: 'member-joined', memberId: member.memberId }, decision);
       return;
     case 'PreparingRebalance':
     case 'Empty':
-      rebalance.maybeCompleteJoin(group, turn);
+      rebalance.maybeCompleteJoin(group, decision);
       return;
   }
 }
@@ -215,12 +233,12 @@ export function staticMemberWritten(
   group: ClassicGroup,
   command: StaticMemberWrittenCommand,
   rebalance: Rebalance,
-  turn: Turn,
+  decision: DecisionBuilder,
 ): void {
   const member = group.members.get(command.newMemberId);
   if (member === undefined) return;
   if (command.error !== null) {
-    turn.replyToJoin(command.requestId, {
+    decision.replyToJoin(command.requestId, {
       ...group.joinResult('', { members: [] }),
       leader: command.oldLeader ?? '',
       error: command.error,
@@ -234,7 +252,7 @@ export function staticMemberWritten(
       oldMemberId: command.newMemberId,
       newMemberId: command.oldMemberId,
     };
-    rebalance.scheduleSession(group, group.replaceStaticMember(ids, turn), turn);
+    rebalance.scheduleSession(group, group.replaceStaticMember(ids, decision), decision);
     return;
   }
   const isLeader = group.isLeader(command.newMemberId);
@@ -247,7 +265,7 @@ export function staticMemberWritten(
         ...group.joinResult(command.newMemberId, { members: isLeader ? group.membersForLeader() : [] }),
         skipAssignment: isLeader,
       },
-      turn,
+      decision,
     );
   } else {
     // Before KIP-814, a returning leader is sent the old leader id, so that it does not act as the leader and compute a
@@ -255,7 +273,7 @@ export function staticMemberWritten(
     group.completeJoin(
       member,
       { ...group.joinResult(command.newMemberId, { members: [] }), leader: command.oldLeader ?? '' },
-      turn,
+      decision,
     );
   }
 }

@@ -10,7 +10,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
-import { joinGroupFailure, syncGroupFailure, type Turn } from '../commands.ts';
+import { type DecisionBuilder, joinGroupFailure, syncGroupFailure } from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';
 import { type Departure, memberLeft, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
 import { newGroupMetadataRecord } from '../group-records.ts';
@@ -23,8 +23,8 @@ const syncKey = (groupId: string) => `sync ${groupId}`;
 
 const NO_BYTES = Buffer.alloc(0);
 
-function reportRebalanceTimeout(group: ClassicGroup, member: ClassicMember, turn: Turn): void {
-  turn.events.push(
+function reportRebalanceTimeout(group: ClassicGroup, member: ClassicMember, decision: DecisionBuilder): void {
+  decision.events.push(
     memberLeft(group.groupId, member, { cause: 'rebalance-timeout', timeoutMs: member.rebalanceTimeoutMs }),
   );
 }
@@ -37,98 +37,103 @@ export class Rebalance {
   }
 
   /** Starts or restarts the member's session timer. */
-  scheduleSession(group: ClassicGroup, member: ClassicMember, turn: Turn, timeoutMs = member.sessionTimeoutMs): void {
-    this.scheduleSessionOf({ groupId: group.groupId, memberId: member.memberId }, timeoutMs, turn);
+  scheduleSession(
+    group: ClassicGroup,
+    member: ClassicMember,
+    decision: DecisionBuilder,
+    timeoutMs = member.sessionTimeoutMs,
+  ): void {
+    this.scheduleSessionOf({ groupId: group.groupId, memberId: member.memberId }, timeoutMs, decision);
   }
 
   scheduleSessionOf(
     member: { readonly groupId: string; readonly memberId: string },
     timeoutMs: number,
-    turn: Turn,
+    decision: DecisionBuilder,
   ): void {
-    turn.schedule(sessionKey(member.groupId, member.memberId), timeoutMs, { kind: 'memberExpired', ...member });
+    decision.schedule(sessionKey(member.groupId, member.memberId), timeoutMs, { kind: 'memberExpired', ...member });
   }
 
-  cancelSession(group: ClassicGroup, memberId: string, turn: Turn): void {
-    turn.cancel(sessionKey(group.groupId, memberId));
+  cancelSession(group: ClassicGroup, memberId: string, decision: DecisionBuilder): void {
+    decision.cancel(sessionKey(group.groupId, memberId));
   }
 
-  maybePrepareOrCompleteJoin(group: ClassicGroup, trigger: RebalanceTrigger, turn: Turn): void {
-    if (group.canRebalance) this.prepare(group, trigger, turn);
-    else this.maybeCompleteJoin(group, turn);
+  maybePrepareOrCompleteJoin(group: ClassicGroup, trigger: RebalanceTrigger, decision: DecisionBuilder): void {
+    if (group.canRebalance) this.prepare(group, trigger, decision);
+    else this.maybeCompleteJoin(group, decision);
   }
 
-  prepare(group: ClassicGroup, trigger: RebalanceTrigger, turn: Turn): void {
-    if (group.members.size > 0) turn.events.push(rebalanceStarted(group.groupId, trigger));
+  prepare(group: ClassicGroup, trigger: RebalanceTrigger, decision: DecisionBuilder): void {
+    if (group.members.size > 0) decision.events.push(rebalanceStarted(group.groupId, trigger));
     // Members that are waiting for an assignment in the old generation must rejoin.
-    if (group.state === 'CompletingRebalance') this.failSyncs(group, 'REBALANCE_IN_PROGRESS', turn);
+    if (group.state === 'CompletingRebalance') this.failSyncs(group, 'REBALANCE_IN_PROGRESS', decision);
     group.pendingSyncMembers.clear();
-    turn.cancel(syncKey(group.groupId));
+    decision.cancel(syncKey(group.groupId));
 
     const initial = group.state === 'Empty';
-    group.transitionTo('PreparingRebalance', turn.nowMs);
+    group.transitionTo('PreparingRebalance', decision.nowMs);
     if (initial) {
       // KIP-134: give the other members of a starting application time to join.
       const delayMs = this.#config.initialRebalanceDelayMs;
       const remainingMs = Math.max(group.rebalanceTimeoutMs - delayMs, 0);
-      this.#scheduleInitialDelay(group, { delayMs, remainingMs }, turn);
+      this.#scheduleInitialDelay(group, { delayMs, remainingMs }, decision);
     } else if (group.hasAllMembersJoined) {
-      this.completeJoin(group, turn);
+      this.completeJoin(group, decision);
     } else {
-      this.#scheduleJoinPhaseEnd(group, turn);
+      this.#scheduleJoinPhaseEnd(group, decision);
     }
   }
 
   /** Ends the join phase if all members have joined. The initial rebalance ends only when its delay has passed. */
-  maybeCompleteJoin(group: ClassicGroup, turn: Turn): void {
+  maybeCompleteJoin(group: ClassicGroup, decision: DecisionBuilder): void {
     if (group.state !== 'PreparingRebalance' || group.previousState === 'Empty') return;
-    if (group.hasAllMembersJoined) this.completeJoin(group, turn);
+    if (group.hasAllMembersJoined) this.completeJoin(group, decision);
   }
 
   initialDelayPassed(
     group: ClassicGroup,
     passed: { readonly delayMs: number; readonly remainingMs: number },
-    turn: Turn,
+    decision: DecisionBuilder,
   ): void {
     if (group.newMemberAdded && passed.remainingMs !== 0) {
       group.newMemberAdded = false;
       const delayMs = Math.min(this.#config.initialRebalanceDelayMs, passed.remainingMs);
       const remainingMs = Math.max(passed.remainingMs - passed.delayMs, 0);
-      this.#scheduleInitialDelay(group, { delayMs, remainingMs }, turn);
+      this.#scheduleInitialDelay(group, { delayMs, remainingMs }, decision);
     } else {
-      this.completeJoin(group, turn);
+      this.completeJoin(group, decision);
     }
   }
 
   /** Ends the join phase: removes the members that did not rejoin, and sends the new generation to the others. */
-  completeJoin(group: ClassicGroup, turn: Turn): void {
+  completeJoin(group: ClassicGroup, decision: DecisionBuilder): void {
     if (group.state !== 'PreparingRebalance') return;
-    turn.cancel(joinKey(group.groupId));
+    decision.cancel(joinKey(group.groupId));
     for (const member of [...group.members.values()]) {
       // KIP-345: a static member that has not rejoined stays in the group until its session times out.
       if (member.awaitingJoin !== null || member.groupInstanceId !== null) continue;
-      reportRebalanceTimeout(group, member, turn);
+      reportRebalanceTimeout(group, member, decision);
       group.remove(member.memberId);
-      this.cancelSession(group, member.memberId, turn);
+      this.cancelSession(group, member.memberId, decision);
     }
     if (!group.maybeElectNewJoinedLeader() && group.members.size > 0) {
       // Only static members that have not rejoined are left. Wait until they rejoin or their sessions expire.
-      this.#scheduleJoinPhaseEnd(group, turn);
+      this.#scheduleJoinPhaseEnd(group, decision);
       return;
     }
-    group.initNextGeneration(turn.nowMs);
+    group.initNextGeneration(decision.nowMs);
     if (group.members.size === 0) {
-      turn.records.push(newGroupMetadataRecord(group.groupId, group.metadataValue(new Map())));
+      decision.records.push(newGroupMetadataRecord(group.groupId, group.metadataValue(new Map())));
       return;
     }
     for (const member of group.members.values()) {
       const members = group.isLeader(member.memberId) ? group.membersForLeader() : [];
-      group.completeJoin(member, group.joinResult(member.memberId, { members }), turn);
-      this.scheduleSession(group, member, turn);
+      group.completeJoin(member, group.joinResult(member.memberId, { members }), decision);
+      this.scheduleSession(group, member, decision);
       member.isNew = false;
       group.pendingSyncMembers.add(member.memberId);
     }
-    turn.schedule(syncKey(group.groupId), group.rebalanceTimeoutMs, {
+    decision.schedule(syncKey(group.groupId), group.rebalanceTimeoutMs, {
       kind: 'syncPhaseExpired',
       groupId: group.groupId,
       generationId: group.generationId,
@@ -136,29 +141,29 @@ export class Rebalance {
   }
 
   /** Removes the members that received the new generation but never sent SyncGroup. */
-  syncPhaseExpired(group: ClassicGroup, generationId: number, turn: Turn): void {
+  syncPhaseExpired(group: ClassicGroup, generationId: number, decision: DecisionBuilder): void {
     if (group.generationId !== generationId) return;
     if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return;
     if (group.pendingSyncMembers.size === 0) return;
     const late = [...group.pendingSyncMembers];
     for (const memberId of late) {
       const member = group.members.get(memberId);
-      if (member !== undefined) reportRebalanceTimeout(group, member, turn);
+      if (member !== undefined) reportRebalanceTimeout(group, member, decision);
       group.remove(memberId);
-      this.cancelSession(group, memberId, turn);
+      this.cancelSession(group, memberId, decision);
     }
-    this.prepare(group, { cause: 'rebalance-timeout', memberId: late[0] }, turn);
+    this.prepare(group, { cause: 'rebalance-timeout', memberId: late[0] }, decision);
   }
 
-  syncReceived(group: ClassicGroup, memberId: string, turn: Turn): void {
+  syncReceived(group: ClassicGroup, memberId: string, decision: DecisionBuilder): void {
     group.pendingSyncMembers.delete(memberId);
-    if (group.pendingSyncMembers.size === 0) turn.cancel(syncKey(group.groupId));
+    if (group.pendingSyncMembers.size === 0) decision.cancel(syncKey(group.groupId));
   }
 
-  memberExpired(group: ClassicGroup, memberId: string, turn: Turn): void {
+  memberExpired(group: ClassicGroup, memberId: string, decision: DecisionBuilder): void {
     if (group.pendingJoinMembers.has(memberId)) {
       group.remove(memberId);
-      if (group.state === 'PreparingRebalance' && group.hasAllMembersJoined) this.completeJoin(group, turn);
+      if (group.state === 'PreparingRebalance' && group.hasAllMembersJoined) this.completeJoin(group, decision);
       return;
     }
     const member = group.members.get(memberId);
@@ -168,33 +173,33 @@ export class Rebalance {
     if (!member.isNew && (member.awaitingJoin !== null || member.awaitingSync !== null)) return;
     const cause = 'session-timeout';
     const timeoutMs = member.isNew ? this.#config.newMemberJoinTimeoutMs : member.sessionTimeoutMs;
-    this.removeMember(group, member, { cause, timeoutMs }, turn);
+    this.removeMember(group, member, { cause, timeoutMs }, decision);
     if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
-      this.maybePrepareOrCompleteJoin(group, { cause, memberId }, turn);
-    } else if (group.state === 'PreparingRebalance' && group.hasAllMembersJoined) this.completeJoin(group, turn);
+      this.maybePrepareOrCompleteJoin(group, { cause, memberId }, decision);
+    } else if (group.state === 'PreparingRebalance' && group.hasAllMembersJoined) this.completeJoin(group, decision);
   }
 
   /**
    * Removes a member. Its pending requests fail with UNKNOWN_MEMBER_ID, which makes the client rejoin as a new member.
    */
-  removeMember(group: ClassicGroup, member: ClassicMember, departure: Departure, turn: Turn): void {
-    turn.events.push(memberLeft(group.groupId, member, departure));
-    group.completeJoin(member, joinGroupFailure('', 'UNKNOWN_MEMBER_ID'), turn);
+  removeMember(group: ClassicGroup, member: ClassicMember, departure: Departure, decision: DecisionBuilder): void {
+    decision.events.push(memberLeft(group.groupId, member, departure));
+    group.completeJoin(member, joinGroupFailure('', 'UNKNOWN_MEMBER_ID'), decision);
     // Kafka lets a pending SyncGroup time out in the client. Failing it has the same effect, only sooner.
-    group.completeSync(member, syncGroupFailure('UNKNOWN_MEMBER_ID'), turn);
+    group.completeSync(member, syncGroupFailure('UNKNOWN_MEMBER_ID'), decision);
     group.remove(member.memberId);
   }
 
   /** Clears the assignments of this generation and fails all pending SyncGroup requests. */
-  failSyncs(group: ClassicGroup, error: ErrorName, turn: Turn): void {
+  failSyncs(group: ClassicGroup, error: ErrorName, decision: DecisionBuilder): void {
     assert(group.state === 'CompletingRebalance', 'members wait for assignments only in CompletingRebalance');
     for (const member of group.members.values()) {
       member.assignment = NO_BYTES;
-      if (group.completeSync(member, syncGroupFailure(error), turn)) this.scheduleSession(group, member, turn);
+      if (group.completeSync(member, syncGroupFailure(error), decision)) this.scheduleSession(group, member, decision);
     }
   }
 
-  propagateAssignments(group: ClassicGroup, assignments: ReadonlyMap<string, Buffer>, turn: Turn): void {
+  propagateAssignments(group: ClassicGroup, assignments: ReadonlyMap<string, Buffer>, decision: DecisionBuilder): void {
     assert(group.state === 'CompletingRebalance', 'assignments are sent only in CompletingRebalance');
     for (const member of group.members.values()) {
       member.assignment = assignments.get(member.memberId) ?? NO_BYTES;
@@ -205,24 +210,24 @@ export class Rebalance {
         assignment: member.assignment,
       } as const;
       // The session timer is ignored while a member waits, so it may have fired already.
-      if (group.completeSync(member, result, turn)) this.scheduleSession(group, member, turn);
+      if (group.completeSync(member, result, decision)) this.scheduleSession(group, member, decision);
     }
   }
 
   #scheduleInitialDelay(
     group: ClassicGroup,
     delay: { readonly delayMs: number; readonly remainingMs: number },
-    turn: Turn,
+    decision: DecisionBuilder,
   ): void {
-    turn.schedule(joinKey(group.groupId), delay.delayMs, {
+    decision.schedule(joinKey(group.groupId), delay.delayMs, {
       kind: 'initialDelayPassed',
       groupId: group.groupId,
       ...delay,
     });
   }
 
-  #scheduleJoinPhaseEnd(group: ClassicGroup, turn: Turn): void {
-    turn.schedule(joinKey(group.groupId), group.rebalanceTimeoutMs, {
+  #scheduleJoinPhaseEnd(group: ClassicGroup, decision: DecisionBuilder): void {
+    decision.schedule(joinKey(group.groupId), group.rebalanceTimeoutMs, {
       kind: 'joinPhaseExpired',
       groupId: group.groupId,
     });

@@ -36,15 +36,15 @@ type Draft = Map<Uuid, Set<number>>;
 function assignUniformly(input: AssignmentInput): ReadonlyMap<string, Assignment> {
   const [first, ...others] = input.members;
   if (first === undefined) return new Map();
-  const alike = others.every(({ topicIds }) => sameSet(topicIds, first.topicIds));
-  return alike ? assignToAlike(input, first.topicIds) : assignToDifferent(input);
+  const isHomogeneous = others.every(({ topicIds }) => sameSet(topicIds, first.topicIds));
+  return isHomogeneous ? assignHomogeneous(input, first.topicIds) : assignHeterogeneous(input);
 }
 
 /**
  * Assigns when all members subscribe to the same topics. Each member gets a quota, and partitions above it move to
  * members that are below theirs.
  */
-function assignToAlike(
+function assignHomogeneous(
   { members, partitionCount }: AssignmentInput,
   topicIds: ReadonlySet<Uuid>,
 ): ReadonlyMap<string, Assignment> {
@@ -71,7 +71,7 @@ function assignToAlike(
   const quota = Math.floor(total / members.length);
   const extras = total % members.length;
   const result = new Map<string, Assignment>();
-  const room: { readonly draft: Draft; readonly count: number }[] = [];
+  const belowQuota: { readonly draft: Draft; readonly count: number }[] = [];
   members.forEach(({ memberId, assignment }, index) => {
     let left = quota + (index < extras ? 1 : 0);
     if (fits(assignment, left, taken)) {
@@ -92,10 +92,10 @@ function assignToAlike(
       }
     }
     result.set(memberId, draft);
-    if (left > 0) room.push({ draft, count: left });
+    if (left > 0) belowQuota.push({ draft, count: left });
   });
   let next = 0;
-  for (const { draft, count } of room) {
+  for (const { draft, count } of belowQuota) {
     for (let i = 0; i < count && next < unassigned.length; i++, next++) add(draft, ...unassigned[next]!);
   }
   assert(next === unassigned.length, 'quotas cover all partitions');
@@ -115,9 +115,9 @@ function fits(assignment: Assignment, quota: number, topics: ReadonlyMap<Uuid, {
 }
 
 /** Balancing repeats over the topics until no partition moves, but for at most this many passes. */
-const ROUNDS_MAX = 16;
+const PASSES_MAX = 16;
 
-function assignToDifferent({ members, partitionCount }: AssignmentInput): ReadonlyMap<string, Assignment> {
+function assignHeterogeneous({ members, partitionCount }: AssignmentInput): ReadonlyMap<string, Assignment> {
   const drafts: Draft[] = members.map(() => new Map());
   const sizes = members.map(() => 0);
   const subscribers = new Map<Uuid, number[]>();
@@ -156,11 +156,11 @@ function assignToDifferent({ members, partitionCount }: AssignmentInput): Readon
     });
   }
   const shared = topicIds.filter((topicId) => subscribers.get(topicId)!.length > 1);
-  for (let round = 0, quiet = 0; round < ROUNDS_MAX && quiet < shared.length; round++) {
+  for (let pass = 0, unchangedCount = 0; pass < PASSES_MAX && unchangedCount < shared.length; pass++) {
     for (const topicId of shared) {
       if (balanceTopic(subscribers.get(topicId)!, owners.get(topicId)!, sizes, (p, to) => give(topicId, p, to)) > 0) {
-        quiet = 0;
-      } else if (++quiet >= shared.length) {
+        unchangedCount = 0;
+      } else if (++unchangedCount >= shared.length) {
         break;
       }
     }
@@ -176,17 +176,19 @@ function balanceTopic(
   move: (partition: number, to: number) => void,
 ): number {
   const candidates = bySize(subscribers, sizes);
-  const givers = new Map<number, number[]>();
-  for (const [partition, owner] of owners.entries()) givers.set(owner, [...(givers.get(owner) ?? []), partition]);
+  const partitionsByOwner = new Map<number, number[]>();
+  for (const [partition, owner] of owners.entries())
+    partitionsByOwner.set(owner, [...(partitionsByOwner.get(owner) ?? []), partition]);
   let moved = 0;
   for (;;) {
     let most = -1;
     for (const index of candidates) {
-      if ((givers.get(index)?.length ?? 0) > 0 && (most === -1 || sizes[index]! >= sizes[most]!)) most = index;
+      if ((partitionsByOwner.get(index)?.length ?? 0) > 0 && (most === -1 || sizes[index]! >= sizes[most]!))
+        most = index;
     }
     const least = leastLoaded(candidates, sizes);
     if (most === -1 || sizes[most]! - sizes[least]! <= 1) return moved;
-    move(givers.get(most)!.pop()!, least);
+    move(partitionsByOwner.get(most)!.pop()!, least);
     moved++;
   }
 }

@@ -8,15 +8,15 @@ import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import { WireError } from '../../../wire/wire-error.ts';
 import {
   type ClassicMemberWrittenCommand,
+  type DecisionBuilder,
   type JoinGroupCommand,
   joinGroupFailure,
   type SyncGroupCommand,
   syncGroupFailure,
-  type Turn,
 } from '../commands.ts';
 import type { HeartbeatInput, JoinGroupInput, LeaveGroupResult, LeavingMember } from '../group-coordinator.ts';
 import { checkStaticMember, knownMember } from './consumer-fencing.ts';
-import { type ConsumerGroup, type ConsumerMember, newConsumerMember, sortedOnce } from './consumer-group.ts';
+import { type ConsumerGroup, type ConsumerMember, newConsumerMember, sortedUnique } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { type ConsumerGroups, joinKey, syncKey } from './consumer-groups.ts';
 import { readSubscription, writeAssignment } from './embedded-protocol.ts';
@@ -25,24 +25,24 @@ export class ConsumerClassicMembers {
   readonly #config: ConsumerGroupConfig;
   readonly #groups: ConsumerGroups;
   /** The timer keys of members that were asked to rejoin. Asking a member again does not extend its deadline. */
-  readonly #reminded = new Set<string>();
+  readonly #joinTimerKeys = new Set<string>();
 
   constructor(config: ConsumerGroupConfig, groups: ConsumerGroups) {
     this.#config = config;
     this.#groups = groups;
   }
 
-  join(group: ConsumerGroup, command: JoinGroupCommand, turn: Turn): void {
+  join(group: ConsumerGroup, command: JoinGroupCommand, decision: DecisionBuilder): void {
     try {
-      this.#join(group, command, turn);
+      this.#join(group, command, decision);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      turn.forget();
-      turn.replyToJoin(command.requestId, joinGroupFailure('', error.error));
+      decision.discard();
+      decision.replyToJoin(command.requestId, joinGroupFailure('', error.error));
     }
   }
 
-  #join(group: ConsumerGroup, command: JoinGroupCommand, turn: Turn): void {
+  #join(group: ConsumerGroup, command: JoinGroupCommand, decision: DecisionBuilder): void {
     const { input, client, requestId } = command;
     const { groupId, groupInstanceId } = input;
     if (this.#config.migrationPolicy === 'disabled') {
@@ -53,7 +53,7 @@ export class ConsumerClassicMembers {
     }
     const isUnknown = input.memberId === '';
     const memberId = isUnknown ? command.newMemberId : input.memberId;
-    this.#groups.checkRoom(group, memberId, groupInstanceId);
+    this.#groups.checkCapacity(group, memberId, groupInstanceId);
     if (!supportsProtocols(group, input)) {
       throw new KafkaError(
         'INCONSISTENT_GROUP_PROTOCOL',
@@ -61,7 +61,7 @@ export class ConsumerClassicMembers {
       );
     }
     if (isUnknown && groupInstanceId === null && input.requiresKnownMemberId) {
-      turn.replyToJoin(requestId, joinGroupFailure(memberId, 'MEMBER_ID_REQUIRED'));
+      decision.replyToJoin(requestId, joinGroupFailure(memberId, 'MEMBER_ID_REQUIRED'));
       return;
     }
     let before = group.member(memberId) ?? newConsumerMember(memberId);
@@ -70,7 +70,7 @@ export class ConsumerClassicMembers {
     if (groupInstanceId !== null) {
       if (!isUnknown) before = checkStaticMember(existing, memberId, groupInstanceId);
       else if (existing !== undefined) {
-        before = this.#groups.replaceStatic(group, existing, memberId, turn);
+        before = this.#groups.replaceStatic(group, existing, memberId, decision);
         replacedId = existing.memberId;
       }
     }
@@ -86,7 +86,7 @@ export class ConsumerClassicMembers {
       instanceId: groupInstanceId ?? before.instanceId,
       rackId: subscription.rackId ?? before.rackId,
       rebalanceTimeoutMs: input.rebalanceTimeoutMs === -1 ? before.rebalanceTimeoutMs : input.rebalanceTimeoutMs,
-      subscribedTopicNames: sortedOnce(subscription.topics),
+      subscribedTopicNames: sortedUnique(subscription.topics),
       // The classic protocol has no broker-side regex subscriptions.
       subscribedTopicRegex: '',
       clientId: client.clientId,
@@ -98,8 +98,8 @@ export class ConsumerClassicMembers {
       },
     };
     const replacedByClassic = existing ?? null;
-    const after = this.#groups.advance({ group, before, updated, replacedId, owned, replacedByClassic }, turn);
-    turn.settled = (error) => ({
+    const after = this.#groups.advance({ group, before, updated, replacedId, owned, replacedByClassic }, decision);
+    decision.settled = (error) => ({
       kind: 'classicMemberWritten',
       groupId,
       memberId,
@@ -119,7 +119,7 @@ export class ConsumerClassicMembers {
     });
   }
 
-  sync(group: ConsumerGroup, { input, requestId }: SyncGroupCommand, turn: Turn): void {
+  sync(group: ConsumerGroup, { input, requestId }: SyncGroupCommand, decision: DecisionBuilder): void {
     const { groupId, memberId } = input;
     const checked = checkMember(group, memberId, input.groupInstanceId, input.generationId);
     const member = typeof checked === 'string' ? null : checked;
@@ -130,18 +130,18 @@ export class ConsumerClassicMembers {
       const otherName = input.protocolName !== null && input.protocolName !== protocol?.name;
       if (otherType || otherName) error = 'INCONSISTENT_GROUP_PROTOCOL';
       // A member that must revoke partitions has just joined, and finishes the revocation before it rejoins.
-      else if (this.#isBehind(group, member, turn) && member.state !== 'UNREVOKED_PARTITIONS') {
-        this.#remind(groupId, member, turn);
+      else if (this.#isBehind(group, member, decision) && member.state !== 'UNREVOKED_PARTITIONS') {
+        this.#startJoinTimer(groupId, member, decision);
         error = 'REBALANCE_IN_PROGRESS';
       }
     }
     if (member === null || member.classic === null || protocol === undefined || error !== 'NONE') {
-      turn.replyToSync(requestId, syncGroupFailure(error));
+      decision.replyToSync(requestId, syncGroupFailure(error));
       return;
     }
     const { sessionTimeoutMs } = member.classic;
     const assignment = writeAssignment(member.assigned, protocol.metadata, this.#config.image());
-    turn.settled = (failed) => ({
+    decision.settled = (failed) => ({
       kind: 'classicMemberWritten',
       groupId,
       memberId,
@@ -157,24 +157,24 @@ export class ConsumerClassicMembers {
   }
 
   /** Responds to a JoinGroup or SyncGroup request once its records are committed or have failed. */
-  written(command: ClassicMemberWrittenCommand, turn: Turn): void {
+  written(command: ClassicMemberWrittenCommand, decision: DecisionBuilder): void {
     const { groupId, memberId, requestId, result, error } = command;
     if (result.kind === 'joinGroup') {
-      turn.replyToJoin(requestId, error === null ? result.result : joinGroupFailure('', error));
+      decision.replyToJoin(requestId, error === null ? result.result : joinGroupFailure('', error));
     } else {
-      turn.replyToSync(requestId, error === null ? result.result : syncGroupFailure(error));
+      decision.replyToSync(requestId, error === null ? result.result : syncGroupFailure(error));
     }
     if (this.#groups.get(groupId)?.member(memberId) === undefined) return;
     // Start the session timer even if the write timed out: it may still be committed, and the client may have died.
-    this.#groups.scheduleSession(groupId, memberId, turn, command.sessionTimeoutMs);
+    this.#groups.scheduleSession(groupId, memberId, decision, command.sessionTimeoutMs);
     if (error !== null) return;
     if (command.syncTimeoutMs === null) {
-      turn.cancel(syncKey(groupId, memberId));
+      decision.cancel(syncKey(groupId, memberId));
       return;
     }
-    this.#reminded.delete(joinKey(groupId, memberId));
-    turn.cancel(joinKey(groupId, memberId));
-    turn.schedule(syncKey(groupId, memberId), command.syncTimeoutMs, {
+    this.#joinTimerKeys.delete(joinKey(groupId, memberId));
+    decision.cancel(joinKey(groupId, memberId));
+    decision.schedule(syncKey(groupId, memberId), command.syncTimeoutMs, {
       kind: 'consumerMemberExpired',
       groupId,
       memberId,
@@ -182,17 +182,17 @@ export class ConsumerClassicMembers {
     });
   }
 
-  heartbeat(group: ConsumerGroup, input: HeartbeatInput, turn: Turn): ErrorName {
+  heartbeat(group: ConsumerGroup, input: HeartbeatInput, decision: DecisionBuilder): ErrorName {
     const { groupId, memberId } = input;
     const member = checkMember(group, memberId, input.groupInstanceId, input.generationId);
     if (typeof member === 'string') return member;
-    this.#groups.scheduleSession(groupId, memberId, turn, member.classic?.sessionTimeoutMs);
+    this.#groups.scheduleSession(groupId, memberId, decision, member.classic?.sessionTimeoutMs);
     const mustJoin =
-      this.#isBehind(group, member, turn) ||
+      this.#isBehind(group, member, decision) ||
       member.state === 'UNREVOKED_PARTITIONS' ||
       (member.state === 'UNRELEASED_PARTITIONS' && !waitsForOthers(group, member));
     if (!mustJoin) return 'NONE';
-    this.#remind(groupId, member, turn);
+    this.#startJoinTimer(groupId, member, decision);
     return 'REBALANCE_IN_PROGRESS';
   }
 
@@ -201,14 +201,14 @@ export class ConsumerClassicMembers {
    * group has no KIP-848 member whose heartbeat would compute it. In that situation, Apache Kafka waits for a member to
    * join.
    */
-  #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember, turn: Turn): boolean {
+  #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember, decision: DecisionBuilder): boolean {
     const { groupEpoch, assignmentEpoch } = group.epochs();
     if (memberEpoch < assignmentEpoch) return true;
-    if (memberEpoch >= groupEpoch || this.#groups.assignmentWaits(group, turn.nowMs)) return false;
+    if (memberEpoch >= groupEpoch || this.#groups.isAssignmentDelayed(group, decision.nowMs)) return false;
     return [...group.members()].every(({ classic }) => classic !== null);
   }
 
-  leave(group: ConsumerGroup, leaving: readonly LeavingMember[], turn: Turn): LeaveGroupResult {
+  leave(group: ConsumerGroup, leaving: readonly LeavingMember[], decision: DecisionBuilder): LeaveGroupResult {
     const left: ConsumerMember[] = [];
     const members = leaving.map(({ memberId, groupInstanceId }) => {
       try {
@@ -220,19 +220,19 @@ export class ConsumerClassicMembers {
         return { memberId, groupInstanceId, error: error.error };
       }
     });
-    this.#groups.removeMembers(group, left, { cause: 'left', reason: leaving[0]?.reason ?? null }, turn);
+    this.#groups.removeMembers(group, left, { cause: 'left', reason: leaving[0]?.reason ?? null }, decision);
     return { error: 'NONE', members };
   }
 
   expired(groupId: string, memberId: string): void {
-    this.#reminded.delete(joinKey(groupId, memberId));
+    this.#joinTimerKeys.delete(joinKey(groupId, memberId));
   }
 
-  #remind(groupId: string, { memberId, rebalanceTimeoutMs }: ConsumerMember, turn: Turn): void {
+  #startJoinTimer(groupId: string, { memberId, rebalanceTimeoutMs }: ConsumerMember, decision: DecisionBuilder): void {
     const key = joinKey(groupId, memberId);
-    if (this.#reminded.has(key)) return;
-    this.#reminded.add(key);
-    turn.schedule(key, rebalanceTimeoutMs, {
+    if (this.#joinTimerKeys.has(key)) return;
+    this.#joinTimerKeys.add(key);
+    decision.schedule(key, rebalanceTimeoutMs, {
       kind: 'consumerMemberExpired',
       groupId,
       memberId,

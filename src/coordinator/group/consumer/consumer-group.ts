@@ -340,7 +340,7 @@ function subscriptionFrom(value: ConsumerGroupMemberMetadataValue) {
     rackId: value.rackId,
     clientId: value.clientId,
     clientHost: value.clientHost,
-    subscribedTopicNames: sortedOnce(value.subscribedTopicNames),
+    subscribedTopicNames: sortedUnique(value.subscribedTopicNames),
     subscribedTopicRegex: value.subscribedTopicRegex ?? '',
     rebalanceTimeoutMs: value.rebalanceTimeoutMs,
     serverAssignor: value.serverAssignor,
@@ -353,13 +353,13 @@ function currentFrom(value: ConsumerGroupCurrentMemberAssignmentValue) {
     memberEpoch: value.memberEpoch,
     previousMemberEpoch: value.previousMemberEpoch,
     state: memberStates[value.state] ?? ('UNKNOWN' as const),
-    assigned: heldFrom(value.assignedPartitions, value.memberEpoch),
-    pendingRevocation: heldFrom(value.partitionsPendingRevocation, value.memberEpoch),
+    assigned: currentAssignmentFrom(value.assignedPartitions, value.memberEpoch),
+    pendingRevocation: currentAssignmentFrom(value.partitionsPendingRevocation, value.memberEpoch),
   };
 }
 
 /** Records before Kafka 4.3 have no assignment epochs. The member epoch is used instead, as an upper bound. */
-function heldFrom(
+function currentAssignmentFrom(
   topics: ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'],
   memberEpoch: number,
 ): CurrentAssignment {
@@ -420,13 +420,15 @@ export function newCurrentRecord(groupId: string, member: ConsumerMember): Consu
       memberEpoch: member.memberEpoch,
       previousMemberEpoch: member.previousMemberEpoch,
       state: state === -1 ? UNKNOWN_STATE : state,
-      assignedPartitions: heldValue(member.assigned),
-      partitionsPendingRevocation: heldValue(member.pendingRevocation),
+      assignedPartitions: currentAssignmentValue(member.assigned),
+      partitionsPendingRevocation: currentAssignmentValue(member.pendingRevocation),
     },
   };
 }
 
-function heldValue(held: CurrentAssignment): ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'] {
+function currentAssignmentValue(
+  held: CurrentAssignment,
+): ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'] {
   return [...held].map(([topicId, epochs]) => {
     const partitions = [...epochs.keys()].sort((a, b) => a - b);
     return { topicId, partitions, assignmentEpochs: partitions.map((partition) => epochs.get(partition)!) };
@@ -465,6 +467,6 @@ export function groupTombstones(
   return records;
 }
 
-export function sortedOnce(names: readonly string[]): readonly string[] {
+export function sortedUnique(names: readonly string[]): readonly string[] {
   return [...new Set(names)].sort();
 }

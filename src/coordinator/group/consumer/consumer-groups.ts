@@ -12,7 +12,7 @@
 
 import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
-import type { ConsumerHeartbeatCommand, Turn } from '../commands.ts';
+import type { ConsumerHeartbeatCommand, DecisionBuilder } from '../commands.ts';
 import type { ConsumerGroupHeartbeatInput, ConsumerGroupHeartbeatResult, GroupClient } from '../group-coordinator.ts';
 import { groupNotFoundMessage } from '../group-errors.ts';
 import {
@@ -39,13 +39,13 @@ import {
   newCurrentRecord,
   newMemberRecord,
   newTargetRecord,
-  sortedOnce,
+  sortedUnique,
 } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import type { ConsumerGroupRecord } from './consumer-group-records.ts';
 import { ConsumerRegexes } from './consumer-regexes.ts';
 import { groupMetadataHash } from './metadata-hash.ts';
-import { type OwnedPartitions, reconcile, sameHeld } from './reconciliation.ts';
+import { type OwnedPartitions, reconcile, sameCurrentAssignment } from './reconciliation.ts';
 import {
   computeTarget,
   membersWith,
@@ -65,13 +65,13 @@ export interface Migration {
   /** Returns the records that convert a classic group to a KIP-848 group. Throws if the upgrade is not allowed. */
   upgrade(groupId: string): ConsumerGroupRecord[];
   /** Fails the classic group's pending requests once the upgrade is certain. */
-  upgraded(groupId: string, turn: Turn): void;
+  upgraded(groupId: string, decision: DecisionBuilder): void;
   /** Downgrades the group if only classic members remain, and returns whether it did. */
-  maybeDowngrade(group: ConsumerGroup, leaving: ReadonlySet<string>, turn: Turn): boolean;
+  maybeDowngrade(group: ConsumerGroup, leaving: ReadonlySet<string>, decision: DecisionBuilder): boolean;
   /** Whether the group would be downgraded if these members left. */
   mayDowngrade(group: ConsumerGroup, leaving: ReadonlySet<string>, restCount: number): boolean;
   /** Downgrades the group when a classic static member replaces its last KIP-848 member. */
-  downgradeReplacing(group: ConsumerGroup, step: Replacement, turn: Turn): void;
+  downgradeReplacing(group: ConsumerGroup, step: Replacement, decision: DecisionBuilder): void;
 }
 
 export interface Replacement {
@@ -118,34 +118,37 @@ export class ConsumerGroups {
     return group?.kind === 'consumer' ? group : undefined;
   }
 
-  heartbeat(command: ConsumerHeartbeatCommand, turn: Turn): ConsumerGroupHeartbeatResult {
+  heartbeat(command: ConsumerHeartbeatCommand, decision: DecisionBuilder): ConsumerGroupHeartbeatResult {
     const { input } = command;
     try {
       return input.memberEpoch === LEAVE_GROUP_MEMBER_EPOCH || input.memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH
-        ? this.#leave(input, turn)
-        : this.#heartbeat(command, turn);
+        ? this.#leave(input, decision)
+        : this.#heartbeat(command, decision);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      turn.forget();
+      decision.discard();
       return heartbeatFailure(error.error, error.message);
     }
   }
 
-  #heartbeat({ input, client, newMemberId }: ConsumerHeartbeatCommand, turn: Turn): ConsumerGroupHeartbeatResult {
+  #heartbeat(
+    { input, client, newMemberId }: ConsumerHeartbeatCommand,
+    decision: DecisionBuilder,
+  ): ConsumerGroupHeartbeatResult {
     const { groupId } = input;
     const memberId = input.memberId === '' ? newMemberId : input.memberId;
-    const group = this.#getOrCreate(groupId, input.memberEpoch === JOIN_GROUP_MEMBER_EPOCH, turn);
-    this.checkRoom(group, memberId, input.instanceId);
+    const group = this.#getOrCreate(groupId, input.memberEpoch === JOIN_GROUP_MEMBER_EPOCH, decision);
+    this.checkCapacity(group, memberId, input.instanceId);
     const { before, replacedId } =
       input.instanceId === null
         ? { before: dynamicMember(group, memberId, input), replacedId: null }
-        : this.#staticMember(group, memberId, input.instanceId, input, turn);
+        : this.#staticMember(group, memberId, input.instanceId, input, decision);
     const updated = withSubscription(before, input, client);
     const step = { group, before, updated, replacedId, owned: input.topicPartitions, replacedByClassic: null };
-    const after = this.advance(step, turn);
-    this.scheduleSession(groupId, memberId, turn);
-    if (this.get(groupId) !== group) this.#upgraded(group, turn);
-    const answersAll =
+    const after = this.advance(step, decision);
+    this.scheduleSession(groupId, memberId, decision);
+    if (this.get(groupId) !== group) this.#upgraded(group, decision);
+    const sendsFullAssignment =
       input.memberEpoch === JOIN_GROUP_MEMBER_EPOCH ||
       (input.rebalanceTimeoutMs !== -1 &&
         (input.subscribedTopicNames !== null || input.subscribedTopicRegex !== null) &&
@@ -157,7 +160,7 @@ export class ConsumerGroups {
       memberEpoch: after.memberEpoch,
       heartbeatIntervalMs: this.#config.timesOf(groupId).heartbeatIntervalMs,
       assignment:
-        answersAll || !samePartitions(before, after)
+        sendsFullAssignment || !samePartitions(before, after)
           ? [...after.assigned].map(([topicId, partitions]) => ({
               topicId,
               partitions: [...partitions.keys()].sort((a, b) => a - b),
@@ -167,35 +170,35 @@ export class ConsumerGroups {
   }
 
   /** Finishes creating a group, which may be replacing a classic group. */
-  #upgraded(group: ConsumerGroup, turn: Turn): void {
-    this.#migration.upgraded(group.groupId, turn);
+  #upgraded(group: ConsumerGroup, decision: DecisionBuilder): void {
+    this.#migration.upgraded(group.groupId, decision);
     for (const { memberId, classic } of group.members()) {
-      this.scheduleSession(group.groupId, memberId, turn, classic?.sessionTimeoutMs);
+      this.scheduleSession(group.groupId, memberId, decision, classic?.sessionTimeoutMs);
     }
   }
 
   /** Runs the steps from the member's subscription to its current assignment, and returns the resulting member. */
-  advance(step: Step, turn: Turn): ConsumerMember {
+  advance(step: Step, decision: DecisionBuilder): ConsumerMember {
     const { group, before, updated } = step;
     const { groupId } = group;
     let namesChanged = false;
     if (!sameSubscription(before, updated)) {
-      turn.records.push(newMemberRecord(groupId, updated));
+      decision.records.push(newMemberRecord(groupId, updated));
       namesChanged = !sameNames(before.subscribedTopicNames, updated.subscribedTopicNames);
     }
-    const regex = this.#regexes.update(group, before, updated, turn);
+    const regex = this.#regexes.update(group, before, updated, decision);
     const regexes = group.regexes();
     const mustAssign = namesChanged || regex === 'resolved' || this.#changesAssignor(step);
-    const groupEpoch = this.#groupEpoch(step, mustAssign, regexes, turn);
-    reportStep(step, { groupEpoch, subscriptionChanged: namesChanged || regex === 'resolved', mustAssign }, turn);
+    const groupEpoch = this.#groupEpoch(step, mustAssign, regexes, decision);
+    reportStep(step, { groupEpoch, subscriptionChanged: namesChanged || regex === 'resolved', mustAssign }, decision);
     const replaced = step.replacedByClassic;
     const downgrades =
       replaced !== null && this.#migration.mayDowngrade(group, new Set([replaced.memberId]), group.memberCount);
     if (downgrades && groupEpoch > group.epochs().assignmentEpoch) {
-      this.#downgrade(group, { replaced, joining: updated, isStale: true }, turn);
+      this.#downgrade(group, { replaced, joining: updated, isStale: true }, decision);
       return updated;
     }
-    const { targetEpoch, target } = this.#target(step, groupEpoch, regexes, turn);
+    const { targetEpoch, target } = this.#target(step, groupEpoch, regexes, decision);
 
     const image = this.#config.image();
     const after = reconcile(updated, {
@@ -207,19 +210,19 @@ export class ConsumerGroups {
       isFree: (topicId, partition) => group.holderOf(topicId, partition) === undefined,
     });
     if (!sameCurrent(updated, after)) {
-      turn.records.push(newCurrentRecord(groupId, after));
-      if (after.classic === null) this.#scheduleRebalanceEnd(groupId, after, turn);
+      decision.records.push(newCurrentRecord(groupId, after));
+      if (after.classic === null) this.#scheduleRebalanceEnd(groupId, after, decision);
     }
-    if (downgrades) this.#downgrade(group, { replaced, joining: after, isStale: false }, turn);
+    if (downgrades) this.#downgrade(group, { replaced, joining: after, isStale: false }, decision);
     return after;
   }
 
-  #downgrade(group: ConsumerGroup, replacement: Replacement, turn: Turn): void {
-    for (const { memberId } of group.members()) this.#cancelTimers(group.groupId, memberId, turn);
-    this.#migration.downgradeReplacing(group, replacement, turn);
+  #downgrade(group: ConsumerGroup, replacement: Replacement, decision: DecisionBuilder): void {
+    for (const { memberId } of group.members()) this.#cancelTimers(group.groupId, memberId, decision);
+    this.#migration.downgradeReplacing(group, replacement, decision);
   }
 
-  #groupEpoch(step: Step, bump: boolean, regexes: Regexes, turn: Turn): number {
+  #groupEpoch(step: Step, bump: boolean, regexes: Regexes, decision: DecisionBuilder): number {
     const { group, updated, replacedId } = step;
     const { groupEpoch, metadataHash, hasPartitionMetadata } = group.epochs();
     const refreshedEpoch = this.#refreshed.get(group.groupId);
@@ -233,9 +236,9 @@ export class ConsumerGroups {
     let epoch = groupEpoch;
     if (bump || hash !== metadataHash) {
       epoch++;
-      turn.records.push(newEpochRecord(group.groupId, epoch, hash));
+      decision.records.push(newEpochRecord(group.groupId, epoch, hash));
       if (hasPartitionMetadata) {
-        turn.records.push({ kind: 'consumerPartitionMetadata', groupId: group.groupId, value: null });
+        decision.records.push({ kind: 'consumerPartitionMetadata', groupId: group.groupId, value: null });
       }
     }
     this.#refreshed.set(group.groupId, epoch);
@@ -246,10 +249,10 @@ export class ConsumerGroups {
     { group, updated, replacedId }: Step,
     groupEpoch: number,
     regexes: Regexes,
-    turn: Turn,
+    decision: DecisionBuilder,
   ): { readonly targetEpoch: number; readonly target: Assignment } {
     const { assignmentEpoch } = group.epochs();
-    if (groupEpoch <= assignmentEpoch || this.assignmentWaits(group, turn.nowMs)) {
+    if (groupEpoch <= assignmentEpoch || this.isAssignmentDelayed(group, decision.nowMs)) {
       return { targetEpoch: assignmentEpoch, target: group.target(replacedId ?? updated.memberId) };
     }
     const { records, target } = computeTarget({
@@ -260,9 +263,9 @@ export class ConsumerGroups {
       assignor: assignors[preferredAssignor(membersWith(group, updated, replacedId), this.#config)],
       regexes,
       image: this.#config.image(),
-      nowMs: turn.nowMs,
+      nowMs: decision.nowMs,
     });
-    turn.records.push(...records);
+    decision.records.push(...records);
     return { targetEpoch: groupEpoch, target };
   }
 
@@ -270,7 +273,7 @@ export class ConsumerGroups {
    * Whether the assignment interval delays the next target assignment. Members that join in quick succession then share
    * one assignment, and partitions do not move for each of them.
    */
-  assignmentWaits(group: ConsumerGroup, nowMs: number): boolean {
+  isAssignmentDelayed(group: ConsumerGroup, nowMs: number): boolean {
     const { assignmentTimestampMs } = group.epochs();
     const { assignmentIntervalMs } = this.#config.timesOf(group.groupId);
     // A timestamp in the future comes from another broker's clock, or from before this clock was set back. Kafka waits
@@ -285,7 +288,7 @@ export class ConsumerGroups {
     return after !== preferredAssignor(group.members(), this.#config);
   }
 
-  #getOrCreate(groupId: string, joins: boolean, turn: Turn): ConsumerGroup {
+  #getOrCreate(groupId: string, joins: boolean, decision: DecisionBuilder): ConsumerGroup {
     const persisted = this.#store.get(groupId);
     if (persisted?.kind === 'consumer') return persisted;
     if (persisted === undefined && !joins) {
@@ -300,17 +303,17 @@ export class ConsumerGroups {
       throw new KafkaError('GROUP_ID_NOT_FOUND', groupNotFoundMessage(groupId, 'consumer', true));
     }
     const records = this.#migration.upgrade(groupId);
-    turn.records.push(newGroupMetadataTombstone(groupId), ...records);
+    decision.records.push(newGroupMetadataTombstone(groupId), ...records);
     for (const record of records) created.replay(record);
     return created;
   }
 
   /** Enforces `group.consumer.max.size`. A static member that returns with a new member id needs no extra capacity. */
-  checkRoom(group: ConsumerGroup, memberId: string, instanceId: string | null): void {
+  checkCapacity(group: ConsumerGroup, memberId: string, instanceId: string | null): void {
     const { groupSizeMax } = this.#config;
-    const hasPlace =
+    const isMember =
       group.member(memberId) !== undefined || (instanceId !== null && group.staticMember(instanceId) !== undefined);
-    if (group.memberCount >= groupSizeMax && !hasPlace) {
+    if (group.memberCount >= groupSizeMax && !isMember) {
       throw new KafkaError(
         'GROUP_MAX_SIZE_REACHED',
         `The group is full: it may have at most ${groupSizeMax} members. Remove a member or raise group.consumer.max.size.`,
@@ -323,7 +326,7 @@ export class ConsumerGroups {
     memberId: string,
     instanceId: string,
     input: ConsumerGroupHeartbeatInput,
-    turn: Turn,
+    decision: DecisionBuilder,
   ): { readonly before: ConsumerMember; readonly replacedId: string | null } {
     const existing = group.staticMember(instanceId);
     if (input.memberEpoch !== JOIN_GROUP_MEMBER_EPOCH) {
@@ -339,26 +342,31 @@ export class ConsumerGroups {
       );
     }
     if (existing === undefined) return { before: newConsumerMember(memberId), replacedId: null };
-    const isAway = existing.memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
+    const hasLeft = existing.memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
     // The member was fenced or missed its join response. It rejoins in the same way as a dynamic member.
-    if (existing.memberId === memberId && !isAway) return { before: existing, replacedId: null };
+    if (existing.memberId === memberId && !hasLeft) return { before: existing, replacedId: null };
     // The first member keeps the instance id. Another member can take it only after the first has left.
-    if (existing.classic === null && !isAway) {
+    if (existing.classic === null && !hasLeft) {
       throw new KafkaError(
         'UNRELEASED_INSTANCE_ID',
         `Member ${memberId} cannot use instance id ${instanceId} while member ${existing.memberId} holds it. Stop that consumer, or give each consumer its own group.instance.id.`,
       );
     }
-    return { before: this.replaceStatic(group, existing, memberId, turn), replacedId: existing.memberId };
+    return { before: this.replaceStatic(group, existing, memberId, decision), replacedId: existing.memberId };
   }
 
   /**
    * Gives a static member a new member id. It keeps its subscription and assignments, so other members are unaffected.
    */
-  replaceStatic(group: ConsumerGroup, existing: ConsumerMember, memberId: string, turn: Turn): ConsumerMember {
+  replaceStatic(
+    group: ConsumerGroup,
+    existing: ConsumerMember,
+    memberId: string,
+    decision: DecisionBuilder,
+  ): ConsumerMember {
     const { groupId } = group;
     const member: ConsumerMember = { ...existing, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
-    turn.records.push(
+    decision.records.push(
       ...memberTombstones(groupId, existing.memberId),
       newMemberRecord(groupId, member),
       newTargetRecord(groupId, memberId, group.target(existing.memberId)),
@@ -367,7 +375,7 @@ export class ConsumerGroups {
     return member;
   }
 
-  #leave(input: ConsumerGroupHeartbeatInput, turn: Turn): ConsumerGroupHeartbeatResult {
+  #leave(input: ConsumerGroupHeartbeatInput, decision: DecisionBuilder): ConsumerGroupHeartbeatResult {
     const { groupId, memberId, instanceId, memberEpoch } = input;
     const group = this.get(groupId);
     if (group === undefined) {
@@ -380,16 +388,17 @@ export class ConsumerGroups {
         : checkStaticMember(group.staticMember(instanceId), memberId, instanceId);
     if (instanceId !== null && memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH) {
       // The member is expected to return, so it keeps its partitions until its session expires.
-      const away = {
+      const departed = {
         ...member,
         memberEpoch: LEAVE_GROUP_STATIC_MEMBER_EPOCH,
         assigned: withEpochsZero(member.assigned),
         pendingRevocation: new Map(),
       };
-      turn.records.push(newCurrentRecord(groupId, away));
-      if (member.memberEpoch !== away.memberEpoch) turn.events.push(memberLeft(groupId, member, { cause: 'left' }));
+      decision.records.push(newCurrentRecord(groupId, departed));
+      if (member.memberEpoch !== departed.memberEpoch)
+        decision.events.push(memberLeft(groupId, member, { cause: 'left' }));
     } else {
-      this.removeMembers(group, [member], { cause: 'left' }, turn);
+      this.removeMembers(group, [member], { cause: 'left' }, decision);
     }
     return {
       error: 'NONE',
@@ -402,60 +411,70 @@ export class ConsumerGroups {
   }
 
   /** Removes the members and bumps the group epoch. The next heartbeat computes a new assignment for the rest. */
-  removeMembers(group: ConsumerGroup, members: readonly ConsumerMember[], departure: Departure, turn: Turn): void {
+  removeMembers(
+    group: ConsumerGroup,
+    members: readonly ConsumerMember[],
+    departure: Departure,
+    decision: DecisionBuilder,
+  ): void {
     if (members.length === 0) return;
     const { groupId } = group;
-    for (const member of members) turn.events.push(memberLeft(groupId, member, departure));
+    for (const member of members) decision.events.push(memberLeft(groupId, member, departure));
     const leaving = new Set(members.map(({ memberId }) => memberId));
-    for (const memberId of leaving) this.#cancelTimers(groupId, memberId, turn);
-    if (this.#migration.maybeDowngrade(group, leaving, turn)) {
-      for (const { memberId } of group.members()) this.#cancelTimers(groupId, memberId, turn);
+    for (const memberId of leaving) this.#cancelTimers(groupId, memberId, decision);
+    if (this.#migration.maybeDowngrade(group, leaving, decision)) {
+      for (const { memberId } of group.members()) this.#cancelTimers(groupId, memberId, decision);
       return;
     }
-    for (const memberId of leaving) turn.records.push(...memberTombstones(groupId, memberId));
+    for (const memberId of leaving) decision.records.push(...memberTombstones(groupId, memberId));
     const rest = [...group.members()].filter(({ memberId }) => !leaving.has(memberId));
-    const gone = new Set(members.map(({ subscribedTopicRegex }) => subscribedTopicRegex));
-    for (const { subscribedTopicRegex } of rest) gone.delete(subscribedTopicRegex);
+    const unusedRegexes = new Set(members.map(({ subscribedTopicRegex }) => subscribedTopicRegex));
+    for (const { subscribedTopicRegex } of rest) unusedRegexes.delete(subscribedTopicRegex);
     const regexes = group.regexes();
-    for (const regularExpression of gone) {
+    for (const regularExpression of unusedRegexes) {
       if (!regexes.has(regularExpression)) continue;
-      turn.records.push({ kind: 'consumerRegex', groupId, regularExpression, value: null });
+      decision.records.push({ kind: 'consumerRegex', groupId, regularExpression, value: null });
     }
     const names = new Set<string>();
     for (const member of rest) for (const name of subscribedTopicNames(member, regexes)) names.add(name);
     const hash = groupMetadataHash(names, this.#config.image());
-    turn.records.push(newEpochRecord(groupId, group.epochs().groupEpoch + 1, hash));
+    decision.records.push(newEpochRecord(groupId, group.epochs().groupEpoch + 1, hash));
     if (rest.length === 0) return;
     const cause = departure.cause === 'left' ? 'member-left' : departure.cause;
-    turn.events.push(rebalanceStarted(groupId, { cause, memberId: members[0]?.memberId }));
+    decision.events.push(rebalanceStarted(groupId, { cause, memberId: members[0]?.memberId }));
   }
 
   // Timers.
 
-  memberExpired(groupId: string, memberId: string, cause: Exclude<LeaveCause, 'left'>, turn: Turn): void {
+  memberExpired(
+    groupId: string,
+    memberId: string,
+    cause: Exclude<LeaveCause, 'left'>,
+    decision: DecisionBuilder,
+  ): void {
     const group = this.get(groupId);
     const member = group?.member(memberId);
     if (group === undefined || member === undefined) return;
     const sessionTimeoutMs = member.classic?.sessionTimeoutMs ?? this.#config.timesOf(groupId).sessionTimeoutMs;
     const timeoutMs = cause === 'session-timeout' ? sessionTimeoutMs : member.rebalanceTimeoutMs;
-    this.removeMembers(group, [member], { cause, timeoutMs }, turn);
+    this.removeMembers(group, [member], { cause, timeoutMs }, decision);
   }
 
   /** Removes a member that did not revoke its partitions within its rebalance timeout. */
-  rebalanceExpired(groupId: string, memberId: string, memberEpoch: number, turn: Turn): void {
+  rebalanceExpired(groupId: string, memberId: string, memberEpoch: number, decision: DecisionBuilder): void {
     const group = this.get(groupId);
     const member = group?.member(memberId);
     if (group === undefined || member?.memberEpoch !== memberEpoch) return;
-    this.removeMembers(group, [member], { cause: 'rebalance-timeout', timeoutMs: member.rebalanceTimeoutMs }, turn);
+    this.removeMembers(group, [member], { cause: 'rebalance-timeout', timeoutMs: member.rebalanceTimeoutMs }, decision);
   }
 
-  resolveRegexes(groupId: string, turn: Turn): void {
+  resolveRegexes(groupId: string, decision: DecisionBuilder): void {
     const group = this.get(groupId);
     if (group === undefined) return;
-    const epoch = this.#regexes.resolve(group, turn);
+    const epoch = this.#regexes.resolve(group, decision);
     if (epoch === null) return;
     this.#refreshed.set(groupId, epoch);
-    turn.events.push(rebalanceStarted(groupId, { cause: 'regex-resolved' }));
+    decision.events.push(rebalanceStarted(groupId, { cause: 'regex-resolved' }));
   }
 
   /**
@@ -470,13 +489,13 @@ export class ConsumerGroups {
     }
   }
 
-  loaded(turn: Turn): void {
+  loaded(decision: DecisionBuilder): void {
     this.#regexes.topicsCreated(this.#config.image().highestOffset);
     for (const [groupId, group] of this.#store.entries()) {
       if (group.kind !== 'consumer') continue;
       for (const member of group.members()) {
-        this.scheduleSession(groupId, member.memberId, turn, member.classic?.sessionTimeoutMs);
-        if (member.state === 'UNREVOKED_PARTITIONS') this.#scheduleRebalanceEnd(groupId, member, turn);
+        this.scheduleSession(groupId, member.memberId, decision, member.classic?.sessionTimeoutMs);
+        if (member.state === 'UNREVOKED_PARTITIONS') this.#scheduleRebalanceEnd(groupId, member, decision);
       }
     }
   }
@@ -484,19 +503,19 @@ export class ConsumerGroups {
   scheduleSession(
     groupId: string,
     memberId: string,
-    turn: Turn,
+    decision: DecisionBuilder,
     timeoutMs = this.#config.timesOf(groupId).sessionTimeoutMs,
   ): void {
-    turn.schedule(sessionKey(groupId, memberId), timeoutMs, { kind: 'consumerMemberExpired', groupId, memberId });
+    decision.schedule(sessionKey(groupId, memberId), timeoutMs, { kind: 'consumerMemberExpired', groupId, memberId });
   }
 
-  #scheduleRebalanceEnd(groupId: string, member: ConsumerMember, turn: Turn): void {
+  #scheduleRebalanceEnd(groupId: string, member: ConsumerMember, decision: DecisionBuilder): void {
     const { memberId, memberEpoch, rebalanceTimeoutMs } = member;
     if (member.state !== 'UNREVOKED_PARTITIONS') {
-      turn.cancel(rebalanceKey(groupId, memberId));
+      decision.cancel(rebalanceKey(groupId, memberId));
       return;
     }
-    turn.schedule(rebalanceKey(groupId, memberId), rebalanceTimeoutMs, {
+    decision.schedule(rebalanceKey(groupId, memberId), rebalanceTimeoutMs, {
       kind: 'consumerRebalanceExpired',
       groupId,
       memberId,
@@ -508,8 +527,8 @@ export class ConsumerGroups {
    * Cancels all of a member's timers except the session timer. If the removal cannot be written, the member stays in
    * the group, and must still expire if its client has died.
    */
-  #cancelTimers(groupId: string, memberId: string, turn: Turn): void {
-    for (const key of [rebalanceKey, joinKey, syncKey]) turn.cancel(key(groupId, memberId));
+  #cancelTimers(groupId: string, memberId: string, decision: DecisionBuilder): void {
+    for (const key of [rebalanceKey, joinKey, syncKey]) decision.cancel(key(groupId, memberId));
   }
 }
 
@@ -517,18 +536,18 @@ export class ConsumerGroups {
 function reportStep(
   { group, updated, replacedId }: Step,
   outcome: { readonly groupEpoch: number; readonly subscriptionChanged: boolean; readonly mustAssign: boolean },
-  turn: Turn,
+  decision: DecisionBuilder,
 ): void {
   const { groupId } = group;
   const { memberId } = updated;
   const isNew = replacedId === null && group.member(memberId) === undefined;
-  if (isNew || replacedId !== null) turn.events.push(memberJoined(groupId, updated, replacedId));
+  if (isNew || replacedId !== null) decision.events.push(memberJoined(groupId, updated, replacedId));
   if (outcome.groupEpoch === group.epochs().groupEpoch) return;
   let trigger: RebalanceTrigger = { cause: 'topics-changed' };
   if (isNew) trigger = { cause: 'member-joined', memberId };
   else if (outcome.subscriptionChanged) trigger = { cause: 'subscription-changed', memberId };
   else if (outcome.mustAssign) trigger = { cause: 'assignor-changed', memberId };
-  turn.events.push(rebalanceStarted(groupId, trigger));
+  decision.events.push(rebalanceStarted(groupId, trigger));
 }
 
 export function heartbeatFailure(error: ErrorName, errorMessage: string | null): ConsumerGroupHeartbeatResult {
@@ -569,7 +588,7 @@ function withSubscription(
     rebalanceTimeoutMs: input.rebalanceTimeoutMs === -1 ? member.rebalanceTimeoutMs : input.rebalanceTimeoutMs,
     serverAssignor: input.serverAssignor ?? member.serverAssignor,
     subscribedTopicNames:
-      input.subscribedTopicNames === null ? member.subscribedTopicNames : sortedOnce(input.subscribedTopicNames),
+      input.subscribedTopicNames === null ? member.subscribedTopicNames : sortedUnique(input.subscribedTopicNames),
     subscribedTopicRegex: input.subscribedTopicRegex ?? member.subscribedTopicRegex,
     clientId: client.clientId,
     clientHost: client.clientHost,
@@ -612,13 +631,13 @@ function sameCurrent(a: ConsumerMember, b: ConsumerMember): boolean {
     a.memberEpoch === b.memberEpoch &&
     a.previousMemberEpoch === b.previousMemberEpoch &&
     a.state === b.state &&
-    sameHeld(a.assigned, b.assigned) &&
-    sameHeld(a.pendingRevocation, b.pendingRevocation)
+    sameCurrentAssignment(a.assigned, b.assigned) &&
+    sameCurrentAssignment(a.pendingRevocation, b.pendingRevocation)
   );
 }
 
 function samePartitions(a: ConsumerMember, b: ConsumerMember): boolean {
-  return sameHeld(withEpochsZero(a.assigned), withEpochsZero(b.assigned));
+  return sameCurrentAssignment(withEpochsZero(a.assigned), withEpochsZero(b.assigned));
 }
 
 function withEpochsZero(held: ConsumerMember['assigned']): ConsumerMember['assigned'] {

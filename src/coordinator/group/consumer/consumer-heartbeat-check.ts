@@ -3,16 +3,16 @@ import type { ErrorName } from '../../../wire/errors.ts';
 import type { ConsumerGroupHeartbeatInput } from '../group-coordinator.ts';
 import { LEAVE_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from './consumer-group.ts';
 
-const firstVersionWithMemberIdsOfClients = 1;
+const FIRST_VERSION_WITH_CLIENT_GENERATED_ID = 1;
 
-export function refuseConsumerHeartbeat(
+export function validateConsumerHeartbeat(
   input: ConsumerGroupHeartbeatInput,
   apiVersion: number,
   assignors: readonly string[],
 ): { readonly error: ErrorName; readonly message: string } | null {
   const { memberEpoch, serverAssignor } = input;
   const wantsMemberId =
-    apiVersion >= firstVersionWithMemberIdsOfClients || memberEpoch > 0 || memberEpoch === LEAVE_GROUP_MEMBER_EPOCH;
+    apiVersion >= FIRST_VERSION_WITH_CLIENT_GENERATED_ID || memberEpoch > 0 || memberEpoch === LEAVE_GROUP_MEMBER_EPOCH;
   if (wantsMemberId && isBlank(input.memberId)) return invalid('MemberId is blank. Send a member id.');
   if (isBlank(input.groupId)) return invalid('GroupId is blank. Set group.id.');
   if (isBlank(input.instanceId)) return invalid('InstanceId is blank. Send an id, or null for a dynamic member.');

@@ -8,7 +8,7 @@ import type { OffsetCommitInput, OffsetFetchInput } from '../group-coordinator.t
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 
 /** The first OffsetCommit version whose clients understand STALE_MEMBER_EPOCH. */
-const firstVersionOfMembers = 9;
+const FIRST_VERSION_WITH_MEMBER_EPOCH = 9;
 
 /**
  * A commit with an earlier epoch is accepted for partitions that the member has owned since that epoch (KIP-1251),
@@ -27,7 +27,7 @@ export function checkConsumerCommit(
   const member = group.member(input.memberId);
   if (member === undefined) return 'UNKNOWN_MEMBER_ID';
   // The version requirement applies to OffsetCommit only, not to TxnOffsetCommit.
-  if (!transactional && member.classic === null && (input.apiVersion ?? 0) < firstVersionOfMembers) {
+  if (!transactional && member.classic === null && (input.apiVersion ?? 0) < FIRST_VERSION_WITH_MEMBER_EPOCH) {
     return 'UNSUPPORTED_VERSION';
   }
   if (received === member.memberEpoch) return 'NONE';

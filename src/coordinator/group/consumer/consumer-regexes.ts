@@ -9,7 +9,7 @@
 import { errorMessage } from '../../../base/error-text.ts';
 import { PackageLoadError } from '../../../base/packages.ts';
 import { KafkaError } from '../../../wire/errors.ts';
-import type { Turn } from '../commands.ts';
+import type { DecisionBuilder } from '../commands.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { groupMetadataHash } from './metadata-hash.ts';
@@ -38,7 +38,12 @@ export class ConsumerRegexes {
     this.#newestTopicsVersion = version;
   }
 
-  update(group: ConsumerGroup, before: ConsumerMember, updated: ConsumerMember, turn: Turn): RegexUpdate {
+  update(
+    group: ConsumerGroup,
+    before: ConsumerMember,
+    updated: ConsumerMember,
+    decision: DecisionBuilder,
+  ): RegexUpdate {
     const { groupId } = group;
     const oldRegex = before.subscribedTopicRegex;
     const newRegex = updated.subscribedTopicRegex;
@@ -48,7 +53,7 @@ export class ConsumerRegexes {
     if (oldRegex !== newRegex) {
       status = 'updated';
       if (oldRegex !== '' && group.regexSubscriberCount(oldRegex) === 1 && regexes.has(oldRegex)) {
-        turn.records.push({ kind: 'consumerRegex', groupId, regularExpression: oldRegex, value: null });
+        decision.records.push({ kind: 'consumerRegex', groupId, regularExpression: oldRegex, value: null });
       }
       if (newRegex === '') status = 'resolved';
       else if (group.regexSubscriberCount(newRegex) === 0) {
@@ -63,17 +68,17 @@ export class ConsumerRegexes {
     for (const regex of regexes.values()) {
       // A timestamp in the future comes from another broker's clock, or from before this clock was set back. Kafka
       // waits until its clock reaches that time; Ottla ignores the timestamp.
-      if (regex.timestampMs <= turn.nowMs) resolvedAtMs = Math.max(resolvedAtMs, regex.timestampMs);
+      if (regex.timestampMs <= decision.nowMs) resolvedAtMs = Math.max(resolvedAtMs, regex.timestampMs);
       version = Math.max(version, regex.version);
     }
-    if (turn.nowMs <= resolvedAtMs + REFRESH_INTERVAL_MS_MIN) return status;
+    if (decision.nowMs <= resolvedAtMs + REFRESH_INTERVAL_MS_MIN) return status;
     const required =
       isNew ||
       subscribed.size !== regexes.size ||
       version < this.#newestTopicsVersion ||
-      turn.nowMs > resolvedAtMs + this.#config.regexRefreshIntervalMs;
+      decision.nowMs > resolvedAtMs + this.#config.regexRefreshIntervalMs;
     if (required && subscribed.size > 0) {
-      turn.schedule(regexKey(groupId), 0, { kind: 'resolveConsumerRegexes', groupId });
+      decision.schedule(regexKey(groupId), 0, { kind: 'resolveConsumerRegexes', groupId });
     }
     return status;
   }
@@ -81,7 +86,7 @@ export class ConsumerRegexes {
   /**
    * Writes the topics that each expression matches. Returns the new group epoch if they changed, and otherwise null.
    */
-  resolve(group: ConsumerGroup, turn: Turn): number | null {
+  resolve(group: ConsumerGroup, decision: DecisionBuilder): number | null {
     const { groupId } = group;
     const image = this.#config.image();
     const regexes = new Map(group.regexes());
@@ -101,8 +106,8 @@ export class ConsumerRegexes {
       // A new expression that matches nothing needs a new epoch only if its subscribers have partitions to revoke.
       if (before === undefined && topics.length === 0) changed ||= isAnythingAssignedTo(group, regularExpression);
       else if (before?.size !== topics.length || topics.some((topic) => !before.has(topic))) changed = true;
-      const value = { topics, version: image.highestOffset, timestamp: turn.nowMs };
-      turn.records.push({ kind: 'consumerRegex', groupId, regularExpression, value });
+      const value = { topics, version: image.highestOffset, timestamp: decision.nowMs };
+      decision.records.push({ kind: 'consumerRegex', groupId, regularExpression, value });
       regexes.set(regularExpression, {
         topics: new Set(topics),
         version: value.version,
@@ -116,7 +121,7 @@ export class ConsumerRegexes {
       for (const name of regexes.get(member.subscribedTopicRegex)?.topics ?? []) names.add(name);
     }
     const epoch = group.epochs().groupEpoch + 1;
-    turn.records.push({
+    decision.records.push({
       kind: 'consumerEpoch',
       groupId,
       value: { epoch, metadataHash: groupMetadataHash(names, image) },

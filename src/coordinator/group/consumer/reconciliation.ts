@@ -138,7 +138,7 @@ export function ownsSubsetOf(owned: OwnedPartitions, assigned: CurrentAssignment
   });
 }
 
-export function sameHeld(a: CurrentAssignment, b: CurrentAssignment): boolean {
+export function sameCurrentAssignment(a: CurrentAssignment, b: CurrentAssignment): boolean {
   if (a.size !== b.size) return false;
   for (const [topicId, partitions] of a) {
     const others = b.get(topicId);

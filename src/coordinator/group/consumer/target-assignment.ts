@@ -65,12 +65,12 @@ export function computeTarget(input: {
   const { group, updated, replacedId, image } = input;
   const { groupId } = group;
   const members = membersWith(group, updated, replacedId).map((member): MemberToAssign => {
-    const heir = member === updated && replacedId !== null;
+    const isReplacement = member === updated && replacedId !== null;
     return {
       memberId: member.memberId,
       instanceId: member.instanceId,
       topicIds: subscribedTopicIds(member, input.regexes, image),
-      assignment: group.target(heir ? replacedId : member.memberId),
+      assignment: group.target(isReplacement ? replacedId : member.memberId),
     };
   });
   const targets = input.assignor({

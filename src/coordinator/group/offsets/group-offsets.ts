@@ -2,7 +2,7 @@
 import type { Offset } from '../../../base/flavor.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
-import type { Turn } from '../commands.ts';
+import type { DecisionBuilder } from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';
 import type {
   FetchedOffset,
@@ -31,37 +31,37 @@ export class GroupOffsets {
     this.#offsets = offsets;
   }
 
-  commit(input: OffsetCommitInput, turn: Turn): OffsetCommitResult {
+  commit(input: OffsetCommitInput, decision: DecisionBuilder): OffsetCommitResult {
     const { groupId } = input;
     const group = this.#groups.forWrite(groupId);
     const error = group?.checkOffsetCommit(input) ?? checkCommitToUnknownGroup(input);
     if (error !== 'NONE') return { error, topics: [] };
-    group?.offsetCommitAccepted?.(input.memberId, turn);
+    group?.offsetCommitAccepted?.(input.memberId, decision);
 
     // Clamp the sum, because clients send Long.MAX_VALUE to mean "forever".
     const expireTimestamp =
-      input.retentionTimeMs === -1 ? -1 : Math.min(turn.nowMs + input.retentionTimeMs, Number.MAX_SAFE_INTEGER);
-    return { error: 'NONE', topics: this.#write(groupId, input.topics, expireTimestamp, turn) };
+      input.retentionTimeMs === -1 ? -1 : Math.min(decision.nowMs + input.retentionTimeMs, Number.MAX_SAFE_INTEGER);
+    return { error: 'NONE', topics: this.#write(groupId, input.topics, expireTimestamp, decision) };
   }
 
   /**
    * The offsets are pending until the transaction's marker arrives. The caller must write the records in a
    * transactional batch of that producer.
    */
-  commitTransactional(input: TransactionalOffsetCommitInput, turn: Turn): OffsetCommitResult {
+  commitTransactional(input: TransactionalOffsetCommitInput, decision: DecisionBuilder): OffsetCommitResult {
     const group = this.#groups.forWrite(input.groupId);
     const error = group?.checkTransactionalOffsetCommit(input) ?? checkTransactionalCommitToUnknownGroup(input);
     if (error !== 'NONE') return { error, topics: [] };
     // Kafka writes no topic id in the records of transactional offsets.
     const topics = input.topics.map((topic) => ({ ...topic, topicId: ZERO_UUID }));
-    return { error: 'NONE', topics: this.#write(input.groupId, topics, -1, turn) };
+    return { error: 'NONE', topics: this.#write(input.groupId, topics, -1, decision) };
   }
 
   #write(
     groupId: string,
     input: OffsetCommitInput['topics'],
     expireTimestamp: number,
-    turn: Turn,
+    decision: DecisionBuilder,
   ): OffsetCommitResult['topics'] {
     return input.map((topic) => ({
       name: topic.name,
@@ -72,11 +72,11 @@ export class GroupOffsets {
             offset: partition.committedOffset,
             leaderEpoch: partition.committedLeaderEpoch,
             metadata: partition.metadata ?? '',
-            commitTimestamp: turn.nowMs,
+            commitTimestamp: decision.nowMs,
             expireTimestamp,
             topicId: topic.topicId,
           };
-          turn.records.push(
+          decision.records.push(
             newOffsetCommitRecord({ groupId, topic: topic.name, partition: partition.partition, value }),
           );
         }
@@ -120,8 +120,8 @@ export class GroupOffsets {
         topicId: topic.topicId,
         partitions: topic.partitions.map((partition) => {
           const committed = hasOffsets ? this.#offsets.get(groupId, topic.name, partition, atOffset) : undefined;
-          const mine = committed !== undefined && !isOfOtherTopic(committed, topic.topicId) ? committed : undefined;
-          return this.#fetched({ groupId, topic: topic.name, partition }, mine, input.requireStable);
+          const matching = committed !== undefined && !isOfOtherTopic(committed, topic.topicId) ? committed : undefined;
+          return this.#fetched({ groupId, topic: topic.name, partition }, matching, input.requireStable);
         }),
       })),
     };
@@ -132,7 +132,7 @@ export class GroupOffsets {
     committed: CommittedOffset | undefined,
     requireStable: boolean,
   ): FetchedOffset {
-    const nothing: FetchedOffset = {
+    const noOffset: FetchedOffset = {
       partition: key.partition,
       committedOffset: NOTHING_COMMITTED,
       committedLeaderEpoch: -1,
@@ -140,9 +140,9 @@ export class GroupOffsets {
       error: 'NONE',
     };
     if (requireStable && this.#offsets.hasPending(key.groupId, key.topic, key.partition)) {
-      return { ...nothing, error: 'UNSTABLE_OFFSET_COMMIT' };
+      return { ...noOffset, error: 'UNSTABLE_OFFSET_COMMIT' };
     }
-    if (committed === undefined) return nothing;
+    if (committed === undefined) return noOffset;
     return {
       partition: key.partition,
       committedOffset: committed.committedOffset,
@@ -155,7 +155,7 @@ export class GroupOffsets {
   deleteOffsets(
     groupId: string,
     topics: readonly { readonly name: string; readonly partitions: readonly number[] }[],
-    turn: Turn,
+    decision: DecisionBuilder,
   ): OffsetDeleteResult {
     const group = this.#groups.forWrite(groupId);
     if (group === undefined) return { error: 'GROUP_ID_NOT_FOUND', topics: [] };
@@ -173,7 +173,7 @@ export class GroupOffsets {
               this.#offsets.get(groupId, name, partition) !== undefined ||
               this.#offsets.hasPending(groupId, name, partition)
             ) {
-              turn.records.push(newOffsetCommitTombstone({ groupId, topic: name, partition }));
+              decision.records.push(newOffsetCommitTombstone({ groupId, topic: name, partition }));
             }
             return { partition, error: 'NONE' as const };
           }),
@@ -183,13 +183,13 @@ export class GroupOffsets {
   }
 
   /** Writes tombstones for all offsets of the group, including pending ones. */
-  deleteAll(groupId: string, turn: Turn): void {
+  deleteAll(groupId: string, decision: DecisionBuilder): void {
     for (const { topic, partition } of this.#offsets.all(groupId)) {
-      turn.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
+      decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
     }
     for (const { topic, partition } of this.#offsets.pendingOf(groupId)) {
       if (this.#offsets.get(groupId, topic, partition) === undefined) {
-        turn.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
+        decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
       }
     }
   }
@@ -200,19 +200,19 @@ export class GroupOffsets {
    */
   topicsDeleted(
     topics: readonly { readonly name: string; readonly topicId: Uuid; readonly partitions: readonly number[] }[],
-    turn: Turn,
+    decision: DecisionBuilder,
     groupIds?: readonly string[],
   ): void {
     const partitionsByTopic = new Map(topics.map((topic) => [topic.name, new Set(topic.partitions)]));
     const topicIds = new Map(topics.map((topic) => [topic.name, topic.topicId]));
     /** Tombstones by group, topic and partition. `null` marks a key that has an offset of the new topic. */
-    const gone = new Map<string, GroupRecord | null>();
+    const tombstones = new Map<string, GroupRecord | null>();
     for (const { groupId, topic, partition, committed } of this.#offsets.ofTopics(partitionsByTopic, groupIds)) {
       const key = JSON.stringify([groupId, topic, partition]);
-      if (isOfOtherTopic(committed, topicIds.get(topic)!)) gone.set(key, null);
-      else if (!gone.has(key)) gone.set(key, newOffsetCommitTombstone({ groupId, topic, partition }));
+      if (isOfOtherTopic(committed, topicIds.get(topic)!)) tombstones.set(key, null);
+      else if (!tombstones.has(key)) tombstones.set(key, newOffsetCommitTombstone({ groupId, topic, partition }));
     }
-    for (const tombstone of gone.values()) if (tombstone !== null) turn.records.push(tombstone);
+    for (const tombstone of tombstones.values()) if (tombstone !== null) decision.records.push(tombstone);
   }
 }
 

@@ -9,18 +9,18 @@
  * no offset remains after its last slice. An offset that is committed after the pass has scanned its position is
  * checked in the next pass.
  */
-import type { Turn } from '../commands.ts';
+import type { DecisionBuilder } from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';
 import type { GroupLookup } from '../group-lookup.ts';
 import { newOffsetCommitTombstone } from '../group-records.ts';
 import type { CommittedOffset, OffsetStore } from './offset-store.ts';
 
 /** The work limit of one slice. Checking a group or an offset costs 1. */
-const LOOKED_AT_MAX = 4000;
+const SLICE_COST_MAX = 4000;
 /** Writing a tombstone takes as long as checking this many offsets. */
-const LOOKS_PER_TOMBSTONE = 20;
+const TOMBSTONE_COST = 20;
 
-interface Place {
+interface Cursor {
   readonly groupId: string;
   readonly offsets: Iterator<{
     readonly topic: string;
@@ -36,7 +36,7 @@ export class OffsetExpiry {
   /** The groups that the current pass has yet to scan, or null between passes. The iterator sees concurrent changes. */
   #groupIds: Iterator<string> | null = null;
   /** The position at which the last slice stopped, if that was inside a group. */
-  #place: Place | null = null;
+  #cursor: Cursor | null = null;
 
   constructor(config: GroupConfig, groups: GroupLookup, offsets: OffsetStore) {
     this.#config = config;
@@ -45,51 +45,51 @@ export class OffsetExpiry {
   }
 
   /** Runs one slice, and returns whether the pass is complete. */
-  piece(turn: Turn): boolean {
+  runSlice(decision: DecisionBuilder): boolean {
     this.#groupIds ??= this.#groups.groupIds();
-    let left = LOOKED_AT_MAX;
-    while (left > 0) {
-      const place = this.#place ?? this.#nextGroup(this.#groupIds);
-      if (place === null) {
+    let budget = SLICE_COST_MAX;
+    while (budget > 0) {
+      const cursor = this.#cursor ?? this.#nextGroup(this.#groupIds);
+      if (cursor === null) {
         this.#groupIds = null;
         return true;
       }
-      this.#place = place;
-      left = this.#expireOffsetsOf(place, left - 1, turn);
+      this.#cursor = cursor;
+      budget = this.#expireOffsetsOf(cursor, budget - 1, decision);
     }
     return false;
   }
 
-  #nextGroup(groupIds: Iterator<string>): Place | null {
+  #nextGroup(groupIds: Iterator<string>): Cursor | null {
     const next = groupIds.next();
     return next.done === true ? null : { groupId: next.value, offsets: this.#offsets.all(next.value) };
   }
 
   /** Expires one group's offsets until they are all checked or the budget is spent. Returns the remaining budget. */
-  #expireOffsetsOf({ groupId, offsets }: Place, left: number, turn: Turn): number {
+  #expireOffsetsOf({ groupId, offsets }: Cursor, budget: number, decision: DecisionBuilder): number {
     const group = this.#groups.forWrite(groupId);
     const retentionStart = group?.offsetRetentionStart() ?? null;
-    let looksLeft = left;
+    let remaining = budget;
     let expiredCount = 0;
     while (group !== undefined && retentionStart !== null) {
-      if (looksLeft <= 0) return 0;
+      if (remaining <= 0) return 0;
       const next = offsets.next();
       if (next.done === true) break;
-      looksLeft--;
+      remaining--;
       const { topic, partition, committed } = next.value;
       const expired =
         committed.expireTimestampMs === null
-          ? turn.nowMs - retentionStart(committed) >= this.#config.offsetsRetentionMs
-          : turn.nowMs >= committed.expireTimestampMs;
+          ? decision.nowMs - retentionStart(committed) >= this.#config.offsetsRetentionMs
+          : decision.nowMs >= committed.expireTimestampMs;
       if (!expired || group.isSubscribedTo(topic)) continue;
       if (this.#offsets.hasPending(groupId, topic, partition)) continue;
-      turn.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
-      looksLeft -= LOOKS_PER_TOMBSTONE;
+      decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
+      remaining -= TOMBSTONE_COST;
       expiredCount++;
     }
-    this.#place = null;
+    this.#cursor = null;
     const hasNoOffsets = this.#offsets.countOf(groupId) === expiredCount && !this.#offsets.hasOpenTransaction(groupId);
-    if (hasNoOffsets && group?.canExpire() === true) turn.records.push(...group.tombstones());
-    return looksLeft;
+    if (hasNoOffsets && group?.canExpire() === true) decision.records.push(...group.tombstones());
+    return remaining;
   }
 }

@@ -8,9 +8,9 @@ import type { Turns } from '../../base/steps.ts';
  * The number of groups plus offsets per command, which takes about a millisecond if each needs a tombstone. A group is
  * never split.
  */
-const PIECE_WEIGHT = 200;
+const CHUNK_WEIGHT = 200;
 
-export interface PieceOptions<Result> {
+export interface ChunkOptions<Result> {
   readonly groupIds: readonly string[];
   readonly offsetCountOf: (groupId: string) => number;
   /** Queues a command for these groups. Never rejects. */
@@ -22,13 +22,13 @@ export interface PieceOptions<Result> {
  * Resolves when the last command is queued, while the results are still pending. Waiting for each write to be committed
  * would cost one replication round trip per chunk.
  */
-export async function submitInPieces<Result>(options: PieceOptions<Result>): Promise<Promise<Result>[]> {
+export async function submitInChunks<Result>(options: ChunkOptions<Result>): Promise<Promise<Result>[]> {
   const { groupIds, offsetCountOf, submit, turns } = options;
   const results: Promise<Result>[] = [];
   for (let end = 0; end < groupIds.length; ) {
     if (turns.isSpent()) await turns.nextTurn();
     const start = end;
-    for (let weight = 0; end < groupIds.length && weight < PIECE_WEIGHT; end++)
+    for (let weight = 0; end < groupIds.length && weight < CHUNK_WEIGHT; end++)
       weight += 1 + offsetCountOf(groupIds[end]!);
     results.push(submit(groupIds.slice(start, end)));
     // The shard drains its queue in a microtask, which must run before the budget is checked again.
