@@ -1,20 +1,21 @@
-// What a state machine decides, as text: each command in each situation, with its exact answer, records and effects. The tables are
-// recorded in files beside the tests and are read like code when they change; OTTLA_RECORD=1 writes them anew.
+// Renders a state machine's decisions as text: each command in each situation, with its exact response, records and
+// effects. The tables are stored next to the tests, and changes to them are reviewed like code. OTTLA_RECORD=1 rewrites
+// them.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import type { Decision } from '../../../src/coordinator/shard.ts';
 
-/** Made anew for each command. */
+/** A starting state. `given` builds it again for each command. */
 export interface Situation<F> {
   readonly title: string;
   readonly given: () => F;
-  /** Another situation before it, from which only what is otherwise is shown. */
+  /** The title of an earlier situation. Only the rows that differ from it are shown. */
   readonly like?: string;
-  /** Kinds of commands, where the others say nothing new. */
+  /** Limits the table to these kinds of commands, if the others add no information. */
   readonly only?: readonly string[];
 }
 
-/** By kind, so that a command without a row does not compile; then by what is asked. */
+/** Commands by kind, so that a missing kind is a compile error, and then by the title of each variant. */
 export type Commands<F, Command extends { readonly kind: string }> = {
   readonly [K in Command['kind']]: Readonly<Record<string, (fixture: F) => Extract<Command, { kind: K }>>>;
 };
@@ -25,11 +26,11 @@ export interface Table<F, Command extends { readonly kind: string }> {
   readonly situations: readonly Situation<F>[];
   readonly commands: Commands<F, Command>;
   readonly decide: (fixture: F, command: Command) => AnyDecision;
-  /** Called behind each decision, with the fixture that has carried it out. */
+  /** Called after each decision, with the fixture that has applied it. */
   readonly check?: (fixture: F, command: Command) => void;
 }
 
-/** Commands that a situation answers alike stand together. */
+/** Within a situation, commands with the same decision are grouped together. */
 export function textOfTable<F, Command extends { readonly kind: string }>(table: Table<F, Command>): string {
   const parts: string[] = [];
   const rowsOf = new Map<string, readonly Row[]>();
@@ -47,7 +48,7 @@ export function textOfTable<F, Command extends { readonly kind: string }>(table:
 
 interface Row {
   readonly kind: string;
-  readonly asked: string;
+  readonly variant: string;
   readonly text: string;
 }
 
@@ -56,30 +57,30 @@ function decideAll<F, Command extends { readonly kind: string }>(
   { given, only }: Situation<F>,
 ): readonly Row[] {
   return Object.entries<Readonly<Record<string, (fixture: F) => Command>>>(commands).flatMap(([kind, variants]) =>
-    Object.entries(only === undefined || only.includes(kind) ? variants : {}).map(([asked, make]) => {
+    Object.entries(only === undefined || only.includes(kind) ? variants : {}).map(([variant, make]) => {
       const fixture = given();
       const command = make(fixture);
       const text = textOfDecision(decide(fixture, command));
       check?.(fixture, command);
-      return { kind, asked, text };
+      return { kind, variant, text };
     }),
   );
 }
 
 function headingOf({ title, like, only }: Situation<unknown>): string {
-  const base = like === undefined ? '' : `; where it is not as in: ${like}`;
+  const base = like === undefined ? '' : `; differences from: ${like}`;
   return `======== ${title}${base}${only === undefined ? '' : `; only ${only.join(', ')}`}\n`;
 }
 
 function paragraphsOf(rows: readonly Row[]): string[] {
   const alike = new Map<string, Map<string, string[]>>();
-  for (const { kind, asked, text } of rows) {
+  for (const { kind, variant, text } of rows) {
     const kinds = alike.get(text) ?? new Map<string, string[]>();
-    alike.set(text, kinds.set(kind, [...(kinds.get(kind) ?? []), asked]));
+    alike.set(text, kinds.set(kind, [...(kinds.get(kind) ?? []), variant]));
   }
   return [...alike].map(([text, kinds]) => {
-    const asked = [...kinds].map(([kind, titles]) => `${kind} (${titles.join('; ')})`);
-    return `${asked.join('\n')}\n${text}\n`;
+    const headings = [...kinds].map(([kind, titles]) => `${kind} (${titles.join('; ')})`);
+    return `${headings.join('\n')}\n${text}\n`;
   });
 }
 
@@ -89,7 +90,7 @@ export function expectRecorded(text: string, file: URL): void {
 }
 
 function textOfDecision({ response, records, effects, settled, divisible, transaction }: AnyDecision): string {
-  const lines = [`  answer ${textOf(response)}`];
+  const lines = [`  response ${textOf(response)}`];
   for (const record of records) lines.push(`  record ${textOf(record)}`);
   let cancelled = false;
   for (const effect of effects) {
@@ -112,7 +113,7 @@ function textOfDecision({ response, records, effects, settled, divisible, transa
   return lines.join('\n');
 }
 
-/** Every value by its content; bytes as text where they are. */
+/** Renders a value by content. Buffers are shown as text if they are printable, and otherwise as hex. */
 function textOf(value: unknown): string {
   if (value === null || typeof value !== 'object') return typeof value === 'bigint' ? `${value}n` : String(value);
   if (Buffer.isBuffer(value)) {

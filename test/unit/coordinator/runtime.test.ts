@@ -11,7 +11,7 @@ import { MemoryPartitions, settle } from './support.ts';
 
 const value = { offset: 8, leaderEpoch: -1, metadata: '', commitTimestamp: 1, expireTimestamp: -1, topicId: ZERO_UUID };
 
-/** Notes what a promise came to, without waiting for it. */
+/** Records a promise's result without awaiting it. */
 function watch<T>(promise: Promise<T>): { value: T | undefined } {
   const seen: { value: T | undefined } = { value: undefined };
   void promise.then((value) => {
@@ -20,8 +20,9 @@ function watch<T>(promise: Promise<T>): { value: T | undefined } {
   return seen;
 }
 
-test('the partition of a key is what Java makes of its hash', () => {
-  // String.hashCode: "abc" 96354, "polygenelubricants" Integer.MIN_VALUE, "ünï" with units beyond ASCII.
+test('the partition of a key follows from its Java hash code', () => {
+  // String.hashCode is 96354 for "abc" and Integer.MIN_VALUE for "polygenelubricants". "ünï" covers non-ASCII code
+  // units.
   expect(partitionForKey('abc', 50)).toBe(96354 % 50);
   expect(partitionForKey('polygenelubricants', 50)).toBe(0);
   expect(partitionForKey('', 50)).toBe(0);
@@ -36,7 +37,7 @@ describe('serving', () => {
     expect(await f.service.listGroups([], [])).toEqual({ error: 'NONE', groups: [] });
   });
 
-  test('while the log is read, requests are told to wait and heartbeats are taken to be fine', async () => {
+  test('during a load, requests fail with a retriable error and heartbeats succeed', async () => {
     const before = new ServiceFixture();
     await before.service.load(0, 1);
     await before.commit(1);
@@ -55,7 +56,7 @@ describe('serving', () => {
     expect(await f.committed()).toBe('t-0:1');
   });
 
-  test('a log that could not be read is read again soon, unless somebody else leads by then', async () => {
+  test('a failed read is retried soon, unless leadership has moved', async () => {
     const before = new ServiceFixture();
     await before.service.load(0, 1);
     await before.commit(1);
@@ -77,11 +78,11 @@ describe('serving', () => {
     expect(await f.committed()).toBe('NOT_COORDINATOR');
   });
 
-  test('a long log is loaded in turns that all partitions share, and nothing is served until its end', async () => {
+  test('a long log is loaded within the shared time budget, and nothing is served until it is complete', async () => {
     const before = new ServiceFixture();
     await before.service.load(0, 1);
     for (let i = 0; i < 100; i++) await before.commit(i);
-    // Each look at the clock takes a millisecond, a turn has ten: ten batches.
+    // Each clock read takes 1 ms and the budget is 10 ms, so an iteration loads ten batches.
     let nowMs = 0;
     const stepped = new SteppedTurns();
     const turns = turnsOf({ nowMs: () => 0, monotonicMs: () => nowMs++ }, stepped.nextTurn);
@@ -101,7 +102,7 @@ describe('serving', () => {
     expect(await f.committed()).toBe('t-0:99');
   });
 
-  test('a batch of many records is loaded in several turns, and given up in between', async () => {
+  test('a large batch is loaded over several iterations, and the load can be abandoned between them', async () => {
     const record = groupRecordCodec.encode(newOffsetCommitRecord({ groupId: 'g', topic: 't', partition: 0, value }));
     const log = new MemoryPartitions();
     log.append(
@@ -131,21 +132,21 @@ describe('serving', () => {
     expect(await f.committed()).toBe('t-0:8');
   });
 
-  test('an answer waits for the high watermark, and reads see nothing before it', async () => {
+  test('a response waits for the high watermark, and reads see nothing earlier', async () => {
     const f = new ServiceFixture();
     await f.service.load(0, 1);
     f.log.commitsAtOnce = false;
-    const answer = watch(f.commit(1));
+    const response = watch(f.commit(1));
     const stable = watch(f.committed('g', true));
     await settle();
     expect(f.log.logEndOffset).toBe(1);
-    expect(answer.value).toBeUndefined();
+    expect(response.value).toBeUndefined();
     expect(await f.committed()).toBe('');
     expect(await f.state()).toBe('GROUP_ID_NOT_FOUND');
     expect(stable.value).toBeUndefined();
     f.log.commit();
     await settle();
-    expect(answer.value?.error).toBe('NONE');
+    expect(response.value?.error).toBe('NONE');
     expect(stable.value).toBe('t-0:1');
     expect(await f.committed()).toBe('t-0:1');
   });
@@ -159,7 +160,7 @@ describe('serving', () => {
     expect(await f.committed()).toBe('t-0:3');
   });
 
-  test('a batch is no larger than the topic takes', async () => {
+  test('a batch does not exceed the size limit of the topic', async () => {
     const f = new ServiceFixture();
     await f.service.load(0, 1);
     f.log.sizeMax = 200;
@@ -174,11 +175,11 @@ describe('serving', () => {
     const f = new ServiceFixture();
     await f.service.load(0, 1);
     f.log.commitsAtOnce = false;
-    const answer = watch(f.commit(1));
+    const response = watch(f.commit(1));
     await f.time.pass(4999);
-    expect(answer.value).toBeUndefined();
+    expect(response.value).toBeUndefined();
     await f.time.pass(1);
-    expect(answer.value?.error).toBe('COORDINATOR_NOT_AVAILABLE');
+    expect(response.value?.error).toBe('COORDINATOR_NOT_AVAILABLE');
     f.log.commit();
     await settle();
     expect(await f.committed()).toBe('t-0:1');
@@ -187,8 +188,8 @@ describe('serving', () => {
   test('a full queue refuses requests', async () => {
     const f = new ServiceFixture({ queueCountMax: 2 });
     await f.service.load(0, 1);
-    const answers = await Promise.all([f.commit(1), f.commit(2), f.commit(3)]);
-    expect(answers.map((answer) => answer.error)).toEqual(['NONE', 'NONE', 'COORDINATOR_NOT_AVAILABLE']);
+    const responses = await Promise.all([f.commit(1), f.commit(2), f.commit(3)]);
+    expect(responses.map((response) => response.error)).toEqual(['NONE', 'NONE', 'COORDINATOR_NOT_AVAILABLE']);
   });
 });
 
@@ -204,47 +205,50 @@ describe('write batching (group.coordinator.append.linger.ms)', () => {
     expect(f.log.batches.map((batch) => readRecords(batch).length)).toEqual(sizes);
   });
 
-  test('5: what comes within that time of the first, and answers wait for it', async () => {
+  test('5: records within that time of the first share a batch, and responses wait for it', async () => {
     const f = new ServiceFixture({ appendLingerMs: 5 });
     await f.service.load(0, 1);
-    const answers: string[] = [];
-    const commit = (offset: number) => void f.commit(offset).then(({ error }) => answers.push(`${offset} ${error}`));
+    const responses: string[] = [];
+    const commit = (offset: number) => void f.commit(offset).then(({ error }) => responses.push(`${offset} ${error}`));
     commit(1);
     await f.time.pass(3);
     commit(2);
     await f.time.pass(1);
     expect(f.log.batches).toEqual([]);
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
     await f.time.pass(1);
     expect(f.log.batches.map((batch) => readRecords(batch).length)).toEqual([2]);
-    expect(answers).toEqual(['1 NONE', '2 NONE']);
+    expect(responses).toEqual(['1 NONE', '2 NONE']);
     commit(3);
     await f.time.pass(4);
     expect(f.log.batches).toHaveLength(1);
     await f.time.pass(1);
-    expect(answers).toContain('3 NONE');
+    expect(responses).toContain('3 NONE');
   });
 
   test('a full batch does not wait', async () => {
     const f = new ServiceFixture({ appendLingerMs: 1000 });
     f.log.sizeMax = 300;
     await f.service.load(0, 1);
-    const answers = [f.commit(1), f.commit(2), f.commit(3)];
+    const responses = [f.commit(1), f.commit(2), f.commit(3)];
     await settle();
     expect(f.log.batches.length).toBeGreaterThan(0);
     await f.time.pass(1000);
-    for (const { error } of await Promise.all(answers)) expect(error).toBe('NONE');
+    for (const { error } of await Promise.all(responses)) expect(error).toBe('NONE');
   });
 });
 
 describe('a failed append', () => {
-  test('takes back what was replayed, and fails every command of the batch', async () => {
+  test('rolls back the replayed records, and fails every command of the batch', async () => {
     const f = new ServiceFixture();
     await f.service.load(0, 1);
     await f.commit(1);
     f.log.failWith = 'NOT_ENOUGH_REPLICAS';
-    const answers = await Promise.all([f.commit(2), f.commit(3, { groupId: 'new' })]);
-    expect(answers.map((answer) => answer.error)).toEqual(['COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_NOT_AVAILABLE']);
+    const responses = await Promise.all([f.commit(2), f.commit(3, { groupId: 'new' })]);
+    expect(responses.map((response) => response.error)).toEqual([
+      'COORDINATOR_NOT_AVAILABLE',
+      'COORDINATOR_NOT_AVAILABLE',
+    ]);
     expect(await f.committed('g', true)).toBe('t-0:1');
     expect((await f.service.listGroups([], [])).groups.map((group) => group.groupId)).toEqual(['g']);
     f.log.failWith = null;
@@ -266,16 +270,16 @@ describe('a failed append', () => {
     expect(await f.committed()).toBe('t-0:1');
   });
 
-  test('is what becomes of records that cannot be encoded: only their request fails', async () => {
+  test('of records that cannot be encoded fails only their request', async () => {
     const f = new ServiceFixture();
     await f.service.load(0, 1);
-    // Each byte of a name that is no UTF-8 is three when it is written again, more than a record's key can hold.
+    // Each invalid UTF-8 byte in a name becomes three bytes when it is encoded again, which overflows the record key.
     const groupId = Buffer.alloc(12_000, 0xff).toString();
     expect((await f.commit(1, { groupId })).error).toBe('UNKNOWN_SERVER_ERROR');
     expect((await f.commit(2)).error).toBe('NONE');
   });
 
-  test('of the last member that leaves keeps the offsets of its group for their whole time', async () => {
+  test('for the last member that leaves keeps the offsets of its group for the full retention period', async () => {
     const f = new ServiceFixture({ config: { offsetsRetentionMs: 60_000, offsetsRetentionCheckIntervalMs: 10_000 } });
     await f.service.load(0, 1);
     const joined = f.join({ sessionTimeoutMs: 1_800_000 });
@@ -294,7 +298,7 @@ describe('a failed append', () => {
     expect(await f.committed()).toBe('');
   });
 
-  test('of a new group sends its first member away, and it can come again', async () => {
+  test('for a new group fails the join of its first member, which can rejoin', async () => {
     const f = new ServiceFixture();
     await f.service.load(0, 1);
     f.log.failWith = 'NOT_ENOUGH_REPLICAS';
@@ -307,7 +311,7 @@ describe('a failed append', () => {
   });
 });
 
-describe('a member of a KIP-848 group whose end cannot be written', () => {
+describe('a member of a KIP-848 group whose removal cannot be written', () => {
   async function withMember(): Promise<ServiceFixture> {
     const f = new ServiceFixture();
     await f.service.load(0, 1);
@@ -321,7 +325,7 @@ describe('a member of a KIP-848 group whose end cannot be written', () => {
     return group!.members.length;
   }
 
-  test('is out soon after it can be, when its session has ended', async () => {
+  test('is removed soon after writes recover, if its session has expired', async () => {
     const f = await withMember();
     await f.time.pass(46_000);
     expect(await memberCount(f)).toBe(1);
@@ -330,7 +334,7 @@ describe('a member of a KIP-848 group whose end cannot be written', () => {
     expect(await memberCount(f)).toBe(0);
   });
 
-  test('is out with its session, when it has left and does not say so again', async () => {
+  test('expires with its session, if it has left and does not retry', async () => {
     const f = await withMember();
     expect((await f.beat({ memberEpoch: -1 })).error).toBe('COORDINATOR_NOT_AVAILABLE');
     f.log.failWith = null;
@@ -341,7 +345,7 @@ describe('a member of a KIP-848 group whose end cannot be written', () => {
 });
 
 describe('losing and gaining leadership', () => {
-  test('what somebody else wrote into the partition is read before anything else is served', async () => {
+  test('records from another writer are loaded before anything else is served', async () => {
     const f = new ServiceFixture();
     await f.service.load(0, 1);
     await f.commit(1);
@@ -355,19 +359,19 @@ describe('losing and gaining leadership', () => {
     expect(await f.committed()).toBe('t-0:3');
   });
 
-  test('who finds that somebody else has written there writes nothing more before it has read it', async () => {
+  test('a shard that detects another writer writes nothing more until it has reloaded', async () => {
     const f = new ServiceFixture({ appendLingerMs: 0 });
     await f.service.load(0, 1);
     await f.commit(1);
     const record = { key: Buffer.from('theirs'), value: null, timestamp: 1 };
     f.log.append({ topic: '__consumer_offsets', partition: 0 }, buildBatch({ records: [record], nowMs: 1 }));
     const before = f.log.batches.length;
-    const answers = await Promise.all([f.commit(2), f.commit(3), f.commit(4)]);
-    expect(answers.map(({ error }) => error)).toEqual(Array(3).fill('NOT_COORDINATOR'));
+    const responses = await Promise.all([f.commit(2), f.commit(3), f.commit(4)]);
+    expect(responses.map(({ error }) => error)).toEqual(Array(3).fill('NOT_COORDINATOR'));
     expect(f.log.batches).toHaveLength(before + 1);
   });
 
-  test('unloading fails what waits, and an older resignation changes nothing', async () => {
+  test('unloading fails pending requests, and an older resignation changes nothing', async () => {
     const f = new ServiceFixture({ config: { initialRebalanceDelayMs: 3000 } });
     await f.service.load(0, 5);
     f.service.resigned(0, 4);
@@ -384,14 +388,14 @@ describe('losing and gaining leadership', () => {
     await f.time.pass(100_000);
   });
 
-  test('the partition itself may tell that leadership is lost', async () => {
+  test('the partition itself may report that leadership is lost', async () => {
     const f = new ServiceFixture();
     await f.service.load(0, 5);
     f.log.loseLeadership();
     expect((await f.commit(1)).error).toBe('NOT_COORDINATOR');
   });
 
-  test('an older election is ignored, a younger one loads again', async () => {
+  test('an older election is ignored, and a newer one reloads the shard', async () => {
     const f = new ServiceFixture();
     await f.service.load(0, 5);
     await f.commit(1);
@@ -423,7 +427,7 @@ describe('losing and gaining leadership', () => {
     expect(await f.committed()).toBe('t-0:7');
   });
 
-  test('what was acknowledged is seen at once, although a new leader does not know yet that it is committed', async () => {
+  test('acknowledged writes are visible immediately, although the high watermark of a new leader lags', async () => {
     const before = new ServiceFixture();
     await before.service.load(0, 1);
     await before.commit(1);

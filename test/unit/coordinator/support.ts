@@ -1,4 +1,4 @@
-// A partition in memory and time that stands still until it is told to pass.
+// In-memory partitions, and a clock that advances only when the test advances it.
 import type { Clock, Timer, TimerHandle } from '../../../src/base/clock.ts';
 import type { Random } from '../../../src/base/random.ts';
 import type { TopicPartition } from '../../../src/base/topic-partition.ts';
@@ -32,7 +32,7 @@ export class VirtualTime implements Clock, Timer {
     return { cancel: () => this.#scheduled.delete(id) };
   }
 
-  /** Runs what is due, in order, letting promises settle after each. */
+  /** Runs the due timers in order, and lets promises settle after each. */
   async pass(ms: number): Promise<void> {
     const endMs = this.#nowMs + ms;
     await settle();
@@ -51,7 +51,7 @@ export class VirtualTime implements Clock, Timer {
   }
 }
 
-/** Lets everything run that waits for nothing but promises. */
+/** Runs everything that is waiting only for promises. */
 export async function settle(): Promise<void> {
   for (let i = 0; i < 20; i++) await Promise.resolve();
 }
@@ -62,7 +62,7 @@ export interface LoggedRecord {
   readonly value: Buffer | null;
 }
 
-/** One partition per topic and number, led by this broker; commits at once unless told otherwise. */
+/** Partitions that this broker leads. Appends are committed immediately by default. */
 export class MemoryPartitions implements PartitionWriter {
   readonly batches: Buffer[] = [];
   logStartOffset = 0;
@@ -131,7 +131,7 @@ export class MemoryPartitions implements PartitionWriter {
   }
 }
 
-/** The bytes 0, 1, 2, … so that every id differs and is known. */
+/** Returns the bytes 0, 1, 2, …, so that ids are distinct and predictable. */
 export function countingRandom(): Random {
   let calls = 0;
   return {

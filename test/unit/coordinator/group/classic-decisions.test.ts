@@ -1,4 +1,4 @@
-// Each command of the classic protocol in each state of a group: the exact records, answers and effects.
+// Each command of the classic protocol in each state of a group: the exact records, responses and effects.
 import { expect, test } from 'vitest';
 import type { ClassicGroupState } from '../../../../src/coordinator/group/classic/classic-group.ts';
 import type { GroupCommand } from '../../../../src/coordinator/group/commands.ts';
@@ -10,7 +10,7 @@ import type {
 import { type Commands, expectRecorded, type Situation, textOfTable } from '../decision-table.ts';
 import { ShardFixture, subscription } from './shard-fixture.ts';
 
-/** As the fixture names them: the first that joins leads. */
+/** The member ids that the fixture generates. The first member to join is the leader. */
 const LEADER = 'c-id1';
 const FOLLOWER = 'd-id2';
 const STATIC = 'i-id5';
@@ -105,7 +105,7 @@ const assigned =
     error,
   });
 
-/** As if `newMemberId` had come back in the place of a former self. */
+/** Simulates `newMemberId` replacing an earlier incarnation of a static member. */
 const returned =
   (error: 'NOT_COORDINATOR' | null, supportsSkippingAssignment: boolean) => (): Of<'staticMemberWritten'> => ({
     kind: 'staticMemberWritten',
@@ -378,9 +378,9 @@ test('every command in every state', () => {
     commands,
     decide: (f, command) => f.handle(command),
     check: (f, { kind }) => {
-      // As if a record had been written before: none was.
+      // Simulates the result of an earlier write, although no record was written.
       if (kind === 'assignmentWritten' || kind === 'staticMemberWritten') return;
-      // Whoever reads the log later stands where this one does, but for what is soft: a rebalance under way.
+      // A shard that loads the log reaches the same state, except for soft state such as a rebalance in progress.
       const { groupState } = f.describe();
       const again = f.loadedAgain();
       if (groupState === 'Stable' || groupState === 'Dead') expect(again.describe()).toEqual(f.describe());

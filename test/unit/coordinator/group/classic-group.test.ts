@@ -42,17 +42,17 @@ describe('joining', () => {
     const f = new ShardFixture();
     const first = f.join({ rebalanceTimeoutMs: 7000 });
     f.join({ clientId: 'd', rebalanceTimeoutMs: 7000 });
-    f.fire('join g'); // at 3000: one came since
+    f.fire('join g'); // at 3000 ms: a member has joined since the delay began
     f.join({ clientId: 'e', rebalanceTimeoutMs: 7000 });
-    f.fire('join g'); // at 6000: another one, 1000 are left
+    f.fire('join g'); // at 6000 ms: another has joined, and 1000 ms are left
     expect(f.joined(first)).toBeUndefined();
     f.join({ clientId: 'f', rebalanceTimeoutMs: 7000 });
-    f.fire('join g'); // at 7000: no time is left
+    f.fire('join g'); // at 7000 ms: no time is left
     expect(f.nowMs).toBe(1000 + 7000);
     expect(f.joined(first)?.members.length).toBe(4);
   });
 
-  test('KIP-394: a new dynamic member is given an id and has to come again with it', () => {
+  test('KIP-394: a new dynamic member is given an id and must rejoin with it', () => {
     const f = new ShardFixture();
     const first = f.join({ requiresKnownMemberId: true });
     expect(f.joined(first)).toMatchObject({ error: 'MEMBER_ID_REQUIRED', memberId: 'c-id1', generationId: -1 });
@@ -87,7 +87,7 @@ describe('joining', () => {
     expect(f.state).toBe('Stable');
   });
 
-  test('when all have left during the initial delay, any protocol of the same type is welcome', () => {
+  test('when all members have left during the initial delay, any protocol of the same type is accepted', () => {
     const f = new ShardFixture();
     f.join();
     f.leave({ memberId: 'c-id1' });
@@ -122,7 +122,7 @@ describe('joining', () => {
     expect(f.state).toBe('Stable');
   });
 
-  test('a static member that starts again needs no room in a full group', () => {
+  test('a static member that restarts can rejoin a full group', () => {
     const f = new ShardFixture({ groupSizeMax: 1 });
     const first = f.join({ groupInstanceId: 'i' });
     f.fire('join g');
@@ -132,7 +132,7 @@ describe('joining', () => {
     expect(f.joined(f.join({ groupInstanceId: 'i' }))).toMatchObject({ error: 'NONE', generationId: 1 });
   });
 
-  test('a new member whose first join takes five minutes is sent away', () => {
+  test('a new member whose first join takes five minutes is removed', () => {
     const f = new ShardFixture();
     f.stableWithTwo();
     const request = f.join({ clientId: 'e' });
@@ -208,7 +208,7 @@ describe('rebalancing', () => {
     expect(f.state).toBe('PreparingRebalance');
   });
 
-  test('members that do not join again within the rebalance timeout are out', () => {
+  test('members that do not rejoin within the rebalance timeout are removed', () => {
     const f = new ShardFixture();
     const { leader } = f.stableWithTwo();
     const request = f.join({ memberId: leader });
@@ -219,7 +219,7 @@ describe('rebalancing', () => {
     expect(f.joined(request)?.members.length).toBe(1);
   });
 
-  test('another member leads where the leader did not come', () => {
+  test('another member becomes leader if the leader does not rejoin', () => {
     const f = new ShardFixture();
     const { follower } = f.stableWithTwo();
     const protocols = [{ name: 'range', metadata: subscription('t', 'u') }];
@@ -238,7 +238,7 @@ describe('rebalancing', () => {
     expect(f.heartbeat('nobody')).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  test('a follower that joins with what is known already is told the current generation', () => {
+  test('a follower that rejoins with unchanged metadata receives the current generation', () => {
     const f = new ShardFixture();
     const { leader, follower } = f.stableWithTwo();
     expect(f.joined(f.join({ memberId: follower }))).toMatchObject({
@@ -250,7 +250,7 @@ describe('rebalancing', () => {
     expect(f.state).toBe('Stable');
   });
 
-  test('a member that repeats its join while the assignment is awaited is told the same again', () => {
+  test('a member that repeats its join while the assignment is pending receives the same response', () => {
     const f = new ShardFixture();
     f.join();
     f.fire('join g');
@@ -280,7 +280,7 @@ describe('rebalancing', () => {
     expect(f.joined(request)).toMatchObject({ generationId: 2 });
   });
 
-  test('the session of a member that waits for others does not run out', () => {
+  test('a member that waits for others does not expire', () => {
     const f = new ShardFixture();
     const { leader } = f.stableWithTwo();
     const request = f.join({ memberId: leader });
@@ -290,7 +290,7 @@ describe('rebalancing', () => {
     expect(f.joined(request)?.error).toBe('NONE');
   });
 
-  test('members that never send SyncGroup are out after the rebalance timeout', () => {
+  test('members that never send SyncGroup are removed after the rebalance timeout', () => {
     const f = new ShardFixture();
     f.join();
     f.join({ clientId: 'd' });
@@ -304,7 +304,7 @@ describe('rebalancing', () => {
     expect(f.heartbeat('c-id1')).toBe('REBALANCE_IN_PROGRESS');
   });
 
-  test('with a rebalance timeout of 0 the time to sync has passed at once', () => {
+  test('with a rebalance timeout of 0 the sync phase expires immediately', () => {
     const f = new ShardFixture();
     f.join({ rebalanceTimeoutMs: 0 });
     f.fire('join g');
@@ -329,7 +329,7 @@ describe('syncing', () => {
 });
 
 describe('leaving', () => {
-  test('several members leave, each with an answer of its own; the last ones make the group empty', () => {
+  test('several members leave, each with its own result; the last ones make the group empty', () => {
     const f = new ShardFixture();
     const { leader, follower } = f.stableWithTwo();
     const { response } = f.leave({ memberId: leader }, { memberId: 'nobody' }, { memberId: follower });
@@ -348,7 +348,7 @@ describe('leaving', () => {
     expect(f.heartbeat(leader)).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  test('a member that waits to join is told that it is out', () => {
+  test('the pending JoinGroup of a member that leaves fails', () => {
     const f = new ShardFixture();
     const { leader } = f.stableWithTwo();
     const request = f.join({ memberId: leader });
@@ -392,7 +392,7 @@ describe('static members (KIP-345)', () => {
     return { f, a, b };
   }
 
-  test('a member that restarts takes its place again without a rebalance; its old self is fenced', () => {
+  test('a member that restarts rejoins without a rebalance, and its old member id is fenced', () => {
     const { f, a, b } = stableStatic();
     expect(a).toBe('a-id1');
     const request = f.join({ groupInstanceId: 'b' });
@@ -422,7 +422,7 @@ describe('static members (KIP-345)', () => {
     expect(f.joined(request)?.members.length).toBe(2);
   });
 
-  test('before KIP-814 it is told the old leader, so that it does not assign', () => {
+  test('before KIP-814 it receives the old leader id, so that it does not assign', () => {
     const { f, a } = stableStatic();
     const request = f.join({ groupInstanceId: 'a', supportsSkippingAssignment: false });
     expect(f.joined(request)).toMatchObject({ leader: a, skipAssignment: false, members: [] });
@@ -438,7 +438,7 @@ describe('static members (KIP-345)', () => {
     expect(f.heartbeat(b, 1, 'b')).toBe('NONE');
   });
 
-  test('a static member that is away keeps its place through a rebalance until its session ends', () => {
+  test('an absent static member stays in the group through a rebalance until its session expires', () => {
     const { f, a, b } = stableStatic();
     const request = f.join({ memberId: a, groupInstanceId: 'a' });
     f.fire('join g');
@@ -475,7 +475,7 @@ describe('static members (KIP-345)', () => {
 });
 
 describe('loading', () => {
-  test('a stable group goes on where it was, and its members must show themselves', () => {
+  test('a stable group is restored, and its members must renew their sessions', () => {
     const before = new ShardFixture();
     const { leader, follower } = before.stableWithTwo();
     const f = new ShardFixture().load(...before.written);
@@ -493,7 +493,7 @@ describe('loading', () => {
     expect(new ShardFixture({ groupSizeMax: 1 }).load(...before.written).state).toBe('PreparingRebalance');
   });
 
-  test('unloading answers everything that waits', () => {
+  test('unloading fails all pending requests', () => {
     const f = new ShardFixture();
     const request = f.join();
     f.effects.push(...f.shard.unloaded());

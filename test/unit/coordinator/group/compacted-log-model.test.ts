@@ -1,5 +1,6 @@
-// Random histories of groups: members of both protocols, dynamic and static, offsets, in transactions too, timers, deletions. What was written is
-// compacted as the log cleaner does it, also behind the back of a coordinator that is reading, and gives the same groups and offsets.
+// Generates random group histories with dynamic and static members of both protocols, ordinary and transactional
+// offsets, timers and deletions. The log is then compacted as the log cleaner would, possibly while a coordinator is
+// loading it, and must yield the same groups and offsets.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SnapshotRegistry } from '../../../../src/base/timeline-map.ts';
@@ -20,7 +21,7 @@ type Entry =
   | { readonly kind: 'record'; readonly record: GroupRecord; readonly offset: number; readonly producerId: number }
   | { readonly kind: 'end'; readonly producerId: number; readonly committed: boolean };
 
-/** What happens, and how often. */
+/** The possible actions and their weights. */
 const weights = {
   join: 2,
   beat: 3,
@@ -43,7 +44,7 @@ const whats = (Object.keys(weights) as What[]).flatMap((what) => new Array<What>
 interface Step {
   readonly what: What;
   readonly group: string;
-  /** Which member, instance id, topic, producer. */
+  /** Selects the member, instance id, topic and producer. */
   readonly a: number;
   readonly b: number;
 }
@@ -166,7 +167,7 @@ class History extends ConsumerGroupFixture {
     }
   }
 
-  /** A classic group comes to the end of its rebalance, if everybody plays along. */
+  /** Completes the rebalance of a classic group, if all members cooperate. */
   #rebalance(groupId: string): void {
     for (let i = 0; i < 3 && this.timers().includes(`join ${groupId}`); i++) this.fire(`join ${groupId}`);
     const joined = new Map<string, JoinGroupResult>();
@@ -193,8 +194,8 @@ class History extends ConsumerGroupFixture {
 }
 
 /**
- * The log once its records from `from` to `to` are cleaned by a cleaner that has looked up to `end`: a coordinator that loads meanwhile has read
- * what lies before, and what lies behind is still to be cleaned.
+ * Returns the log after a cleaner whose offset map extends to `end` has compacted the records from `from` to `to`. A
+ * coordinator that is loading has already read the earlier records, and the later ones are not compacted yet.
  */
 function compacted(
   log: readonly Entry[],
@@ -212,7 +213,7 @@ function compacted(
     if (i < from || i >= to || entry.kind === 'end') return true;
     const key = keys[i]!;
     if (key === null || last.get(key) !== i) return false;
-    // Not before all that it deletes is gone.
+    // A tombstone is removed only after all the records that it deletes.
     return !(dropsTombstones && from === 0 && entry.record.value === null);
   });
 }
@@ -225,7 +226,7 @@ function fateOf(log: readonly Entry[], index: number): 'plain' | 'open' | 'commi
   return end.committed ? 'committed' : 'aborted';
 }
 
-/** All that a coordinator knows from its log. */
+/** Returns everything that a coordinator loads from the log. */
 function loaded(log: readonly Entry[]) {
   const registry = new SnapshotRegistry();
   const groups = new GroupStore(registry);
@@ -248,7 +249,7 @@ function loaded(log: readonly Entry[]) {
     const group = groups.get(groupId);
     const committed = [...offsets.all(groupId)].map((each) => [each.topic, each.partition, each.committed]).sort();
     const pending = [...offsets.pendingOf(groupId)].map(({ topic, partition }) => `${topic}-${partition}`).sort();
-    // What nobody is in and nothing is committed for is as good as no group.
+    // A group without members or offsets is equivalent to no group.
     const isNothing = group?.kind === 'classic' && group.currentStateTimestampMs === null && committed.length === 0;
     found.set(groupId, {
       group: group?.kind === 'consumer' ? consumerState(group) : isNothing ? undefined : group,
@@ -283,7 +284,7 @@ test('a compacted log has the same groups and offsets', () => {
       const stable = open === -1 ? f.log.length : open;
       const whole = loaded(f.log);
       for (const cleaning of cleanings) {
-        const [from = 0, to = 0, end = 0] = cleaning.map((cut) => cut % (stable + 1)).sort((a, b) => a - b);
+        const [from = 0, to = 0, end = 0] = cleaning.map((position) => position % (stable + 1)).sort((a, b) => a - b);
         expect(loaded(compacted(f.log, { from, to, end }, drops))).toEqual(whole);
         expect(loaded(compacted(f.log, { from: 0, to: end, end }, drops))).toEqual(whole);
       }

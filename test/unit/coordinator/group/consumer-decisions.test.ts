@@ -1,5 +1,5 @@
-// Each command in each state of a KIP-848 group, also with classic members in it (online migration): the exact records, answers and
-// effects.
+// Each command in each state of a KIP-848 group, including groups with classic members (online migration): the exact
+// records, responses and effects.
 import { expect, test } from 'vitest';
 import type { GroupCommand } from '../../../../src/coordinator/group/commands.ts';
 import type { ConsumerGroupState, MemberState } from '../../../../src/coordinator/group/consumer/consumer-group.ts';
@@ -34,13 +34,13 @@ const image = imageOf({ name: 'orders', partitionCount: 3 }, { name: 'others', p
 
 const FIRST_EPOCH = 2;
 
-/** As its client knows it: who is away has the epoch of before. */
+/** The epoch that the client knows. A member that has left temporarily keeps its previous one. */
 function epochOf(f: Fixture, memberId: string): number {
   const epoch = f.describeConsumer().members.find((member) => member.memberId === memberId)?.memberEpoch ?? 5;
   return epoch < 0 ? FIRST_EPOCH : epoch;
 }
 
-/** What the group last gave the member. */
+/** The member's latest assignment. */
 function ownedBy(f: Fixture, memberId: string) {
   const member = f.describeConsumer().members.find((each) => each.memberId === memberId);
   return (member?.assignment ?? []).map(({ topicId, partitions }) => ({ topicId, partitions }));
@@ -293,7 +293,7 @@ function ofInstance(): Fixture {
   return f;
 }
 
-/** A group of one classic member that has everything. */
+/** A group with one classic member that owns all partitions. */
 function classic(more: ConstructorParameters<typeof ConsumerGroupFixture>[1] = {}): Fixture {
   const f = fresh(more);
   const metadata = subscription('orders');
@@ -310,7 +310,7 @@ function mixed(): Fixture {
   return f;
 }
 
-/** The consumer protocol's subscription of version 1 to `orders`, with what the member has. */
+/** A version 1 subscription to `orders`, with the member's owned partitions. */
 function subscriptionOwning(...partitions: readonly number[]): Buffer {
   const bytes = Buffer.alloc(2 + 4 + 2 + 6 + 4 + 4 + 2 + 6 + 4 + 4 * partitions.length);
   let at = bytes.writeInt16BE(1);
@@ -418,7 +418,7 @@ const stages: Readonly<Record<ConsumerGroupState, readonly Stage[]>> = {
   ],
 };
 
-/** Those that are not a state of a KIP-848 group. */
+/** Situations that are not a state of a KIP-848 group. */
 const others: readonly Situation<Fixture>[] = [
   { title: 'no such group', given: () => fresh() },
   {
@@ -449,7 +449,7 @@ const others: readonly Situation<Fixture>[] = [
 
 const numbered: readonly MemberState[] = ['STABLE', 'UNREVOKED_PARTITIONS', 'UNRELEASED_PARTITIONS'];
 
-/** As the newest record of each member says. */
+/** Taken from the latest record of each member. */
 function statesOf(f: Fixture): Record<string, MemberState | undefined> {
   const states: Record<string, MemberState | undefined> = {};
   for (const { record } of f.logged) {
@@ -479,7 +479,7 @@ test('every command in every state', () => {
     commands,
     decide: (f, command) => f.handle(command),
     check: (f) => {
-      // Nothing of a KIP-848 group is soft: whoever reads the log later stands where this one does.
+      // A KIP-848 group has no soft state, so a shard that loads the log reaches the same state.
       const again = f.loadedAgain();
       expect(again.describeConsumer()).toEqual(f.describeConsumer());
     },

@@ -19,7 +19,7 @@ export interface TestTopic {
   readonly partitionCount: number;
 }
 
-/** A topic id that says its topic's name. */
+/** A topic id that is derived from the topic's name. */
 export function idOf(name: string): string {
   return name.padEnd(21, '_').slice(0, 21).concat('A');
 }
@@ -84,7 +84,7 @@ export class ConsumerGroupFixture extends ShardFixture {
       client: { clientId: 'c', clientHost: '/127.0.0.1' },
       newMemberId: 'made-up',
     });
-    // The shard answers a heartbeat with a heartbeat's result (see GroupResponses).
+    // The kind of command determines the response type (see GroupResponses).
     return decision.response as ConsumerGroupHeartbeatResult;
   }
 

@@ -1,10 +1,11 @@
-// Random members of a KIP-848 group, seeded: they join, beat, revoke or not, change what they want, leave, vanish; topics come and grow.
-// After each step no partition has two owners; when all are left in peace, everything is owned exactly once.
+// A seeded model test of random members of a KIP-848 group. They join, send heartbeats, revoke partitions or fail to,
+// change subscriptions, leave and vanish, while topics are created and gain partitions. After each step, no partition
+// has two owners. Once the disruptions stop, every partition has exactly one owner.
 import { expect, test } from 'vitest';
 import { ConsumerGroupFixture, idOf, imageOf, type TestTopic } from './consumer-group-fixture.ts';
 import { readAssignment, writeSubscription } from './embedded-clients.ts';
 
-/** Keeps the group from going back to the classic protocol; group-migration.test.ts has that. */
+/** Prevents a downgrade to the classic protocol, which group-migration.test.ts covers. */
 const KEEPER = 'm0';
 const STEPS = 200;
 const SEEDS = 10;
@@ -17,7 +18,7 @@ function randomOf(seed: number): (below: number) => number {
   };
 }
 
-/** What a client knows: its epoch and what it took up. */
+/** A client's view: its epoch and the partitions that it owns. */
 interface Client {
   readonly classic: boolean;
   epoch: number;
@@ -70,11 +71,11 @@ class Model {
 
   join(id: string): void {
     const topics = this.subscription();
-    const answer = this.f.joins(id, topics);
-    expect(answer.error).toBe('NONE');
-    const client = { classic: false, epoch: answer.memberEpoch, topics, owned: new Map<string, number[]>() };
+    const response = this.f.joins(id, topics);
+    expect(response.error).toBe('NONE');
+    const client = { classic: false, epoch: response.memberEpoch, topics, owned: new Map<string, number[]>() };
     this.clients.set(id, client);
-    this.take(client, answer);
+    this.take(client, response);
   }
 
   joinClassic(): void {
@@ -112,13 +113,13 @@ class Model {
       return;
     }
     const topicPartitions = [...client.owned].map(([topicId, partitions]) => ({ topicId, partitions }));
-    const answer = this.f.beat({
+    const response = this.f.beat({
       memberId: id,
       memberEpoch: client.epoch,
       topicPartitions: says ? topicPartitions : null,
     });
-    expect(answer.error).toBe('NONE');
-    this.take(client, answer);
+    expect(response.error).toBe('NONE');
+    this.take(client, response);
   }
 
   want(id: string): void {
@@ -128,9 +129,9 @@ class Model {
       this.joinClassicAgain(id);
       return;
     }
-    const answer = this.f.beat({ memberId: id, memberEpoch: client.epoch, subscribedTopicNames: client.topics });
-    expect(answer.error).toBe('NONE');
-    this.take(client, answer);
+    const response = this.f.beat({ memberId: id, memberEpoch: client.epoch, subscribedTopicNames: client.topics });
+    expect(response.error).toBe('NONE');
+    this.take(client, response);
   }
 
   leave(id: string): void {
@@ -152,11 +153,11 @@ class Model {
     this.f.handle({ kind: 'topicsChanged', names: [topic.name], createdAtVersion: null });
   }
 
-  /** The client drops at once what it is not assigned any more, and only then takes up what is new. */
-  take(client: Client, answer: ReturnType<ConsumerGroupFixture['beat']>): void {
-    client.epoch = answer.memberEpoch;
-    if (answer.assignment === null) return;
-    client.owned = new Map(answer.assignment.map(({ topicId, partitions }) => [topicId, [...partitions]]));
+  /** The client first releases the partitions that it has lost, and then takes the new ones. */
+  take(client: Client, response: ReturnType<ConsumerGroupFixture['beat']>): void {
+    client.epoch = response.memberEpoch;
+    if (response.assignment === null) return;
+    client.owned = new Map(response.assignment.map(({ topicId, partitions }) => [topicId, [...partitions]]));
   }
 
   check(): void {
@@ -166,7 +167,7 @@ class Model {
         for (const partition of partitions) {
           const key = `${topicId}-${partition}`;
           const other = owners.get(key);
-          // Not `expect`: this runs a hundred thousand times.
+          // Avoid `expect` here, because this runs a hundred thousand times.
           if (other !== undefined) throw new Error(`${key} belongs to ${other} and to ${id}`);
           owners.set(key, id);
         }

@@ -1,4 +1,4 @@
-// KIP-848 groups: given members, when a heartbeat comes, expect the answer and exactly these records.
+// KIP-848 groups: the response and the exact records that a heartbeat produces.
 
 import { describe, expect, test } from 'vitest';
 import { PackageLoadError } from '../../../../src/base/packages.ts';
@@ -15,7 +15,7 @@ import { writeSubscription } from './embedded-clients.ts';
 
 const orders = imageOf({ name: 'orders', partitionCount: 4 });
 
-/** Kind and the part of the value that tells what happened. */
+/** Summarises a record as its kind and the relevant part of its value. */
 function brief(f: ConsumerGroupFixture): string[] {
   return f.written.map((record) => {
     const member = 'memberId' in record ? ` ${record.memberId}` : '';
@@ -66,14 +66,14 @@ describe('joining', () => {
     ]);
   });
 
-  test('a heartbeat that says nothing new writes nothing and repeats no assignment', () => {
+  test('an unchanged heartbeat writes nothing and does not repeat the assignment', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     expect(f.beat({ memberId: 'a', memberEpoch: 2 })).toMatchObject({ error: 'NONE', assignment: null });
     expect(f.written).toEqual([]);
   });
 
-  test('a second member waits until the first has given up what is no longer its own', () => {
+  test('a second member waits until the first has revoked the partitions that move', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     expect(f.joins('b', ['orders'])).toMatchObject({ memberEpoch: 3, assignment: [] });
@@ -98,7 +98,7 @@ describe('joining', () => {
     expect(f.describeConsumer()).toMatchObject({ groupState: 'Stable', groupEpoch: 3, assignmentEpoch: 3 });
   });
 
-  test('a member gets back at once what it was giving up, when nobody else is to have it any more', () => {
+  test('a member immediately gets back a partition that it was revoking, if the target returns it', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     f.joins('b', ['orders']);
@@ -123,7 +123,7 @@ describe('joining', () => {
   });
 
   // Found by seed 14 of the simulation, whose coordinators' clocks differ by hours.
-  test('an assignment of the future, by another clock, holds up no other one', () => {
+  test('an assignment with a timestamp in the future does not delay the next one', () => {
     const f = new ConsumerGroupFixture(orders, {
       timesOf: () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 1000 }),
     });
@@ -133,7 +133,7 @@ describe('joining', () => {
     expect(f.describeConsumer()).toMatchObject({ groupEpoch: 3, assignmentEpoch: 3 });
   });
 
-  test('a full group takes nobody else', () => {
+  test('a full group rejects new members', () => {
     const f = new ConsumerGroupFixture(orders, { groupSizeMax: 1 });
     f.joins('a', ['orders']);
     expect(f.joins('b', ['orders']).error).toBe('GROUP_MAX_SIZE_REACHED');
@@ -157,7 +157,7 @@ describe('epochs and fencing', () => {
     expect(f.written).toEqual([]);
   });
 
-  test('a member that was fenced joins again under its id, and gets what is its own', () => {
+  test('a fenced member rejoins under its id and gets its partitions back', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     f.joins('b', ['orders']);
@@ -170,7 +170,7 @@ describe('epochs and fencing', () => {
     expect(f.describeConsumer().groupState).toBe('Stable');
   });
 
-  test('a silent member is out when its session ends', () => {
+  test('a silent member is removed when its session expires', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     f.written.length = 0;
@@ -184,7 +184,7 @@ describe('epochs and fencing', () => {
     expect(f.describeConsumer()).toMatchObject({ groupState: 'Empty', members: [] });
   });
 
-  test('a member that does not revoke in time is out', () => {
+  test('a member that does not revoke in time is removed', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     f.joins('b', ['orders']);
@@ -199,7 +199,7 @@ describe('epochs and fencing', () => {
 });
 
 describe('static members (KIP-345)', () => {
-  test('one that goes for a while keeps its partitions, and takes them over under a new id', () => {
+  test('one that leaves temporarily keeps its partitions, and takes them over under a new id', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('one', ['orders'], { instanceId: 'i' });
     expect(f.joins('two', ['orders'], { instanceId: 'i' }).error).toBe('UNRELEASED_INSTANCE_ID');
@@ -221,14 +221,14 @@ describe('static members (KIP-345)', () => {
     expect(f.beat({ memberId: 'one', memberEpoch: 2, instanceId: 'i' }).error).toBe('FENCED_INSTANCE_ID');
   });
 
-  test('one whose join was answered in vain joins again, as a dynamic member does', () => {
+  test('one whose join response was lost rejoins, as a dynamic member does', () => {
     const f = new ConsumerGroupFixture(orders);
     const { memberEpoch, assignment } = f.joins('one', ['orders'], { instanceId: 'i' });
     expect(f.joins('one', ['orders'], { instanceId: 'i' })).toMatchObject({ error: 'NONE', memberEpoch, assignment });
     expect(f.written).toEqual([]);
   });
 
-  test('nobody changes its instance id, or takes the place of another member beside its own', () => {
+  test('a member cannot change its instance id or take that of another member', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('one', ['orders'], { instanceId: 'i' });
     f.joins('two', ['orders']);
@@ -237,7 +237,7 @@ describe('static members (KIP-345)', () => {
     expect(f.joins('one', ['orders'], { instanceId: 'j' }).error).toBe('INVALID_REQUEST');
   });
 
-  test('the group is assigned anew when most come back with a wish for another assignor', () => {
+  test('the group is reassigned when most members return with another assignor', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('one', ['orders'], { instanceId: 'i', serverAssignor: 'uniform' });
     f.beat({ memberId: 'one', memberEpoch: -2, instanceId: 'i' });
@@ -245,7 +245,7 @@ describe('static members (KIP-345)', () => {
     expect(f.describeConsumer()).toMatchObject({ assignorName: 'range', groupEpoch: 3, assignmentEpoch: 3 });
   });
 
-  test('one that comes back under a new id needs no room in a full group', () => {
+  test('one that returns under a new id can rejoin a full group', () => {
     const f = new ConsumerGroupFixture(orders, { groupSizeMax: 1 });
     f.joins('one', ['orders'], { instanceId: 'i' });
     f.beat({ memberId: 'one', memberEpoch: -2, instanceId: 'i' });
@@ -284,7 +284,7 @@ describe('subscriptions', () => {
     expect(brief(f)).toContain('consumerRegex tombstone');
   });
 
-  test('expressions resolved in the future, by another clock, hold up no new one', () => {
+  test('expressions with a timestamp in the future do not delay a new one', () => {
     const f = new ConsumerGroupFixture(imageOf({ name: 'a1', partitionCount: 1 }, { name: 'b1', partitionCount: 1 }));
     f.nowMs = 7_200_000;
     f.joins('m', [], { subscribedTopicNames: null, subscribedTopicRegex: 'a.' });
@@ -352,7 +352,7 @@ describe('offsets', () => {
       },
     }).response;
 
-  test('are committed by members in their epoch, or in the one in which the partition came (KIP-1251)', () => {
+  test('are committed by members in their epoch, or in the epoch in which the partition was assigned (KIP-1251)', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     f.joins('b', ['orders']);
@@ -400,12 +400,12 @@ describe('offsets', () => {
   });
 });
 
-test('a group that is loaded again goes on where it was', () => {
+test('a reloaded group continues from the same state', () => {
   const before = new ConsumerGroupFixture(orders);
   const records: typeof before.written = [];
-  const keep = (answer: unknown) => {
+  const keep = (response: unknown) => {
     records.push(...before.written);
-    return answer;
+    return response;
   };
   keep(before.joins('a', ['orders']));
   keep(before.joins('b', ['orders']));
@@ -419,13 +419,14 @@ test('a group that is loaded again goes on where it was', () => {
   expect(after.beat({ memberId: 'b', memberEpoch: 3 }).assignment).toEqual(owned('orders', 0, 1, 2, 3));
 });
 
-test('a partition stays with the member that has it, where compaction took the record by which another gave it up', () => {
+test('a partition stays with its holder if compaction removed the record in which another member released it', () => {
   const group = new ConsumerGroup('g', new SnapshotRegistry());
   const replay = (memberId: string, memberEpoch: number, ...partitions: number[]) => {
     const assigned = new Map([[idOf('orders'), new Map(partitions.map((each) => [each, memberEpoch]))]]);
     group.replay(newCurrentRecord('g', { ...newConsumerMember(memberId), memberEpoch, assigned }));
   };
-  // Read before the log was compacted, and behind it: a's record of epoch 3, without partition 1, is gone.
+  // The loader reads one part of the log before compaction and the rest after it, so it misses the record of epoch 3 in
+  // which a released partition 1.
   replay('a', 2, 0, 1);
   replay('b', 2, 1);
   group.replay(newMemberRecord('g', newConsumerMember('a')));

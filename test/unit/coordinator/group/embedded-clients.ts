@@ -12,7 +12,7 @@ interface TopicPartitions {
   readonly partitions: readonly number[];
 }
 
-/** The one protocol of a member that subscribes so. */
+/** The protocol entry of a member with this subscription. */
 export function writeSubscription(topics: readonly string[], ownedPartitions: readonly TopicPartitions[]) {
   const writer = new Writer(128);
   writer.int16(VERSION);

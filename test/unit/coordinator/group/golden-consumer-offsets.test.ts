@@ -111,7 +111,7 @@ test('all groups are listed with their kinds, classic ones with their states and
   }
 });
 
-test('KIP-848 groups are what they were', async () => {
+test('KIP-848 groups are restored', async () => {
   const { service } = await loadGolden();
   for (const group of expected.groups.filter((each) => each.type === 'Consumer')) {
     const [described] = await service.describeConsumerGroups([group.group]);
@@ -140,7 +140,7 @@ test('an offset with an open transaction is unstable', async () => {
   expect(topics[0]?.partitions).toMatchObject([{ committedOffset: -1, error: 'UNSTABLE_OFFSET_COMMIT' }]);
 });
 
-test('the records come back byte by byte', async () => {
+test('the records round-trip byte for byte', async () => {
   const { logs } = await loadGolden();
   let count = 0;
   for (const log of logs) {
@@ -156,7 +156,7 @@ test('the records come back byte by byte', async () => {
   expect(count).toBeGreaterThan(80);
 });
 
-test('groups stand in the partitions where Kafka put them', () => {
+test('groups map to the partitions where Kafka put them', () => {
   for (const groupId of expected.groups.map((group) => group.group).filter((groupId) => groupId !== 'g-share-reset')) {
     expect(logOf(partitionForKey(groupId, PARTITION_COUNT)).includes(groupId)).toBe(true);
   }

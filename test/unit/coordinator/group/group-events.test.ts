@@ -117,7 +117,7 @@ describe('a KIP-848 group', () => {
     ]);
   });
 
-  test('tells a changed subscription from changed topics', () => {
+  test('distinguishes a changed subscription from changed topics', () => {
     const group = joined();
     const { memberEpoch } = group.beat({ memberId: 'b', memberEpoch: 3, subscribedTopicNames: ['u'] });
     group.image = imageOf({ name: 't', partitionCount: 2 }, { name: 'u', partitionCount: 5 });

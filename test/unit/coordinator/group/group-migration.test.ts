@@ -46,7 +46,7 @@ function synced(f: ConsumerGroupFixture, memberId: string, generationId: number)
 }
 
 describe('upgrade', () => {
-  test('of a classic group that everybody has left before its first rebalance was over nothing remains', () => {
+  test('leaves nothing of a classic group whose members all left before its first rebalance ended', () => {
     const f = new ConsumerGroupFixture(orders);
     f.join();
     f.leave({ memberId: f.describe().members[0]!.memberId });
@@ -55,7 +55,7 @@ describe('upgrade', () => {
     expect(f.describeConsumer().groupState).toBe('Stable');
   });
 
-  test('a classic group goes on as a KIP-848 group, with what its members have', () => {
+  test('a classic group becomes a KIP-848 group, and its members keep their partitions', () => {
     const { f, memberId } = classicGroup();
     expect(f.joins('a', ['orders'])).toMatchObject({ error: 'NONE', memberEpoch: 2, assignment: [] });
     expect(
@@ -91,7 +91,7 @@ describe('upgrade', () => {
     expect(f.describeConsumer()).toMatchObject({ groupState: 'Stable', groupEpoch: 2 });
   });
 
-  test('a static member of the new protocol takes the place of a classic one, and nothing else changes', () => {
+  test('a static KIP-848 member replaces a classic one, and nothing else changes', () => {
     const f = new ConsumerGroupFixture(orders);
     const request = f.join({ groupInstanceId: 'i', protocols: [{ name: 'range', metadata }] });
     f.fire('join g');
@@ -106,7 +106,7 @@ describe('upgrade', () => {
     expect(f.written.filter(({ kind }) => kind === 'consumerEpoch')).toHaveLength(1);
   });
 
-  test('members that wait in the classic group are told to come again', () => {
+  test('members with pending requests in the classic group must rejoin', () => {
     const { f } = classicGroup();
     const waiting = f.join({ clientId: 'late', protocols: [{ name: 'range', metadata }] });
     f.joins('a', ['orders']);
@@ -120,10 +120,10 @@ describe('upgrade', () => {
     expect(f.state).toBe('Stable');
   });
 
-  test('a group whose assignor gives its members data of its own is refused, as Kafka Streams', () => {
+  test('a group whose assignor sends user data, as that of Kafka Streams does, is refused', () => {
     const { f, memberId } = classicGroup();
     const assignment = writeAssignment(new Map([[idOf('orders'), new Set([0])]]), metadata, orders);
-    // Its last field is the length of that data, -1 where there is none.
+    // The last field of the assignment is the length of the user data, or -1 if there is none.
     assignment.writeInt32BE(1, assignment.length - 4);
     const request = f.join({ memberId, protocols: [{ name: 'range', metadata }] });
     const { generationId } = f.joined(request)!;
@@ -136,7 +136,7 @@ describe('upgrade', () => {
     expect(f.heartbeat(memberId, generationId)).toBe('NONE');
   });
 
-  describe('whose records are larger than the topic takes: the group stays classic, and who is gone is out', () => {
+  describe('whose records exceed the batch size limit: the group stays classic, and dead members expire', () => {
     async function rebalancing() {
       const f = new ServiceFixture();
       await f.service.load(0, 0);
@@ -150,14 +150,14 @@ describe('upgrade', () => {
         expect((await f.beginToBeat()).error).toBe('UNKNOWN_SERVER_ERROR');
         f.log.sizeMax = sizeMax;
       };
-      /** The leader's heartbeats of 15 s, where a session lasts 10. */
+      /** Sends the leader's heartbeats for 15 s. The session timeout is 10 s. */
       const beats = async () => {
-        const told: string[] = [];
+        const errors: string[] = [];
         for (let i = 0; i < 5; i++) {
           await f.time.pass(3000);
-          told.push(await f.heartbeat(leader, generationId));
+          errors.push(await f.heartbeat(leader, generationId));
         }
-        return told;
+        return errors;
       };
       return { f, leader, gone, generationId, refuseUpgrade, beats };
     }
@@ -170,7 +170,7 @@ describe('upgrade', () => {
       expect((await f.join({ memberId: leader })).members).toHaveLength(1);
     });
 
-    test('in one whose leader takes longer than a session to assign', async () => {
+    test('in a group whose leader takes longer than the session timeout to assign', async () => {
       const { f, leader, gone, generationId, refuseUpgrade, beats } = await rebalancing();
       const sync = f.sync(gone, generationId);
       await beats();
@@ -181,7 +181,7 @@ describe('upgrade', () => {
     });
   });
 
-  test('a group that is not of consumers is refused', () => {
+  test('a group with another protocol type is refused', () => {
     const f = new ConsumerGroupFixture(orders);
     f.join({ protocolType: 'connect' });
     f.fire('join g');
@@ -218,7 +218,7 @@ describe('classic members of a KIP-848 group', () => {
     expect(f.describeConsumer().members).toHaveLength(1);
   });
 
-  test('need not come again while the next assignment waits for its interval', () => {
+  test('need not rejoin while the assignment interval delays the next assignment', () => {
     const times = { sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 1000 };
     const { f, memberId } = classicGroup({ timesOf: () => times });
     f.joins('a', ['orders']);
@@ -233,7 +233,7 @@ describe('classic members of a KIP-848 group', () => {
     expect(f.heartbeat(memberId, 2)).toBe('REBALANCE_IN_PROGRESS');
   });
 
-  test('come for the partitions of the last member of the new protocol when that is gone', () => {
+  test('rejoin to take over the partitions of the last KIP-848 member after it has left', () => {
     const { f, memberId } = classicGroup({ migrationPolicy: 'upgrade' });
     f.joins('a', ['orders']);
     expect(classicJoins(f, memberId, 0, 1)).toMatchObject({ generationId: 2 });
@@ -244,7 +244,7 @@ describe('classic members of a KIP-848 group', () => {
     expect(synced(f, memberId, 3)).toEqual({ error: 'NONE', partitions: [0, 1, 2, 3] });
   });
 
-  test('one that does not come again in time is out', () => {
+  test('one that does not rejoin in time is removed', () => {
     const { f, memberId } = classicGroup();
     f.joins('a', ['orders']);
     f.heartbeat(memberId, 1);
@@ -252,7 +252,7 @@ describe('classic members of a KIP-848 group', () => {
     expect(f.heartbeat(memberId, 1)).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  test('one whose JoinGroup is committed too late, and that does not come again, is out with its session', async () => {
+  test('one whose JoinGroup is committed too late, and that does not rejoin, expires with its session', async () => {
     const f = new ServiceFixture({ config: { consumer: { ...testConfig.consumer, image: () => orders } } });
     await f.service.load(0, 0);
     expect((await f.beginToBeat()).error).toBe('NONE');
@@ -269,7 +269,7 @@ describe('classic members of a KIP-848 group', () => {
     expect(await memberCount()).toBe(1);
   });
 
-  test('leave by LeaveGroup, as members of the new protocol do that an administrator removes', () => {
+  test('leave through LeaveGroup, which administrators also use to remove KIP-848 members', () => {
     const { f, memberId } = classicGroup();
     f.joins('a', ['orders']);
     f.joins('b', ['orders'], { instanceId: 'of b' });
@@ -286,8 +286,8 @@ describe('classic members of a KIP-848 group', () => {
   });
 });
 
-describe('a static member of the new protocol whose place a classic one takes', () => {
-  /** A group of one static member of the new protocol, which has gone away for a while. */
+describe('a static KIP-848 member that a classic member replaces', () => {
+  /** A group with one static KIP-848 member, which has left temporarily. */
   function groupOfOne(config: ConstructorParameters<typeof ConsumerGroupFixture>[1] = {}) {
     const f = new ConsumerGroupFixture(orders, config);
     f.joins('a', ['orders'], { instanceId: 'i' });
@@ -302,7 +302,7 @@ describe('a static member of the new protocol whose place a classic one takes', 
       return `${record.kind}${id}${record.kind !== 'other' && record.value === null ? ' tombstone' : ''}`;
     });
 
-  test('the group is classic at once if that was its last one; nobody has to rebalance', () => {
+  test('if it was the last KIP-848 member, the group is downgraded without a rebalance', () => {
     const f = groupOfOne();
     const request = f.join({ groupInstanceId: 'i', protocols: [{ name: 'range', metadata }] });
     expect(f.joined(request)).toMatchObject({
@@ -326,7 +326,7 @@ describe('a static member of the new protocol whose place a classic one takes', 
     expect(f.heartbeat('id1', 2, 'i')).toBe('NONE');
   });
 
-  test('what it subscribed to by an expression, or other topics: the classic group begins with a rebalance', () => {
+  test('if it had a regex subscription or other topics, the classic group starts with a rebalance', () => {
     const f = groupOfOne();
     const protocols = [{ name: 'range', metadata: subscription('orders', 'others') }];
     expect(f.joined(f.join({ groupInstanceId: 'i', protocols }))).toMatchObject({ error: 'NONE', memberId: 'id1' });
@@ -334,13 +334,13 @@ describe('a static member of the new protocol whose place a classic one takes', 
     expect(f.written.at(-1)).toMatchObject({ kind: 'groupMetadata' });
   });
 
-  test('stays a KIP-848 group where the policy forbids the way back', () => {
+  test('the group stays a KIP-848 group if the policy forbids a downgrade', () => {
     const f = groupOfOne({ migrationPolicy: 'upgrade' });
     f.join({ groupInstanceId: 'i', protocols: [{ name: 'range', metadata }] });
     expect(f.describeConsumer()).toMatchObject({ error: 'NONE', members: [{ usesClassicProtocol: true }] });
   });
 
-  test('stays a KIP-848 group while there is another of the new protocol', () => {
+  test('the group stays a KIP-848 group while it has another KIP-848 member', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders'], { instanceId: 'i' });
     f.joins('b', ['orders']);

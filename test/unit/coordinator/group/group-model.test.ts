@@ -1,7 +1,7 @@
-// Random consumers in one group, seeded: of the classic protocol, of KIP-848, or of both, so that the group changes its protocol under
-// them in both directions; dynamic members and static ones that restart, also under the other protocol. They leave, vanish, are thrown
-// out while they live; topics grow; the coordinator dies and another one loads what was written.
-// After each step no partition has two owners in one epoch; when all are left in peace, everything is owned exactly once.
+// A seeded model test of random consumers in one group. They use the classic protocol, KIP-848, or a mix that makes the
+// group migrate in both directions. Static members restart, sometimes with the other protocol. Members leave, vanish or
+// are expired while alive, topics gain partitions, and the coordinator fails over. After each step, no partition has
+// two owners in one epoch. Once the disruptions stop, every partition has exactly one owner.
 import { expect, test } from 'vitest';
 import type { JoinGroupResult } from '../../../../src/coordinator/group/group-coordinator.ts';
 import type { GroupRecord } from '../../../../src/coordinator/group/group-records.ts';
@@ -20,10 +20,10 @@ function randomOf(seed: number): (below: number) => number {
   };
 }
 
-/** A coordinator that keeps what it wrote for the one after it. */
+/** A coordinator that keeps its log for its successor. */
 class Coordinator extends ConsumerGroupFixture {
   readonly log: GroupRecord[] = [];
-  /** The youngest generation of the group while it is classic. */
+  /** The latest generation of the group while it is classic. */
   generationId = 0;
 
   override replay(record: GroupRecord, producerId = -1): void {
@@ -36,7 +36,9 @@ class Coordinator extends ConsumerGroupFixture {
     return this.describeConsumer().error === 'NONE' ? 'consumer' : 'classic';
   }
 
-  /** Each member's epoch; of a classic group, its generation. A client with another one owns nothing, whatever it believes. */
+  /**
+   * Each member's epoch, or the generation of a classic group. A client with another epoch counts as owning nothing.
+   */
   epochs(): Map<string, number> {
     if (this.protocol === 'consumer') {
       return new Map(this.describeConsumer().members.map(({ memberId, memberEpoch }) => [memberId, memberEpoch]));
@@ -63,11 +65,11 @@ abstract class Client {
     this.topics = model.subscription();
   }
 
-  /** One turn of its poll loop. */
+  /** One iteration of the client's poll loop. */
   abstract poll(): void;
   abstract want(): void;
   abstract leave(): void;
-  /** Goes away without a word, or with the one that a static member says. */
+  /** Stops the client silently or, for a static member, with a temporary leave. */
   abstract stop(): void;
 
   lose(): void {
@@ -187,19 +189,19 @@ class NewClient extends Client {
   }
 
   #beat(input: Parameters<ConsumerGroupFixture['joins']>[2] & { readonly memberEpoch: number }): void {
-    const answer = this.model.f.beat({ ...input, memberId: this.memberId, instanceId: this.instanceId });
-    if (answer.error !== 'NONE') {
+    const response = this.model.f.beat({ ...input, memberId: this.memberId, instanceId: this.instanceId });
+    if (response.error !== 'NONE') {
       expect(['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH', 'UNRELEASED_INSTANCE_ID', 'GROUP_ID_NOT_FOUND']).toContain(
-        answer.error,
+        response.error,
       );
       this.lose();
       return;
     }
-    this.epoch = answer.memberEpoch;
+    this.epoch = response.memberEpoch;
     this.phase = 'in';
-    if (answer.assignment === null) return;
+    if (response.assignment === null) return;
     const names = new Map(this.model.topics.map(({ name }) => [idOf(name), name]));
-    this.owned = new Map(answer.assignment.map(({ topicId, partitions }) => [names.get(topicId)!, partitions]));
+    this.owned = new Map(response.assignment.map(({ topicId, partitions }) => [names.get(topicId)!, partitions]));
   }
 }
 
@@ -234,7 +236,7 @@ class Model {
     return wanted.length === 0 ? ['x'] : wanted;
   }
 
-  /** What a leader does: the partitions of each topic in turn to those who want it. */
+  /** Acts as the leader: assigns each topic's partitions round-robin to its subscribers. */
   assign(members: JoinGroupResult['members']): { memberId: string; assignment: Buffer }[] {
     const owned = new Map(members.map(({ memberId }) => [memberId, [] as { topic: string; partitions: number[] }[]]));
     for (const { name, partitionCount } of this.topics) {
@@ -281,7 +283,7 @@ class Model {
     }
   }
 
-  /** Its session ends though it lives: it learns so with its next request. */
+  /** Expires the session of a live member, which finds out on its next request. */
   throwOut(client: Client): void {
     const key = this.f.timers().find((each) => each.includes('session') && each.endsWith(` ${client.memberId}`));
     if (client.memberId !== '' && key !== undefined) this.f.fire(key);
@@ -295,7 +297,7 @@ class Model {
     this.f.handle({ kind: 'topicsChanged', names: [topic.name], createdAtVersion: null });
   }
 
-  /** The log is all that is left; requests that waited have failed. */
+  /** Fails over to a new coordinator. Only the log survives, and pending requests fail. */
   failOver(): void {
     const next = new Coordinator(imageOf(...this.topics));
     next.load(...this.f.log);
@@ -306,7 +308,7 @@ class Model {
     for (const client of this.clients) if (client.phase === 'joining' || client.phase === 'syncing') client.lose();
   }
 
-  /** Somebody that nobody waits for is given up on, or a phase of a rebalance ends. */
+  /** Fires a timer, which expires an absent member or ends a rebalance phase. */
   passTime(): void {
     const alive = this.clients.map(({ memberId }) => memberId).filter((id) => id !== '');
     const keys = this.f
@@ -342,7 +344,7 @@ class Model {
         .join();
       still = now === before ? still + 1 : 0;
       before = now;
-      // Whoever is away is given up on; then only what everybody waits for.
+      // First expire the absent members, and then fire only the timers that the group is waiting for.
       if (round % 2 === 0 && (round < 100 || still > 3)) this.passTime();
     }
     for (const { name, partitionCount } of this.topics) {
@@ -355,7 +357,7 @@ class Model {
   }
 }
 
-/** Which protocols the groups of each kind of members had. */
+/** The group types that were seen for each mix of members. */
 const changes = new Set<string>();
 const seeds = Array.from({ length: SEEDS }, (_, seed) => seed);
 

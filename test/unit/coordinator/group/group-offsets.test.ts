@@ -103,7 +103,7 @@ describe('committing', () => {
     expect(groupRecordCodec.decode(key, value)).toMatchObject({ valueVersion: 1, value: { expireTimestamp: 1500 } });
   });
 
-  test('with a retention for ever can be written', () => {
+  test('with unlimited retention can be written', () => {
     const f = new ShardFixture();
     commit(f, { retentionTimeMs: Number.MAX_SAFE_INTEGER }, { metadata: null });
     const { key, value } = groupRecordCodec.encode(f.written[0]!);
@@ -120,7 +120,7 @@ describe('committing', () => {
     });
   });
 
-  test('a group with members takes commits of its members alone', () => {
+  test('a group with members accepts commits only from its members', () => {
     const f = new ShardFixture();
     const { leader } = f.stableWithTwo();
     expect(commit(f).response).toMatchObject({ error: 'UNKNOWN_MEMBER_ID' });
@@ -135,11 +135,11 @@ describe('committing', () => {
     });
     f.effects.length = 0;
     expect(commit(f, { generationIdOrMemberEpoch: 1, memberId: leader }).response).toMatchObject({ error: 'NONE' });
-    // A commit is a sign of life.
+    // A commit renews the session.
     expect(f.effects).toMatchObject([{ kind: 'schedule', key: `session 1 g ${leader}`, delayMs: 10_000 }]);
   });
 
-  test('is refused while the assignment is awaited, and taken while members join', () => {
+  test('is refused while the assignment is pending, and accepted while members join', () => {
     const f = new ShardFixture();
     const { leader, follower } = f.stableWithTwo();
     f.join({ memberId: leader });
@@ -155,7 +155,7 @@ describe('committing', () => {
     ['metadata that is too long', { metadata: 'x'.repeat(4097) }, 'OFFSET_METADATA_TOO_LARGE'],
     ['an offset that a number cannot hold, as Kafka does', { committedOffset: 2n ** 63n - 1n }, 'NONE'],
     ['a negative offset, as Kafka does', { committedOffset: -7 }, 'NONE'],
-  ])('answers %s', (_name, offset, error) => {
+  ])('returns %s', (_name, offset, error) => {
     const f = new ShardFixture();
     expect(commit(f, {}, offset).response).toMatchObject({
       error: 'NONE',
@@ -166,7 +166,7 @@ describe('committing', () => {
 });
 
 describe('fetching', () => {
-  test('what is not there is -1, in a group that exists or not', () => {
+  test('a missing offset is -1, whether or not the group exists', () => {
     const f = new ShardFixture();
     expect(fetch(f)).toEqual({ error: 'NONE', topics: [{ name: 't', topicId: ZERO_UUID, partitions: [nothing] }] });
     expect(fetch(f, { topics: null })).toEqual({ error: 'NONE', topics: [] });
@@ -175,7 +175,7 @@ describe('fetching', () => {
     expect(fetch(f, { topics: null }).topics).toMatchObject([{ name: 't', partitions: [{ partition: 4 }] }]);
   });
 
-  test('an offset of another topic of the same name is not there', () => {
+  test('an offset of another topic of the same name is not returned', () => {
     const f = new ShardFixture();
     commit(f);
     const other = 'zzzzzzzzzzzzzzzzzzzzzA';
@@ -197,7 +197,7 @@ describe('fetching', () => {
     expect(fetch(f).topics[0]?.partitions).toMatchObject([{ committedOffset: 9, error: 'NONE' }]);
   });
 
-  test('an aborted transaction leaves nothing, a younger ordinary commit stays', () => {
+  test('an aborted transaction leaves nothing, and a later ordinary commit wins', () => {
     const f = new ShardFixture();
     f.replay(pendingCommit(), 77);
     f.shard.replayEndTransaction({ producerId: 77, producerEpoch: 0, committed: false });
@@ -233,7 +233,7 @@ describe('deleting', () => {
     expect(fetch(f).topics[0]?.partitions).toEqual([nothing]);
   });
 
-  test('offsets of a living group are kept where it subscribes', () => {
+  test('offsets of topics that an active group subscribes to are kept', () => {
     const f = new ShardFixture();
     f.stableWithTwo();
     expect(remove(f)).toMatchObject({ topics: [{ partitions: [{ error: 'GROUP_SUBSCRIBED_TO_TOPIC' }, {}] }] });
@@ -269,7 +269,7 @@ describe('deleting', () => {
     expect(fetch(f, { topics: null }).topics).toEqual([]);
   });
 
-  test('with a deleted topic go its offsets, but not those of its successor', () => {
+  test('a deleted topic loses its offsets, but a new topic of the same name does not', () => {
     const f = new ShardFixture();
     commit(f);
     commit(f, {
@@ -292,7 +292,7 @@ describe('deleting', () => {
 describe('retention (KIP-211)', () => {
   const expire = (f: ShardFixture) => f.handle({ kind: 'expireOffsets' });
 
-  test('offsets of a group without members and protocol go a week after their commit, and the group with the last', () => {
+  test('offsets of a simple group expire a week after their commit, and the group with the last one', () => {
     const f = new ShardFixture();
     commit(f);
     f.nowMs += 6 * DAY_MS;
@@ -331,7 +331,7 @@ describe('retention (KIP-211)', () => {
     ]);
   });
 
-  test('a living group keeps what it subscribes to and loses the rest', () => {
+  test('an active group keeps the offsets of subscribed topics and loses the rest', () => {
     const f = new ShardFixture();
     const { leader } = f.stableWithTwo();
     const partitions = [{ partition: 0, committedOffset: 1, committedLeaderEpoch: -1, metadata: null }];
@@ -402,7 +402,7 @@ describe('groups of other kinds', () => {
     expect(fetch(f).topics[0]?.partitions).toMatchObject([{ committedOffset: 5 }]);
   });
 
-  test('a record of a type or version from the future is kept', () => {
+  test('a record of an unknown type or version is kept', () => {
     const f = new ShardFixture();
     const future = record(99, 'x', Buffer.from([0, 0]));
     const newerOffset = groupRecordCodec.encode({ ...pendingCommit(), valueVersion: 4 });

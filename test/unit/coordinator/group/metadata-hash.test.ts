@@ -20,6 +20,6 @@ test('no topic: 0', () => {
   expect(groupMetadataHash([], imageOf())).toBe(0n);
 });
 
-test('XXH3 of nothing is the published value', () => {
+test('XXH3 of empty input is the published value', () => {
   expect(xxh3(Buffer.alloc(0))).toBe(BigInt.asIntN(64, 0x2d06800538d394c2n));
 });

@@ -1,4 +1,4 @@
-// Each command about offsets, and the deletion of groups, for every kind of group in every state: the exact records, answers and effects.
+// Each offset command and DeleteGroups, for every group type and state: the exact records, responses and effects.
 import { expect, test } from 'vitest';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import type { GroupCommand } from '../../../../src/coordinator/group/commands.ts';
@@ -30,7 +30,7 @@ const image = imageOf({ name: 't', partitionCount: 3 }, { name: 'u', partitionCo
 const DAYS_8_MS = 8 * 86_400_000;
 const PRODUCER = 77;
 
-/** The one member that a situation is about; where there is none, a stranger. */
+/** The member that a situation is about. In a group without members, this id is unknown. */
 interface Identity {
   readonly memberId: string;
   readonly generation: number;
@@ -108,7 +108,7 @@ const commands: Commands<Fixture, OffsetCommand> = {
     'from outside, with a retention of its own': commit(() => ({
       retentionTimeMs: 500,
       apiVersion: 4,
-      // Neither is known to that version.
+      // That version has neither field.
       topics: [{ name: 't', topicId: ZERO_UUID, partitions: [offset({ committedLeaderEpoch: -1 })] }],
     })),
     'its member': commit(({ memberId, generation }) => ({ memberId, generationIdOrMemberEpoch: generation })),
@@ -233,7 +233,7 @@ function classicIn(protocolType: string, ...steps: readonly ('complete' | 'sync'
         f.sync({ memberId: 'c-id1', protocolType, assignments: [{ memberId: 'c-id1', assignment }] });
         break;
       case 'rejoin':
-        // Another one comes: the first has to join again.
+        // A second member joins, so the first must rejoin.
         f.join({ clientId: 'd', protocolType, protocols: [{ name: 'range', metadata: subscription('t') }] });
         break;
       case 'leave':
@@ -266,7 +266,7 @@ function otherIn(groupType: number, memberType: number, memberCount: number): Fi
   return f;
 }
 
-/** `state`: what ListGroups says. */
+/** `state` is the state that ListGroups reports. */
 const situations: readonly (Situation<Fixture> & { readonly state: string })[] = [
   { title: 'nothing but offsets', state: 'classic Empty', given: fresh },
   {
@@ -354,7 +354,7 @@ test('every command for every group', () => {
       return decision;
     },
     check: (f) => {
-      // Whoever reads the log later finds the same offsets.
+      // A shard that loads the log has the same offsets.
       const all = fetch(() => ({ topics: null }))(f);
       const again = f.loadedAgain();
       expect(again.shard.handle(all, f.nowMs).response).toEqual(f.shard.handle(all, f.nowMs).response);

@@ -1,4 +1,5 @@
-// A round of offset expiry goes in pieces, with commands of all kinds between them. What it decides is in group-offsets.test.ts.
+// An offset expiry pass runs in slices, with other commands between them. group-offsets.test.ts covers which offsets
+// expire.
 import { describe, expect, test } from 'vitest';
 import { newOffsetCommitRecord, newOffsetCommitTombstone } from '../../../../src/coordinator/group/group-records.ts';
 import { readRecords } from '../../../../src/wire/records/records.ts';
@@ -9,7 +10,7 @@ import { ShardFixture, testConfig } from './shard-fixture.ts';
 
 const TOPIC_ID = 'abcdefghijklmnopqrstuA';
 const DAY_MS = 86_400_000;
-/** Of tombstones, each of which takes as long as twenty looks; of those a piece has four thousand. */
+/** The tombstones per slice: each costs 20, out of a budget of 4,000. */
 const PIECE_RECORDS_MAX = 200;
 
 function commit(f: ShardFixture, groupId: string, partition: number): void {
@@ -30,8 +31,8 @@ function commit(f: ShardFixture, groupId: string, partition: number): void {
   );
 }
 
-/** One piece; whether the round goes on at once. */
-function piece(f: ShardFixture): boolean {
+/** Runs one slice, and returns whether the pass continues immediately. */
+function runSlice(f: ShardFixture): boolean {
   const { records, effects } = f.handle({ kind: 'expireOffsets' });
   expect(records.length).toBeLessThanOrEqual(PIECE_RECORDS_MAX);
   const [next] = effects;
@@ -42,7 +43,7 @@ function piece(f: ShardFixture): boolean {
 
 function finish(f: ShardFixture): number {
   let count = 1;
-  while (piece(f)) count++;
+  while (runSlice(f)) count++;
   return count;
 }
 
@@ -52,13 +53,13 @@ function offsetsOf(f: ShardFixture, groupId: string): string[] {
     kind: 'fetchOffsets',
     input: { groupId, memberId: null, memberEpoch: -1, topics: null, requireStable: false },
   });
-  // The kind of the command says which response it is.
+  // The kind of command determines the response type.
   const { topics } = response as unknown as { topics: { partitions: { partition: number }[] }[] };
   return topics.flatMap(({ partitions }) => partitions.map(({ partition }) => `${groupId} ${partition}`)).sort();
 }
 
-describe('a round of expiry', () => {
-  test('of one group with many offsets writes a few hundred tombstones at a time, and the group goes with the last', () => {
+describe('an expiry pass', () => {
+  test('over one large group writes a few hundred tombstones per slice, and deletes the group in the last', () => {
     const f = new ShardFixture();
     for (let i = 0; i < 3000; i++) commit(f, 'g', i);
     f.nowMs += 7 * DAY_MS;
@@ -69,7 +70,7 @@ describe('a round of expiry', () => {
     expect(f.listed()).toEqual([]);
   });
 
-  test('of many groups in which nothing expires looks at four thousand at a time', () => {
+  test('over many groups in which nothing expires checks four thousand per slice', () => {
     const f = new ShardFixture();
     for (let i = 0; i < 10_000; i++) commit(f, `g${i}`, 0);
     // Group and offset.
@@ -77,11 +78,11 @@ describe('a round of expiry', () => {
     expect(f.written).toEqual([]);
   });
 
-  test('leaves a group whose first offsets are committed again before its last ones are looked at', () => {
+  test('keeps a group whose first offsets are committed again before its last ones are checked', () => {
     const f = new ShardFixture();
     for (let i = 0; i < 1000; i++) commit(f, 'g', i);
     f.nowMs += 7 * DAY_MS;
-    expect(piece(f)).toBe(true);
+    expect(runSlice(f)).toBe(true);
     expect(f.written[0]).toMatchObject({ topic: 't0', partition: 0, value: null });
     commit(f, 'g', 0);
     finish(f);
@@ -89,24 +90,24 @@ describe('a round of expiry', () => {
     expect(f.written.filter(({ kind }) => kind === 'groupMetadata')).toEqual([]);
   });
 
-  test('leaves a group that has got members meanwhile', () => {
+  test('keeps a group that gains members during the pass', () => {
     const f = new ShardFixture();
     for (let i = 0; i < 1000; i++) commit(f, 'g', i);
     f.nowMs += 7 * DAY_MS;
-    expect(piece(f)).toBe(true);
+    expect(runSlice(f)).toBe(true);
     const before = f.written.length;
     f.stableWithTwo();
     const since = f.written.length;
     expect(since).toBeGreaterThan(before);
     finish(f);
-    // Only what nobody subscribes to: the members read t.
+    // Only unsubscribed topics expire, and the members subscribe to t.
     expect(offsetsOf(f, 'g')).toEqual([]);
     expect(f.written.slice(since).every(({ kind }) => kind === 'offsetCommit')).toBe(true);
     expect(f.state).toBe('Stable');
   });
 
   test.each([1, 2, 3])(
-    'with commits and deletions between its pieces loses and keeps what it should (seed %i)',
+    'with commits and deletions between its slices deletes only the expired offsets (seed %i)',
     (seed) => {
       const random = seededRandom(seed);
       const f = new ShardFixture();
@@ -117,7 +118,7 @@ describe('a round of expiry', () => {
         for (let i = 0; i < count; i++) commit(f, groupId, i);
       }
       f.nowMs += 7 * DAY_MS;
-      while (piece(f)) {
+      while (runSlice(f)) {
         for (let i = 0; i < 5; i++) {
           const groupId = groupIds[random.nextInt(groupIds.length)]!;
           const partition = random.nextInt(620);
@@ -132,7 +133,7 @@ describe('a round of expiry', () => {
       }
       const left = groupIds.flatMap((groupId) => offsetsOf(f, groupId));
       expect(left).toEqual([...expected].sort((a, b) => compare(a, b, groupIds)));
-      // What a later round finds: groups without offsets, which deletions left behind, and nothing else.
+      // A later pass finds only the groups that deletions left without offsets.
       finish(f);
       expect(
         f
@@ -151,10 +152,10 @@ function compare(a: string, b: string, groupIds: readonly string[]): number {
   return a < b ? -1 : 1;
 }
 
-test('the pieces wait for their place in turns that all partitions share, and commands are answered in between', async () => {
+test('slices share the time budget of all partitions, and commands are served between them', async () => {
   const stepped = new SteppedTurns();
   let nowMs = 0;
-  // Each look at the clock takes a millisecond, a turn has ten.
+  // Each clock read takes 1 ms, and an iteration's budget is 10 ms.
   const turns = turnsOf({ nowMs: () => 0, monotonicMs: () => nowMs++ }, stepped.nextTurn);
   const f = new ServiceFixture({ turns, config: { offsetsRetentionMs: 1 } });
   const load = f.service.load(0, 1);

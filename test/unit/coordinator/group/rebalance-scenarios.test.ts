@@ -5,7 +5,7 @@ test('three consumers start, one dies, one leaves, one restarts', async () => {
   const f = new ServiceFixture({ config: { initialRebalanceDelayMs: 3000 } });
   await f.service.load(0, 1);
 
-  // All three come within the initial delay, each sent away once to come again with its id (KIP-394).
+  // All three join within the initial delay. Each first receives its id and rejoins with it (KIP-394).
   const ids: string[] = [];
   for (const clientId of ['a', 'b', 'c']) {
     const required = await f.join({ requiresKnownMemberId: true }, clientId);
@@ -40,7 +40,7 @@ test('three consumers start, one dies, one leaves, one restarts', async () => {
   expect(a2.members.length).toBe(2);
   await Promise.all([f.sync(b, 2), f.sync(a, 2, { [a]: '0', [b]: '12' })]);
 
-  // The leader leaves; b leads alone, at once.
+  // The leader leaves, and b immediately becomes the leader and only member.
   expect(await f.service.leaveGroup('g', [{ memberId: a, groupInstanceId: null, reason: 'done' }])).toEqual({
     error: 'NONE',
     members: [{ memberId: a, groupInstanceId: null, error: 'NONE' }],
@@ -51,7 +51,7 @@ test('three consumers start, one dies, one leaves, one restarts', async () => {
   expect((await f.sync(b, 3, { [b]: '012' })).assignment.toString()).toBe('012');
   expect((await f.commit(42, { generationIdOrMemberEpoch: 3, memberId: b })).error).toBe('NONE');
 
-  // The broker goes and comes again: the group stands as it was.
+  // The broker restarts, and the group is unchanged.
   f.service.close();
   const g = new ServiceFixture({ log: f.log, time: f.time });
   await g.service.load(0, 2);
@@ -113,7 +113,7 @@ test('session timeouts outside the limits and empty group ids are refused', asyn
   expect(await f.committed('')).toBe('t-0:3');
 });
 
-test('members whose leaving cannot be written are gone all the same, as long as the broker lives', async () => {
+test('members whose departure cannot be written stay removed until the broker restarts', async () => {
   const f = new ServiceFixture();
   await f.service.load(0, 1);
   const joining = f.join();

@@ -102,7 +102,7 @@ export class ServiceFixture {
     );
   }
 
-  /** A new member of that protocol. */
+  /** Joins a new KIP-848 member. */
   beginToBeat() {
     return this.beat({ memberEpoch: 0, rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'] });
   }

@@ -1,4 +1,4 @@
-// A group shard without log and time: each command is handled and its records replayed at once, as the runtime does.
+// A group shard without a log or clock. As in the runtime, each command's records are replayed immediately.
 import { SnapshotRegistry } from '../../../../src/base/timeline-map.ts';
 import type { GroupCommand, GroupDecision, GroupEffect } from '../../../../src/coordinator/group/commands.ts';
 import type { GroupConfig } from '../../../../src/coordinator/group/group-config.ts';
@@ -61,7 +61,7 @@ export class ShardFixture {
   readonly registry = new SnapshotRegistry();
   nowMs = 1000;
   readonly written: GroupRecord[] = [];
-  /** All that a log would hold; `written` is what tests look at, and may empty. */
+  /** The complete log. Tests inspect `written` instead, and may clear it. */
   readonly logged: { readonly record: GroupRecord; readonly producerId: number }[] = [];
   readonly effects: GroupEffect[] = [];
   /** Decisions whose records wait for `settle`. */
@@ -166,7 +166,7 @@ export class ShardFixture {
     });
   }
 
-  /** The answer to a join, or undefined while it waits. */
+  /** Returns the JoinGroup response, or undefined while the request is pending. */
   joined(requestId: number): JoinGroupResult | undefined {
     for (const effect of this.effects) {
       if (effect.kind === 'reply' && effect.reply.kind === 'joinGroup' && effect.reply.requestId === requestId) {
@@ -185,7 +185,7 @@ export class ShardFixture {
     return undefined;
   }
 
-  /** Timers that stand, by key. */
+  /** The active timers, by key. */
   timers(): string[] {
     const keys = new Set<string>();
     for (const effect of this.effects) {
@@ -195,7 +195,7 @@ export class ShardFixture {
     return [...keys];
   }
 
-  /** Runs the timer that was last scheduled under the key, if it still stands. */
+  /** Fires the timer that was last scheduled under the key, if it is still active. */
   fire(key: string): void {
     for (let i = this.effects.length - 1; i >= 0; i--) {
       const effect = this.effects[i]!;
@@ -210,7 +210,7 @@ export class ShardFixture {
     throw new Error(`no timer ${key}`);
   }
 
-  /** The newest generation that a member of a classic group was told; 0 before there is one. */
+  /** The latest generation that a member of a classic group received, or 0 if there is none. */
   get newestGeneration(): number {
     let newest = 0;
     for (const effect of this.effects) {
@@ -220,7 +220,7 @@ export class ShardFixture {
     return newest;
   }
 
-  /** A shard that has read the same log, byte by byte. */
+  /** Returns a new shard that has loaded the same log from its encoded bytes. */
   loadedAgain(): ShardFixture {
     const again = new ShardFixture(this.config);
     for (const { record, producerId } of this.logged) {
@@ -235,7 +235,7 @@ export class ShardFixture {
     return this.shard.list(this.#nextOffset);
   }
 
-  /** The state of the group as others see it. */
+  /** The group's externally visible state. */
   get state(): string {
     return this.describe().groupState;
   }

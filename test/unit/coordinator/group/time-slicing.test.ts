@@ -1,4 +1,4 @@
-// Work on many groups leaves the event loop to others. Time passes here only as records are written, or as the clock is read.
+// Work on many groups yields to the event loop. Time advances here only when records are written or the clock is read.
 import { expect, test } from 'vitest';
 import { TurnBudget } from '../../../../src/base/turn-budget.ts';
 import { allSettled, SteppedTurns } from '../../../support/turns.ts';

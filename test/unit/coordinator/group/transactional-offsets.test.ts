@@ -1,4 +1,5 @@
-// Offsets in transactions through the group coordinator's service: written as the producer's, decided by its marker.
+// Transactional offsets through the group coordinator service. They are written in the producer's batches, and its
+// marker commits or aborts them.
 import { describe, expect, test } from 'vitest';
 import {
   attributes,
@@ -52,7 +53,7 @@ const batchesOf = (log: MemoryPartitions) =>
   });
 
 describe('offsets in a transaction', () => {
-  test('count when its marker says so', async () => {
+  test('take effect with the commit marker', async () => {
     const fixture = await ready();
     expect(await commit(fixture, 5)).toBe('NONE');
     expect(await fixture.committed()).toBe('');
@@ -61,7 +62,7 @@ describe('offsets in a transaction', () => {
     expect(batchesOf(fixture.log)).toEqual(['offsets 7/0 seq 0', 'marker 7/1']);
   });
 
-  test('are nothing when it is aborted', async () => {
+  test('are discarded when it is aborted', async () => {
     const fixture = await ready();
     await fixture.commit(3);
     await commit(fixture, 5);
@@ -69,7 +70,7 @@ describe('offsets in a transaction', () => {
     expect(await fixture.committed('g', true)).toBe('t-0:3');
   });
 
-  test('of a producer that the log has fenced fail alone, not with what others ask at the same time', async () => {
+  test('of a fenced producer fail without affecting concurrent requests', async () => {
     const log = new MemoryPartitions();
     const append = log.append.bind(log);
     log.append = (partition, batch) =>
@@ -86,7 +87,7 @@ describe('offsets in a transaction', () => {
     expect([fenced, committed, plain.error]).toEqual(['INVALID_PRODUCER_EPOCH', 't-0:1', 'NONE']);
   });
 
-  test('of each request, and plain ones, are batches of their own', async () => {
+  test('are written in one batch per request, separately from ordinary commits', async () => {
     const fixture = await ready();
     await Promise.all([
       fixture.commit(1),
@@ -98,11 +99,11 @@ describe('offsets in a transaction', () => {
     const offsets = ['offsets 7/0 seq 0', 'offsets 7/0 seq 0', 'offsets 8/0 seq 0'];
     expect(batchesOf(fixture.log)).toEqual(['plain', ...offsets, 'plain']);
     await Promise.all([end(fixture, true, 7), end(fixture, false, 8)]);
-    // The younger ordinary commit stays.
+    // The later ordinary commit wins.
     expect(await fixture.committed()).toBe('t-0:5');
   });
 
-  test('are as they were after the next coordinator has loaded them', async () => {
+  test('are restored by the next coordinator', async () => {
     const fixture = await ready();
     await commit(fixture, 5);
     await commit(fixture, 6, {}, 8);
@@ -115,7 +116,7 @@ describe('offsets in a transaction', () => {
     expect(await after.committed('g', true)).toBe('t-0:6');
   });
 
-  test('whose write fails leave nothing, and their marker is told the error', async () => {
+  test('whose write fails leave no state, and a failed marker returns the error', async () => {
     const fixture = await ready();
     fixture.log.failWith = 'NOT_ENOUGH_REPLICAS';
     expect(await commit(fixture, 5)).toBe('COORDINATOR_NOT_AVAILABLE');
@@ -128,12 +129,12 @@ describe('offsets in a transaction', () => {
   test('wait for the high watermark, as their marker does', async () => {
     const fixture = await ready();
     fixture.log.commitsAtOnce = false;
-    let answered = 0;
-    const answers = [commit(fixture, 5), end(fixture, true)].map((each) => each.then(() => answered++));
+    let completed = 0;
+    const responses = [commit(fixture, 5), end(fixture, true)].map((each) => each.then(() => completed++));
     await settle();
-    expect(answered).toBe(0);
+    expect(completed).toBe(0);
     fixture.log.commit();
-    await Promise.all(answers);
+    await Promise.all(responses);
     expect(await fixture.committed()).toBe('t-0:5');
   });
 
@@ -143,7 +144,7 @@ describe('offsets in a transaction', () => {
 });
 
 describe('who may commit in a transaction (KIP-447)', () => {
-  test('nobody in particular, or a member of the generation, also while the group rebalances', async () => {
+  test('a producer that names no member, or a member of the generation, even during a rebalance', async () => {
     const fixture = await ready();
     expect(await commit(fixture, 1, { generationId: 1 })).toBe('ILLEGAL_GENERATION');
     const joining = fixture.join();
@@ -151,7 +152,7 @@ describe('who may commit in a transaction (KIP-447)', () => {
     const joined = await joining;
     expect(joined.error).toBe('NONE');
     const { memberId, generationId } = joined;
-    // The assignment is awaited: an ordinary commit is REBALANCE_IN_PROGRESS now.
+    // The group is waiting for the assignment, so an ordinary commit would fail with REBALANCE_IN_PROGRESS.
     expect(await commit(fixture, 1, { memberId, generationId })).toBe('NONE');
     expect(await commit(fixture, 1)).toBe('NONE');
     expect(await commit(fixture, 1, { memberId, generationId: generationId + 1 })).toBe('ILLEGAL_GENERATION');

@@ -13,7 +13,7 @@ const stateLogs = files
   .filter((name) => name.startsWith('__transaction_state-'))
   .map((name) => files.readFile(`/data/${name}/00000000000000000000.log`));
 
-test('the records come back byte by byte', () => {
+test('the records round-trip byte for byte', () => {
   let count = 0;
   for (const log of stateLogs) {
     for (const { position, sizeInBytes } of batches(log)) {

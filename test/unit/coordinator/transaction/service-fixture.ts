@@ -1,4 +1,4 @@
-// A transaction coordinator over one partition in memory, on virtual time, with partitions that only note their markers.
+// A transaction coordinator over one in-memory partition, on virtual time. Data partitions only record their markers.
 import { silentLogger } from '../../../../src/base/logger.ts';
 import type { TurnBudget } from '../../../../src/base/turn-budget.ts';
 import type { MarkerResult } from '../../../../src/coordinator/transaction/transaction-coordinator.ts';
@@ -21,7 +21,7 @@ export class ServiceFixture {
   readonly service: TransactionCoordinatorService;
   /** 'commit t-0 7/1 @0': decision, partition, producer id and epoch, coordinator epoch. */
   readonly markers: string[] = [];
-  /** What partitions answer; 'written' when nothing is said. */
+  /** The results that partitions return for markers. The default is 'written'. */
   readonly markerResults = new Map<string, MarkerResult | Promise<MarkerResult>>();
   nextProducerId: number | 'COORDINATOR_LOAD_IN_PROGRESS' = 100;
 
@@ -120,7 +120,7 @@ export class ServiceFixture {
     return result.error === 'NONE' ? `${result.producerId}/${result.producerEpoch}` : result.error;
   }
 
-  /** 'Ongoing 7/1 t-0,1', of the committed state. */
+  /** Renders the committed state, such as 'Ongoing 7/1 t-0,1'. */
   state(transactionalId = 'x'): string {
     const { error, state, producerId, producerEpoch, partitions } = this.service.describeTransaction(transactionalId);
     if (error !== 'NONE') return error;

@@ -11,7 +11,7 @@ import { ServiceFixture } from './service-fixture.ts';
 
 const T01 = [{ topic: 't', partitions: [0, 1] }];
 
-/** What the log holds: 'Ongoing 100/0 prev 100 next -1 t-0,1 v2 @start', or a tombstone. */
+/** Renders the log's records, such as 'Ongoing 100/0 prev 100 next -1 t-0,1 v2 @start', or a tombstone. */
 function written(log: MemoryPartitions): string[] {
   return log.records().map(({ key, value }) => {
     const record = transactionRecordCodec.decode(key!, value) as TransactionRecord;
@@ -28,7 +28,7 @@ async function ready(options: ConstructorParameters<typeof ServiceFixture>[0] = 
   return new ServiceFixture(options).load();
 }
 
-/** A transaction that is to be committed, whose partition does not take the marker yet. */
+/** A transaction in PrepareCommit whose partition does not accept the marker yet. */
 async function decided(): Promise<ServiceFixture> {
   const fixture = await ready();
   await fixture.init();
@@ -39,7 +39,7 @@ async function decided(): Promise<ServiceFixture> {
   return fixture;
 }
 
-/** A transactional id whose producer has the epoch, by writing the record that says so. */
+/** Creates a transactional id with the given producer epoch by writing its record directly. */
 async function withEpoch(producerEpoch: number, state: 'Empty' | 'Ongoing' = 'Empty', version = 2) {
   const log = new MemoryPartitions();
   const first = await ready({ log });
@@ -89,7 +89,7 @@ describe('a transaction of version 2 (KIP-890)', () => {
     expect(written(fixture.log).at(-1)).toBe('Ongoing 100/0 before 100 t-0,1 v2');
   });
 
-  test('an end that is told again gets the same answer, and the other end INVALID_TXN_STATE', async () => {
+  test('a retried EndTxn gets the same response, and the opposite result gets INVALID_TXN_STATE', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0);
@@ -102,7 +102,7 @@ describe('a transaction of version 2 (KIP-890)', () => {
     expect(await fixture.end(true, 101, 0)).toBe('INVALID_PRODUCER_ID_MAPPING');
   });
 
-  test('aborting where nothing was begun bumps the epoch all the same', async () => {
+  test('an abort without an open transaction still bumps the epoch', async () => {
     const fixture = await ready();
     await fixture.init();
     expect(await fixture.end(false, 100, 0)).toBe('100/1');
@@ -134,7 +134,7 @@ describe('a transaction of version 2 (KIP-890)', () => {
 });
 
 describe('a transaction of an older client', () => {
-  test('is not told that it has a partition before that is committed: a deposed coordinator knows only its last transaction', async () => {
+  test('gets no AddPartitionsToTxn response before a write is committed, because the coordinator may be deposed', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0, T01, 0);
@@ -145,7 +145,7 @@ describe('a transaction of an older client', () => {
     expect(await added).toBe('NONE');
   });
 
-  test('keeps its epoch, and its end may be told again as often as it likes', async () => {
+  test('keeps its epoch, and its EndTxn may be retried any number of times', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0, T01, 0);
@@ -183,7 +183,7 @@ describe('InitProducerId', () => {
     expect(fixture.log.records()).toEqual([]);
   });
 
-  test('refuses what makes no sense', async () => {
+  test('rejects invalid requests', async () => {
     const fixture = await ready();
     expect(await fixture.init({}, '')).toBe('INVALID_REQUEST');
     expect(await fixture.init({}, 'x', 0)).toBe('INVALID_TRANSACTION_TIMEOUT');
@@ -234,7 +234,7 @@ describe('InitProducerId', () => {
     expect(written(fixture.log).at(-1)).toBe('Empty 200/0 before 200 v0');
   });
 
-  test('fails while no producer id can be had', async () => {
+  test('fails while no producer id is available', async () => {
     const fixture = await ready();
     fixture.nextProducerId = 'COORDINATOR_LOAD_IN_PROGRESS';
     expect(await fixture.init()).toBe('COORDINATOR_LOAD_IN_PROGRESS');
@@ -243,7 +243,7 @@ describe('InitProducerId', () => {
 });
 
 describe('verification (KIP-890)', () => {
-  test('tells whether a partition is in the open transaction', async () => {
+  test('reports whether a partition is in the open transaction', async () => {
     const fixture = await ready();
     expect(await fixture.verify(100, 0)).toBe('INVALID_PRODUCER_ID_MAPPING');
     await fixture.init();
@@ -282,7 +282,7 @@ describe('time', () => {
     expect(await fixture.init({ producerId: 100, producerEpoch: 0 })).toBe('PRODUCER_FENCED');
   });
 
-  test.each([0, 2])('a commit of version %i that comes behind the abort of a timeout is fenced', async (version) => {
+  test.each([0, 2])('a version %i commit that arrives after a timeout abort is fenced', async (version) => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0, T01, version);
@@ -300,7 +300,7 @@ describe('time', () => {
     ]);
   });
 
-  test('an id that nobody uses is forgotten, one with an open transaction never', async () => {
+  test('an unused id expires, but never one with an open transaction', async () => {
     const fixture = await ready({ config: { transactionalIdExpirationMs: 7_200_000, abortTimedOutIntervalMs: 1e9 } });
     await fixture.init({}, 'idle');
     await fixture.init();
@@ -313,7 +313,7 @@ describe('time', () => {
 });
 
 describe('markers', () => {
-  test('are told until each partition has its own or is gone', async () => {
+  test('are retried until each partition has one or is deleted', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0, [{ topic: 't', partitions: [0, 1, 2, 3] }]);
@@ -327,13 +327,13 @@ describe('markers', () => {
     expect(fixture.state()).toBe('CompleteCommit 100/1');
   });
 
-  test('are told again to one partition while another does not answer', async () => {
+  test('are retried for one partition while another does not respond', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0, T01);
-    let answer: (result: MarkerResult) => void = () => {};
+    let respond: (result: MarkerResult) => void = () => {};
     const slow = new Promise<MarkerResult>((resolve) => {
-      answer = resolve;
+      respond = resolve;
     });
     fixture.markerResults.set('t-0', slow).set('t-1', 'retry');
     await fixture.end(true, 100, 0);
@@ -342,12 +342,12 @@ describe('markers', () => {
     await fixture.time.pass(100);
     expect(fixture.markers).toEqual(['commit t-1 100/1 @0 retry', 'commit t-1 100/1 @0']);
     expect(fixture.state()).toBe('PrepareCommit 100/1 t-0,1');
-    answer('written');
+    respond('written');
     await settle();
     expect(fixture.state()).toBe('CompleteCommit 100/1');
   });
 
-  test('are not told before the decision is committed', async () => {
+  test('are not sent before the decision is committed', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0);
@@ -363,7 +363,7 @@ describe('markers', () => {
     expect(fixture.markers).toEqual(['commit t-0 100/1 @0']);
   });
 
-  test('are told also when the decision was committed late', async () => {
+  test('are sent even if the decision was committed late', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0);
@@ -378,7 +378,7 @@ describe('markers', () => {
     expect(fixture.state()).toBe('CompleteCommit 100/1');
   });
 
-  test('are told once although the coordinator reads its partition again, because somebody else wrote there', async () => {
+  test('are sent once even if the coordinator reloads its partition after a foreign write', async () => {
     const fixture = await decided();
     const theirs = { key: Buffer.from('theirs'), value: null, timestamp: 1 };
     fixture.log.append({ topic: '__transaction_state', partition: 0 }, buildBatch({ records: [theirs], nowMs: 1 }));
@@ -395,15 +395,15 @@ describe('markers', () => {
   test('stop when another broker becomes coordinator', async () => {
     const fixture = await decided();
     fixture.service.resigned(0, 1);
-    const told = fixture.markers.length;
+    const markerCount = fixture.markers.length;
     await fixture.time.pass(1000);
-    expect(fixture.markers).toHaveLength(told);
+    expect(fixture.markers).toHaveLength(markerCount);
     expect(await fixture.init()).toBe('NOT_COORDINATOR');
   });
 });
 
 describe('a failed write', () => {
-  test('of a decision leaves the transaction open, and tells no partition', async () => {
+  test('of a decision leaves the transaction open, and sends no markers', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0);
@@ -416,7 +416,7 @@ describe('a failed write', () => {
     expect(fixture.markers).toEqual(['abort t-0 100/1 @0']);
   });
 
-  test('of some of many decisions leaves the others to be told', async () => {
+  test('of some decisions does not stop the markers of the others', async () => {
     const fixture = await ready();
     await fixture.init({}, 'x', 30_000);
     await fixture.init({}, 'y', 30_000);
@@ -428,7 +428,7 @@ describe('a failed write', () => {
       const producer = { transactionalId, producerId, producerEpoch: 0 };
       await fixture.service.addPartitions({ ...producer, partitions, clientTransactionVersion: 2 });
     }
-    // Each in a batch of its own, and the second one fails once.
+    // Each decision has its own batch, and the second append fails once.
     fixture.log.sizeMax = 200;
     const append = fixture.log.append.bind(fixture.log);
     let appends = 0;
@@ -453,7 +453,7 @@ describe('a failed write', () => {
 });
 
 describe('a completion that was committed late', () => {
-  test('and is told again completes no later transaction of the same epoch', async () => {
+  test('and is retried does not complete a later transaction of the same epoch', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0, T01, 0);
@@ -479,7 +479,7 @@ describe('a completion that was committed late', () => {
 });
 
 describe('after a crash at any step', () => {
-  // Each record in the log is a step; the coordinator dies behind it and another one loads what is there.
+  // Each record in the log is a step. The coordinator crashes after it, and another one loads the log.
   const steps = [
     { records: 1, state: 'Empty 100/0', markers: [] },
     { records: 2, state: 'Ongoing 100/0 t-0,1', markers: [] },
@@ -509,7 +509,7 @@ describe('after a crash at any step', () => {
       await settle();
       expect(after.state()).toBe(state);
       expect(after.markers).toEqual(markers);
-      // Nothing hangs: whatever was open is ended, and the id can be used.
+      // No transaction hangs: an open one is ended, and the id is usable.
       if (state.startsWith('Ongoing')) {
         await after.time.pass(80_000);
         expect(after.state()).toMatch(/^CompleteAbort/);
@@ -539,8 +539,8 @@ describe('after a crash at any step', () => {
 });
 
 describe('listing', () => {
-  test('of many transactional ids leaves the event loop to others', async () => {
-    // Each look at the clock takes 6 ms of an iteration's 10.
+  test('of many transactional ids yields to the event loop', async () => {
+    // Each clock read takes 6 ms of an iteration's 10 ms budget.
     let nowMs = 0;
     const fixture = await ready({ turns: turnsOf({ nowMs: () => 0, monotonicMs: () => (nowMs += 6) }, setImmediate) });
     const ids = Array.from({ length: 1000 }, (_, index) => `id-${index}`);
@@ -583,7 +583,7 @@ describe('listing', () => {
     });
   });
 
-  test('fails while a partition loads, and knows no id that is not there', async () => {
+  test('fails while a partition loads, and does not find an unknown id', async () => {
     const log = new MemoryPartitions();
     await (await ready({ log })).init({}, 'other');
     const fixture = new ServiceFixture({ log });

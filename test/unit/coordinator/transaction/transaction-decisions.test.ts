@@ -1,4 +1,4 @@
-// Each command of the transaction coordinator in each state of a transactional id: the exact records, answer and effects.
+// Each transaction coordinator command in each state of a transactional id: the exact records, response and effects.
 import { expect, test } from 'vitest';
 import { SnapshotRegistry } from '../../../../src/base/timeline-map.ts';
 import type { TransactionCommand, TransactionDecision } from '../../../../src/coordinator/transaction/commands.ts';
@@ -15,7 +15,7 @@ import { type TransactionConfig, TransactionShard } from '../../../../src/coordi
 import { type Commands, expectRecorded, type Situation, textOfTable } from '../decision-table.ts';
 
 const NOW_MS = 1_000_000;
-/** Of the producer that owns the id, and of the one before it. */
+/** The current and previous producer of the transactional id. */
 const PRODUCER = 7;
 const FORMER = 6;
 const NEW = 8;
@@ -165,7 +165,7 @@ const commands: Commands<Fixture, TransactionCommand> = {
   },
 };
 
-/** `ageMs`: since the transaction began, and since anything was heard of it. */
+/** `ageMs` is the time since the transaction began, and also since its last update. */
 function metadataIn(state: TransactionState, more: Partial<TransactionMetadata> = {}, ageMs = 10): TransactionMetadata {
   const hasPartitions = state === 'Ongoing' || state === 'PrepareCommit' || state === 'PrepareAbort';
   return {
@@ -184,7 +184,7 @@ function metadataIn(state: TransactionState, more: Partial<TransactionMetadata> 
   };
 }
 
-/** One that is left of a state does not compile. */
+/** Keyed by state, so that a missing state is a compile error. */
 const states: Readonly<
   Record<TransactionState, readonly [title: string, more?: Partial<TransactionMetadata>, ageMs?: number][]>
 > = {
@@ -228,12 +228,12 @@ const states: Readonly<
     ['done, with a new producer id', { previousProducerId: FORMER, producerEpoch: 0, lastProducerEpoch: EXHAUSTED }],
     ['unused for long', {}, 800_000],
   ],
-  // Nobody writes these two.
+  // No coordinator writes these two states.
   Dead: [],
   PrepareEpochFence: [],
 };
 
-/** What time makes of an old transaction; its age changes nothing else. */
+/** The timer commands, which are the only ones that a transaction's age affects. */
 const timers: readonly TransactionCommand['kind'][] = ['abortTimedOut', 'abortAllTimedOut', 'removeExpired'];
 
 function configOf(transactionVersion: number): TransactionConfig {
@@ -245,7 +245,7 @@ function configOf(transactionVersion: number): TransactionConfig {
   };
 }
 
-/** `like2`: only where it is not as with transaction.version 2. */
+/** `like2` shows only the rows that differ from transaction.version 2. */
 function situations(transactionVersion: number, suffix: string, like2: boolean): Situation<Fixture>[] {
   const config = configOf(transactionVersion);
   const unused = 'an id that nobody has used';
@@ -275,7 +275,7 @@ function tableOf(...all: readonly Situation<Fixture>[]): string {
     commands,
     decide: (fixture, command) => fixture.decide(command),
     check: (fixture) => {
-      // Whoever reads the log later stands where this one does.
+      // A shard that loads the log reaches the same state.
       const reader = new Fixture(configOf(2), null);
       for (const record of fixture.log) {
         const { key, value } = transactionRecordCodec.encode(record);
@@ -294,7 +294,7 @@ test('every command in every state', () => {
   );
 });
 
-test('with transaction.version 0 only the records are others: of version 0', () => {
+test('transaction.version 0 differs only in writing version 0 records', () => {
   const versionOne = tableOf(...situations(1, '', false));
   expect(tableOf(...situations(0, '', false))).toBe(versionOne.replaceAll('valueVersion: 1', 'valueVersion: 0'));
 });

@@ -1,4 +1,4 @@
-// A round of expiry of transactional ids goes in pieces. What it decides about one id is in transaction-decisions.test.ts.
+// An expiry pass over transactional ids runs in slices. transaction-decisions.test.ts covers which ids expire.
 import { expect, test } from 'vitest';
 import { SnapshotRegistry } from '../../../../src/base/timeline-map.ts';
 import { newTransactionMetadata } from '../../../../src/coordinator/transaction/transaction-metadata.ts';
@@ -27,8 +27,8 @@ function use(shard: TransactionShard, id: string, nowMs: number): void {
   shard.replay(newTransactionRecord(id, newTransactionMetadata(1, 60_000, nowMs), 2));
 }
 
-/** The ids that a piece removes, and when the next one is due. */
-function piece(shard: TransactionShard): { readonly removed: string[]; readonly delayMs: number } {
+/** Runs one slice. Returns the ids that it removed, and the delay until the next slice. */
+function runSlice(shard: TransactionShard): { readonly removed: string[]; readonly delayMs: number } {
   const { records, effects } = shard.handle({ kind: 'removeExpired' }, EXPIRATION_MS);
   for (const record of records) shard.replay(record);
   const [next] = effects;
@@ -40,14 +40,14 @@ function piece(shard: TransactionShard): { readonly removed: string[]; readonly 
   };
 }
 
-function round(shard: TransactionShard, between: () => void = () => {}): string[][] {
-  const pieces: string[][] = [];
+function runPass(shard: TransactionShard, between: () => void = () => {}): string[][] {
+  const slices: string[][] = [];
   for (;;) {
-    const { removed, delayMs } = piece(shard);
-    pieces.push(removed);
+    const { removed, delayMs } = runSlice(shard);
+    slices.push(removed);
     if (delayMs !== 0) {
       expect(delayMs).toBe(INTERVAL_MS);
-      return pieces;
+      return slices;
     }
     between();
   }
@@ -55,22 +55,22 @@ function round(shard: TransactionShard, between: () => void = () => {}): string[
 
 const names = (count: number) => Array.from({ length: count }, (_, i) => `id${i}`);
 
-test('a thousand unused ids go in pieces of a few hundred', () => {
+test('a thousand unused ids expire in slices of a few hundred', () => {
   const shard = shardOf(names(1000));
-  const pieces = round(shard);
-  expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThanOrEqual(200);
-  expect(pieces.flat()).toEqual(names(1000));
-  expect(round(shard)).toEqual([[]]);
+  const slices = runPass(shard);
+  expect(Math.max(...slices.map(({ length }) => length))).toBeLessThanOrEqual(200);
+  expect(slices.flat()).toEqual(names(1000));
+  expect(runPass(shard)).toEqual([[]]);
 });
 
-test('an id that is used between two pieces stays', () => {
+test('an id that is used between two slices stays', () => {
   const shard = shardOf(names(1000));
-  const pieces = round(shard, () => use(shard, 'id999', EXPIRATION_MS));
-  expect(pieces.flat()).toEqual(names(999));
+  const slices = runPass(shard, () => use(shard, 'id999', EXPIRATION_MS));
+  expect(slices.flat()).toEqual(names(999));
 });
 
-test('ten thousand ids in use are looked at in several pieces', () => {
+test('ten thousand ids in use are checked in several slices', () => {
   const shard = shardOf([]);
   for (const id of names(10_000)) use(shard, id, 1);
-  expect(round(shard)).toEqual([[], [], []]);
+  expect(runPass(shard)).toEqual([[], [], []]);
 });
