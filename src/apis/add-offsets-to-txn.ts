@@ -6,11 +6,13 @@
  * Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v2),
  * CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import { GROUP_METADATA_TOPIC, type GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { addOffsetsToTxnRequest, addOffsetsToTxnResponse } from '../wire/schema/add-offsets-to-txn.ts';
 import type { Handler } from './handler.ts';
+import { onResource } from './pipeline/access.ts';
 
 export interface AddOffsetsToTxnServices {
   readonly transactions: Pick<TransactionCoordinator, 'addPartitions'>;
@@ -26,6 +28,10 @@ export function addOffsetsToTxnHandler(
   return {
     request: addOffsetsToTxnRequest,
     response: addOffsetsToTxnResponse,
+    access: [
+      onResource('WRITE', 'TRANSACTIONAL_ID', (request) => request.transactionalId),
+      onResource('READ', 'GROUP', (request) => request.groupId),
+    ],
 
     async handle({ transactionalId, producerId, producerEpoch, groupId }, { apiVersion }) {
       const partitions = [{ topic: GROUP_METADATA_TOPIC, partitions: [services.groups.partitionFor(groupId)] }];

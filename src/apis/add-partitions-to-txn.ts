@@ -9,6 +9,7 @@
  * TRANSACTION_ABORTABLE (the partition is not in the transaction), COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
@@ -18,6 +19,7 @@ import {
   addPartitionsToTxnResponse,
 } from '../wire/schema/add-partitions-to-txn.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface AddPartitionsToTxnServices {
@@ -40,6 +42,11 @@ export function addPartitionsToTxnHandler(
   return {
     request: addPartitionsToTxnRequest,
     response: addPartitionsToTxnResponse,
+    access: [
+      checkedByHandler('CLUSTER_ACTION', 'CLUSTER'),
+      checkedByHandler('WRITE', 'TRANSACTIONAL_ID'),
+      checkedByHandler('WRITE', 'TOPIC'),
+    ],
 
     async handle(request, { apiVersion }) {
       if (apiVersion < firstVersionForBrokers) {

@@ -5,9 +5,11 @@
  * Errors: INCONSISTENT_CLUSTER_ID, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST, UNSUPPORTED_VERSION (kraft.version 0),
  * DUPLICATE_VOTER, REQUEST_TIMED_OUT.
  */
+
 import { errorCode } from '../wire/errors.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../wire/schema/add-raft-voter.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import { clusterProblem, clusterProblemMessage, type QuorumServices } from './shared/quorum-replica.ts';
 
 /** A placeholder. The leader requests the supported range from the new voter. */
@@ -19,6 +21,7 @@ export function addRaftVoterHandler(
   return {
     request: addRaftVoterRequest,
     response: addRaftVoterResponse,
+    access: [onCluster('ALTER')],
     async handle(request) {
       const problem = clusterProblem(request.clusterId, services);
       if (problem !== 'NONE') {

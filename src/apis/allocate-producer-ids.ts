@@ -3,10 +3,12 @@
  *
  * Errors: NOT_CONTROLLER, STALE_BROKER_EPOCH (also for an unregistered broker).
  */
+
 import { errorCode } from '../wire/errors.ts';
 import { allocateProducerIdsRequest, allocateProducerIdsResponse } from '../wire/schema/allocate-producer-ids.ts';
 import type { ControllerOfBrokers } from './admin/controller-of-brokers.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export function allocateProducerIdsHandler(services: {
   readonly controller: ControllerOfBrokers;
@@ -14,6 +16,7 @@ export function allocateProducerIdsHandler(services: {
   return {
     request: allocateProducerIdsRequest,
     response: allocateProducerIdsResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle(request) {
       const block = await services.controller.allocateProducerIds(request);
       if ('error' in block) return { errorCode: errorCode(block.error) };

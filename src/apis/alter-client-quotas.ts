@@ -5,6 +5,7 @@
  * Errors: per entity INVALID_REQUEST (an unknown type or key, an invalid combination of types, a value out of range, a
  * duplicate entity); POLICY_VIOLATION if the change is too large for one batch of the metadata log.
  */
+
 import type { Controller } from '../controller/controller.ts';
 import { errorCode } from '../wire/errors.ts';
 import {
@@ -13,6 +14,7 @@ import {
   alterClientQuotasResponse,
 } from '../wire/schema/alter-client-quotas.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export interface HostLookup {
   /** Resolves a host name or an IP literal. Returns null if it cannot be resolved. */
@@ -26,6 +28,7 @@ export function alterClientQuotasHandler(services: {
   return {
     request: alterClientQuotasRequest,
     response: alterClientQuotasResponse,
+    access: [onCluster('ALTER_CONFIGS')],
     async handle({ entries, validateOnly }) {
       const unknownHosts = await unknownHostsOf(entries, services.hosts);
       const results = await services.controller.alterClientQuotas(entries, { unknownHosts, validateOnly });

@@ -4,6 +4,7 @@
  * v2 flexible.
  * Errors: per resource INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION.
  */
+
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import { type AlterConfigsRequest, alterConfigsRequest, alterConfigsResponse } from '../wire/schema/alter-configs.ts';
@@ -21,6 +22,7 @@ import {
 } from './admin/alter-configs-preprocess.ts';
 import type { Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 
 type Resource = AlterConfigsRequest['resources'][number];
 
@@ -43,6 +45,11 @@ export function alterConfigsHandler(
   return {
     request: alterConfigsRequest,
     response: alterConfigsResponse,
+    access: [
+      checkedByHandler('ALTER_CONFIGS', 'CLUSTER'),
+      checkedByHandler('ALTER_CONFIGS', 'TOPIC'),
+      checkedByHandler('ALTER_CONFIGS', 'GROUP'),
+    ],
     async handle(request) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);

@@ -5,6 +5,7 @@
  * Errors: per partition UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR,
  * NO_REASSIGNMENT_IN_PROGRESS.
  */
+
 import { errorCode } from '../wire/errors.ts';
 import {
   alterPartitionReassignmentsRequest,
@@ -12,6 +13,7 @@ import {
 } from '../wire/schema/alter-partition-reassignments.ts';
 import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export function alterPartitionReassignmentsHandler(services: {
   readonly clusterController: ClusterController;
@@ -19,6 +21,7 @@ export function alterPartitionReassignmentsHandler(services: {
   return {
     request: alterPartitionReassignmentsRequest,
     response: alterPartitionReassignmentsResponse,
+    access: [onCluster('ALTER')],
     async handle(request) {
       // Apache Kafka skips the controller for an empty request, and leaves the error message at its default.
       if (request.topics.length === 0) return {};

@@ -6,10 +6,12 @@
  * UNKNOWN_TOPIC_OR_PARTITION, NOT_CONTROLLER, FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION, INVALID_REQUEST,
  * INELIGIBLE_REPLICA, NEW_LEADER_ELECTED.
  */
+
 import { errorCode } from '../wire/errors.ts';
 import { alterPartitionRequest, alterPartitionResponse } from '../wire/schema/alter-partition.ts';
 import type { ControllerOfBrokers } from './admin/controller-of-brokers.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export function alterPartitionHandler(services: {
   readonly controller: ControllerOfBrokers;
@@ -17,6 +19,7 @@ export function alterPartitionHandler(services: {
   return {
     request: alterPartitionRequest,
     response: alterPartitionResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle(request) {
       const altered = await services.controller.alterPartition(request);
       return 'error' in altered ? { errorCode: errorCode(altered.error) } : { topics: altered };

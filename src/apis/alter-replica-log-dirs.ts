@@ -7,6 +7,7 @@
  * Errors: per partition LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR, REPLICA_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION,
  * INVALID_TOPIC_EXCEPTION.
  */
+
 import type { ReplicaMoves } from '../replication/replica-moves.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import {
@@ -15,6 +16,7 @@ import {
   alterReplicaLogDirsResponse,
 } from '../wire/schema/alter-replica-log-dirs.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export interface AlterReplicaLogDirsServices {
   readonly logDirs: Pick<ReplicaMoves, 'alter'>;
@@ -26,6 +28,7 @@ export function alterReplicaLogDirsHandler(
   return {
     request: alterReplicaLogDirsRequest,
     response: alterReplicaLogDirsResponse,
+    access: [onCluster('ALTER')],
 
     handle: ({ dirs }) => responseOf(dirs, (topic, partition, path) => services.logDirs.alter(topic, partition, path)),
 

@@ -5,6 +5,7 @@
  * UNSUPPORTED_SASL_MECHANISM, RESOURCE_NOT_FOUND (nothing to delete), DUPLICATE_RESOURCE (a user listed twice),
  * UNSUPPORTED_VERSION (metadata.version is too old).
  */
+
 import type { Controller } from '../controller/controller.ts';
 import { errorCode } from '../wire/errors.ts';
 import {
@@ -12,6 +13,7 @@ import {
   alterUserScramCredentialsResponse,
 } from '../wire/schema/alter-user-scram-credentials.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export function alterUserScramCredentialsHandler(services: {
   readonly controller: Pick<Controller, 'alterScramCredentials'>;
@@ -19,6 +21,7 @@ export function alterUserScramCredentialsHandler(services: {
   return {
     request: alterUserScramCredentialsRequest,
     response: alterUserScramCredentialsResponse,
+    access: [onCluster('ALTER')],
     async handle(request) {
       const results = await services.controller.alterScramCredentials(request);
       return {

@@ -40,6 +40,7 @@ export function apiVersionsHandler(
   return {
     request: apiVersionsRequest,
     response: apiVersionsResponse,
+    access: 'anyone',
     handle(request, context) {
       if (context.apiVersion >= 3) {
         const { clientSoftwareName, clientSoftwareVersion } = request;

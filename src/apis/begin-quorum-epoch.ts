@@ -5,10 +5,12 @@
  * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log); per partition
  * FENCED_LEADER_EPOCH, INVALID_VOTER_KEY.
  */
+
 import { beginQuorumEpochFrom } from '../raft/raft-wire.ts';
 import { errorCode } from '../wire/errors.ts';
 import { beginQuorumEpochRequest, beginQuorumEpochResponse } from '../wire/schema/begin-quorum-epoch.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import { handleLeaderEpoch, type QuorumServices } from './shared/quorum-replica.ts';
 
 export function beginQuorumEpochHandler(
@@ -17,6 +19,7 @@ export function beginQuorumEpochHandler(
   return {
     request: beginQuorumEpochRequest,
     response: beginQuorumEpochResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     handle: (body, context) => handleLeaderEpoch(body, beginQuorumEpochFrom, services, context),
     failed: (_body, error) => ({ errorCode: errorCode(error) }),
   };

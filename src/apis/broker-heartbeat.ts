@@ -4,10 +4,12 @@
  * v1 offline log directories (KIP-858); v2 cordoned log directories (KIP-1066).
  * Errors: NOT_CONTROLLER, STALE_BROKER_EPOCH (also for an unregistered broker).
  */
+
 import { errorCode } from '../wire/errors.ts';
 import { brokerHeartbeatRequest, brokerHeartbeatResponse } from '../wire/schema/broker-heartbeat.ts';
 import type { ControllerOfBrokers } from './admin/controller-of-brokers.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export function brokerHeartbeatHandler(services: {
   readonly controller: ControllerOfBrokers;
@@ -15,6 +17,7 @@ export function brokerHeartbeatHandler(services: {
   return {
     request: brokerHeartbeatRequest,
     response: brokerHeartbeatResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle(request) {
       const reply = await services.controller.brokerHeartbeat(request);
       return 'error' in reply ? { errorCode: errorCode(reply.error) } : reply;

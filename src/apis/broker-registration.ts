@@ -6,10 +6,12 @@
  * Errors: NOT_CONTROLLER, INCONSISTENT_CLUSTER_ID, DUPLICATE_BROKER_REGISTRATION, INVALID_REGISTRATION,
  * BROKER_ID_NOT_REGISTERED (a broker in ZooKeeper mode), UNSUPPORTED_VERSION.
  */
+
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { brokerRegistrationRequest, brokerRegistrationResponse } from '../wire/schema/broker-registration.ts';
 import type { ControllerOfBrokers } from './admin/controller-of-brokers.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export function brokerRegistrationHandler(services: {
   readonly controller: ControllerOfBrokers;
@@ -17,6 +19,7 @@ export function brokerRegistrationHandler(services: {
   return {
     request: brokerRegistrationRequest,
     response: brokerRegistrationResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle(request) {
       if (request.isMigratingZkBroker) {
         throw new KafkaError(

@@ -4,12 +4,14 @@
  * Errors: INVALID_GROUP_ID, GROUP_ID_NOT_FOUND (also for a group of another type), COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import type { Turns } from '../base/steps.ts';
 import type { DescribedConsumerGroup, GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { consumerGroupDescribeRequest, consumerGroupDescribeResponse } from '../wire/schema/consumer-group-describe.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 export interface ConsumerGroupDescribeServices {
@@ -28,6 +30,7 @@ export function consumerGroupDescribeHandler(
   return {
     request: consumerGroupDescribeRequest,
     response: consumerGroupDescribeResponse,
+    access: [checkedByHandler('DESCRIBE', 'GROUP'), checkedByHandler('DESCRIBE', 'TOPIC')],
 
     async handle(request, { usage }) {
       const groups: ResponseGroup[] = [];

@@ -5,6 +5,7 @@
  * INVALID_REGULAR_EXPRESSION, GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED, UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH,
  * FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import {
@@ -12,6 +13,7 @@ import {
   consumerGroupHeartbeatResponse,
 } from '../wire/schema/consumer-group-heartbeat.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler, onResource } from './pipeline/access.ts';
 
 export interface ConsumerGroupHeartbeatServices {
   readonly groups: Pick<GroupCoordinator, 'consumerGroupHeartbeat'>;
@@ -23,6 +25,7 @@ export function consumerGroupHeartbeatHandler(
   return {
     request: consumerGroupHeartbeatRequest,
     response: consumerGroupHeartbeatResponse,
+    access: [onResource('READ', 'GROUP', (request) => request.groupId), checkedByHandler('DESCRIBE', 'TOPIC')],
 
     async handle(request, { apiVersion, clientId, connection }) {
       const client = { clientId: clientId ?? '', clientHost: `/${connection.clientAddress}` };

@@ -6,6 +6,7 @@
  * Errors: NOT_CONTROLLER; per resource UNSUPPORTED_VERSION (an unknown type), INVALID_REQUEST (a duplicate resource, or
  * a type that this API cannot change), and the errors of the controller's own validation.
  */
+
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import { alterConfigsRequest, alterConfigsResponse } from '../wire/schema/alter-configs.ts';
@@ -26,6 +27,7 @@ import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logg
 import type { AlterConfigsController } from './alter-configs.ts';
 import type { Handler } from './handler.ts';
 import type { IncrementalAlterConfigsController } from './incremental-alter-configs.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 
 export function controllerAlterConfigsHandler(services: {
   readonly controller: AlterConfigsController;
@@ -33,6 +35,11 @@ export function controllerAlterConfigsHandler(services: {
   return {
     request: alterConfigsRequest,
     response: alterConfigsResponse,
+    access: [
+      checkedByHandler('ALTER_CONFIGS', 'CLUSTER'),
+      checkedByHandler('ALTER_CONFIGS', 'TOPIC'),
+      checkedByHandler('ALTER_CONFIGS', 'GROUP'),
+    ],
     handle: ({ resources, validateOnly }) =>
       alter(resources, new Map(), (remaining) => services.controller.alterConfigs(remaining, { validateOnly })),
     failed: (request, error, message) => allFailed(request, error, message),
@@ -48,6 +55,11 @@ export function controllerIncrementalAlterConfigsHandler(services: {
   return {
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
+    access: [
+      checkedByHandler('ALTER_CONFIGS', 'CLUSTER'),
+      checkedByHandler('ALTER_CONFIGS', 'TOPIC'),
+      checkedByHandler('ALTER_CONFIGS', 'GROUP'),
+    ],
     handle({ resources, validateOnly }) {
       const ofLoggers = resources.filter(({ resourceType }) => resourceType === configResourceType.BROKER_LOGGER);
       const localResults = new Map(

@@ -5,6 +5,7 @@
  * Errors: NOT_CONTROLLER, UNSUPPORTED_VERSION (metadata.version older than 3.7-IV0), INVALID_REGISTRATION (an unknown
  * security protocol).
  */
+
 import type { ControllerRegistration } from '../controller/broker-control.ts';
 import type { ControlFailure } from '../controller/control-record.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -13,6 +14,7 @@ import {
   controllerRegistrationResponse,
 } from '../wire/schema/controller-registration.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export interface ControllerRegistrar {
   /** Rejects with a KafkaError if this controller is not the active one. */
@@ -25,6 +27,7 @@ export function controllerRegistrationHandler(services: {
   return {
     request: controllerRegistrationRequest,
     response: controllerRegistrationResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle(request) {
       const { error, message } = await services.controller.registerController({
         controllerId: request.controllerId,

@@ -5,11 +5,13 @@
  * Errors: per topic INVALID_REQUEST (a duplicate topic), UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS,
  * INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, REASSIGNMENT_IN_PROGRESS, THROTTLING_QUOTA_EXCEEDED (v3+).
  */
+
 import { errorCode } from '../wire/errors.ts';
 import { createPartitionsRequest, createPartitionsResponse } from '../wire/schema/create-partitions.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { TopicController } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 
 type Result = NonNullable<InputOf<typeof createPartitionsResponse>['results']>[number];
@@ -23,6 +25,7 @@ export function createPartitionsHandler(services: {
   return {
     request: createPartitionsRequest,
     response: createPartitionsResponse,
+    access: [checkedByHandler('ALTER', 'TOPIC')],
     async handle(request, context) {
       const seen = new Set<string>();
       const duplicates = new Set<string>();

@@ -7,6 +7,7 @@
  * INVALID_TOPIC_EXCEPTION, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG,
  * POLICY_VIOLATION, THROTTLING_QUOTA_EXCEEDED (v6+; older clients are only throttled).
  */
+
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
@@ -15,6 +16,7 @@ import { type CreateTopicsRequest, createTopicsRequest, createTopicsResponse } f
 import type { InputOf } from '../wire/schema.ts';
 import type { CreatableTopicResult, ShownTopics, TopicController } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 
 const firstVersionWithStrictQuota = 6;
@@ -26,6 +28,11 @@ export function createTopicsHandler(services: {
   return {
     request: createTopicsRequest,
     response: createTopicsResponse,
+    access: [
+      checkedByHandler('CREATE', 'CLUSTER'),
+      checkedByHandler('CREATE', 'TOPIC'),
+      checkedByHandler('DESCRIBE_CONFIGS', 'TOPIC'),
+    ],
     async handle(request, context) {
       const seen = new Set<string>();
       const duplicates = new Set<string>();

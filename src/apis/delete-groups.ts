@@ -4,11 +4,13 @@
  * Errors: per group GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
  * NOT_COORDINATOR.
  */
+
 import { distinctInSteps, inTurns, mapInSteps, type Turns } from '../base/steps.ts';
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../wire/schema/delete-groups.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 
 export interface DeleteGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'deleteGroups'>;
@@ -21,6 +23,7 @@ export function deleteGroupsHandler(
   return {
     request: deleteGroupsRequest,
     response: deleteGroupsResponse,
+    access: [checkedByHandler('DELETE', 'GROUP')],
 
     async handle(request) {
       const { groups, turns } = services;

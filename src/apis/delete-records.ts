@@ -5,6 +5,7 @@
  * POLICY_VIOLATION (cleanup.policy without delete), OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR, REQUEST_TIMED_OUT (a
  * follower has not advanced its log start offset yet).
  */
+
 import type { Offset } from '../base/flavor.ts';
 import { inTurns, type Steps, type Turns } from '../base/steps.ts';
 import type { DeletedRecords } from '../replication/delete-records.ts';
@@ -16,6 +17,7 @@ import {
   deleteRecordsResponse,
 } from '../wire/schema/delete-records.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 
 export interface DeleteRecordsServices {
   readonly partitions: Pick<HostedPartitions, 'deleteRecords'>;
@@ -28,6 +30,7 @@ export function deleteRecordsHandler(
   return {
     request: deleteRecordsRequest,
     response: deleteRecordsResponse,
+    access: [checkedByHandler('DELETE', 'TOPIC')],
 
     async handle(request, { usage }) {
       const requested = requestedOffsets(request);

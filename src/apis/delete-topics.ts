@@ -6,12 +6,14 @@
  * duplicate topic, or one with both or neither of name and id), UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID,
  * THROTTLING_QUOTA_EXCEEDED (v5+), and any error from the controller.
  */
+
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type DeleteTopicsRequest, deleteTopicsRequest, deleteTopicsResponse } from '../wire/schema/delete-topics.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { ShownTopics, TopicController } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
@@ -35,6 +37,11 @@ export function deleteTopicsHandler(
   return {
     request: deleteTopicsRequest,
     response: deleteTopicsResponse,
+    access: [
+      checkedByHandler('DELETE', 'CLUSTER'),
+      checkedByHandler('DELETE', 'TOPIC'),
+      checkedByHandler('DESCRIBE', 'TOPIC'),
+    ],
     async handle(request, context) {
       if (!services.topicDeletion.enabled) {
         if (context.apiVersion < 3) {

@@ -4,6 +4,7 @@
  * v1 flexible. KIP-546 defines the API, and KIP-612 adds the entity type ip.
  * Errors: INVALID_REQUEST (a contradictory filter), UNSUPPORTED_VERSION (an unknown entity type).
  */
+
 import type { ClientQuotaImage } from '../metadata/metadata-image.ts';
 import { inJavaHashSetOrder } from '../telemetry/java-hash-set.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
@@ -13,6 +14,7 @@ import {
   describeClientQuotasResponse,
 } from '../wire/schema/describe-client-quotas.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 const matchType = { exact: 0, default: 1, any: 2 } as const;
@@ -27,6 +29,7 @@ export function describeClientQuotasHandler(services: {
   return {
     request: describeClientQuotasRequest,
     response: describeClientQuotasResponse,
+    access: [onCluster('DESCRIBE_CONFIGS')],
     handle(request) {
       const filter = filterOf(request.components);
       const found = [...services.metadata.image.clientQuotas.values()].filter((quota) =>

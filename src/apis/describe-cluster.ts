@@ -23,6 +23,7 @@ export function describeClusterHandler(services: {
   return {
     request: describeClusterRequest,
     response: describeClusterResponse,
+    access: 'anyone',
     handle(request, context) {
       if (request.endpointType !== BROKER_ENDPOINT) {
         const isController = request.endpointType === CONTROLLER_ENDPOINT;

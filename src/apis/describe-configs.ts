@@ -6,6 +6,7 @@
  * Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, INVALID_REQUEST (another broker's id, an empty name, an
  * unknown type).
  */
+
 import { inTurns, type Steps, type Turns } from '../base/steps.ts';
 import { topicNameProblem } from '../base/topic-name.ts';
 import {
@@ -29,6 +30,7 @@ import {
 } from '../wire/schema/describe-configs.ts';
 import { type LoggerLevels, parseNodeId } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import type { RequestUsage } from './pipeline/request-usage.ts';
 
 /** The committed configs in the cluster metadata. */
@@ -82,6 +84,11 @@ export function describeConfigsHandler(
   return {
     request: describeConfigsRequest,
     response: describeConfigsResponse,
+    access: [
+      checkedByHandler('DESCRIBE_CONFIGS', 'CLUSTER'),
+      checkedByHandler('DESCRIBE_CONFIGS', 'TOPIC'),
+      checkedByHandler('DESCRIBE_CONFIGS', 'GROUP'),
+    ],
     handle(request, { usage }) {
       if (request.resources.some((resource) => !knownResourceTypes.includes(resource.resourceType))) {
         return allFailed(request, 'INVALID_REQUEST', unknownResourceType);

@@ -4,10 +4,12 @@
  *
  * Errors: UNSUPPORTED_ENDPOINT_TYPE, MISMATCHED_ENDPOINT_TYPE; INVALID_REQUEST instead of both in v0.
  */
+
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeClusterRequest, describeClusterResponse } from '../wire/schema/describe-cluster.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import { ALL_CLUSTER_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 const BROKER_ENDPOINT = 1;
@@ -29,6 +31,7 @@ export function describeControllersHandler(services: {
   return {
     request: describeClusterRequest,
     response: describeClusterResponse,
+    access: [onCluster('ALTER')],
     handle(request, context) {
       if (request.endpointType !== CONTROLLER_ENDPOINT) {
         const isBroker = request.endpointType === BROKER_ENDPOINT;

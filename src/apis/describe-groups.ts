@@ -5,12 +5,14 @@
  * which older versions describe as 'Dead' (KIP-1043).
  * Errors: GROUP_ID_NOT_FOUND (v6+), COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import type { Turns } from '../base/steps.ts';
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../wire/schema/describe-groups.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 export interface DescribeGroupsServices {
@@ -27,6 +29,7 @@ export function describeGroupsHandler(
   return {
     request: describeGroupsRequest,
     response: describeGroupsResponse,
+    access: [checkedByHandler('DESCRIBE', 'GROUP')],
 
     async handle(request, { apiVersion, usage }) {
       const groups: ResponseGroup[] = [];

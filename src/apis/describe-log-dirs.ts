@@ -4,6 +4,7 @@
  * v2 flexible (KIP-482); v3 top-level error; v4 volume size (KIP-827); v5 cordoned directories (KIP-1066).
  * Errors: per directory KAFKA_STORAGE_ERROR.
  */
+
 import { inTurns, type Steps, type Turns } from '../base/steps.ts';
 import type { DescribedDirectory, DescribedLog, ReplicaMoves } from '../replication/replica-moves.ts';
 import type { InputOf } from '../wire/codec.ts';
@@ -14,6 +15,7 @@ import {
   describeLogDirsResponse,
 } from '../wire/schema/describe-log-dirs.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export interface DescribeLogDirsServices {
   readonly logDirs: Pick<ReplicaMoves, 'describe'>;
@@ -27,6 +29,7 @@ export function describeLogDirsHandler(
   return {
     request: describeLogDirsRequest,
     response: describeLogDirsResponse,
+    access: [onCluster('DESCRIBE')],
 
     handle: (request) => inTurns(respondInSteps(services, request), services.turns),
 

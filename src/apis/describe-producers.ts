@@ -4,11 +4,13 @@
  * Errors: per partition INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER,
  * KAFKA_STORAGE_ERROR.
  */
+
 import { topicNameProblem } from '../base/topic-name.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../wire/schema/describe-producers.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface DescribeProducersServices {
@@ -22,6 +24,7 @@ export function describeProducersHandler(
   return {
     request: describeProducersRequest,
     response: describeProducersResponse,
+    access: [checkedByHandler('READ', 'TOPIC')],
 
     handle: ({ topics }, { usage }) => ({
       topics: topics.map(({ name, partitionIndexes }) => {

@@ -4,6 +4,7 @@
  * v1 timestamps of the last fetch (KIP-836); v2 directory ids, endpoints, error messages (KIP-853).
  * Errors: INVALID_REQUEST, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION.
  */
+
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { ReplicaView } from '../raft/quorum-view.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
@@ -14,6 +15,7 @@ import {
 } from '../wire/schema/describe-quorum.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
 
 export function describeQuorumHandler(
@@ -23,6 +25,7 @@ export function describeQuorumHandler(
   return {
     request: describeQuorumRequest,
     response: describeQuorumResponse,
+    access: [onCluster('DESCRIBE')],
     handle(request, { apiVersion }) {
       const [topic] = request.topics;
       const isQuorum =

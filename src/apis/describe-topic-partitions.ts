@@ -4,6 +4,7 @@
  *
  * Errors: INVALID_REQUEST (an invalid cursor); per topic UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION.
  */
+
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { MetadataImage, TopicImage } from '../metadata/metadata-image.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
@@ -14,6 +15,7 @@ import {
 } from '../wire/schema/describe-topic-partitions.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import { ALL_TOPIC_OPERATIONS } from './shared/authorized-operations.ts';
 import { type MetadataView, viewPartition } from './shared/metadata-view.ts';
 import { missingTopicError } from './shared/topic-names.ts';
@@ -37,6 +39,7 @@ export function describeTopicPartitionsHandler(
   return {
     request: describeTopicPartitionsRequest,
     response: describeTopicPartitionsResponse,
+    access: [checkedByHandler('DESCRIBE', 'TOPIC')],
     handle(request, context) {
       const { image } = metadata;
       const names = selectNames(request, image);

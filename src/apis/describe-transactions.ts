@@ -4,12 +4,14 @@
  * Errors: per transactional id INVALID_REQUEST, TRANSACTIONAL_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import { inTurns, type Steps, type Turns } from '../base/steps.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeTransactionsRequest, describeTransactionsResponse } from '../wire/schema/describe-transactions.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import type { RequestUsage } from './pipeline/request-usage.ts';
 
 export interface DescribeTransactionsServices {
@@ -25,6 +27,7 @@ export function describeTransactionsHandler(
   return {
     request: describeTransactionsRequest,
     response: describeTransactionsResponse,
+    access: [checkedByHandler('DESCRIBE', 'TRANSACTIONAL_ID'), checkedByHandler('DESCRIBE', 'TOPIC')],
 
     handle: ({ transactionalIds }, { usage }) =>
       inTurns(usage.charged(describeInSteps(services, transactionalIds, usage)), services.turns),

@@ -3,6 +3,7 @@
  *
  * Errors: per user RESOURCE_NOT_FOUND, DUPLICATE_RESOURCE (a user listed twice).
  */
+
 import { scramKey } from '../metadata/metadata-image.ts';
 import { scramMechanisms } from '../metadata/scram-credential.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -11,6 +12,7 @@ import {
   describeUserScramCredentialsResponse,
 } from '../wire/schema/describe-user-scram-credentials.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export function describeUserScramCredentialsHandler(services: {
@@ -19,6 +21,7 @@ export function describeUserScramCredentialsHandler(services: {
   return {
     request: describeUserScramCredentialsRequest,
     response: describeUserScramCredentialsResponse,
+    access: [onCluster('DESCRIBE')],
     handle({ users }) {
       const { scramCredentials } = services.metadata.image;
       // A request that lists no users describes all users.

@@ -5,10 +5,12 @@
  * Errors: INVALID_REQUEST (an unknown election type); per partition UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED,
  * PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE.
  */
+
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { electLeadersRequest, electLeadersResponse } from '../wire/schema/elect-leaders.ts';
 import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 const elections = ['preferred', 'unclean'] as const;
 
@@ -18,6 +20,7 @@ export function electLeadersHandler(services: {
   return {
     request: electLeadersRequest,
     response: electLeadersResponse,
+    access: [onCluster('ALTER')],
     async handle({ electionType, topicPartitions, timeoutMs }) {
       const election = elections[electionType];
       if (election === undefined) {

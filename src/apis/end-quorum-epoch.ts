@@ -5,10 +5,12 @@
  * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log); per partition
  * FENCED_LEADER_EPOCH.
  */
+
 import { endQuorumEpochFrom } from '../raft/raft-wire.ts';
 import { errorCode } from '../wire/errors.ts';
 import { endQuorumEpochRequest, endQuorumEpochResponse } from '../wire/schema/end-quorum-epoch.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import { handleLeaderEpoch, type QuorumServices } from './shared/quorum-replica.ts';
 
 export function endQuorumEpochHandler(
@@ -17,6 +19,7 @@ export function endQuorumEpochHandler(
   return {
     request: endQuorumEpochRequest,
     response: endQuorumEpochResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     handle: (body, context) => handleLeaderEpoch(body, endQuorumEpochFrom, services, context),
     failed: (_body, error) => ({ errorCode: errorCode(error) }),
   };

@@ -7,10 +7,12 @@
  * Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v2),
  * INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { endTxnRequest, endTxnResponse } from '../wire/schema/end-txn.ts';
 import type { Handler } from './handler.ts';
+import { onResource } from './pipeline/access.ts';
 
 export interface EndTxnServices {
   readonly transactions: Pick<TransactionCoordinator, 'endTransaction'>;
@@ -23,6 +25,7 @@ export function endTxnHandler(services: EndTxnServices): Handler<typeof endTxnRe
   return {
     request: endTxnRequest,
     response: endTxnResponse,
+    access: [onResource('WRITE', 'TRANSACTIONAL_ID', (request) => request.transactionalId)],
 
     async handle({ transactionalId, producerId, producerEpoch, committed }, { apiVersion }) {
       const result = await services.transactions.endTransaction({

@@ -13,6 +13,7 @@ import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { defaultPrincipalData } from '../wire/schema/default-principal-data.ts';
 import { envelopeRequest, envelopeResponse } from '../wire/schema/envelope.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export interface EnvelopeServices {
   readonly isActiveController: () => boolean;
@@ -24,6 +25,7 @@ export function envelopeHandler(services: EnvelopeServices): Handler<typeof enve
   return {
     request: envelopeRequest,
     response: envelopeResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle({ requestData, requestPrincipal, clientHostAddress }, { connection }) {
       if (!services.isActiveController()) throw new KafkaError('NOT_CONTROLLER');
       const client: ConnectionContext = {

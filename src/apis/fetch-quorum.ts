@@ -7,10 +7,12 @@
  * which has no topic ids); per partition NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
  * INVALID_REQUEST (a negative offset, epoch or wait time).
  */
+
 import { fetchBodyOf, fetchFrom } from '../raft/raft-wire.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { fetchRequest, fetchResponse } from '../wire/schema/fetch.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import { clusterProblem, type QuorumServices } from './shared/quorum-replica.ts';
 
 export interface FetchQuorumServices extends QuorumServices {
@@ -25,6 +27,7 @@ export function fetchQuorumHandler(services: FetchQuorumServices): Handler<typeo
   return {
     request: fetchRequest,
     response: fetchResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle(body, { apiVersion }) {
       const problem = clusterProblem(body.clusterId, services);
       if (problem !== 'NONE') return { errorCode: errorCode(problem) };

@@ -5,10 +5,12 @@
  * Errors: INCONSISTENT_CLUSTER_ID, UNKNOWN_TOPIC_OR_PARTITION (a partition other than the metadata log); per partition
  * NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, SNAPSHOT_NOT_FOUND, POSITION_OUT_OF_RANGE.
  */
+
 import { fetchSnapshotBodyOf, fetchSnapshotFrom } from '../raft/raft-wire.ts';
 import { errorCode } from '../wire/errors.ts';
 import { fetchSnapshotRequest, fetchSnapshotResponse } from '../wire/schema/fetch-snapshot.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import { clusterProblem, type QuorumServices } from './shared/quorum-replica.ts';
 
 export interface FetchSnapshotServices extends QuorumServices {
@@ -22,6 +24,7 @@ export function fetchSnapshotHandler(
   return {
     request: fetchSnapshotRequest,
     response: fetchSnapshotResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle(body, { apiVersion }) {
       const problem = clusterProblem(body.clusterId, services);
       if (problem !== 'NONE') return { errorCode: errorCode(problem) };

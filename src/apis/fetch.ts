@@ -10,6 +10,7 @@
  *
  * Record batches are sent as they are read from the log, without being parsed.
  */
+
 import type { Clock } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Turns } from '../base/steps.ts';
@@ -31,6 +32,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type FetchRequest, fetchRequest, fetchResponse } from '../wire/schema/fetch.ts';
 import type { Handler, RequestContext } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import type { RequestMonitor } from './pipeline/request-monitor.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
@@ -112,6 +114,7 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
   return {
     request: fetchRequest,
     response: fetchResponse,
+    access: [checkedByHandler('CLUSTER_ACTION', 'CLUSTER'), checkedByHandler('READ', 'TOPIC')],
 
     handle(request, context) {
       // Decoding a request with many partitions may have used up the time budget.

@@ -9,6 +9,7 @@
  * The first request creates the internal topic and waits for its leader. Apache Kafka instead returns
  * COORDINATOR_NOT_AVAILABLE, and the client retries.
  */
+
 import { atOnce, inTurns, mapInSteps, type Steps, type Turns } from '../base/steps.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
@@ -18,6 +19,7 @@ import {
   findCoordinatorResponse,
 } from '../wire/schema/find-coordinator.ts';
 import type { Handler, RequestContext } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import { endpointFor, type MetadataView } from './shared/metadata-view.ts';
 
 /** One kind of coordinator: the internal topic whose partition leaders are the coordinators. */
@@ -63,6 +65,7 @@ export function findCoordinatorHandler(
   return {
     request: findCoordinatorRequest,
     response: findCoordinatorResponse,
+    access: [checkedByHandler('DESCRIBE', 'GROUP'), checkedByHandler('DESCRIBE', 'TRANSACTIONAL_ID')],
 
     async handle(request, context) {
       const kind = coordinatorKind(services, request.keyType, context.apiVersion);

@@ -27,6 +27,7 @@ export function getTelemetrySubscriptionsHandler({
   return {
     request: getTelemetrySubscriptionsRequest,
     response: getTelemetrySubscriptionsResponse,
+    access: 'anyone',
     handle({ clientInstanceId }, context) {
       const demand = telemetry.subscriptions(clientInstanceId, telemetryClient(context));
       if ('error' in demand) return { errorCode: errorCode(demand.error) };

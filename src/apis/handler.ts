@@ -10,10 +10,12 @@
  */
 
 import type { RequestTimes } from '../metrics/request-metrics.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../wire/schema.ts';
 import type { VersionRange } from '../wire/versions.ts';
+import type { Access } from './pipeline/access.ts';
 import type { RequestUsage } from './pipeline/request-usage.ts';
 
 export interface RequestContext {
@@ -21,6 +23,7 @@ export interface RequestContext {
   readonly clientId: string | null;
   readonly correlationId: number;
   readonly connection: ConnectionContext;
+  readonly permissions: Permissions;
   readonly receivedAtMs: number;
   readonly usage: RequestUsage;
   /** Null or absent unless request metrics or the request log are enabled. */
@@ -30,6 +33,8 @@ export interface RequestContext {
 export interface Handler<Req extends MessageSchema, Res extends MessageSchema> {
   readonly request: Req;
   readonly response: Res;
+  /** The ACLs that a caller needs. */
+  readonly access: Access<ValueOf<Req>>;
   /** Set for inter-broker APIs, whose handling time is not charged to a client quota. */
   readonly exemptFromQuota?: true;
   /** The versions that are served and advertised. The default is the schema's stable versions. */

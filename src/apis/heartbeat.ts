@@ -4,10 +4,12 @@
  * Errors: INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. While the group is being loaded, the response has no error.
  */
+
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { heartbeatRequest, heartbeatResponse } from '../wire/schema/heartbeat.ts';
 import type { Handler } from './handler.ts';
+import { onResource } from './pipeline/access.ts';
 
 export interface HeartbeatServices {
   readonly groups: Pick<GroupCoordinator, 'heartbeat'>;
@@ -19,6 +21,7 @@ export function heartbeatHandler(
   return {
     request: heartbeatRequest,
     response: heartbeatResponse,
+    access: [onResource('READ', 'GROUP', (request) => request.groupId)],
 
     async handle(request) {
       return { errorCode: errorCode(await services.groups.heartbeat(request)) };

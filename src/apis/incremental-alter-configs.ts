@@ -5,6 +5,7 @@
  * v1 flexible.
  * Errors: per resource INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION.
  */
+
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import { applyBrokerChanges, configOperation } from '../config/incremental-configs.ts';
@@ -28,6 +29,7 @@ import {
 } from './admin/alter-configs-preprocess.ts';
 import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number];
 
@@ -51,6 +53,11 @@ export function incrementalAlterConfigsHandler(
   return {
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
+    access: [
+      checkedByHandler('ALTER_CONFIGS', 'CLUSTER'),
+      checkedByHandler('ALTER_CONFIGS', 'TOPIC'),
+      checkedByHandler('ALTER_CONFIGS', 'GROUP'),
+    ],
     async handle(request) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);

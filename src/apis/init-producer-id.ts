@@ -9,10 +9,12 @@
  *
  * Without a transactional id, every request returns a new producer id with epoch 0.
  */
+
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../wire/schema/init-producer-id.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler, onResource } from './pipeline/access.ts';
 
 export interface InitProducerIdServices {
   readonly transactions: Pick<TransactionCoordinator, 'initProducerId'>;
@@ -33,6 +35,11 @@ export function initProducerIdHandler(
   return {
     request: initProducerIdRequest,
     response: initProducerIdResponse,
+    access: [
+      onResource('WRITE', 'TRANSACTIONAL_ID', (request) => request.transactionalId),
+      checkedByHandler('IDEMPOTENT_WRITE', 'CLUSTER'),
+      checkedByHandler('WRITE', 'TOPIC'),
+    ],
     versions: { min: 0, max: 5 },
 
     async handle(request, { apiVersion }) {

@@ -7,10 +7,12 @@
  * GROUP_MAX_SIZE_REACHED, INCONSISTENT_GROUP_PROTOCOL, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
  * NOT_COORDINATOR.
  */
+
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { joinGroupRequest, joinGroupResponse } from '../wire/schema/join-group.ts';
 import type { Handler, RequestContext } from './handler.ts';
+import { onResource } from './pipeline/access.ts';
 
 export interface JoinGroupServices {
   readonly groups: Pick<GroupCoordinator, 'joinGroup'>;
@@ -27,6 +29,7 @@ export function joinGroupHandler(
   return {
     request: joinGroupRequest,
     response: joinGroupResponse,
+    access: [onResource('READ', 'GROUP', (request) => request.groupId)],
 
     async handle(request, context) {
       const { apiVersion } = context;

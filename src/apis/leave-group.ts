@@ -6,10 +6,12 @@
  * Errors: INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { leaveGroupRequest, leaveGroupResponse } from '../wire/schema/leave-group.ts';
 import type { Handler } from './handler.ts';
+import { onResource } from './pipeline/access.ts';
 
 export interface LeaveGroupServices {
   readonly groups: Pick<GroupCoordinator, 'leaveGroup'>;
@@ -23,6 +25,7 @@ export function leaveGroupHandler(
   return {
     request: leaveGroupRequest,
     response: leaveGroupResponse,
+    access: [onResource('READ', 'GROUP', (request) => request.groupId)],
 
     async handle(request, { apiVersion }) {
       if (apiVersion < firstVersionWithMembers) {

@@ -5,10 +5,12 @@
  * or all types (KIP-1142).
  * Errors: UNSUPPORTED_VERSION (a type that cannot be listed).
  */
+
 import { configResourceType } from '../config/config-resource.ts';
 import { errorCode } from '../wire/errors.ts';
 import { listConfigResourcesRequest, listConfigResourcesResponse } from '../wire/schema/list-config-resources.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 /** In the order in which Apache Kafka lists them. */
@@ -42,6 +44,7 @@ export function listConfigResourcesHandler(services: {
   return {
     request: listConfigResourcesRequest,
     response: listConfigResourcesResponse,
+    access: [onCluster('DESCRIBE_CONFIGS')],
     handle({ resourceTypes }, { apiVersion }) {
       const requested = apiVersion === 0 ? [configResourceType.CLIENT_METRICS] : resourceTypes;
       if (requested.some((type) => !listableTypes.includes(type)))

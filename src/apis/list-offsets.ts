@@ -6,6 +6,7 @@
  * Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
  * OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE, INVALID_REQUEST, UNSUPPORTED_VERSION, KAFKA_STORAGE_ERROR.
  */
+
 import type { Long } from '../base/long.ts';
 import type { Turns } from '../base/steps.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
@@ -23,6 +24,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type ListOffsetsRequest, listOffsetsRequest, listOffsetsResponse } from '../wire/schema/list-offsets.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 
 export interface ListOffsetsServices {
   readonly partitions: Pick<HostedPartitions, 'listOffset'>;
@@ -58,6 +60,7 @@ export function listOffsetsHandler(
   return {
     request: listOffsetsRequest,
     response: listOffsetsResponse,
+    access: [checkedByHandler('DESCRIBE', 'TOPIC')],
 
     handle(request, { apiVersion }) {
       const { replicaId, isolationLevel } = request;

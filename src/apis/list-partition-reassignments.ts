@@ -3,6 +3,7 @@
  *
  * This API has no errors of its own. Unknown partitions, and those without a reassignment, are omitted.
  */
+
 import { errorCode } from '../wire/errors.ts';
 import {
   listPartitionReassignmentsRequest,
@@ -10,6 +11,7 @@ import {
 } from '../wire/schema/list-partition-reassignments.ts';
 import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export function listPartitionReassignmentsHandler(services: {
   readonly clusterController: ClusterController;
@@ -17,6 +19,7 @@ export function listPartitionReassignmentsHandler(services: {
   return {
     request: listPartitionReassignmentsRequest,
     response: listPartitionReassignmentsResponse,
+    access: [onCluster('DESCRIBE')],
     async handle(request) {
       const topics = await services.clusterController.listPartitionReassignments(request);
       return { errorMessage: null, topics };

@@ -18,6 +18,7 @@ import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type MetadataRequest, metadataRequest, metadataResponse } from '../wire/schema/metadata.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler, RequestContext } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import { ALL_CLUSTER_OPERATIONS, ALL_TOPIC_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 import {
   aliveBrokers,
@@ -69,6 +70,11 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
   return {
     request: metadataRequest,
     response: metadataResponse,
+    access: [
+      checkedByHandler('DESCRIBE', 'TOPIC'),
+      checkedByHandler('CREATE', 'CLUSTER'),
+      checkedByHandler('CREATE', 'TOPIC'),
+    ],
     handle(request, context) {
       checkTopics(request, context.apiVersion);
       const requested = inTurns(context.usage.charged(requestedTopicsInSteps(request, services)), turns);

@@ -7,11 +7,13 @@
  * ILLEGAL_GENERATION, GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID,
  * REBALANCE_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { GroupCoordinator, OffsetCommitInput } from '../coordinator/group/group-coordinator.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetCommitRequest, offsetCommitRequest, offsetCommitResponse } from '../wire/schema/offset-commit.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler, onResource } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetCommitServices {
@@ -33,6 +35,7 @@ export function offsetCommitHandler(
   return {
     request: offsetCommitRequest,
     response: offsetCommitResponse,
+    access: [onResource('READ', 'GROUP', (request) => request.groupId), checkedByHandler('READ', 'TOPIC')],
 
     async handle(request, { apiVersion }) {
       const { image } = services.metadata;

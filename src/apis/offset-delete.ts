@@ -4,10 +4,12 @@
  * Errors: INVALID_GROUP_ID, GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS,
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR; per partition UNKNOWN_TOPIC_OR_PARTITION, GROUP_SUBSCRIBED_TO_TOPIC.
  */
+
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { offsetDeleteRequest, offsetDeleteResponse } from '../wire/schema/offset-delete.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler, onResource } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetDeleteServices {
@@ -21,6 +23,7 @@ export function offsetDeleteHandler(
   return {
     request: offsetDeleteRequest,
     response: offsetDeleteResponse,
+    access: [onResource('DELETE', 'GROUP', (request) => request.groupId), checkedByHandler('READ', 'TOPIC')],
 
     async handle(request) {
       const { image } = services.metadata;

@@ -7,6 +7,7 @@
  * Errors: UNSTABLE_OFFSET_COMMIT, UNKNOWN_TOPIC_ID, UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH,
  * COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
  */
+
 import type { Turns } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { GroupCoordinator, OffsetFetchResult } from '../coordinator/group/group-coordinator.ts';
@@ -14,6 +15,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetFetchRequest, offsetFetchRequest, offsetFetchResponse } from '../wire/schema/offset-fetch.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetFetchServices {
@@ -43,6 +45,7 @@ export function offsetFetchHandler(
   return {
     request: offsetFetchRequest,
     response: offsetFetchResponse,
+    access: [checkedByHandler('DESCRIBE', 'GROUP'), checkedByHandler('DESCRIBE', 'TOPIC')],
 
     async handle(request, { apiVersion, usage }) {
       if (apiVersion < firstVersionWithGroups) {

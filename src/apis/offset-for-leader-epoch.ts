@@ -5,10 +5,12 @@
  * Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
  * KAFKA_STORAGE_ERROR.
  */
+
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { errorCode } from '../wire/errors.ts';
 import { offsetForLeaderEpochRequest, offsetForLeaderEpochResponse } from '../wire/schema/offset-for-leader-epoch.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler } from './pipeline/access.ts';
 
 export interface OffsetForLeaderEpochServices {
   readonly partitions: Pick<HostedPartitions, 'endOfLeaderEpoch'>;
@@ -20,6 +22,7 @@ export function offsetForLeaderEpochHandler(
   return {
     request: offsetForLeaderEpochRequest,
     response: offsetForLeaderEpochResponse,
+    access: [checkedByHandler('CLUSTER_ACTION', 'CLUSTER'), checkedByHandler('DESCRIBE', 'TOPIC')],
 
     handle(request) {
       return {

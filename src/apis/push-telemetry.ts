@@ -17,6 +17,7 @@ export function pushTelemetryHandler({
   return {
     request: pushTelemetryRequest,
     response: pushTelemetryResponse,
+    access: 'anyone',
     handle: (request, context) => ({ errorCode: errorCode(telemetry.push(request, telemetryClient(context))) }),
     failed: (_request, error) => ({ errorCode: errorCode(error) }),
   };

@@ -4,9 +4,11 @@
  * Errors: INCONSISTENT_CLUSTER_ID, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST, UNSUPPORTED_VERSION (kraft.version 0),
  * VOTER_NOT_FOUND, REQUEST_TIMED_OUT.
  */
+
 import { errorCode } from '../wire/errors.ts';
 import { removeRaftVoterRequest, removeRaftVoterResponse } from '../wire/schema/remove-raft-voter.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import { clusterProblem, clusterProblemMessage, type QuorumServices } from './shared/quorum-replica.ts';
 
 export function removeRaftVoterHandler(
@@ -15,6 +17,7 @@ export function removeRaftVoterHandler(
   return {
     request: removeRaftVoterRequest,
     response: removeRaftVoterResponse,
+    access: [onCluster('ALTER')],
     async handle(request) {
       const problem = clusterProblem(request.clusterId, services);
       if (problem !== 'NONE') {

@@ -10,6 +10,7 @@ import type { Handler } from './handler.ts';
 export const saslAuthenticateHandler: Handler<typeof saslAuthenticateRequest, typeof saslAuthenticateResponse> = {
   request: saslAuthenticateRequest,
   response: saslAuthenticateResponse,
+  access: 'anyone',
   handle: () => ({
     errorCode: errorCode('ILLEGAL_SASL_STATE'),
     errorMessage: "This listener does not use SASL. Set the client's security.protocol to PLAINTEXT.",

@@ -12,6 +12,7 @@ import type { Handler } from './handler.ts';
 export const saslHandshakeHandler: Handler<typeof saslHandshakeRequest, typeof saslHandshakeResponse> = {
   request: saslHandshakeRequest,
   response: saslHandshakeResponse,
+  access: 'anyone',
   handle: () => ({ errorCode: errorCode('ILLEGAL_SASL_STATE') }),
   failed: (_request, error) => ({ errorCode: errorCode(error) }),
 };

@@ -5,10 +5,12 @@
  * Errors: INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS,
  * INCONSISTENT_GROUP_PROTOCOL, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { syncGroupRequest, syncGroupResponse } from '../wire/schema/sync-group.ts';
 import type { Handler } from './handler.ts';
+import { onResource } from './pipeline/access.ts';
 
 export interface SyncGroupServices {
   readonly groups: Pick<GroupCoordinator, 'syncGroup'>;
@@ -22,6 +24,7 @@ export function syncGroupHandler(
   return {
     request: syncGroupRequest,
     response: syncGroupResponse,
+    access: [onResource('READ', 'GROUP', (request) => request.groupId)],
 
     async handle(request, { apiVersion }) {
       if (apiVersion >= firstVersionWithProtocol && (request.protocolType === null || request.protocolName === null)) {

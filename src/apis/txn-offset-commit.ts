@@ -8,6 +8,7 @@
  * INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE or (v4) TRANSACTION_ABORTABLE, CONCURRENT_TRANSACTIONS,
  * COORDINATOR_LOAD_IN_PROGRESS (COORDINATOR_NOT_AVAILABLE before v2), COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
+
 import {
   GROUP_METADATA_TOPIC,
   type GroupCoordinator,
@@ -22,6 +23,7 @@ import {
   txnOffsetCommitResponse,
 } from '../wire/schema/txn-offset-commit.ts';
 import type { Handler } from './handler.ts';
+import { checkedByHandler, onResource } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface TxnOffsetCommitServices {
@@ -47,6 +49,11 @@ export function txnOffsetCommitHandler(
   return {
     request: txnOffsetCommitRequest,
     response: txnOffsetCommitResponse,
+    access: [
+      onResource('WRITE', 'TRANSACTIONAL_ID', (request) => request.transactionalId),
+      onResource('READ', 'GROUP', (request) => request.groupId),
+      checkedByHandler('READ', 'TOPIC'),
+    ],
 
     async handle(request, { apiVersion }) {
       const { image } = services.metadata;

@@ -3,10 +3,12 @@
  *
  * Errors: BROKER_ID_NOT_REGISTERED.
  */
+
 import { errorCode } from '../wire/errors.ts';
 import { unregisterBrokerRequest, unregisterBrokerResponse } from '../wire/schema/unregister-broker.ts';
 import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 export function unregisterBrokerHandler(services: {
   readonly clusterController: ClusterController;
@@ -14,6 +16,7 @@ export function unregisterBrokerHandler(services: {
   return {
     request: unregisterBrokerRequest,
     response: unregisterBrokerResponse,
+    access: [onCluster('ALTER')],
     async handle({ brokerId }) {
       const { error, message } = await services.clusterController.unregisterBroker(brokerId);
       return error === 'NONE' ? {} : { errorCode: errorCode(error), errorMessage: message };

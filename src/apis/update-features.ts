@@ -4,11 +4,13 @@
  * v1 upgrade types, validate only (KIP-778); v2 a single error instead of per-feature results (KIP-1022).
  * Errors: INVALID_UPDATE_VERSION.
  */
+
 import type { UpgradeType } from '../controller/feature-control.ts';
 import { errorCode } from '../wire/errors.ts';
 import { updateFeaturesRequest, updateFeaturesResponse } from '../wire/schema/update-features.ts';
 import type { ClusterController } from './admin/cluster-controller.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 
 /** The upgrade types, indexed by their code on the wire. */
 const upgradeTypes: readonly UpgradeType[] = ['unknown', 'upgrade', 'safe downgrade', 'unsafe downgrade'];
@@ -20,6 +22,7 @@ export function updateFeaturesHandler(services: {
   return {
     request: updateFeaturesRequest,
     response: updateFeaturesResponse,
+    access: [onCluster('ALTER')],
     async handle({ featureUpdates, validateOnly }, { apiVersion }) {
       // If a feature is listed twice, its last update wins.
       const updates = new Map(

@@ -5,6 +5,7 @@
  * Errors: INCONSISTENT_CLUSTER_ID, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST,
  * VOTER_NOT_FOUND, REQUEST_TIMED_OUT.
  */
+
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import {
   type UpdateRaftVoterRequest,
@@ -13,6 +14,7 @@ import {
 } from '../wire/schema/update-raft-voter.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import { clusterProblem, type QuorumServices } from './shared/quorum-replica.ts';
 
 export function updateRaftVoterHandler(
@@ -33,6 +35,7 @@ export function updateRaftVoterHandler(
   return {
     request: updateRaftVoterRequest,
     response: updateRaftVoterResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle(request) {
       const problem = problemOf(request);
       if (problem !== 'NONE') return responseOf(problem);

@@ -5,12 +5,14 @@
  * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log); per partition
  * FENCED_LEADER_EPOCH, INVALID_VOTER_KEY, INVALID_REQUEST (a last epoch or offset that the candidate cannot have).
  */
+
 import type { VoteRequest } from '../raft/raft-message.ts';
 import type { RaftAnswer } from '../raft/raft-transport.ts';
 import { voteBodyOf, voteFrom } from '../raft/raft-wire.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { voteRequest, voteResponse } from '../wire/schema/vote.ts';
 import type { Handler } from './handler.ts';
+import { onCluster } from './pipeline/access.ts';
 import { clusterProblem, NO_LIMITS, type QuorumServices } from './shared/quorum-replica.ts';
 
 const NO_LEADER = -1;
@@ -19,6 +21,7 @@ export function voteHandler(services: QuorumServices): Handler<typeof voteReques
   return {
     request: voteRequest,
     response: voteResponse,
+    access: [onCluster('CLUSTER_ACTION')],
     async handle(body, { apiVersion }) {
       const problem = clusterProblem(body.clusterId, services);
       if (problem !== 'NONE') return { errorCode: errorCode(problem) };

@@ -39,6 +39,7 @@ import type { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { nearestReplica } from '../replication/nearest-replica.ts';
 import type { ReplicaMoves } from '../replication/replica-moves.ts';
+import type { Authorizer } from '../security/authorization/permissions.ts';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
 
@@ -62,6 +63,7 @@ export interface BrokerApisOptions {
   readonly events: EventLog;
   readonly loggerLevels: LoggerLevels;
   readonly requestMonitor: RequestMonitor;
+  readonly authorizer: Authorizer;
   /** The client quotas, which the node's broker and controller share. */
   readonly quotas: ClientQuotas;
   /** If null, clients are not asked to push metrics. */
@@ -184,6 +186,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
     internalTopics,
   });
   return createDispatch({
+    authorizer: options.authorizer,
     table,
     observers: new Map([
       ...topicObservers({ events, image }),

@@ -214,6 +214,7 @@ export class BrokerRole {
       loggerLevels: node.loggerLevels,
       events: node.events,
       requestMonitor: node.requestMonitor,
+      authorizer: node.authorizer,
       quotas: node.clientQuotas,
       telemetry: node.monitoring.telemetry,
       onBrokenInvariant: node.fatal,

@@ -18,6 +18,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
   const { turns } = node.sockets;
   const { clusterId, controller } = quorum;
   const dispatchOptions = {
+    authorizer: node.authorizer,
     clock,
     turns,
     quotas: noTimeQuota,

@@ -1,4 +1,5 @@
 /** The services that all components of one node share. They exist before anything is opened or bound. */
+
 import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
 import { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
 import { EventLog } from '../base/event-log.ts';
@@ -7,6 +8,7 @@ import type { Logger } from '../base/logger.ts';
 import { TurnBudget } from '../base/turn-budget.ts';
 import { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { type Authorizer, NO_AUTHORIZER } from '../security/authorization/permissions.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { Monitoring } from './monitoring.ts';
 import { NodeAddresses } from './node-addresses.ts';
@@ -44,6 +46,7 @@ export class NodeContext {
   readonly monitoring: Monitoring;
   readonly requestMonitor: RequestMonitor;
   readonly clientQuotas: ClientQuotas;
+  readonly authorizer: Authorizer = NO_AUTHORIZER;
   /** Stops the node after an error that it cannot recover from. */
   readonly fatal: (error: Error) => void;
   /** It is empty until the data directories have been read. */

@@ -8,7 +8,9 @@ export interface ConnectionContext {
   readonly listenerName: string;
   readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
   /** `User:ANONYMOUS` until the client authenticates. */
-  readonly principal: string;
+  principal: string;
+  /** Whether the client logged in with a delegation token. Such a client may not create or renew tokens. */
+  isTokenAuthenticated?: boolean;
   /** The client's IP address. A group member's `clientHost` is this address with a leading `/`. */
   readonly clientAddress: string;
   readonly clientPort: number;

@@ -20,6 +20,7 @@ import type { Clock } from '../../base/clock.ts';
 import { errorMessage, errorStack } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { inTurns, type Steps, type Turns } from '../../base/steps.ts';
+import type { Authorizer } from '../../security/authorization/permissions.ts';
 import { decodeFrom, decodeInSteps, encodeInSteps, encodeInto } from '../../wire/codec.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
 import { type ErrorName, KafkaError } from '../../wire/errors.ts';
@@ -32,6 +33,7 @@ import { parseVersions, type VersionRange } from '../../wire/versions.ts';
 import { Writer } from '../../wire/writer.ts';
 import { unsupportedApiVersionsResponse } from '../api-versions.ts';
 import type { Handler, RequestContext } from '../handler.ts';
+import { enforceAccess } from './access.ts';
 import type { TimeQuota } from './client-quotas.ts';
 import { isLargeRequest, isLargeResponse, mayBeTimeSliced } from './large-messages.ts';
 import { loggableMessage } from './loggable-message.ts';
@@ -78,6 +80,7 @@ export interface DispatchDependencies {
 
 export interface DispatchOptions {
   readonly table: ApiTable;
+  readonly authorizer: Authorizer;
   readonly clock: Clock;
   readonly quotas: TimeQuota;
   readonly logger: Logger;
@@ -98,7 +101,7 @@ const LOGGED_REQUEST_LENGTH = 2000;
 export function createDispatch(
   options: DispatchOptions,
 ): (frame: Buffer, connection: ConnectionContext) => Reply | Promise<Reply> {
-  const { table, clock } = options;
+  const { table, authorizer, clock } = options;
   const monitor = options.monitor ?? null;
   const dependencies: DispatchDependencies = {
     quotas: options.quotas,
@@ -156,6 +159,7 @@ export function createDispatch(
         clientId: header.clientId,
         correlationId: header.correlationId,
         connection,
+        permissions: authorizer.permissionsOf(connection, api.name),
         receivedAtMs: clock.nowMs(),
         usage: new RequestUsage(frame.length, options.quotas.measuresTime ? clock : null),
         times,
@@ -280,6 +284,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     dependencies.monitor?.decoded({ apiKey, name }, body, context);
     let result: InputOf<Res> | null | Promise<InputOf<Res> | null>;
     try {
+      enforceAccess(handler.access, body, context);
       result = handler.handle(body, context);
     } catch (error) {
       return fail(error, body, context, dependencies);

@@ -3,10 +3,12 @@
  * controller is in this process, and forwarded in an Envelope otherwise. If the controller loses its leadership before
  * the result is committed, the request is retried on its successor.
  */
+
 import { errorCode, KafkaError } from '../../wire/errors.ts';
 import { describeQuorumRequest } from '../../wire/schema/describe-quorum.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import type { Handler, RequestContext } from '../handler.ts';
+import { deferredAccess, enforceAccess } from './access.ts';
 import { errorCodesOf } from './response-errors.ts';
 
 export interface Forwarding {
@@ -35,9 +37,14 @@ export function forwarded<Req extends MessageSchema, Res extends MessageSchema>(
   const { handle } = ofActiveController(handler);
   return {
     ...handler,
+    // As in Kafka, the active controller authorizes the request, because it has the newest ACLs.
+    access: deferredAccess(handler.access),
     handle: (request, context) =>
       forwarding.atActiveController<InputOf<Res> | null>({
-        here: async () => handle(request, context),
+        here: async () => {
+          enforceAccess(handler.access, request, context);
+          return handle(request, context);
+        },
         elsewhere: async () => {
           const response = await forwarding.forward(handler, request, context);
           await beforeResponse(request, response);

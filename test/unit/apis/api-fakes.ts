@@ -5,6 +5,7 @@ import { RequestUsage } from '../../../src/apis/pipeline/request-usage.ts';
 import type { MetadataView } from '../../../src/apis/shared/metadata-view.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import type { BrokerImage, MetadataImage, PartitionImage, TopicImage } from '../../../src/metadata/metadata-image.ts';
+import { ALL_PERMISSIONS } from '../../../src/security/authorization/permissions.ts';
 import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 import type { MessageSchema } from '../../../src/wire/schema.ts';
 import { parseVersions } from '../../../src/wire/versions.ts';
@@ -42,6 +43,7 @@ export function contextOf(apiVersion: number, connectionOptions: Partial<Connect
     correlationId: 7,
     connection: connection(connectionOptions),
     receivedAtMs: 0,
+    permissions: ALL_PERMISSIONS,
     usage: new RequestUsage(100, stoppedClock),
   };
 }

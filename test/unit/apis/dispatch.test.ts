@@ -4,6 +4,7 @@ import { type Api, apiOf, createDispatch } from '../../../src/apis/pipeline/disp
 import { AssertionError } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import type { Logger } from '../../../src/base/logger.ts';
+import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import type { Reply } from '../../../src/wire/connection-context.ts';
 import { errorCode, KafkaError } from '../../../src/wire/errors.ts';
@@ -98,7 +99,13 @@ describe('dispatch and the frames of the official classes', () => {
       handled.push([name, context.apiVersion, context.correlationId, context.clientId, context.receivedAtMs]);
       return null;
     });
-    const dispatch = createDispatch({ quotas: noQuotas, table, clock, logger: collectingLogger().logger });
+    const dispatch = createDispatch({
+      authorizer: NO_AUTHORIZER,
+      quotas: noQuotas,
+      table,
+      clock,
+      logger: collectingLogger().logger,
+    });
     const requests = frames.filter(({ type }) => type === 'request');
     for (const row of requests) expect(dispatch(Buffer.from(row.hex, 'hex').subarray(4), connection())).toBeNull();
     expect(handled).toEqual(
@@ -111,7 +118,13 @@ describe('dispatch and the frames of the official classes', () => {
     const schemas = await allSchemas();
     let next: object | null = null;
     const table = await fakeTable(() => next);
-    const dispatch = createDispatch({ quotas: noQuotas, table, clock, logger: collectingLogger().logger });
+    const dispatch = createDispatch({
+      authorizer: NO_AUTHORIZER,
+      quotas: noQuotas,
+      table,
+      clock,
+      logger: collectingLogger().logger,
+    });
     const responses = frames.filter(({ type }) => type === 'response');
     for (const row of responses) {
       const golden = Buffer.from(row.hex, 'hex');
@@ -137,7 +150,13 @@ describe('an answer to a throttled client', () => {
   const quotas = { measuresTime: true, chargeTime: () => 30 };
 
   function answer(table: Map<number, Api>): { throttleTimeMs: number; told: number | null } {
-    const dispatch = createDispatch({ quotas, table, clock, logger: collectingLogger().logger });
+    const dispatch = createDispatch({
+      authorizer: NO_AUTHORIZER,
+      quotas,
+      table,
+      clock,
+      logger: collectingLogger().logger,
+    });
     const reply = dispatch(heartbeatFrame(), connection());
     if (reply === null || reply instanceof Promise || !('throttled' in reply)) throw new Error('not throttled');
     const { throttled, throttleTimeMs } = reply;
@@ -185,7 +204,13 @@ describe('an unknown request', () => {
     failed: () => ({}),
   });
   const { logger, lines } = collectingLogger();
-  const dispatch = createDispatch({ quotas: noQuotas, table: new Map([[18, api]]), clock, logger });
+  const dispatch = createDispatch({
+    authorizer: NO_AUTHORIZER,
+    quotas: noQuotas,
+    table: new Map([[18, api]]),
+    clock,
+    logger,
+  });
 
   it('for a version of ApiVersions that does not exist is answered in version 0 (KIP-511)', () => {
     for (const body of [Buffer.alloc(0), Buffer.from('what a later version may add')]) {
@@ -212,7 +237,13 @@ describe('an unknown request', () => {
       expect(dispatch(bytes, connection())).toEqual({ close: expect.stringContaining(cause) });
     }
     const { logger: other } = collectingLogger();
-    const heartbeats = createDispatch({ quotas: noQuotas, table: heartbeatTable(() => null), clock, logger: other });
+    const heartbeats = createDispatch({
+      authorizer: NO_AUTHORIZER,
+      quotas: noQuotas,
+      table: heartbeatTable(() => null),
+      clock,
+      logger: other,
+    });
     expect(heartbeats(frame({ apiKey: 12, apiVersion: 5, header: 2, body: Buffer.alloc(0) }), connection())).toEqual({
       close: 'Heartbeat version 5 is not supported (supported: 0 to 4)',
     });
@@ -223,7 +254,13 @@ describe('an unknown request', () => {
 describe('a body', () => {
   it('may have bytes behind it, which librdkafka sends with Metadata', () => {
     const { logger } = collectingLogger();
-    const dispatch = createDispatch({ quotas: noQuotas, table: heartbeatTable(() => ({})), clock, logger });
+    const dispatch = createDispatch({
+      authorizer: NO_AUTHORIZER,
+      quotas: noQuotas,
+      table: heartbeatTable(() => ({})),
+      clock,
+      logger,
+    });
     const reply = dispatch(Buffer.concat([heartbeatFrame(), Buffer.from('abc')]), connection());
     expect(reply).toBeInstanceOf(Array);
   });
@@ -233,6 +270,7 @@ describe('a handler', () => {
   it('that answers at once is answered for at once, without a promise', () => {
     const { logger } = collectingLogger();
     const dispatch = createDispatch({
+      authorizer: NO_AUTHORIZER,
       quotas: noQuotas,
       table: heartbeatTable(() => ({ errorCode: 5 })),
       clock,
@@ -256,7 +294,10 @@ describe('a handler', () => {
         failures.push([error, message]);
         return { errorCode: errorCode(error) };
       });
-      const reply = await createDispatch({ quotas: noQuotas, table, clock, logger })(heartbeatFrame(), connection());
+      const reply = await createDispatch({ authorizer: NO_AUTHORIZER, quotas: noQuotas, table, clock, logger })(
+        heartbeatFrame(),
+        connection(),
+      );
       expect(heartbeatAnswer(reply)).toBe(errorCode('NOT_COORDINATOR'));
       expect(lines).toEqual([]);
     }
@@ -279,7 +320,13 @@ describe('a handler', () => {
       }),
     ]) {
       const { logger, lines } = collectingLogger();
-      const dispatch = createDispatch({ quotas: noQuotas, table: heartbeatTable(handle), clock, logger });
+      const dispatch = createDispatch({
+        authorizer: NO_AUTHORIZER,
+        quotas: noQuotas,
+        table: heartbeatTable(handle),
+        clock,
+        logger,
+      });
       const reply = await dispatch(heartbeatFrame(), connection());
       expect(heartbeatAnswer(reply)).toBe(errorCode('UNKNOWN_SERVER_ERROR'));
       expect(lines).toHaveLength(1);
@@ -294,7 +341,12 @@ describe('a handler', () => {
       () => Promise.reject(new KafkaError('NOT_LEADER_OR_FOLLOWER')),
       () => null,
     );
-    expect(await createDispatch({ quotas: noQuotas, table, clock, logger })(heartbeatFrame(), connection())).toEqual({
+    expect(
+      await createDispatch({ authorizer: NO_AUTHORIZER, quotas: noQuotas, table, clock, logger })(
+        heartbeatFrame(),
+        connection(),
+      ),
+    ).toEqual({
       close: 'Heartbeat request failed with NOT_LEADER_OR_FOLLOWER and has no response',
       error: 'NOT_LEADER_OR_FOLLOWER',
     });
@@ -305,10 +357,13 @@ describe('a handler', () => {
     const bug = (): never => {
       throw new Error('a bug');
     };
-    const reply = await createDispatch({ quotas: noQuotas, table: heartbeatTable(bug, bug), clock, logger })(
-      heartbeatFrame(),
-      connection(),
-    );
+    const reply = await createDispatch({
+      authorizer: NO_AUTHORIZER,
+      quotas: noQuotas,
+      table: heartbeatTable(bug, bug),
+      clock,
+      logger,
+    })(heartbeatFrame(), connection());
     expect(reply).toMatchObject({ close: expect.stringContaining('UNKNOWN_SERVER_ERROR') });
     expect(lines).toHaveLength(2);
   });
@@ -320,6 +375,7 @@ describe('a handler', () => {
       throw new AssertionError('the high watermark fell');
     });
     const dispatch = createDispatch({
+      authorizer: NO_AUTHORIZER,
       quotas: noQuotas,
       table,
       clock,

@@ -1,4 +1,5 @@
 // The request log, through dispatch: one line for each request that is done, only while it is wanted.
+
 import { describe, expect, test } from 'vitest';
 import { apiVersionsHandler } from '../../../src/apis/api-versions.ts';
 import { noTimeQuota } from '../../../src/apis/pipeline/client-quotas.ts';
@@ -7,6 +8,7 @@ import { loggableMessage } from '../../../src/apis/pipeline/loggable-message.ts'
 import { RequestMonitor } from '../../../src/apis/pipeline/request-monitor.ts';
 import { type Logger, silentLogger } from '../../../src/base/logger.ts';
 import { RequestMetricsTable } from '../../../src/metrics/request-metrics.ts';
+import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { encodeInto } from '../../../src/wire/codec.ts';
 import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 import { apiVersionsRequest } from '../../../src/wire/schema/api-versions.ts';
@@ -48,6 +50,7 @@ function newDispatch(logs: () => boolean, metrics: RequestMetricsTable | null) {
     }),
   );
   const dispatch = createDispatch({
+    authorizer: NO_AUTHORIZER,
     quotas: noTimeQuota,
     table: new Map([[18, api]]),
     clock,

@@ -1,5 +1,6 @@
 // Large requests leave the event loop to other clients. With `OneStepTurns` the budget is always spent, so each test sees how much
 // work is done in one piece.
+
 import { describe, expect, test } from 'vitest';
 import { consumerGroupDescribeHandler } from '../../../src/apis/consumer-group-describe.ts';
 import { deleteRecordsHandler } from '../../../src/apis/delete-records.ts';
@@ -19,6 +20,7 @@ import { noConsumerGroup } from '../../../src/coordinator/group/consumer/consume
 import type { DescribedGroup } from '../../../src/coordinator/group/group-coordinator.ts';
 import { type AppendRequest, failedEntry } from '../../../src/replication/append-records.ts';
 import { unlistedOffset } from '../../../src/replication/partition-offsets.ts';
+import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { errorCode } from '../../../src/wire/errors.ts';
 import { type Body, decodeResponse, encodeRequest, type RawRequest } from '../../support/raw-client.ts';
 import { allSettled, neverSpent, OneStepTurns } from '../../support/turns.ts';
@@ -49,7 +51,13 @@ class Pieces extends OneStepTurns {
 }
 
 function dispatchOf(api: Api, turns?: Turns) {
-  const options = { table: apiTableOf([api]), clock, quotas: noQuotas, logger: silentLogger };
+  const options = {
+    authorizer: NO_AUTHORIZER,
+    table: apiTableOf([api]),
+    clock,
+    quotas: noQuotas,
+    logger: silentLogger,
+  };
   const dispatch = createDispatch(turns === undefined ? options : { ...options, turns });
   return async (request: RawRequest) => dispatch(encodeRequest(request, 1).subarray(4), connection());
 }

@@ -2,11 +2,13 @@
  * Hostile bytes over a live socket, through the real dispatch: the broker stays up, keeps its memory, says why it hung up,
  * and serves another client all the while.
  */
+
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createDispatch } from '../../../src/apis/pipeline/dispatch.ts';
 import { systemClock } from '../../../src/base/system.ts';
 import type { Dispatch } from '../../../src/net/connection.ts';
+import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { readGolden } from '../../support/golden.ts';
 import { fakeTable, noQuotas } from '../apis/api-fakes.ts';
 import { CollectingLogger, framed, RawClient, startServer, stopServers } from './fakes.ts';
@@ -25,7 +27,13 @@ function metadataRequest(correlationId: number): Buffer {
 async function start(): Promise<{ port: number; logger: CollectingLogger }> {
   const logger = new CollectingLogger();
   const table = await fakeTable(() => ({}));
-  const dispatch: Dispatch = createDispatch({ quotas: noQuotas, table, clock: systemClock, logger });
+  const dispatch: Dispatch = createDispatch({
+    authorizer: NO_AUTHORIZER,
+    quotas: noQuotas,
+    table,
+    clock: systemClock,
+    logger,
+  });
   const { port } = await startServer(dispatch, { logger });
   return { port, logger };
 }

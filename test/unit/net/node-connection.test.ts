@@ -1,4 +1,5 @@
 // The client's side of a connection between nodes: over real sockets where bytes matter, over a scripted socket where time does.
+
 import { afterEach, describe, expect, test } from 'vitest';
 import { apiVersionsHandler } from '../../../src/apis/api-versions.ts';
 import { noTimeQuota } from '../../../src/apis/pipeline/client-quotas.ts';
@@ -7,6 +8,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock, systemTimer } from '../../../src/base/system.ts';
 import { NodeConnection, type NodeConnectionOptions } from '../../../src/net/node-connection.ts';
 import { type NodeSocketFactory, openNodeSocket, type SocketEvents } from '../../../src/net/node-socket.ts';
+import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { encode } from '../../../src/wire/codec.ts';
 import { NodeUnavailableError, NodeVersionError } from '../../../src/wire/node-client.ts';
 import { apiVersionsResponse } from '../../../src/wire/schema/api-versions.ts';
@@ -68,7 +70,7 @@ async function startHeartbeatServer(): Promise<{ port: number; versions: number[
   ];
   const table = new Map(apis.map((api) => [api.apiKey, api]));
   const { port } = await startServer(
-    createDispatch({ quotas: noTimeQuota, table, clock: systemClock, logger: silentLogger }),
+    createDispatch({ authorizer: NO_AUTHORIZER, quotas: noTimeQuota, table, clock: systemClock, logger: silentLogger }),
   );
   return { port, versions };
 }

@@ -1,0 +1,71 @@
+/**
+ * What a handler requires of its caller. Every handler has an `access` field, so one without a declaration does not compile.
+ * Dispatch enforces the requirements on the request as a whole before the handler runs. Requirements that fail or hide single
+ * items of a request are declared here too, and the handler checks them through `context.permissions`.
+ */
+import { CLUSTER_RESOURCE_NAME, type Operation, type ResourceType } from '../../security/authorization/acl-types.ts';
+import type { Permissions } from '../../security/authorization/permissions.ts';
+import { type ErrorName, KafkaError } from '../../wire/errors.ts';
+
+export interface Requirement<Request> {
+  readonly operation: Operation;
+  readonly type: ResourceType;
+  /**
+   * Returns the resource on which the whole request depends, or null if the requirement does not apply to this request.
+   * It is absent if the handler checks the requirement itself.
+   */
+  readonly resourceOf?: (request: Request, apiVersion: number) => string | null;
+}
+
+/** The requirements are checked in order. The list cannot be empty, so an open API has to say `'anyone'`. */
+export type Access<Request> = 'anyone' | readonly [Requirement<Request>, ...Requirement<Request>[]];
+
+const DENIALS = {
+  TOPIC: 'TOPIC_AUTHORIZATION_FAILED',
+  GROUP: 'GROUP_AUTHORIZATION_FAILED',
+  CLUSTER: 'CLUSTER_AUTHORIZATION_FAILED',
+  TRANSACTIONAL_ID: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+  DELEGATION_TOKEN: 'DELEGATION_TOKEN_AUTHORIZATION_FAILED',
+  USER: 'DELEGATION_TOKEN_AUTHORIZATION_FAILED',
+} as const satisfies Record<ResourceType, ErrorName>;
+
+/** The whole request fails without this operation on the cluster. */
+export function onCluster(operation: Operation): Requirement<unknown> {
+  return { operation, type: 'CLUSTER', resourceOf: () => CLUSTER_RESOURCE_NAME };
+}
+
+/** The whole request fails without this operation on the resource that it names. */
+export function onResource<Request>(
+  operation: Operation,
+  type: ResourceType,
+  resourceOf: (request: Request, apiVersion: number) => string | null,
+): Requirement<Request> {
+  return { operation, type, resourceOf };
+}
+
+/** The handler checks this operation itself, usually for each item of the request. */
+export function checkedByHandler(operation: Operation, type: ResourceType): Requirement<unknown> {
+  return { operation, type };
+}
+
+/** Returns the same declaration, but leaves all of its checks to the handler. */
+export function deferredAccess<Request>(access: Access<Request>): Access<Request> {
+  if (access === 'anyone') return access;
+  const deferred = ({ operation, type }: Requirement<Request>): Requirement<Request> =>
+    checkedByHandler(operation, type);
+  const [first, ...rest] = access;
+  return [deferred(first), ...rest.map(deferred)];
+}
+
+/** Throws a KafkaError with the authorization error of the first requirement on the whole request that is not met. */
+export function enforceAccess<Request>(
+  access: Access<Request>,
+  request: Request,
+  { permissions, apiVersion }: { readonly permissions: Permissions; readonly apiVersion: number },
+): void {
+  if (!permissions.isEnforced || access === 'anyone') return;
+  for (const { operation, type, resourceOf } of access) {
+    const name = resourceOf?.(request, apiVersion) ?? null;
+    if (name !== null && !permissions.allows(operation, type, name)) throw new KafkaError(DENIALS[type]);
+  }
+}

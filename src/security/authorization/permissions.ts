@@ -1,0 +1,29 @@
+/** What the client behind one request may do. Handlers reach the authorizer only through this interface. */
+import type { ConnectionContext } from '../../wire/connection-context.ts';
+import type { Operation, ResourceType } from './acl-types.ts';
+
+export interface Permissions {
+  /** False if the node has no authorizer. Hot paths check this first and then skip their per-item checks. */
+  readonly isEnforced: boolean;
+  /** Checks an operation that the client asked for. A denial is logged. */
+  allows(operation: Operation, type: ResourceType, name: string): boolean;
+  /** Checks without logging. Use it to filter listings, for authorized-operations fields, and where another ACL may suffice. */
+  allowsSilently(operation: Operation, type: ResourceType, name: string): boolean;
+  /** Whether the operation is allowed on at least one possible name of this type (KIP-679). */
+  allowsOnAny(operation: Operation, type: ResourceType): boolean;
+}
+
+export interface Authorizer {
+  /** Called for every request, so it must be cheap. */
+  permissionsOf(connection: ConnectionContext, apiName: string): Permissions;
+}
+
+export const ALL_PERMISSIONS: Permissions = {
+  isEnforced: false,
+  allows: () => true,
+  allowsSilently: () => true,
+  allowsOnAny: () => true,
+};
+
+/** Stands in for the authorizer on a node that has none. */
+export const NO_AUTHORIZER: Authorizer = { permissionsOf: () => ALL_PERMISSIONS };
