@@ -149,9 +149,9 @@ export async function benchClusterPartitions({ size }: BenchOptions): Promise<Be
     rowOf(samples, 'create', { name: `${name}: create`, unit, target }),
     rowOf(samples, 'createCpu', { name: `${name}: create: ${cpu}`, unit: 's' }),
     rowOf(samples, 'failover', { name: `${name}: kill -9 of one until all have leaders`, unit, target }),
-    rowOf(samples, 'move', { name: `${name}: kill -9 of one: from the first that has moved to all`, unit }),
+    rowOf(samples, 'move', { name: `${name}: kill -9 of one: from the first new leader to the last`, unit }),
     rowOf(samples, 'failoverCpu', { name: `${name}: kill -9 of one: ${cpu}`, unit: 's' }),
-    rowOf(samples, 'comeBack', { name: `${name}: that one back in sync`, unit }),
+    rowOf(samples, 'comeBack', { name: `${name}: killed broker back in the ISR`, unit }),
     rowOf(samples, 'restart', { name: `${name}: restart of all until all have leaders`, unit, target }),
     rowOf(samples, 'restartCpu', { name: `${name}: restart: ${cpu}`, unit: 's' }),
   ];

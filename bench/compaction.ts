@@ -95,12 +95,12 @@ export async function benchCompaction({ size }: BenchOptions): Promise<BenchRow[
   });
   const what = `compaction of ${RECORDS[size].toLocaleString('en')} records`;
   const memory = rowOf(samples, 'memory', { name: `${what}: peak extra memory`, unit: 'MB' });
-  const p99 = rowOf(samples, 'p99', { name: `${what}: answers meanwhile, p99`, unit: 'ms' });
+  const p99 = rowOf(samples, 'p99', { name: `${what}: concurrent request latency, p99`, unit: 'ms' });
   return [
     rowOf(samples, 'time', { name: `${what}: until it is clean`, unit: 'ms', target: 1 }),
     memory,
     { name: `${what}: peak extra memory of Ottla`, value: memory.value, unit: 'MB', target: DEDUPE_BUFFER_MB + 64 },
     p99,
-    { name: `${what}: answers of Ottla meanwhile, p99`, value: p99.value, unit: 'ms', target: 20 },
+    { name: `${what}: concurrent request latency, p99 (absolute target)`, value: p99.value, unit: 'ms', target: 20 },
   ];
 }

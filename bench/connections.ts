@@ -208,7 +208,7 @@ export async function benchConnections({ size }: BenchOptions): Promise<BenchRow
       target: RESIDENT_PER_CONNECTION_TARGET_KB,
     },
     {
-      name: `more resident memory of Ottla per reader that does not read (${FETCHES_UNREAD} fetches of 7 MB)`,
+      name: `extra resident memory per stalled consumer (${FETCHES_UNREAD} fetches of 7 MB)`,
       value: medianOf(samples, 'ottla', 'perReaderMb'),
       unit: 'MB',
       target: SLOW_READER_TARGET_MB,

@@ -1,13 +1,13 @@
 /**
- * The lines that say where the project has to get, in order, and the rows of the benches that tell how far it is. What a line demands
- * stands with its row (`target`, `targetAtLeast`).
+ * The performance targets, in display order, and the benchmark row that measures each one. The row itself carries the bound
+ * (`target` or `targetAtLeast`).
  */
 import { type BenchRow, isMet, isMoreBetter, ratioOf } from './bench.ts';
 import type { Result } from './results.ts';
 
 interface Goal {
   readonly line: string;
-  /** Null: the worst such row of all benches that have no line of their own for it. */
+  /** Null selects the worst matching row among the benchmarks that have no separate target for it. */
   readonly bench: string | null;
   readonly row: RegExp;
 }
@@ -16,63 +16,63 @@ const LOOP_DELAY = /event-loop delay p99.9/;
 
 export const goals: readonly Goal[] = [
   {
-    line: 'produce 100 B acks=all, 16 KiB batches, broker started for the run',
+    line: 'Produce 100 B, acks=all, cold broker: throughput',
     bench: 'produce',
     row: /^100 B.*: cold$/,
   },
-  { line: 'the same, warm broker (third run)', bench: 'produce', row: /^100 B.*: warm$/ },
-  { line: 'produce 1 KiB, warm', bench: 'produce', row: /^1024 B, acks=all, batch 16 KiB, none, 1 .*: warm$/ },
-  { line: 'broker CPU seconds per GB, 100 B, warm', bench: 'produce', row: /^100 B.*: broker CPU$/ },
-  { line: '… 1 KiB', bench: 'produce', row: /^1024 B, acks=all, batch 16 KiB, none, 1 .*: broker CPU$/ },
-  { line: '… 100 B, in units of a bare Node program', bench: 'produce', row: /^100 B.*: broker CPU, in units/ },
-  { line: '… 1 KiB, in units of a bare Node program', bench: 'produce', row: /^1024 B.*: broker CPU, in units/ },
-  { line: 'consume from the tail', bench: 'consume', row: /at the tail of a producer$/ },
-  { line: 'consume from the start', bench: 'consume', row: /from the start$/ },
-  { line: '… tail: broker CPU, producer included', bench: 'consume', row: /at the tail: broker CPU$/ },
-  { line: '… start: broker CPU', bench: 'consume', row: /from the start: broker CPU$/ },
-  { line: '… tail: CPU in units of bare Node programs', bench: 'consume', row: /at the tail: broker CPU, in units/ },
+  { line: 'Produce 100 B, warm broker: throughput', bench: 'produce', row: /^100 B.*: warm$/ },
+  { line: 'Produce 1 KiB, warm broker: throughput', bench: 'produce', row: /^1024 B, acks=all, batch 16 KiB, none, 1 .*: warm$/ },
+  { line: 'Produce 100 B: broker CPU time', bench: 'produce', row: /^100 B.*: broker CPU$/ },
+  { line: 'Produce 1 KiB: broker CPU time', bench: 'produce', row: /^1024 B, acks=all, batch 16 KiB, none, 1 .*: broker CPU$/ },
+  { line: 'Produce 100 B: CPU time relative to the bare Node program', bench: 'produce', row: /^100 B.*: broker CPU, relative/ },
+  { line: 'Produce 1 KiB: CPU time relative to the bare Node program', bench: 'produce', row: /^1024 B.*: broker CPU, relative/ },
+  { line: 'Consume at the tail: throughput', bench: 'consume', row: /at the tail of a producer$/ },
+  { line: 'Consume from the start: throughput', bench: 'consume', row: /from the start$/ },
+  { line: 'Consume at the tail: broker CPU time, including the producer', bench: 'consume', row: /at the tail: broker CPU$/ },
+  { line: 'Consume from the start: broker CPU time', bench: 'consume', row: /from the start: broker CPU$/ },
+  { line: 'Consume at the tail: CPU time relative to the bare Node program', bench: 'consume', row: /at the tail: broker CPU, relative/ },
   {
-    line: '… start: CPU in units of a bare Node program',
+    line: 'Consume from the start: CPU time relative to the bare Node program',
     bench: 'consume',
-    row: /from the start: broker CPU, in units/,
+    row: /from the start: broker CPU, relative/,
   },
-  { line: 'end-to-end latency, unloaded: p50', bench: 'latency', row: /unloaded: p50$/ },
-  { line: '… p99', bench: 'latency', row: /unloaded: p99$/ },
-  { line: '200 one-record producers', bench: 'small-producers', row: /one-record producers$/ },
-  { line: 'start of the process to serving', bench: 'idle', row: /^start of the process/ },
-  { line: '… on an empty directory', bench: 'start', row: /empty directory$/ },
-  { line: 'embedded Broker.start() to serving', bench: 'idle', row: /^embedded/ },
-  { line: 'resident memory, idle', bench: 'idle', row: /^resident memory, idle: of Ottla alone$/ },
-  { line: '… after producing 1 GB', bench: 'produce', row: /^resident memory after/ },
-  { line: 'idle CPU', bench: 'idle', row: /^processor time, idle$/ },
-  { line: '10,000 partitions: create', bench: 'partitions', row: /partitions: create$/ },
-  { line: '… restart', bench: 'partitions', row: /partitions: start until all have leaders$/ },
-  { line: 'three brokers, replication factor 3, acks=all: records per second', bench: 'replicas', row: /acks=all$/ },
-  { line: '… p99', bench: 'replicas', row: /acks=all: p99$/ },
-  { line: '… CPU of all brokers', bench: 'replicas', row: /CPU of all brokers$/ },
-  { line: '--brokers 3: start to serving', bench: 'cluster', row: /start to serving$/ },
-  { line: '… memory of all processes', bench: 'cluster', row: /memory of all processes/ },
-  { line: 'failover of a leader', bench: 'failover', row: /to the next acknowledged record$/ },
-  { line: '… of the active controller', bench: 'failover', row: /to the next created topic$/ },
+  { line: 'End-to-end latency without load, p50', bench: 'latency', row: /unloaded: p50$/ },
+  { line: 'End-to-end latency without load, p99', bench: 'latency', row: /unloaded: p99$/ },
+  { line: '200 one-record producers: throughput', bench: 'small-producers', row: /one-record producers$/ },
+  { line: 'Start time', bench: 'idle', row: /^start of the process/ },
+  { line: 'Start time on an empty directory', bench: 'start', row: /empty directory$/ },
+  { line: 'Start time of an embedded broker', bench: 'idle', row: /^embedded/ },
+  { line: 'Resident memory when idle', bench: 'idle', row: /^resident memory, idle: absolute target$/ },
+  { line: 'Resident memory after producing 1 GB', bench: 'produce', row: /^resident memory after/ },
+  { line: 'CPU time when idle', bench: 'idle', row: /^CPU time, idle$/ },
+  { line: '10,000 partitions: creation time', bench: 'partitions', row: /partitions: create$/ },
+  { line: '10,000 partitions: restart time', bench: 'partitions', row: /partitions: start until all have leaders$/ },
+  { line: 'Three replicas, acks=all: throughput', bench: 'replicas', row: /acks=all$/ },
+  { line: 'Three replicas, acks=all: p99 latency', bench: 'replicas', row: /acks=all: p99$/ },
+  { line: 'Three replicas, acks=all: CPU time of all brokers', bench: 'replicas', row: /CPU of all brokers$/ },
+  { line: '--brokers 3: start time', bench: 'cluster', row: /start to serving$/ },
+  { line: '--brokers 3: memory of all processes', bench: 'cluster', row: /memory of all processes/ },
+  { line: 'Failover time of a partition leader', bench: 'failover', row: /to the next acknowledged record$/ },
+  { line: 'Failover time of the active controller', bench: 'failover', row: /to the next created topic$/ },
   {
-    line: '10,000 partitions (quick: 1,000) on three brokers: create',
+    line: '10,000 partitions (quick: 1,000) on three brokers: creation time',
     bench: 'cluster-partitions',
     row: /brokers: create$/,
   },
-  { line: '… failover of a third of them', bench: 'cluster-partitions', row: /kill -9 of one until all have leaders$/ },
-  { line: '… restart', bench: 'cluster-partitions', row: /restart of all until all have leaders$/ },
-  { line: 'event-loop delay p99.9 after start-up, worst of the benches run', bench: null, row: LOOP_DELAY },
+  { line: '10,000 partitions on three brokers: failover time', bench: 'cluster-partitions', row: /kill -9 of one until all have leaders$/ },
+  { line: '10,000 partitions on three brokers: restart time', bench: 'cluster-partitions', row: /restart of all until all have leaders$/ },
+  { line: 'Event-loop delay p99.9, worst benchmark except the next row', bench: null, row: LOOP_DELAY },
   {
-    line: '… not among them: 10,000 partitions on three brokers',
+    line: 'Event-loop delay p99.9, 10,000 partitions on three brokers',
     bench: 'cluster-partitions',
     row: LOOP_DELAY,
   },
   {
-    line: '… processor time of the loop itself, worst of all benches',
+    line: 'CPU time per event-loop iteration, p99.9, worst benchmark',
     bench: null,
-    row: /processor time of a turn p99.9/,
+    row: /CPU time per event-loop iteration/,
   },
-  { line: 'memory over 30 minutes: last third against the one before', bench: 'soak', row: /^resident memory over/ },
+  { line: 'Memory over 30 minutes: last third relative to the middle third', bench: 'soak', row: /^resident memory over/ },
 ];
 
 export interface Judged {
@@ -81,7 +81,7 @@ export interface Judged {
   readonly row: BenchRow | null;
 }
 
-/** Every line with its row. Where several fit, the last one with a bound: of 1,000 and of 10,000 partitions, the latter. */
+/** Pairs each target with its row. If several rows match, the last one with a bound is used. */
 export function judge(results: readonly Result[]): Judged[] {
   return goals.map(({ line, bench, row: pattern }) => {
     const hasOwnLine = (name: string) => goals.some((goal) => goal.bench === name && goal.row === pattern);
@@ -93,7 +93,7 @@ export function judge(results: readonly Result[]): Judged[] {
   });
 }
 
-/** How far a line is, in words: measured, wanted, verdict. */
+/** Formats the measured value, the bound and the verdict of a target. */
 export function wordsOf({ row }: Judged): { measured: string; wanted: string; verdict: string } {
   if (row === null) return { measured: '', wanted: '', verdict: 'not measured' };
   const ratio = ratioOf(row);
@@ -106,7 +106,7 @@ export function wordsOf({ row }: Judged): { measured: string; wanted: string; ve
   };
 }
 
-/** What Apache Kafka does better, whether a line asks for it or not. */
+/** The rows in which Apache Kafka is better, whether or not they have a target. */
 export function lossesOf(results: readonly Result[]): BenchRow[] {
   return results
     .flatMap(({ rows }) => rows)
@@ -117,7 +117,7 @@ export function lossesOf(results: readonly Result[]): BenchRow[] {
 }
 
 export function printGoals(results: readonly Result[]): void {
-  console.log('\nWhere it has to get (×: Ottla in units of Apache Kafka)');
+  console.log('\nTargets (× is the ratio of Ottla to Apache Kafka)');
   for (const judged of judge(results)) {
     const { measured, wanted, verdict } = wordsOf(judged);
     console.log(`  ${judged.line.padEnd(68)} ${measured.padStart(10)}  ${wanted.padEnd(10)} ${verdict}`);

@@ -54,7 +54,7 @@ export async function benchGroups({ size }: BenchOptions): Promise<BenchRow[]> {
     rowOf(samples, 'next', { name: `a KIP-848 group of ${members} joins until it is stable`, unit: 'ms' }),
     rowOf(samples, 'p50', { name: `${commits}: p50`, unit: 'ms' }),
     p99,
-    { name: `${commits}: p99, by itself`, unit: 'ms', value: p99.value, target: COMMIT_P99_TARGET_MS },
+    { name: `${commits}: p99 (absolute target)`, unit: 'ms', value: p99.value, target: COMMIT_P99_TARGET_MS },
   ];
 }
 

@@ -89,10 +89,10 @@ export async function benchIdle({ size }: BenchOptions): Promise<BenchRow[]> {
   const memory = rowOf(samples, 'memory', { name: 'resident memory, idle', unit: 'MB' });
   return [
     rowOf(samples, 'start', { name: 'start of the process to serving', unit: 'ms', target: 0.1 }),
-    rowOf(samples, 'cpu', { name: 'processor time, idle', unit: 'ms/s', target: 0.2 }),
+    rowOf(samples, 'cpu', { name: 'CPU time, idle', unit: 'ms/s', target: 0.2 }),
     memory,
-    { name: 'resident memory, idle: of Ottla alone', value: memory.value, unit: 'MB', target: 80 },
+    { name: 'resident memory, idle: absolute target', value: memory.value, unit: 'MB', target: 80 },
     { name: 'embedded: the first Broker.start() of a process to serving', value: first, unit: 'ms', target: 50 },
-    { name: 'embedded: a later one', value: later, unit: 'ms' },
+    { name: 'embedded: a later Broker.start()', value: later, unit: 'ms' },
   ];
 }

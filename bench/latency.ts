@@ -63,7 +63,7 @@ async function measureBesideLoad(broker: RunningBroker, size: BenchSize) {
     if (last < (await endOffset())) return figures;
     noteRaw('not counted: the load had ended before that');
   }
-  throw new Error(`the latencies beside a load took more than ${LOAD_SECONDS_MAX} s`);
+  throw new Error(`the latencies under load took more than ${LOAD_SECONDS_MAX} s`);
 }
 
 /** The average that kafka-e2e-latency prints, in microseconds. */
@@ -126,10 +126,10 @@ export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> 
     rowOf(samples, 'warmP50', { name: 'end to end, unloaded, after a long warm-up: p50', unit }),
     rowOf(samples, 'warmP99', { name: 'end to end, unloaded, after a long warm-up: p99', unit }),
     rowOf(samples, 'average', { name: 'kafka-e2e-latency, unloaded: average', unit }),
-    rowOf(samples, 'loadedP50', { name: 'end to end beside a load: p50', unit }),
-    rowOf(samples, 'loadedP99', { name: 'end to end beside a load: p99', unit }),
-    rowOf(samples, 'loadedP999', { name: 'end to end beside a load: p99.9', unit }),
-    rowOf(samples, 'loadedAverage', { name: 'kafka-e2e-latency beside a load: average', unit }),
-    rowOf(samples, 'traffic', { name: 'end to end beside a load: that load, of 50 MB/s', unit: 'MB/s' }),
+    rowOf(samples, 'loadedP50', { name: 'end to end under load: p50', unit }),
+    rowOf(samples, 'loadedP99', { name: 'end to end under load: p99', unit }),
+    rowOf(samples, 'loadedP999', { name: 'end to end under load: p99.9', unit }),
+    rowOf(samples, 'loadedAverage', { name: 'kafka-e2e-latency under load: average', unit }),
+    rowOf(samples, 'traffic', { name: 'end to end under load: achieved load (50 MB/s offered)', unit: 'MB/s' }),
   ];
 }

@@ -177,11 +177,11 @@ export async function benchLog({ size }: BenchOptions): Promise<BenchRow[]> {
   const shareOf = (figure: 'append' | 'inStep') => median(rounds.map((each) => (each[figure] / each.bare) * 100));
   return [
     { name: 'a bare loop that writes 16 KiB at a time', value: of('bare'), unit: 'MiB/s' },
-    { name: 'append 16 KiB batches, writes beside the appends', value: of('append'), unit: 'MiB/s' },
+    { name: 'append 16 KiB batches, writes overlap with appends', value: of('append'), unit: 'MiB/s' },
     { name: 'append 16 KiB batches, all producers wait for each write', value: of('inStep'), unit: 'MiB/s' },
     // The first where there is a processor for the thread pool; the second where there is none.
     {
-      name: 'append, the better of the two, of the bare loop',
+      name: 'the faster append mode, relative to the bare loop',
       value: Math.max(shareOf('append'), shareOf('inStep')),
       unit: '%',
       targetAtLeast: 60,
@@ -190,7 +190,7 @@ export async function benchLog({ size }: BenchOptions): Promise<BenchRow[]> {
     { name: 'a bare loop that reads 1 MiB at a time from the page cache', value: of('bareRead'), unit: 'MiB/s' },
     { name: 'cold read, 1 MiB fetches from the page cache', value: of('cold'), unit: 'MiB/s', targetAtLeast: 1000 },
     {
-      name: 'cold read, of the bare loop',
+      name: 'cold read, relative to the bare loop',
       value: median(rounds.map((each) => (each.cold / each.bareRead) * 100)),
       unit: '%',
     },

@@ -37,63 +37,63 @@ interface Bench {
 
 const benches: Record<string, Bench> = {
   produce: {
-    title: 'produce: kafka-producer-perf-test, beside Apache Kafka',
+    title: 'produce: kafka-producer-perf-test',
     run: async (options) => (await import('./produce.ts')).benchProduce(options),
   },
   workloads: {
     title:
-      'workloads: 32 of kafka-producer-perf-test (100 B and 1 KiB, acks 1 and all, batches of 16 and 128 KiB, none and lz4, 1 and 12 partitions), beside Apache Kafka (not part of all)',
+      'workloads: 32 configurations of kafka-producer-perf-test (100 B and 1 KiB, acks 1 and all, batches of 16 and 128 KiB, none and lz4, 1 and 12 partitions) (run separately)',
     run: async (options) => (await import('./produce.ts')).benchWorkloads(options),
     isLong: true,
   },
   consume: {
-    title: 'consume: kafka-consumer-perf-test, beside Apache Kafka',
+    title: 'consume: kafka-consumer-perf-test',
     run: async (options) => (await import('./consume.ts')).benchConsume(options),
   },
   latency: {
-    title: 'latency: from send to receipt, beside Apache Kafka',
+    title: 'latency: from send to receipt',
     run: async (options) => (await import('./latency.ts')).benchLatency(options),
   },
   'small-producers': {
-    title: 'small-producers: 200 connections, one record a request, beside Apache Kafka',
+    title: 'small-producers: 200 connections, one record a request',
     run: async (options) => (await import('./small-producers.ts')).benchSmallProducers(options),
   },
   start: {
-    title: 'start: process start to first answer, resident memory',
+    title: 'start: process start to first response, resident memory',
     run: async () => (await import('./start.ts')).benchStart(),
   },
   idle: {
-    title: 'idle: start, memory and processor time of a broker without work, beside Apache Kafka',
+    title: 'idle: start time, memory and CPU time of an idle broker',
     run: async (options) => (await import('./idle.ts')).benchIdle(options),
   },
   partitions: {
-    title: 'partitions: 1,000 and 10,000, beside Apache Kafka',
+    title: 'partitions: 1,000 and 10,000',
     run: async (options) => (await import('./partitions.ts')).benchPartitions(options),
   },
   fsync: {
-    title: 'fsync: the same with a sync before each acknowledgement, on both servers',
+    title: 'fsync: producing with a sync before each acknowledgement',
     run: async (options) => (await import('./produce.ts')).benchFsync(options),
   },
   clients: {
-    title: 'clients: kafkajs and confluent-kafka produce and consume, beside Apache Kafka',
+    title: 'clients: kafkajs and confluent-kafka produce and consume',
     run: async (options) => (await import('./clients.ts')).benchClients(options),
   },
   replicas: {
-    title: 'replicas: three brokers, replication factor 3, beside Apache Kafka',
+    title: 'replicas: three brokers, replication factor 3',
     run: async (options) => (await import('./replicas.ts')).benchReplicas(options),
   },
   brokers: {
-    title: 'brokers: --brokers 1 and one for each core',
+    title: 'brokers: one broker, and one broker per core',
     run: async (options) => (await import('./replicas.ts')).benchBrokers(options),
   },
   failover: {
     title:
-      'failover: kill -9 of a leader, of the active controller, of a node that is both, beside Apache Kafka (not part of all)',
+      'failover: kill -9 of a leader, the active controller, or a node that is both (run separately)',
     run: async (options) => (await import('./failover.ts')).benchFailover(options),
     isLong: true,
   },
   'cluster-partitions': {
-    title: 'cluster-partitions: 10,000 (quick: 1,000) over three brokers, beside Apache Kafka (not part of all)',
+    title: 'cluster-partitions: 10,000 (quick: 1,000) over three brokers (run separately)',
     run: async (options) => (await import('./cluster-partitions.ts')).benchClusterPartitions(options),
     isLong: true,
   },
@@ -102,25 +102,25 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./cluster.ts')).benchCluster(options),
   },
   connections: {
-    title: 'connections: 5,000 idle ones, and clients that do not read, beside Apache Kafka',
+    title: 'connections: 5,000 idle connections, and clients that do not read',
     run: async (options) => (await import('./connections.ts')).benchConnections(options),
   },
   groups: {
-    title: 'groups: 100 members join; 1,000 groups commit, beside Apache Kafka',
+    title: 'groups: 100 members join; 1,000 groups commit',
     run: async (options) => (await import('./groups.ts')).benchGroups(options),
   },
   offsets: {
-    title: 'offsets: a restart with a million committed offsets, beside Apache Kafka (not part of all)',
+    title: 'offsets: a restart with a million committed offsets (run separately)',
     run: async (options) => (await import('./offsets.ts')).benchOffsets(options),
     isLong: true,
   },
   stalls: {
-    title: 'stalls: the longest wait of a second client during long work (not part of all)',
+    title: 'stalls: the longest wait of a second client during long work (run separately)',
     run: async (options) => (await import('./stalls.ts')).benchStalls(options),
     isLong: true,
   },
   transactions: {
-    title: 'transactions: of 100 records each, by the official client, beside Apache Kafka',
+    title: 'transactions: 100 records each, with the Java client',
     run: async (options) => (await import('./transactions.ts')).benchTransactions(options),
   },
   wire: {
@@ -137,16 +137,16 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./log.ts')).benchLog(options),
   },
   recovery: {
-    title: 'recovery: start after a crash without recovery points, beside Apache Kafka (not part of all)',
+    title: 'recovery: start after a crash without recovery points (run separately)',
     run: async (options) => (await import('./recovery.ts')).benchRecovery(options),
     isLong: true,
   },
   compaction: {
-    title: "compaction: 100-byte records, each key ten times, beside Apache Kafka's cleaner",
+    title: "compaction: 100-byte records, each key ten times",
     run: async (options) => (await import('./compaction.ts')).benchCompaction(options),
   },
   soak: {
-    title: 'soak: half an hour of producing and consuming, memory must stay flat (not part of all)',
+    title: 'soak: half an hour of producing and consuming, memory must stay flat (run separately)',
     run: async (options) => (await import('./soak.ts')).benchSoak(options),
     isLong: true,
   },

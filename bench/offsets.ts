@@ -37,9 +37,9 @@ export async function benchOffsets({ size }: BenchOptions): Promise<BenchRow[]> 
   const loaded = rowOf(samples, 'loaded', { name: `${what}: restart until all groups serve`, unit: 'ms' });
   return [
     rowOf(samples, 'fill', { name: `${what}: committed by ${CONNECTIONS} connections`, unit: 'offsets/s' }),
-    rowOf(samples, 'serving', { name: `${what}: restart until the first answer`, unit: 'ms' }),
+    rowOf(samples, 'serving', { name: `${what}: restart until the first response`, unit: 'ms' }),
     loaded,
-    { name: `${what}: restart, by itself`, unit: 'ms', value: loaded.value, target: LOAD_TARGET_MS },
+    { name: `${what}: restart (absolute target)`, unit: 'ms', value: loaded.value, target: LOAD_TARGET_MS },
   ];
 }
 

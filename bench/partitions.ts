@@ -64,13 +64,13 @@ async function measure(partitions: number, rounds: number): Promise<BenchRow[]> 
   const name = `${partitions.toLocaleString('en')} partitions`;
   const target = partitions === 1000 ? {} : { target: 0.5 };
   const restart = rowOf(samples, 'restart', { name: `${name}: start until all have leaders`, unit: 'ms', ...target });
-  const memory = rowOf(samples, 'memory', { name: `${name}: resident after creating them`, unit: 'MB' });
-  const idle = rowOf(samples, 'memoryAfter', { name: `${name}: resident after the start, idle`, unit: 'MB' });
+  const memory = rowOf(samples, 'memory', { name: `${name}: resident memory after creation`, unit: 'MB' });
+  const idle = rowOf(samples, 'memoryAfter', { name: `${name}: resident memory after the start, idle`, unit: 'MB' });
   const rows = [
     rowOf(samples, 'create', { name: `${name}: create`, unit: 'ms', ...target }),
     rowOf(samples, 'describe', { name: `${name}: describe all`, unit: 'ms' }),
     restart,
-    rowOf(samples, 'cpu', { name: `${name}: processor time of that start`, unit: 's' }),
+    rowOf(samples, 'cpu', { name: `${name}: CPU time of the start`, unit: 's' }),
     memory,
     idle,
     rowOf(samples, 'files', { name: `${name}: open files and sockets, idle`, unit: 'files' }),
@@ -80,7 +80,7 @@ async function measure(partitions: number, rounds: number): Promise<BenchRow[]> 
     ...rows,
     { name: `${name}: start of Ottla`, value: restart.value, unit: 'ms', target: START_MS_MAX },
     {
-      name: `${name}: resident of Ottla, idle`,
+      name: `${name}: resident memory of Ottla, idle`,
       value: Math.max(memory.value, idle.value),
       unit: 'MB',
       target: RESIDENT_MB_MAX,

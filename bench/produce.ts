@@ -163,7 +163,7 @@ async function measureWorkload(
     rowOf(samples, 'cold', { name: `${name}: cold`, unit: 'records/s' }),
     rowOf(samples, 'warm', { name: `${name}: warm`, unit: 'records/s' }),
     rowOf(samples, 'cpu', { name: `${name}: broker CPU`, unit: 's/GB' }),
-    rowOf(samples, 'memory', { name: `${name}: resident after it`, unit: 'MB' }),
+    rowOf(samples, 'memory', { name: `${name}: resident memory afterwards`, unit: 'MB' }),
   ];
 }
 
@@ -211,11 +211,11 @@ export async function benchProduce({ size }: BenchOptions): Promise<BenchRow[]> 
       ...floorRateRows(warm, 'warm', `${name}: warm`),
       rowOf(warm, 'cpu', { name: `${name}: broker CPU`, unit: 's/GB', target: 0.6 }),
       ...floorRows(warm, 'cpu', `${name}: broker CPU`),
-      rowOf(warm, 'memory', { name: `${name}: resident after it`, unit: 'MB' }),
+      rowOf(warm, 'memory', { name: `${name}: resident memory afterwards`, unit: 'MB' }),
     );
     if (isSmall) continue;
     const value = medianOf(together(rounds.map((round) => round.filled)), 'ottla', 'memory');
-    rows.push({ name: 'resident memory after 1 GB of it', value, unit: 'MB', target: RESIDENT_TARGET_MB });
+    rows.push({ name: 'resident memory after producing 1 GB', value, unit: 'MB', target: RESIDENT_TARGET_MB });
   }
   return rows;
 }

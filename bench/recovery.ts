@@ -26,13 +26,13 @@ export async function benchRecovery({ size }: BenchOptions): Promise<BenchRow[]>
       ? []
       : [
           rowOf(spread, 'unclean', { name: `recovery ${what} in eight logs, two directories`, unit: 'ms', target: 1 }),
-          rowOf(spread, 'cpu', { name: `recovery ${what} in eight logs: processor time of that start`, unit: 's' }),
+          rowOf(spread, 'cpu', { name: `recovery ${what} in eight logs: CPU time of the start`, unit: 's' }),
         ];
   return [
     rowOf(alone, 'unclean', { name: `recovery ${what}: start until the log serves`, unit: 'ms', target: 1 }),
     rowOf(alone, 'rate', { name: `recovery ${what}: rate, with the start`, unit: 'MiB/s' }),
-    rowOf(alone, 'cpu', { name: `recovery ${what}: processor time of that start`, unit: 's' }),
-    rowOf(alone, 'memory', { name: `recovery ${what}: resident after it`, unit: 'MB' }),
+    rowOf(alone, 'cpu', { name: `recovery ${what}: CPU time of the start`, unit: 's' }),
+    rowOf(alone, 'memory', { name: `recovery ${what}: resident memory afterwards`, unit: 'MB' }),
     rowOf(alone, 'clean', { name: 'the same start after a clean stop', unit: 'ms' }),
     ...rowsOfSpread,
   ];

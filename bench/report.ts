@@ -1,6 +1,6 @@
 /**
- * npm run bench -- report [<folder>]: the results of a run become the baselines, and docs/benchmarks.md gets its tables: what stands
- * between the two markers there is made of bench/last-run.json, and a test keeps it so.
+ * npm run bench -- report [<folder>]: stores a run's results as the baselines and in bench/last-run.json, and regenerates the tables
+ * between the two markers in docs/benchmarks.md. A test checks that the tables match that file.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,10 +22,10 @@ export function writeReport(folder: string): void {
   for (const result of results) writeResult(join(baselinesPath, `${result.bench}.json`), { ...result, raw: [] });
   writeFileSync(lastRunPath, `${JSON.stringify(results, null, 2)}\n`);
   writeFileSync(pagePath, withTables(readFileSync(pagePath, 'utf8'), results));
-  console.log('docs/benchmarks.md, bench/last-run.json and bench/baselines are of this run now.');
+  console.log('Updated docs/benchmarks.md, bench/last-run.json and bench/baselines.');
 }
 
-/** A bench that was not run again keeps its last result, and so what fell short in it. By name. */
+/** Merges results, sorted by name. A benchmark that was not rerun keeps its previous result. */
 export function withEarlier(renewed: readonly Result[], earlier: readonly Result[]): Result[] {
   const byBench = new Map([...earlier, ...renewed].map((result) => [result.bench, result]));
   return [...byBench.values()].sort((a, b) => (a.bench < b.bench ? -1 : 1));
@@ -35,7 +35,7 @@ export function readLastRun(): Result[] {
   return JSON.parse(readFileSync(lastRunPath, 'utf8')) as Result[]; // written above
 }
 
-/** The page with its generated part made anew. */
+/** Returns the page with its tables regenerated. */
 export function withTables(page: string, results: readonly Result[]): string {
   const [begin, end] = [page.indexOf(BEGIN), page.indexOf(END)];
   if (begin === -1 || end < begin) throw new Error('docs/benchmarks.md has lost its markers');
@@ -49,14 +49,14 @@ function renderTables(results: readonly Result[]): string {
   });
   const seconds = results.reduce((sum, result) => sum + result.seconds, 0);
   return [
-    '## Where it has to get',
-    '×: Ottla in units of Apache Kafka, or of the bare Node program where the line says so.',
-    table(['line', 'measured', 'wanted', ''], goals),
-    '## Every figure of the run',
-    `${results.length} benches, ${Math.round(seconds / 60)} minutes in all.`,
+    '## Targets',
+    'A value with × is the ratio of Ottla to Apache Kafka, unless the row names the bare Node program.',
+    table(['Measurement', 'Result', 'Target', 'Status'], goals),
+    '## All results',
+    `These ${results.length} benchmarks took ${Math.round(seconds / 60)} minutes in total. A target applies to the ratio if the row has one, and otherwise to Ottla's value.`,
     ...results.flatMap((result) => [
       `### ${result.title}`,
-      `\`${result.bench}\`, ${result.size}, ${result.seconds} s. ${result.machine}.`,
+      `\`npm run bench -- ${result.bench}${result.size === 'full' ? '' : ` --${result.size}`}\` took ${result.seconds} s. Environment: ${result.machine}.`,
       rowsOf(result),
     ]),
   ].join('\n\n');
@@ -75,7 +75,7 @@ function rowsOf({ rows }: Result): string {
         : `${row.target === undefined ? `≥ ${row.targetAtLeast}` : `≤ ${row.target}`}: ${met ? 'pass' : '**falls short**'}`,
     ];
   };
-  return table(['figure', 'Ottla', 'Apache Kafka', 'ratio', 'wanted'], rows.map(cells));
+  return table(['Measurement', 'Ottla', 'Apache Kafka', 'Ratio', 'Target'], rows.map(cells));
 }
 
 function figure(value: number): string {

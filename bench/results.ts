@@ -37,7 +37,7 @@ export function describeMachine(): string {
     ...[memory, `Linux ${release().split('-')[0]}`, `Node ${process.version}`, `Java ${java ?? '(none)'}`],
     // Where the brokers' data lies: a sync means nothing in memory.
     `data on ${spawnSync('stat', ['-f', '-c', '%T', tmpdir()], { encoding: 'utf8' }).stdout?.trim() || '(unknown)'}`,
-    ...[`Ottla ${commit()}`, `load ${load.toFixed(1)} before`],
+    ...[`Ottla ${commit()}`, `initial load average ${load.toFixed(1)}`],
   ].join(', ');
 }
 

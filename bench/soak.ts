@@ -53,11 +53,11 @@ export async function benchSoak({ size }: BenchOptions): Promise<BenchRow[]> {
     const what = `resident memory over ${minutes} minutes`;
     return [
       { name: 'produced', value: rate, unit: 'records/s' },
-      { name: 'consumed meanwhile, of all', value: (100 * consumed) / records, unit: '%' },
+      { name: 'share of the records consumed', value: (100 * consumed) / records, unit: '%' },
       { name: 'broker CPU', value: (cpu * 1000) / (minutes * 60), unit: 'ms/s' },
       { name: 'resident memory in the second third, median', value: second, unit: 'MB' },
       { name: 'resident memory in the last third, median', value: last, unit: 'MB' },
-      { name: `${what}: last third in units of the one before`, value: last / second, unit: '×', target: FLAT },
+      { name: `${what}: last third relative to the middle third`, value: last / second, unit: '×', target: FLAT },
     ];
   } finally {
     await consumer.disconnect();

@@ -86,7 +86,7 @@ export async function benchStart(): Promise<BenchRow[]> {
   }
   return [
     { name: 'start to serving, empty directory', value: median(empty), unit: 'ms', target: SERVING_TARGET_MS },
-    { name: 'start to serving, directory of an earlier run', value: median(again), unit: 'ms' },
+    { name: 'start to serving, existing directory', value: median(again), unit: 'ms' },
     { name: 'a Node process that does nothing, start to end', value: median(bare), unit: 'ms' },
     { name: 'resident memory, idle', value: median(resident), unit: 'MB', target: RESIDENT_TARGET_MB },
   ];

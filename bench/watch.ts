@@ -210,12 +210,12 @@ export function takeWatchRows(name: string): BenchRow[] {
   });
   const rows: BenchRow[] = [
     {
-      name: `${name}: processor time of all its brokers`,
+      name: `${name}: total broker CPU time`,
       unit: 's',
       ...both((all) => sum(all.map((each) => each.cpuSeconds))),
     },
     {
-      name: `${name}: resident memory of a broker, at most`,
+      name: `${name}: peak resident memory of a broker`,
       unit: 'MB',
       ...both((all) => Math.max(...all.map((each) => each.residentMegabytes))),
     },
@@ -225,12 +225,12 @@ export function takeWatchRows(name: string): BenchRow[] {
     const { delayMs, turnMs } = worstOf(loops);
     const target = { unit: 'ms', target: EVENT_LOOP_TARGET_MS };
     rows.push({
-      name: `${name}: event-loop delay p99.9 while serving, of the worst broker`,
+      name: `${name}: event-loop delay p99.9, worst broker`,
       value: delayMs,
       ...target,
     });
     rows.push({
-      name: `${name}: processor time of a turn p99.9 while serving, of the worst broker`,
+      name: `${name}: CPU time per event-loop iteration, p99.9, worst broker`,
       value: turnMs,
       ...target,
     });

@@ -21,20 +21,30 @@ import { ottlaConfigs } from '../src/config/ottla-configs.ts';
 import { topicConfigSynonyms, topicConfigs } from '../src/config/topic-configs.ts';
 
 const PAGE = 'docs/configuration.md';
-/** What stands above this line is written by hand. */
+/** The text above this marker is written by hand. */
 const MARKER = '<!-- The rest of this page is generated from src/config by `npm run docs`. -->';
 
-/** Brokers of one machine for which the differences are shown. */
+/** These settings request a feature that Ottla lacks, so enabling one is a configuration error. */
+const STOPS_THE_START = new Set([
+  'authorizer.class.name',
+  'client.quota.callback.class',
+  'config.providers',
+  'remote.log.storage.system.enable',
+]);
+/** These settings have Kafka's dynamic update mode, but `dynamic-broker-config.ts` rejects any change to them. */
+const FIXED_AT_RUN_TIME = new Set(['listeners', 'listener.security.protocol.map']);
+
+/** The broker count for the single-broker profile. */
 const lone = 1;
 
 export function renderConfiguration(): string {
   return [
     readFileSync(PAGE, 'utf8').split(MARKER)[0] + MARKER,
     '## The developer profile',
-    "Kafka's defaults hold, except for these. `localhost` stands for both loopback addresses.",
+    "The developer profile uses Kafka's defaults, except for these settings. `localhost` means both loopback addresses.",
     developerTable(),
     '## Local clusters',
-    'With `--brokers 3`, the profile differs from the one above in these settings:',
+    'With `--brokers 3`, the developer profile also changes these settings:',
     clusterTable(),
     section('Node, listeners, requests', nodeConfigs),
     section('Logs', logConfigs),
@@ -45,9 +55,9 @@ export function renderConfiguration(): string {
     section('Security', securityConfigs),
     section('Tiered storage', remoteLogConfigs),
     section('Topics', topicConfigs, (name) => topicConfigSynonyms[name as keyof typeof topicConfigs]?.[0]?.name),
-    section('Groups, one by one', groupConfigs),
+    section('Per-group settings', groupConfigs),
     section('Client metrics subscriptions', clientMetricsConfigs),
-    section("Ottla's own, which Kafka does not know", ottlaConfigs),
+    section('Ottla-specific settings', ottlaConfigs),
   ]
     .join('\n\n')
     .concat('\n');
@@ -57,14 +67,14 @@ function developerTable(): string {
   const rows = [...developerSettings(lone)].map(([name, text]) =>
     row([code(name), code(text), valueCell(findKey(brokerConfigs, name)!)]),
   );
-  return [row(['setting', 'here', "Kafka's default"]), row(['---', '---', '---']), ...rows].join('\n');
+  return [row(['setting', 'Ottla', "Kafka's default"]), row(['---', '---', '---']), ...rows].join('\n');
 }
 
 function clusterTable(): string {
   const rows = [...developerSettings(3)]
     .filter(([name, text]) => developerSettings(lone).get(name) !== text)
     .map(([name, text]) => row([code(name), code(text), valueCell(findKey(brokerConfigs, name)!)]));
-  return [row(['setting', 'here', "Kafka's default"]), row(['---', '---', '---']), ...rows].join('\n');
+  return [row(['setting', 'Ottla', "Kafka's default"]), row(['---', '---', '---']), ...rows].join('\n');
 }
 
 /** `brokerName` gives the broker setting that is the default, for tables whose rows have one. */
@@ -75,8 +85,8 @@ function section(title: string, table: ConfigTable, brokerName?: (name: string) 
     'default',
     'valid',
     brokerName === undefined ? 'update' : 'default from',
-    'acts',
-    '',
+    'effect',
+    'description',
   ];
   const rows = Object.entries(table)
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -87,16 +97,16 @@ function section(title: string, table: ConfigTable, brokerName?: (name: string) 
         key.type.toLowerCase(),
         valueCell(key),
         key.valid === null ? '' : code(key.valid),
-        brokerName === undefined ? updateCell(key) : from === undefined ? '' : code(from),
-        key.acts ? '✓' : '',
+        brokerName === undefined ? updateCell(name, key) : from === undefined ? '' : code(from),
+        STOPS_THE_START.has(name) ? 'stops the start' : key.acts ? '✓' : '',
         [key.internal ? '(internal)' : '', key.documentation ?? ''].filter((text) => text !== '').join(' '),
       ]);
     });
   return [`## ${title}`, '', row(head), row(head.map(() => '---')), ...rows].join('\n');
 }
 
-function updateCell(key: ConfigKey): string {
-  return key.updateMode === 'read-only' ? '' : key.updateMode;
+function updateCell(name: string, key: ConfigKey): string {
+  return key.updateMode === 'read-only' || FIXED_AT_RUN_TIME.has(name) ? '' : key.updateMode;
 }
 
 function valueCell(key: ConfigKey): string {

@@ -3,9 +3,9 @@
 export type Step =
   /** One line of an `sh` block, with its continuation lines. */
   | { readonly kind: 'command'; readonly text: string }
-  /** A `js` block, which must be a complete ES module. */
+  /** A `js` block without a file name, which must be a complete ES module. */
   | { readonly kind: 'program'; readonly text: string }
-  /** A `properties` block, after a sentence that ends with "as `name`:". */
+  /** A `properties` or `js` block, after a sentence that ends with "as `name`:". */
   | { readonly kind: 'file'; readonly name: string; readonly text: string }
   /** The prose mentions Ctrl-C. */
   | { readonly kind: 'interrupt' };
@@ -31,8 +31,8 @@ export function stepsOf(markdown: string): Step[] {
     if (language === 'sh') {
       const commands = text.split(/(?<!\\)\n/).filter((line) => line.trim() !== '');
       steps.push(...commands.map((command) => ({ kind: 'command', text: command }) as const));
-    } else if (language === 'js') steps.push({ kind: 'program', text });
-    else if (language === 'properties' && name !== undefined) steps.push({ kind: 'file', name, text });
+    } else if (language === 'js' && name === undefined) steps.push({ kind: 'program', text });
+    else if (['properties', 'js'].includes(language!) && name !== undefined) steps.push({ kind: 'file', name, text });
     else throw new Error(`Cannot run the "${language}" code block that begins with "${text.split('\n')[0]}".`);
   }
   readProse(markdown.length);

@@ -12,21 +12,21 @@ function result(bench: string, ...rows: BenchRow[]): Result {
 
 const judged = (line: string, ...results: Result[]) => judge(results).find((each) => each.line === line)!;
 
-describe('the lines that say where the project has to get', () => {
+describe('the performance targets', () => {
   test('a line takes the row with a bound, and of several the last one', () => {
     const rows = [
       { name: '1,000 partitions: create', value: 1, apache: 1, unit: 'ms' },
       { name: '10,000 partitions: create', value: 30, apache: 100, unit: 'ms', target: 0.5 },
       { name: '99 partitions: create', value: 1, apache: 1, unit: 'ms' },
     ];
-    const line = judged('10,000 partitions: create', result('partitions', ...rows));
+    const line = judged('10,000 partitions: creation time', result('partitions', ...rows));
     expect(line.row).toBe(rows[1]);
     expect(wordsOf(line)).toEqual({ measured: '0.30 ×', wanted: '≤ 0.5 ×', verdict: 'pass' });
   });
 
   test('a line without Apache Kafka is judged by its value', () => {
     const row = { name: 'start to serving, empty directory', value: 240, unit: 'ms', target: 200 };
-    const line = judged('… on an empty directory', result('start', row));
+    const line = judged('Start time on an empty directory', result('start', row));
     expect(wordsOf(line)).toEqual({ measured: '240 ms', wanted: '≤ 200 ms', verdict: 'falls short' });
   });
 
@@ -45,7 +45,7 @@ describe('the lines that say where the project has to get', () => {
   });
 
   test('a line whose bench did not run is not measured', () => {
-    expect(wordsOf(judged('idle CPU', result('produce'))).verdict).toBe('not measured');
+    expect(wordsOf(judged('CPU time when idle', result('produce'))).verdict).toBe('not measured');
   });
 });
 

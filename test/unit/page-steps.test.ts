@@ -16,6 +16,12 @@ test('commands, files, programs and Ctrl-C are taken in the order of the page', 
   ]);
 });
 
+test('a js block with a file name is saved instead of run', () => {
+  expect(stepsOf(`Save this as \`a.test.js\`:${block('js', 'test();')}`)).toEqual([
+    { kind: 'file', name: 'a.test.js', text: 'test();\n' },
+  ]);
+});
+
 test.each([
   ['an unknown language', block('python', 'pass')],
   ['no language', block('', 'npm start')],

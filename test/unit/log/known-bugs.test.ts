@@ -1,5 +1,5 @@
 /**
- * Bugs that other servers had in recovery, each as a test. The table in docs/durability.md says which is tested where; the last
+ * Bugs that other servers had in recovery, each as a test. The table in known-bugs.md says which is tested where; the last
  * test here compares it with the names of the tests.
  */
 import { readFileSync } from 'node:fs';
@@ -229,9 +229,9 @@ describe('an append', () => {
   });
 });
 
-test('the table in docs/durability.md names tests that exist', () => {
+test('the table in known-bugs.md names tests that exist', () => {
   const root = join(import.meta.dirname, '../../..');
-  const page = readFileSync(join(root, 'docs/durability.md'), 'utf8');
+  const page = readFileSync(join(root, 'test/unit/log/known-bugs.md'), 'utf8');
   const rows = [...page.matchAll(/^\| (.+?) \| `(test\/[^`]+\.test\.ts)` \| (.+?) \|$/gm)];
   expect(rows.length).toBeGreaterThan(20);
   const missing = rows.filter(([, , file, names]) =>
