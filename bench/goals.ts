@@ -21,16 +21,40 @@ export const goals: readonly Goal[] = [
     row: /^100 B.*: cold$/,
   },
   { line: 'Produce 100 B, warm broker: throughput', bench: 'produce', row: /^100 B.*: warm$/ },
-  { line: 'Produce 1 KiB, warm broker: throughput', bench: 'produce', row: /^1024 B, acks=all, batch 16 KiB, none, 1 .*: warm$/ },
+  {
+    line: 'Produce 1 KiB, warm broker: throughput',
+    bench: 'produce',
+    row: /^1024 B, acks=all, batch 16 KiB, none, 1 .*: warm$/,
+  },
   { line: 'Produce 100 B: broker CPU time', bench: 'produce', row: /^100 B.*: broker CPU$/ },
-  { line: 'Produce 1 KiB: broker CPU time', bench: 'produce', row: /^1024 B, acks=all, batch 16 KiB, none, 1 .*: broker CPU$/ },
-  { line: 'Produce 100 B: CPU time relative to the bare Node program', bench: 'produce', row: /^100 B.*: broker CPU, relative/ },
-  { line: 'Produce 1 KiB: CPU time relative to the bare Node program', bench: 'produce', row: /^1024 B.*: broker CPU, relative/ },
+  {
+    line: 'Produce 1 KiB: broker CPU time',
+    bench: 'produce',
+    row: /^1024 B, acks=all, batch 16 KiB, none, 1 .*: broker CPU$/,
+  },
+  {
+    line: 'Produce 100 B: CPU time relative to the bare Node program',
+    bench: 'produce',
+    row: /^100 B.*: broker CPU, relative/,
+  },
+  {
+    line: 'Produce 1 KiB: CPU time relative to the bare Node program',
+    bench: 'produce',
+    row: /^1024 B.*: broker CPU, relative/,
+  },
   { line: 'Consume at the tail: throughput', bench: 'consume', row: /at the tail of a producer$/ },
   { line: 'Consume from the start: throughput', bench: 'consume', row: /from the start$/ },
-  { line: 'Consume at the tail: broker CPU time, including the producer', bench: 'consume', row: /at the tail: broker CPU$/ },
+  {
+    line: 'Consume at the tail: broker CPU time, including the producer',
+    bench: 'consume',
+    row: /at the tail: broker CPU$/,
+  },
   { line: 'Consume from the start: broker CPU time', bench: 'consume', row: /from the start: broker CPU$/ },
-  { line: 'Consume at the tail: CPU time relative to the bare Node program', bench: 'consume', row: /at the tail: broker CPU, relative/ },
+  {
+    line: 'Consume at the tail: CPU time relative to the bare Node program',
+    bench: 'consume',
+    row: /at the tail: broker CPU, relative/,
+  },
   {
     line: 'Consume from the start: CPU time relative to the bare Node program',
     bench: 'consume',
@@ -59,8 +83,16 @@ export const goals: readonly Goal[] = [
     bench: 'cluster-partitions',
     row: /brokers: create$/,
   },
-  { line: '10,000 partitions on three brokers: failover time', bench: 'cluster-partitions', row: /kill -9 of one until all have leaders$/ },
-  { line: '10,000 partitions on three brokers: restart time', bench: 'cluster-partitions', row: /restart of all until all have leaders$/ },
+  {
+    line: '10,000 partitions on three brokers: failover time',
+    bench: 'cluster-partitions',
+    row: /kill -9 of one until all have leaders$/,
+  },
+  {
+    line: '10,000 partitions on three brokers: restart time',
+    bench: 'cluster-partitions',
+    row: /restart of all until all have leaders$/,
+  },
   { line: 'Event-loop delay p99.9, worst benchmark except the next row', bench: null, row: LOOP_DELAY },
   {
     line: 'Event-loop delay p99.9, 10,000 partitions on three brokers',
@@ -72,7 +104,11 @@ export const goals: readonly Goal[] = [
     bench: null,
     row: /CPU time per event-loop iteration/,
   },
-  { line: 'Memory over 30 minutes: last third relative to the middle third', bench: 'soak', row: /^resident memory over/ },
+  {
+    line: 'Memory over 30 minutes: last third relative to the middle third',
+    bench: 'soak',
+    row: /^resident memory over/,
+  },
 ];
 
 export interface Judged {

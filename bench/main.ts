@@ -87,8 +87,7 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./replicas.ts')).benchBrokers(options),
   },
   failover: {
-    title:
-      'failover: kill -9 of a leader, the active controller, or a node that is both (run separately)',
+    title: 'failover: kill -9 of a leader, the active controller, or a node that is both (run separately)',
     run: async (options) => (await import('./failover.ts')).benchFailover(options),
     isLong: true,
   },
@@ -142,7 +141,7 @@ const benches: Record<string, Bench> = {
     isLong: true,
   },
   compaction: {
-    title: "compaction: 100-byte records, each key ten times",
+    title: 'compaction: 100-byte records, each key ten times',
     run: async (options) => (await import('./compaction.ts')).benchCompaction(options),
   },
   soak: {

@@ -81,7 +81,10 @@ export async function benchBrokers({ size }: BenchOptions): Promise<BenchRow[]> 
       const rate = await produce();
       const cpu = ((sum(processIds.map(cpuSeconds)) - before) * GIGABYTE) / (records * RECORD_BYTES);
       const name = `--brokers ${count}, 12 partitions, 1 KiB, acks=all`;
-      rows.push({ name, value: rate, unit: 'records/s' }, { name: `${name}: CPU of all brokers`, value: cpu, unit: 's/GB' });
+      rows.push(
+        { name, value: rate, unit: 'records/s' },
+        { name: `${name}: CPU of all brokers`, value: cpu, unit: 's/GB' },
+      );
     } finally {
       await stop();
       folder.remove();

@@ -189,6 +189,11 @@ export function floorRows<Figure extends string>(samples: Samples<Figure>, figur
   const of = (kind: ContenderKind): number => medianOf(samples, kind, figure);
   return [
     { name: `${name} of a bare Node program`, value: of('floor'), unit: 's/GB' },
-    { name: `${name}, relative to the bare Node program`, value: of('ottla') / of('floor'), unit: '×', target: FLOOR_TARGET },
+    {
+      name: `${name}, relative to the bare Node program`,
+      value: of('ottla') / of('floor'),
+      unit: '×',
+      target: FLOOR_TARGET,
+    },
   ];
 }

@@ -1,16 +1,50 @@
-// The pages of docs/ that are made from the code say what the code says.
+// The generated pages match the code, and the links and source paths in all pages exist.
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { renderApis } from '../../scripts/generate-api-table.ts';
 import { renderTools } from '../compat/tools/results.ts';
 
 const page = (name: string): string => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
 
-test('docs/apis.md says which APIs there are (npm run docs)', () => {
+test('docs/apis.md lists the implemented APIs (npm run docs)', () => {
   expect(page('apis.md')).toBe(renderApis());
 });
 
-test('docs/tools.md is what the last full run found, and that run was of these scripts (npm run test:tools)', () => {
+test('docs/tools.md matches the last full run of the current scripts (npm run test:tools)', () => {
   expect(page('tools.md')).toBe(renderTools());
+});
+
+const root = join(import.meta.dirname, '../..');
+const pages = [
+  ...['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md'],
+  ...readdirSync(join(root, 'docs')).flatMap((name) => (name.endsWith('.md') ? [`docs/${name}`] : [])),
+];
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+/** The anchors that GitHub generates for a page's headings. */
+function anchorsOf(path: string): string[] {
+  return [...read(path).matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
+    title!
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+test.each(pages)('every relative link in %s has a target', (path) => {
+  const broken = [...read(path).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)].filter(([, file, anchor]) => {
+    const target = file === '' ? path : join(dirname(path), file!);
+    return !existsSync(join(root, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+  });
+  expect(broken.map(([link]) => link)).toEqual([]);
+});
+
+// Test files are left out, because the README test runs this file in a copy of the repository without them.
+test.each(pages)('every source path in %s exists', (path) => {
+  const missing = [...read(path).matchAll(/`((?:[\w-]+\/)+(?:[\w-]+\.(?:ts|js|cjs))?)`/g)]
+    .map(([, file]) => file!)
+    .filter((file) => !file.startsWith('dist/') && ![file, `src/${file}`].some((each) => existsSync(join(root, each))));
+  expect(missing).toEqual([]);
 });
