@@ -57,14 +57,14 @@ export const deviations: readonly Deviation[] = [
     script: /^fake-follower$/,
     step: /follower: has /,
     path: /(highWatermark|lastStableOffset)$/,
-    documented: "the high watermark in the answer to a follower's fetch",
+    documented: "the high watermark in the response to a follower's fetch",
   },
   {
     script: /^find-coordinator$/,
     step: /share key .* v6$/,
     path: /errorMessage$/,
     apache: '',
-    documented: 'FindCoordinator for a share group answers INVALID_REQUEST',
+    documented: 'FindCoordinator for a share group returns INVALID_REQUEST',
   },
   {
     script: /^fetch$/,
@@ -92,7 +92,7 @@ export const deviations: readonly Deviation[] = [
     script: /^describe-configs$/,
     step: /all there is/,
     path: /documentation$/,
-    documented: 'The documentation that DescribeConfigs gives is our own',
+    documented: "The documentation strings in DescribeConfigs are Ottla's own",
   },
   {
     script: /^(describe|controller)-configs$/,
@@ -124,13 +124,13 @@ export const deviations: readonly Deviation[] = [
     script: /^consumer-group-assignors$/,
     step: /wishes another one/,
     path: /^memberEpoch$/,
-    documented: 'When most members come to ask for another server-side assignor',
+    documented: 'When most members switch to a different server-side assignor',
   },
   {
     script: /^zombie-consumers$/,
     step: /s joins as i again/,
     path: /./,
-    documented: 'A static member that joins again under the id that it has',
+    documented: 'A static member that rejoins with its current member id',
   },
   {
     script: /^zombie-consumers$/,
