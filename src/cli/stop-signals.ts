@@ -8,7 +8,7 @@ export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
  */
 const DUPLICATE_SIGNAL_WINDOW_MS = 1000;
 
-/** Calls `stop` on the first signal. Calls `forceExit` on a later one, which means that the user does not want to wait. */
+/** Calls `stop` on the first signal, and `forceExit` on a later one, which means that the user will not wait. */
 export function onStopSignals(
   clock: Clock,
   { stop, forceExit }: { readonly stop: (signal: string) => void; readonly forceExit: () => void },

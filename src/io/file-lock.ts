@@ -2,7 +2,7 @@
  * An exclusive file lock that is released when its process exits. Node has no flock, so the file names its holder
  * (lock-holder.ts), and a socket beside it shows whether the holder is alive (lock-socket.ts).
  *
- * - Taking the lock is one `link` of a finished file, which fails if the name exists. A half-written lock is never seen.
+ * - The lock is taken by one `link` of a complete file, which fails if the name exists, so it is never half-written.
  * - A stale lock is moved away, and the move is checked, so that two processes that find it do not both win.
  * - A full disk has no space for a new file, so the stale lock's own file is rewritten under another name.
  * - A process tracks its own locks by path, in a registry that all copies of this module share.

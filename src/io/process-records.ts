@@ -2,10 +2,10 @@
  * Lets a process describe itself to the other processes of its user, such that a description never outlives its
  * process. A process id from a record is therefore safe to signal, which that of an ordinary pid file is not.
  *
- * - With /proc, the record is a file that is deleted at once and kept open. Readers find it among the descriptors of the
- *   process itself, and the kernel frees it however the process ends.
- * - Without /proc, the record stays in the temporary directory, and counts only while the socket beside it is listening.
- *   Readers delete what a killed process left.
+ * - With /proc, the record is a file that is deleted at once and kept open. Readers find it among the process's file
+ *   descriptors, and the kernel frees it however the process exits.
+ * - Without /proc, the record stays in the temporary directory, and is valid only while the socket beside it is
+ *   listening. Readers delete the files that a killed process left behind.
  */
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
