@@ -34,7 +34,7 @@ if (path !== null && isMainThread) {
   const threadMs = threadTimer();
   // Not by `monitorEventLoopDelay`, which takes the time of a rest for a delay.
   let delays: number[] = [];
-  let turns: number[] = [];
+  let timeBudget: number[] = [];
   let last = { wallMs: 0, threadMs: 0 };
   let ticks: NodeJS.Timeout | undefined;
   const look = () => ({ wallMs: performance.now(), threadMs: threadMs() });
@@ -43,15 +43,19 @@ if (path !== null && isMainThread) {
     ticks = setInterval(() => {
       const now = look();
       delays.push(Math.max(0, now.wallMs - last.wallMs - RESOLUTION_MS));
-      turns.push(now.threadMs - last.threadMs);
+      timeBudget.push(now.threadMs - last.threadMs);
       last = now;
     }, RESOLUTION_MS).unref();
   };
   start();
   process.on('SIGUSR2', () => {
     clearInterval(ticks);
-    const taken = { p999Ms: percentile(delays, 0.999), turnP999Ms: percentile(turns, 0.999), count: delays.length };
-    if (existsSync(`${path}.anew`)) [delays, turns] = [[], []];
+    const taken = {
+      p999Ms: percentile(delays, 0.999),
+      turnP999Ms: percentile(timeBudget, 0.999),
+      count: delays.length,
+    };
+    if (existsSync(`${path}.anew`)) [delays, timeBudget] = [[], []];
     const goesOn = !existsSync(`${path}.paused`);
     writeFileSync(`${path}.written`, JSON.stringify(taken));
     renameSync(`${path}.written`, path);

@@ -5,7 +5,7 @@
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import type { DescribedConsumerGroup, GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -17,7 +17,7 @@ import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-op
 export interface ConsumerGroupDescribeServices {
   readonly groups: Pick<GroupCoordinator, 'describeConsumerGroups'>;
   /** The time budget of requests. A response about thousands of groups is time-sliced. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 type ResponseGroup = NonNullable<InputOf<typeof consumerGroupDescribeResponse>['groups']>[number];
@@ -35,7 +35,7 @@ export function consumerGroupDescribeHandler(
     async handle(request, { usage }) {
       const groups: ResponseGroup[] = [];
       for (const groupId of request.groupIds) {
-        if (groups.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
+        if (groups.length > 0 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
         const [group] = await services.groups.describeConsumerGroups([groupId]);
         for (const { assignment, targetAssignment } of group!.members) {
           usage.addResponseEntries(1);

@@ -14,7 +14,7 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { errorCode } from '../wire/errors.ts';
 import { type CreateTopicsRequest, createTopicsRequest, createTopicsResponse } from '../wire/schema/create-topics.ts';
 import type { InputOf } from '../wire/schema.ts';
-import type { CreatableTopicResult, ShownTopics, TopicController } from './admin/topic-controller.ts';
+import type { CreatableTopicResult, TopicController, TopicVisibility } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
 import { checkedByHandler } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
@@ -65,9 +65,9 @@ export function createTopicsHandler(services: {
 }
 
 /** Delays a forwarded response until this broker's metadata has the new topics, so that the client finds them. */
-export function createdTopicsShown(shownTopics: ShownTopics) {
+export function createdTopicsVisible(topicVisibility: TopicVisibility) {
   return async (request: CreateTopicsRequest, { topics = [] }: InputOf<typeof createTopicsResponse>): Promise<void> => {
-    if (!request.validateOnly) await shownTopics.untilShown((image) => showsCreated(image, topics));
+    if (!request.validateOnly) await topicVisibility.untilVisible((image) => containsCreatedTopics(image, topics));
   };
 }
 
@@ -75,7 +75,10 @@ export function createdTopicsShown(shownTopics: ShownTopics) {
  * Whether the image contains the created topics. The ids are compared because the image may still hold a deleted topic
  * of the same name. Responses before v7 have no id, so only the name is checked.
  */
-export function showsCreated({ topicsByName }: MetadataImage, results: readonly CreatableTopicResult[]): boolean {
+export function containsCreatedTopics(
+  { topicsByName }: MetadataImage,
+  results: readonly CreatableTopicResult[],
+): boolean {
   return results.every(({ name = '', topicId = ZERO_UUID, errorCode = 0 }) => {
     const shown = topicsByName.get(name)?.topicId;
     return errorCode !== 0 || (shown !== undefined && (topicId === ZERO_UUID || topicId === shown));

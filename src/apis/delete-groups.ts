@@ -5,7 +5,7 @@
  * NOT_COORDINATOR.
  */
 
-import { distinctInSteps, inTurns, mapInSteps, type Turns } from '../base/steps.ts';
+import { distinctInSteps, mapInSteps, runTimeSliced, type SliceBudget } from '../base/steps.ts';
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../wire/schema/delete-groups.ts';
@@ -14,7 +14,7 @@ import { checkedByHandler } from './pipeline/access.ts';
 
 export interface DeleteGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'deleteGroups'>;
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 export function deleteGroupsHandler(
@@ -26,10 +26,10 @@ export function deleteGroupsHandler(
     access: [checkedByHandler('DELETE', 'GROUP')],
 
     async handle(request) {
-      const { groups, turns } = services;
-      const deleted = await groups.deleteGroups(await inTurns(distinctInSteps(request.groupsNames), turns));
+      const { groups, timeBudget } = services;
+      const deleted = await groups.deleteGroups(await runTimeSliced(distinctInSteps(request.groupsNames), timeBudget));
       const results = mapInSteps(deleted, ({ groupId, error }) => ({ groupId, errorCode: errorCode(error) }));
-      return { results: await inTurns(results, turns) };
+      return { results: await runTimeSliced(results, timeBudget) };
     },
 
     failed(request, error) {

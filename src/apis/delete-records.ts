@@ -7,7 +7,7 @@
  */
 
 import type { Offset } from '../base/flavor.ts';
-import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import type { DeletedRecords } from '../replication/delete-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -21,7 +21,7 @@ import { checkedByHandler } from './pipeline/access.ts';
 
 export interface DeleteRecordsServices {
   readonly partitions: Pick<HostedPartitions, 'deleteRecords'>;
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 export function deleteRecordsHandler(
@@ -34,9 +34,9 @@ export function deleteRecordsHandler(
 
     async handle(request, { usage }) {
       const requested = requestedOffsets(request);
-      const pending = await inTurns(
+      const pending = await runTimeSliced(
         usage.charged(deleteInSteps(services, requested, request.timeoutMs)),
-        services.turns,
+        services.timeBudget,
       );
       const results = (await Promise.all(pending)).flat();
       let next = 0;

@@ -11,7 +11,7 @@ import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type DeleteTopicsRequest, deleteTopicsRequest, deleteTopicsResponse } from '../wire/schema/delete-topics.ts';
 import type { InputOf } from '../wire/schema.ts';
-import type { ShownTopics, TopicController } from './admin/topic-controller.ts';
+import type { TopicController, TopicVisibility } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
 import { checkedByHandler } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
@@ -71,9 +71,9 @@ export function deleteTopicsHandler(
 }
 
 /** Delays a forwarded response until the deleted topics are gone from this broker's metadata. */
-export function deletedTopicsGone(shownTopics: ShownTopics) {
+export function deletedTopicsGone(topicVisibility: TopicVisibility) {
   return (_request: DeleteTopicsRequest, { responses = [] }: InputOf<typeof deleteTopicsResponse>): Promise<void> =>
-    shownTopics.untilShown(({ topicsByName, topicsById }) =>
+    topicVisibility.untilVisible(({ topicsByName, topicsById }) =>
       responses.every(({ name, topicId = ZERO_UUID, errorCode = 0 }) => {
         if (errorCode !== 0) return true;
         return topicId === ZERO_UUID ? !topicsByName.has(name ?? '') : !topicsById.has(topicId);

@@ -7,7 +7,7 @@
  * unknown type).
  */
 
-import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import { topicNameProblem } from '../base/topic-name.ts';
 import {
   brokerEntries,
@@ -55,7 +55,7 @@ export interface DescribeConfigsServices {
   readonly configs: ConfigsView;
   readonly loggers: LoggerLevels;
   /** The time budget of requests. A response about thousands of topics is time-sliced. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 type Resource = DescribeConfigsRequest['resources'][number];
@@ -93,7 +93,7 @@ export function describeConfigsHandler(
       if (request.resources.some((resource) => !knownResourceTypes.includes(resource.resourceType))) {
         return allFailed(request, 'INVALID_REQUEST', unknownResourceType);
       }
-      return inTurns(usage.charged(describeInSteps(services, request, usage)), services.turns);
+      return runTimeSliced(usage.charged(describeInSteps(services, request, usage)), services.timeBudget);
     },
     failed: (request, error, message) => allFailed(request, error, message),
   };

@@ -6,7 +6,7 @@
  * Errors: GROUP_ID_NOT_FOUND (v6+), COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -18,7 +18,7 @@ import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-op
 export interface DescribeGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'describeGroups'>;
   /** The time budget of requests. A response about thousands of groups is time-sliced. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 type ResponseGroup = NonNullable<InputOf<typeof describeGroupsResponse>['groups']>[number];
@@ -34,7 +34,7 @@ export function describeGroupsHandler(
     async handle(request, { apiVersion, usage }) {
       const groups: ResponseGroup[] = [];
       for (const groupId of request.groups) {
-        if (groups.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
+        if (groups.length > 0 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
         const group = (await services.groups.describeGroups([groupId], apiVersion))[0]!;
         usage.addResponseEntries(group.members.length);
         groups.push({

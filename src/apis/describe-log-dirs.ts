@@ -5,7 +5,7 @@
  * Errors: per directory KAFKA_STORAGE_ERROR.
  */
 
-import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import type { DescribedDirectory, DescribedLog, ReplicaMoves } from '../replication/replica-moves.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -20,7 +20,7 @@ import { onCluster } from './pipeline/access.ts';
 export interface DescribeLogDirsServices {
   readonly logDirs: Pick<ReplicaMoves, 'describe'>;
   /** The time budget of requests. A response about thousands of partitions is time-sliced. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 export function describeLogDirsHandler(
@@ -31,7 +31,7 @@ export function describeLogDirsHandler(
     response: describeLogDirsResponse,
     access: [onCluster('DESCRIBE')],
 
-    handle: (request) => inTurns(respondInSteps(services, request), services.turns),
+    handle: (request) => runTimeSliced(respondInSteps(services, request), services.timeBudget),
 
     failed: (_, error) => ({ errorCode: errorCode(error) }),
   };

@@ -5,7 +5,7 @@
  * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
  */
 
-import { inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
@@ -16,7 +16,7 @@ import type { RequestUsage } from './pipeline/request-usage.ts';
 
 export interface DescribeTransactionsServices {
   readonly transactions: Pick<TransactionCoordinator, 'describeTransaction'>;
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 type Response = InputOf<typeof describeTransactionsResponse>;
@@ -30,7 +30,7 @@ export function describeTransactionsHandler(
     access: [checkedByHandler('DESCRIBE', 'TRANSACTIONAL_ID'), checkedByHandler('DESCRIBE', 'TOPIC')],
 
     handle: ({ transactionalIds }, { usage }) =>
-      inTurns(usage.charged(describeInSteps(services, transactionalIds, usage)), services.turns),
+      runTimeSliced(usage.charged(describeInSteps(services, transactionalIds, usage)), services.timeBudget),
 
     failed: ({ transactionalIds }, error) => ({
       transactionStates: transactionalIds.map((transactionalId) => ({ errorCode: errorCode(error), transactionalId })),

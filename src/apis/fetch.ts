@@ -13,7 +13,7 @@
 
 import type { Clock } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import {
   type FetchIsolation,
@@ -21,7 +21,7 @@ import {
   failedFetch,
   noPreferredReplica,
   noRecords,
-  PARTITIONS_PER_LOOK,
+  PARTITIONS_PER_BUDGET_CHECK,
 } from '../replication/fetch-records.ts';
 import type { FetchContext, RequestedPartition } from '../replication/fetch-session.ts';
 import { partitionKey, SessionPartition } from '../replication/fetch-session.ts';
@@ -44,7 +44,7 @@ export interface FetchServices {
   readonly metadata: MetadataView;
   readonly clock: Clock;
   /** The time budget of requests. A fetch of thousands of partitions is time-sliced. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
   /** `fetch.max.bytes` */
   readonly fetchMaxBytes: () => number;
   /** Chosen by `replica.selector.class`. If it is null, consumers always fetch from the leader. */
@@ -74,7 +74,7 @@ const readCommitted = 1;
 const noAbortedTransactions: readonly never[] = [];
 
 export function fetchHandler(services: FetchServices): Handler<typeof fetchRequest, typeof fetchResponse> {
-  const { partitions, sessions, metadata, clock, turns } = services;
+  const { partitions, sessions, metadata, clock, timeBudget } = services;
   const fetch = (request: FetchRequest, context: RequestContext): Response | Promise<Response> => {
     const version = context.apiVersion;
     if (request.isolationLevel !== readUncommitted && request.isolationLevel !== readCommitted) {
@@ -90,9 +90,9 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
     const complete = (read: readonly FetchResult[]): Response | Promise<Response> => {
       const results = erroneous.length === 0 ? read : [...read, ...erroneous];
       const outcome = { session, results, fromFollower: replicaId >= 0 };
-      return results.length < PARTITIONS_PER_LOOK
+      return results.length < PARTITIONS_PER_BUDGET_CHECK
         ? respond(services, context, outcome)
-        : respondInTurns(services, context, outcome);
+        : respondTimeSliced(services, context, outcome);
     };
     if (interesting.length === 0) return complete([]);
 
@@ -118,8 +118,8 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
 
     handle(request, context) {
       // Decoding a request with many partitions may have used up the time budget.
-      const isLong = hasManyPartitions(request) && turns.isSpent();
-      return isLong ? turns.nextTurn().then(() => fetch(request, context)) : fetch(request, context);
+      const isLong = hasManyPartitions(request) && timeBudget.isSpent();
+      return isLong ? timeBudget.nextIteration().then(() => fetch(request, context)) : fetch(request, context);
     },
 
     failed(request, error, _message, { apiVersion }) {
@@ -139,7 +139,7 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
 function hasManyPartitions({ topics }: FetchRequest): boolean {
   let count = 0;
   for (const { partitions } of topics) count += partitions.length;
-  return count >= PARTITIONS_PER_LOOK;
+  return count >= PARTITIONS_PER_BUDGET_CHECK;
 }
 
 /** A consumer that reports its rack may be redirected to a replica in that rack (KIP-392). */
@@ -260,11 +260,15 @@ interface Outcome {
 }
 
 /** Reading, building the response and encoding it may each use up the time budget, so this yields between them. */
-async function respondInTurns(services: FetchServices, context: RequestContext, outcome: Outcome): Promise<Response> {
-  const { turns } = services;
-  if (turns.isSpent()) await turns.nextTurn();
+async function respondTimeSliced(
+  services: FetchServices,
+  context: RequestContext,
+  outcome: Outcome,
+): Promise<Response> {
+  const { timeBudget } = services;
+  if (timeBudget.isSpent()) await timeBudget.nextIteration();
   const response = respond(services, context, outcome);
-  if (turns.isSpent()) await turns.nextTurn();
+  if (timeBudget.isSpent()) await timeBudget.nextIteration();
   return response;
 }
 

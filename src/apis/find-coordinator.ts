@@ -10,7 +10,7 @@
  * COORDINATOR_NOT_AVAILABLE, and the client retries.
  */
 
-import { atOnce, inTurns, mapInSteps, type Steps, type Turns } from '../base/steps.ts';
+import { mapInSteps, runTimeSliced, runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import {
@@ -41,7 +41,7 @@ export interface FindCoordinatorServices {
   };
   readonly internalTopics: InternalTopics;
   readonly metadata: MetadataView;
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 type Response = InputOf<typeof findCoordinatorResponse>;
@@ -71,13 +71,13 @@ export function findCoordinatorHandler(
       const kind = coordinatorKind(services, request.keyType, context.apiVersion);
       const keys = context.apiVersion < firstVersionWithKeys ? [request.key] : request.coordinatorKeys;
       const findOne = typeof kind === 'string' ? () => invalid(kind) : await finderOf(services, kind, context);
-      return inTurns(context.usage.charged(respond(keys, findOne, context.apiVersion)), services.turns);
+      return runTimeSliced(context.usage.charged(respond(keys, findOne, context.apiVersion)), services.timeBudget);
     },
 
     failed(request, error, message, context) {
       const keys = context.apiVersion < firstVersionWithKeys ? [request.key] : request.coordinatorKeys;
       const found: Found = error === 'NONE' ? notAvailable : { error, message: message ?? error };
-      return atOnce(respond(keys, () => found, context.apiVersion));
+      return runToCompletion(respond(keys, () => found, context.apiVersion));
     },
   };
 }

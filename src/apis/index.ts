@@ -6,7 +6,7 @@
 import { addOffsetsToTxnHandler } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxnHandler } from './add-partitions-to-txn.ts';
 import { addRaftVoterHandler } from './add-raft-voter.ts';
-import type { ShownTopics } from './admin/topic-controller.ts';
+import type { TopicVisibility } from './admin/topic-controller.ts';
 import { alterClientQuotasHandler } from './alter-client-quotas.ts';
 import { alterConfigsHandler } from './alter-configs.ts';
 import { alterPartitionReassignmentsHandler } from './alter-partition-reassignments.ts';
@@ -17,7 +17,7 @@ import { consumerGroupDescribeHandler } from './consumer-group-describe.ts';
 import { consumerGroupHeartbeatHandler } from './consumer-group-heartbeat.ts';
 import { createAclsHandler } from './create-acls.ts';
 import { createPartitionsHandler } from './create-partitions.ts';
-import { createdTopicsShown, createTopicsHandler } from './create-topics.ts';
+import { createdTopicsVisible, createTopicsHandler } from './create-topics.ts';
 import { deleteAclsHandler } from './delete-acls.ts';
 import { deleteGroupsHandler } from './delete-groups.ts';
 import { deleteRecordsHandler } from './delete-records.ts';
@@ -76,7 +76,7 @@ type ServicesOf<Factory extends (services: never) => unknown> = Parameters<Facto
 
 export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   readonly forwarding: Forwarding;
-  readonly shownTopics: ShownTopics;
+  readonly topicVisibility: TopicVisibility;
 } & QuorumServices &
   ServicesOf<typeof metadataHandler> &
   ServicesOf<typeof createTopicsHandler> &
@@ -131,8 +131,10 @@ export function createApiTable(services: ApiServices): ApiTable {
   const table: ApiTable = apiTableOf([
     apiOf(metadataHandler(services)),
     apiOf(apiVersionsHandler({ apis: (): readonly Api[] => [...table.values()], features: services.features })),
-    apiOf(forwarded(createTopicsHandler(services), services.forwarding, createdTopicsShown(services.shownTopics))),
-    apiOf(forwarded(deleteTopicsHandler(services), services.forwarding, deletedTopicsGone(services.shownTopics))),
+    apiOf(
+      forwarded(createTopicsHandler(services), services.forwarding, createdTopicsVisible(services.topicVisibility)),
+    ),
+    apiOf(forwarded(deleteTopicsHandler(services), services.forwarding, deletedTopicsGone(services.topicVisibility))),
     apiOf(forwarded(createPartitionsHandler(services), services.forwarding)),
     apiOf(describeClusterHandler(services)),
     apiOf(listConfigResourcesHandler(services)),

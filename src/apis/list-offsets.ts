@@ -8,7 +8,7 @@
  */
 
 import type { Long } from '../base/long.ts';
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import {
   earliestLocalTimestamp,
@@ -29,7 +29,7 @@ import { checkedByHandler } from './pipeline/access.ts';
 export interface ListOffsetsServices {
   readonly partitions: Pick<HostedPartitions, 'listOffset'>;
   /** The time budget of requests. A request for thousands of partitions is time-sliced. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 type Partition = ListOffsetsRequest['topics'][number]['partitions'][number];
@@ -87,7 +87,7 @@ export function listOffsetsHandler(
           leaderOnly: replicaId !== debuggingReplicaId,
         });
       };
-      return respond(respondInSteps(request, listed, apiVersion), services.turns);
+      return respond(respondInSteps(request, listed, apiVersion), services.timeBudget);
     },
 
     failed(request, error, _message, { apiVersion }) {
@@ -110,22 +110,26 @@ type ResponseSteps = Generator<Promise<void> | null, Response, void>;
  * Runs timestamp searches one at a time. Each may decompress a large batch, so queueing all of them at once would delay
  * other clients' requests.
  */
-function respond(steps: ResponseSteps, turns: Turns): Response | Promise<Response> {
+function respond(steps: ResponseSteps, timeBudget: SliceBudget): Response | Promise<Response> {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
-    if (step.value !== null || turns.isSpent()) return respondLater(steps, turns, step.value);
+    if (step.value !== null || timeBudget.isSpent()) return respondLater(steps, timeBudget, step.value);
   }
 }
 
-async function respondLater(steps: ResponseSteps, turns: Turns, firstSearch: Promise<void> | null): Promise<Response> {
-  await (firstSearch ?? turns.nextTurn());
+async function respondLater(
+  steps: ResponseSteps,
+  timeBudget: SliceBudget,
+  firstSearch: Promise<void> | null,
+): Promise<Response> {
+  await (firstSearch ?? timeBudget.nextIteration());
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
     // A search checks the budget itself before it reads.
     if (step.value !== null) await step.value;
-    else if (turns.isSpent()) await turns.nextTurn();
+    else if (timeBudget.isSpent()) await timeBudget.nextIteration();
   }
 }
 

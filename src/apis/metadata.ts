@@ -9,7 +9,7 @@
  * partition LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND (v6+), REPLICA_NOT_AVAILABLE (v0).
  */
 
-import { CHEAP_ITEMS_PER_STEP, distinctInSteps, inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { CHEAP_ITEMS_PER_STEP, distinctInSteps, runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import { CLUSTER_METADATA_TOPIC, isInternalTopic, topicNameProblem } from '../base/topic-name.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import type { MetadataImage, TopicImage } from '../metadata/metadata-image.ts';
@@ -46,7 +46,7 @@ export interface MetadataServices {
   readonly metadata: MetadataView;
   readonly autoTopicCreation: AutoTopicCreation;
   /** The time budget of requests. A response with thousands of partitions is time-sliced. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 type Response = InputOf<typeof metadataResponse>;
@@ -54,13 +54,13 @@ type ResponseTopic = NonNullable<Response['topics']>[number];
 type ResponsePartition = NonNullable<ResponseTopic['partitions']>[number];
 
 export function metadataHandler(services: MetadataServices): Handler<typeof metadataRequest, typeof metadataResponse> {
-  const { metadata, autoTopicCreation, turns } = services;
+  const { metadata, autoTopicCreation, timeBudget } = services;
   const respond = (
     request: MetadataRequest,
     context: RequestContext,
     { names }: RequestedTopics,
   ): Response | Promise<Response> =>
-    inTurns(context.usage.charged(respondInSteps(request, names, context, metadata)), turns);
+    runTimeSliced(context.usage.charged(respondInSteps(request, names, context, metadata)), timeBudget);
   const createAndRespond = (request: MetadataRequest, context: RequestContext, requested: RequestedTopics) =>
     requested.creatable.length === 0
       ? respond(request, context, requested)
@@ -77,7 +77,7 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
     ],
     handle(request, context) {
       checkTopics(request, context.apiVersion);
-      const requested = inTurns(context.usage.charged(requestedTopicsInSteps(request, services)), turns);
+      const requested = runTimeSliced(context.usage.charged(requestedTopicsInSteps(request, services)), timeBudget);
       return requested instanceof Promise
         ? requested.then((known) => createAndRespond(request, context, known))
         : createAndRespond(request, context, requested);

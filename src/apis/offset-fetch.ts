@@ -8,7 +8,7 @@
  * COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
  */
 
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { GroupCoordinator, OffsetFetchResult } from '../coordinator/group/group-coordinator.ts';
 import type { InputOf } from '../wire/codec.ts';
@@ -22,7 +22,7 @@ export interface OffsetFetchServices {
   readonly groups: Pick<GroupCoordinator, 'fetchOffsets'>;
   readonly metadata: MetadataView;
   /** The time budget of requests. A response about thousands of groups is time-sliced. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 type Response = InputOf<typeof offsetFetchResponse>;
@@ -58,7 +58,7 @@ export function offsetFetchHandler(
       for (let start = 0; start < request.groups.length; start += concurrentGroups) {
         const fetched: Promise<ResponseGroup>[] = [];
         for (const group of request.groups.slice(start, start + concurrentGroups)) {
-          if (start + fetched.length > 0 && services.turns.isSpent()) await services.turns.nextTurn();
+          if (start + fetched.length > 0 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
           const fetching = fetchGroup(services, group, request.requireStable, apiVersion);
           fetched.push(fetching);
           // `Promise.all` below reports any failure. The await lets a fetch of stable offsets run its microtask, so

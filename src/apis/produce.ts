@@ -17,7 +17,7 @@
  * closing the connection.
  */
 
-import { inTurns, slicesInSteps, type Turns } from '../base/steps.ts';
+import { runTimeSliced, type SliceBudget, slicesInSteps } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import { type AppendEntry, type EntryResult, failedEntry } from '../replication/append-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
@@ -52,7 +52,7 @@ export interface ProduceServices {
   readonly verification: Pick<ProduceVerification, 'verify'>;
   readonly metadata: MetadataView;
   readonly quotas: Pick<ClientQuotas, 'chargeProduced'>;
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 type Response = InputOf<typeof produceResponse>;
@@ -120,7 +120,7 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
           ? append(services, firstBatches, request, context, verified)
           : Promise.all([verified, before]).then(async ([known]) => {
               // Each pipelined request releases the next one, which bypasses the connection's own time budget check.
-              if (services.turns.isSpent()) await services.turns.nextTurn();
+              if (services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
               return append(services, firstBatches, request, context, known);
             });
       if (!(appended instanceof Promise)) return complete(appended);
@@ -167,7 +167,10 @@ function append(
   if (entries.length <= 1) return [appendSome(entries)];
   // The size of a batch does not predict its cost. It may decompress to a thousand times its size, or start a leader
   // epoch and so write files.
-  return inTurns(context.usage.charged(slicesInSteps(entries, services.turns, appendSome)), services.turns);
+  return runTimeSliced(
+    context.usage.charged(slicesInSteps(entries, services.timeBudget, appendSome)),
+    services.timeBudget,
+  );
 }
 
 function joined(appended: readonly Appended[]): Appended {

@@ -7,7 +7,7 @@
  */
 
 import type { VoteRequest } from '../raft/raft-message.ts';
-import type { RaftAnswer } from '../raft/raft-transport.ts';
+import type { RaftResult } from '../raft/raft-transport.ts';
 import { voteBodyOf, voteFrom } from '../raft/raft-wire.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { voteRequest, voteResponse } from '../wire/schema/vote.ts';
@@ -42,7 +42,7 @@ function isPossible({ preVote, epoch, lastEpoch, lastEpochEndOffset }: VoteReque
   return lastEpoch >= 0 && lastEpochEndOffset >= 0 && (preVote ? lastEpoch <= epoch : lastEpoch < epoch);
 }
 
-function refusal({ quorum: { leaderEpoch, leaderId, leaderAddress } }: QuorumServices): RaftAnswer {
+function refusal({ quorum: { leaderEpoch, leaderId, leaderAddress } }: QuorumServices): RaftResult {
   const facts = { error: 'INVALID_REQUEST', epoch: leaderEpoch, leaderId: leaderId ?? NO_LEADER } as const;
   return { response: { kind: 'vote', ...facts, granted: false }, leaderAddress };
 }

@@ -2,16 +2,16 @@
  * Long-running work is written as a generator that can be paused at each `yield`, so that it does not block the event
  * loop.
  *
- * `atOnce` runs such a generator without pausing. `inTurns` time-slices it, so any other code may run at a `yield`, and
+ * `runToCompletion` runs such a generator without pausing. `runTimeSliced` time-slices it, so any other code may run at a `yield`, and
  * state that was read before a `yield` may be stale after it.
  */
-import type { TurnBudget } from './turn-budget.ts';
+import type { TimeBudget } from './time-budget.ts';
 
 export type Steps<Result> = Generator<void, Result, void>;
 
-export type Turns = Pick<TurnBudget, 'isSpent' | 'nextTurn'>;
+export type SliceBudget = Pick<TimeBudget, 'isSpent' | 'nextIteration'>;
 
-export function atOnce<Result>(steps: Iterator<unknown, Result, undefined>): Result {
+export function runToCompletion<Result>(steps: Iterator<unknown, Result, undefined>): Result {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
@@ -26,19 +26,19 @@ export function atOnce<Result>(steps: Iterator<unknown, Result, undefined>): Res
  * `isWanted` is checked before each step. Once it returns false, the remaining steps are skipped and the result is
  * null.
  */
-export function inTurns<Result>(steps: Steps<Result>, turns: Turns): Result | Promise<Result>;
-export function inTurns<Result>(
+export function runTimeSliced<Result>(steps: Steps<Result>, timeBudget: SliceBudget): Result | Promise<Result>;
+export function runTimeSliced<Result>(
   steps: Steps<Result>,
-  turns: Turns,
+  timeBudget: SliceBudget,
   isWanted: () => boolean,
 ): Result | null | Promise<Result | null>;
-export function inTurns<Result>(
+export function runTimeSliced<Result>(
   steps: Steps<Result>,
-  turns: Turns,
+  timeBudget: SliceBudget,
   isWanted: () => boolean = always,
 ): Result | null | Promise<Result | null> {
-  const end = runSlice(steps, turns, isWanted);
-  return end === null ? runRemainingSlices(steps, turns, isWanted) : end.value;
+  const end = runSlice(steps, timeBudget, isWanted);
+  return end === null ? runRemainingSlices(steps, timeBudget, isWanted) : end.value;
 }
 
 /**
@@ -72,33 +72,33 @@ export function* distinctInSteps<Item>(items: Iterable<Item>): Steps<Item[]> {
  */
 export function* slicesInSteps<Item, Result>(
   items: readonly Item[],
-  turns: Turns,
+  timeBudget: SliceBudget,
   handle: (slice: Iterable<Item>) => Result,
 ): Steps<Result[]> {
   const results: Result[] = [];
   const cursor = { next: 0 };
   while (cursor.next < items.length) {
     if (cursor.next > 0) yield;
-    results.push(handle(untilSpent(items, cursor, turns)));
+    results.push(handle(untilSpent(items, cursor, timeBudget)));
   }
   return results;
 }
 
-function* untilSpent<Item>(items: readonly Item[], cursor: { next: number }, turns: Turns): Generator<Item> {
+function* untilSpent<Item>(items: readonly Item[], cursor: { next: number }, timeBudget: SliceBudget): Generator<Item> {
   do yield items[cursor.next++]!;
-  while (cursor.next < items.length && !turns.isSpent());
+  while (cursor.next < items.length && !timeBudget.isSpent());
 }
 
 const always = (): boolean => true;
 
 async function runRemainingSlices<Result>(
   steps: Steps<Result>,
-  turns: Turns,
+  timeBudget: SliceBudget,
   isWanted: () => boolean,
 ): Promise<Result | null> {
   for (;;) {
-    await turns.nextTurn();
-    const end = runSlice(steps, turns, isWanted);
+    await timeBudget.nextIteration();
+    const end = runSlice(steps, timeBudget, isWanted);
     if (end !== null) return end.value;
   }
 }
@@ -110,7 +110,7 @@ interface End<Result> {
 const abandoned: End<never> = { value: null };
 
 /** Runs one time slice. Returns null if the budget ran out before the work finished. */
-function runSlice<Result>(steps: Steps<Result>, turns: Turns, isWanted: () => boolean): End<Result> | null {
+function runSlice<Result>(steps: Steps<Result>, timeBudget: SliceBudget, isWanted: () => boolean): End<Result> | null {
   do {
     if (!isWanted()) {
       // This runs the generator's `finally` blocks. The return value is discarded, so the cast is safe.
@@ -119,6 +119,6 @@ function runSlice<Result>(steps: Steps<Result>, turns: Turns, isWanted: () => bo
     }
     const step = steps.next();
     if (step.done === true) return step;
-  } while (!turns.isSpent());
+  } while (!timeBudget.isSpent());
   return null;
 }

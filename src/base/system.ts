@@ -26,7 +26,7 @@ export const systemTimer: Timer = {
 };
 
 /** Runs `action` after pending I/O has been handled, like `setImmediate`. */
-export function nextTurn(action: () => void): void {
+export function nextIteration(action: () => void): void {
   startImmediate(action);
 }
 

@@ -1,6 +1,6 @@
 /** Implements Machine for the CLI. Its `sleep` blocks the main thread, so the library must not use it. */
 import { openSync, readSync } from 'node:fs';
-import type { Machine } from '../net/request-gathering.ts';
+import type { Machine } from '../net/request-coalescing.ts';
 
 /**
  * On Linux, the first line is `cpu` and the ticks of all cores since boot: user, nice, system, idle, iowait and more.

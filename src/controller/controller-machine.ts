@@ -11,7 +11,7 @@
 
 import { unreachable } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
-import { atOnce, type Steps } from '../base/steps.ts';
+import { runToCompletion, type Steps } from '../base/steps.ts';
 import { SnapshotRegistry } from '../base/timeline-map.ts';
 import { allows, ELIGIBLE_LEADER_REPLICAS_VERSION } from '../metadata/features.ts';
 import { type BrokerImage, CLUSTER_DEFAULT, configResourceType } from '../metadata/metadata-image.ts';
@@ -139,7 +139,7 @@ export class ControllerMachine {
   }
 
   handle<K extends CommandKind>(command: CommandOf<K>): ControlResult<ResponseOf<K>> {
-    return atOnce(this.steps(command));
+    return runToCompletion(this.steps(command));
   }
 
   steps<K extends CommandKind>(command: CommandOf<K>): Steps<ControlResult<ResponseOf<K>>> {

@@ -17,7 +17,7 @@ import type { Clock } from '../base/clock.ts';
 import type { BrokerEpoch, LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
-import { atOnce, inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { runTimeSliced, runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
 import { randomUuid, type Uuid } from '../base/uuid.ts';
 import { KRAFT_VERSION } from '../metadata/features.ts';
 import type { CommittedBatch, MetadataSnapshot } from '../metadata/metadata-loader.ts';
@@ -56,7 +56,7 @@ export interface ControllerOptions {
   readonly log: MetadataLog;
   readonly clock: Clock;
   /** The time budget for commands that produce thousands of records. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
   readonly random: Random;
   readonly logger: Logger;
   /** `broker.session.timeout.ms` */
@@ -128,10 +128,10 @@ export class Controller {
    * activated until the promise resolves.
    */
   async replayCommitted(batch: CommittedBatch): Promise<void> {
-    const { turns } = this.#options;
+    const { timeBudget } = this.#options;
     let offset = batch.baseOffset;
     for (const record of batch.records) {
-      if (turns.isSpent()) await turns.nextTurn();
+      if (timeBudget.isSpent()) await timeBudget.nextIteration();
       assert(!this.active, 'only a standby controller replays committed batches');
       this.#machine.replay(record, offset);
       offset++;
@@ -141,10 +141,10 @@ export class Controller {
 
   /** Replaces the state with a snapshot. The controller must not be activated until the promise resolves. */
   async loadSnapshot(snapshot: MetadataSnapshot): Promise<void> {
-    const { turns } = this.#options;
+    const { timeBudget } = this.#options;
     this.#machine = this.#newMachine();
     for (const record of snapshot.records) {
-      if (turns.isSpent()) await turns.nextTurn();
+      if (timeBudget.isSpent()) await timeBudget.nextIteration();
       assert(!this.active, 'only a standby controller loads a snapshot');
       this.#machine.replay(record, snapshot.lastContainedOffset);
     }
@@ -162,7 +162,7 @@ export class Controller {
     const records = this.#machine.activationRecords(this.#options.bootstrapRecords);
     if (records.length > 0) {
       this.#options.logger.debug('controller activated; writing activation records', { records: records.length });
-      await atOnce(this.#appendSteps({ records, append: 'atomic', response: null }, {})).published;
+      await runToCompletion(this.#appendSteps({ records, append: 'atomic', response: null }, {})).published;
     }
   }
 
@@ -468,7 +468,7 @@ export class Controller {
     const steps = this.#commandSteps(this.#machine.steps(typeof command === 'function' ? command() : command), around);
     // The state that the command has read so far may be reverted when the leadership changes.
     const isWanted = (): boolean => this.active && this.#leaderEpoch === leaderEpoch;
-    const handled = inTurns(steps, this.#options.turns, isWanted);
+    const handled = runTimeSliced(steps, this.#options.timeBudget, isWanted);
     const appended = handled instanceof Promise ? await this.#exclusively(handled) : handled;
     if (appended === null) throw notController();
     await appended.published;
@@ -502,7 +502,7 @@ export class Controller {
     }
     const { response, records } = result;
     const steps = this.#appendSteps(result, around);
-    if (records.length <= RECORDS_PER_ITERATION_MAX) return { response, ...atOnce(steps) };
+    if (records.length <= RECORDS_PER_ITERATION_MAX) return { response, ...runToCompletion(steps) };
     yield;
     return { response, ...(yield* steps) };
   }

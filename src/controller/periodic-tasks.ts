@@ -7,7 +7,7 @@ import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Controller } from './controller.ts';
 
-export interface ControllerDutiesOptions {
+export interface ControllerTasksOptions {
   readonly controller: Pick<
     Controller,
     'active' | 'fenceStaleBroker' | 'restartSessions' | 'balanceLeaders' | 'electUncleanLeaders' | 'writeNoOp'
@@ -31,12 +31,12 @@ export interface ControllerDutiesOptions {
 /** Sessions are checked this many times per timeout, so a broker is fenced at most an eighth of a timeout late. */
 const CHECKS_PER_SESSION = 8;
 
-export class ControllerDuties {
-  readonly #options: ControllerDutiesOptions;
+export class ControllerTasks {
+  readonly #options: ControllerTasksOptions;
   readonly #timers = new Set<TimerHandle>();
   #stopped = false;
 
-  constructor(options: ControllerDutiesOptions) {
+  constructor(options: ControllerTasksOptions) {
     this.#options = options;
   }
 

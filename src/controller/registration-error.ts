@@ -6,13 +6,13 @@ export class RegistrationError extends Error {
 }
 
 /** How long a starting broker may take to find the cluster and register. */
-export interface RegistrationTime {
+export interface RegistrationDeadline {
   /** `initial.broker.registration.timeout.ms` */
   readonly timeoutMs: number;
   /** The deadline, on the monotonic clock. */
   readonly untilMs: number;
 }
 
-export function notRegisteredError({ timeoutMs }: RegistrationTime, reason: string): RegistrationError {
+export function notRegisteredError({ timeoutMs }: RegistrationDeadline, reason: string): RegistrationError {
   return new RegistrationError(`The broker could not be registered within ${timeoutMs} ms: ${reason}`);
 }

@@ -16,9 +16,9 @@ import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import { microtask } from '../base/microtask.ts';
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../base/steps.ts';
+import type { TimeBudget } from '../base/time-budget.ts';
 import { SnapshotRegistry } from '../base/timeline-map.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
-import type { TurnBudget } from '../base/turn-budget.ts';
 import { type ErrorName, KafkaError } from '../wire/errors.ts';
 import { readEndTransactionMarker } from '../wire/records/control-batch.ts';
 import {
@@ -57,7 +57,7 @@ export interface RuntimeOptions<LogRecord, Reply, Shard> {
   /** Delivers responses to requests that are pending in a shard. */
   readonly reply: (reply: Reply) => void;
   /** The time budget per event-loop iteration for loading and other background work. All partitions share it. */
-  readonly turns: TurnBudget;
+  readonly timeBudget: TimeBudget;
   /** Schedules the draining of a shard's queue. The default is a microtask. */
   readonly defer?: (drain: () => void) => void;
 }
@@ -207,7 +207,7 @@ export class CoordinatorRuntime<
   }
 
   async #load(partition: number, slot: Slot<Command, Response, LogRecord, Reply, Shard>): Promise<void> {
-    const { writer, topic, codec, logger, clock, turns } = this.#options;
+    const { writer, topic, codec, logger, clock, timeBudget } = this.#options;
     const topicPartition: TopicPartition = { topic, partition };
     const registry = new SnapshotRegistry();
     const shard = this.#options.newShard(partition, registry);
@@ -234,7 +234,7 @@ export class CoordinatorRuntime<
       for (const { position, sizeInBytes } of batches(records)) {
         const batch = records.subarray(position, position + sizeInBytes);
         for (const _ of replayBatch(shard, codec, batch, nextOffset)) {
-          if (turns.isSpent()) await turns.nextTurn();
+          if (timeBudget.isSpent()) await timeBudget.nextIteration();
           if (isClosed(slot)) return;
         }
         nextOffset = Math.max(nextOffset, lastOffset(batch, 0) + 1, baseOffset(batch, 0) + 1);
@@ -254,7 +254,7 @@ export class CoordinatorRuntime<
       writer,
       clock,
       timer: this.#options.timer,
-      turns,
+      timeBudget,
       logger,
       events: this.#options.events,
       compression: this.#options.compression,

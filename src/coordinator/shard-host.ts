@@ -16,9 +16,9 @@ import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerEvent, EventSink } from '../base/event-log.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
+import type { TimeBudget } from '../base/time-budget.ts';
 import type { SnapshotRegistry } from '../base/timeline-map.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
-import type { TurnBudget } from '../base/turn-budget.ts';
 import { type ErrorName, KafkaError } from '../wire/errors.ts';
 import { buildEndTransactionBatch } from '../wire/records/control-batch.ts';
 import type { CompressionType } from '../wire/records/record-batch.ts';
@@ -45,7 +45,7 @@ export interface ShardHostOptions<Command, Response, LogRecord, Reply> {
   readonly clock: Clock;
   readonly timer: Timer;
   /** The time budget for background work. All partitions share it. */
-  readonly turns: TurnBudget;
+  readonly timeBudget: TimeBudget;
   readonly logger: Logger;
   readonly events?: EventSink | undefined;
   readonly compression: CompressionType;
@@ -569,7 +569,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
           const fire = () => this.#enqueue({ kind: 'timer', key, handle: timer });
           timer.handle = this.#options.timer.schedule(
             effect.delayMs,
-            effect.longWork === true ? () => this.#options.turns.later(fire) : fire,
+            effect.longWork === true ? () => this.#options.timeBudget.later(fire) : fire,
           );
           break;
         }

@@ -3,7 +3,7 @@
  * names follow kafka_exporter. Lag is reported only for the partitions that this broker leads, because it knows only
  * their high watermarks.
  */
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import type { CoordinatorCounters } from '../coordinator/counters.ts';
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import type { MetricCollection, MetricSource } from '../metrics/metric-family.ts';
@@ -25,7 +25,7 @@ const DESCRIBE_VERSION = 6;
 export function groupMetrics(
   groups: GroupsView,
   partitions: PartitionLookup,
-  turns: Turns,
+  timeBudget: SliceBudget,
   limits: GroupMetricsLimits,
 ): MetricSource {
   return async (samples) => {
@@ -43,7 +43,7 @@ export function groupMetrics(
     let incompleteGroups = 0;
     for (const { groupId, groupType } of listed.slice(0, limits.groups)) {
       // Describing all groups can take more than 50 ms, so the loop is time-sliced.
-      if (turns.isSpent()) await turns.nextTurn();
+      if (timeBudget.isSpent()) await timeBudget.nextIteration();
       const described =
         groupType === 'classic'
           ? await groups.describeGroups([groupId], DESCRIBE_VERSION)

@@ -34,7 +34,7 @@ export interface MemoryFileSystemOptions {
   /** The clock for `modifiedMs`, which is always 0 without one. */
   readonly nowMs?: () => number;
   /** Spreads the freeing of large files over event-loop iterations; without it they are freed at once. */
-  readonly nextTurn?: (action: () => void) => void;
+  readonly nextIteration?: (action: () => void) => void;
   /** Names that differ only in case are the same, as on macOS and Windows. */
   readonly ignoresCase?: boolean;
 }
@@ -47,7 +47,7 @@ export class MemoryFileSystem implements FileSystem {
 
   constructor(options: MemoryFileSystemOptions = {}) {
     this.#root = new MemoryDirectory(options.ignoresCase ?? false);
-    this.#allocator = new PageAllocator(options.nextTurn);
+    this.#allocator = new PageAllocator(options.nextIteration);
     this.#nowMs = options.nowMs ?? (() => 0);
   }
 

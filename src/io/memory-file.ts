@@ -17,10 +17,10 @@ export class PageAllocator {
   #bytes = 0;
   /** Released pages that are waiting to be shrunk. */
   readonly #released: Page[] = [];
-  readonly #nextTurn: ((action: () => void) => void) | undefined;
+  readonly #nextIteration: ((action: () => void) => void) | undefined;
 
-  constructor(nextTurn?: (action: () => void) => void) {
-    this.#nextTurn = nextTurn;
+  constructor(nextIteration?: (action: () => void) => void) {
+    this.#nextIteration = nextIteration;
   }
 
   get bytes(): number {
@@ -61,8 +61,8 @@ export class PageAllocator {
   /** Frees one page per event-loop iteration. V8 zeroes the memory first, which for a gigabyte would block clients. */
   #shrink(): void {
     do this.#released.pop()?.buffer.resize(0);
-    while (this.#nextTurn === undefined && this.#released.length > 0);
-    if (this.#released.length > 0) this.#nextTurn?.(() => this.#shrink());
+    while (this.#nextIteration === undefined && this.#released.length > 0);
+    if (this.#released.length > 0) this.#nextIteration?.(() => this.#shrink());
   }
 }
 

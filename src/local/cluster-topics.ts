@@ -3,8 +3,8 @@
 import { silentLogger } from '../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
+import { nodeClients } from '../net/node-clients.ts';
 import { openNodeSocket } from '../net/node-socket.ts';
-import { nodeClients } from '../node/node-clients.ts';
 import { createWantedTopics } from '../node/wanted-topics.ts';
 import type { NodeAddress } from '../peers/controller-channel.ts';
 import { KafkaError } from '../wire/errors.ts';

@@ -258,7 +258,7 @@ export class LocalCluster {
         quorumOpened: (quorum) => {
           member.quorum = quorum;
         },
-        brokerMade: () => undefined,
+        brokerCreated: () => undefined,
       },
       onFatal: () => {
         member.node = null;

@@ -26,7 +26,7 @@ export interface LogEnvironment {
    * Runs `action` after the I/O callbacks of this event-loop iteration, so that all their appends to a file are
    * coalesced into one write.
    */
-  endOfTurn(action: () => void): void;
+  endOfIteration(action: () => void): void;
   readonly producerIdExpirationMs: () => number;
   /** The disk failed. The directory goes offline and stops all its logs, the caller included. */
   storageFailed(error: StorageError): void;
@@ -35,7 +35,7 @@ export interface LogEnvironment {
    */
   reserveSpace(bytes: number, log: TopicPartition): void;
   /** Reports that the log's writes are paused for lack of disk space or file descriptors, or (with null) resumed. */
-  writesHeld(log: TopicPartition, error: StorageError | null): void;
+  writesPaused(log: TopicPartition, error: StorageError | null): void;
   /** Makes the folders of new logs durable, with one sync for all folders created since the last call. */
   syncFolders(): void;
   /** Reports that a recovery point has advanced. Its checkpoint lags until the next write, which is safe. */

@@ -167,7 +167,7 @@ export class LogWriter {
       this.#lastWritten = group.written;
       if (this.#current === null && !this.#startScheduled && this.#retryTimer === null) {
         this.#startScheduled = true;
-        this.#environment.endOfTurn(() => this.#start());
+        this.#environment.endOfIteration(() => this.#start());
       }
     }
     const last = group.blocks.length - 1;
@@ -280,7 +280,7 @@ export class LogWriter {
     this.#wakeWriteWaiters();
     if (this.#held !== null) return;
     this.#held = asStorageError(error);
-    this.#environment.writesHeld(this.#topicPartition, this.#held);
+    this.#environment.writesPaused(this.#topicPartition, this.#held);
   }
 
   /** Retries the paused write immediately. */
@@ -296,7 +296,7 @@ export class LogWriter {
     this.#current = null;
     if (this.#held !== null) {
       this.#held = null;
-      this.#environment.writesHeld(this.#topicPartition, null);
+      this.#environment.writesPaused(this.#topicPartition, null);
     }
     group.segment.writtenSize = group.position + group.size;
     this.addUnsyncedSegment(group.segment);

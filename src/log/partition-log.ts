@@ -14,7 +14,7 @@
 import { assert } from '../base/assert.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
-import { atOnce, type Steps, type Turns } from '../base/steps.ts';
+import { runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -341,7 +341,7 @@ export class PartitionLog {
    * Returns the number of deleted segments.
    */
   deleteOldSegments(highWatermark: Offset): number {
-    return atOnce(this.deleteOldSegmentsInSteps(() => highWatermark));
+    return runToCompletion(this.deleteOldSegmentsInSteps(() => highWatermark));
   }
 
   /** Like `deleteOldSegments`, one segment per step. `highWatermark` returns null while the log is not being served. */
@@ -415,23 +415,26 @@ export class PartitionLog {
    * Returns the first record whose timestamp is at least `timestampMs`, or null if there is none. Rejects with
    * StorageError. A caller that searches many logs at once passes its time-slicing budget.
    */
-  async offsetForTimestamp(timestampMs: Long, turns?: Turns): Promise<TimestampOffset | null> {
-    return this.#search(turns, () => this.#reader().offsetForTimestamp(timestampMs, this.logStartOffset));
+  async offsetForTimestamp(timestampMs: Long, timeBudget?: SliceBudget): Promise<TimestampOffset | null> {
+    return this.#search(timeBudget, () => this.#reader().offsetForTimestamp(timestampMs, this.logStartOffset));
   }
 
   /** The first record with the largest timestamp; null when there is none. Otherwise as `offsetForTimestamp`. */
-  async maxTimestampOffset(turns?: Turns): Promise<TimestampOffset | null> {
+  async maxTimestampOffset(timeBudget?: SliceBudget): Promise<TimestampOffset | null> {
     // Read the timestamp before waiting, because records appended during the wait may not be in the file afterwards.
     const timestampMs = this.#reader().maxTimestampMs();
-    return this.#search(turns, () => (timestampMs < 0 ? null : this.#reader().offsetForTimestamp(timestampMs, 0)));
+    return this.#search(timeBudget, () => (timestampMs < 0 ? null : this.#reader().offsetForTimestamp(timestampMs, 0)));
   }
 
   /**
    * The search directly follows the budget check. Otherwise many searches would pass the check before any of them ran.
    */
-  async #search(turns: Turns | undefined, find: () => TimestampOffset | null): Promise<TimestampOffset | null> {
+  async #search(
+    timeBudget: SliceBudget | undefined,
+    find: () => TimestampOffset | null,
+  ): Promise<TimestampOffset | null> {
     await this.#state.writer.settled();
-    if (turns?.isSpent()) await turns.nextTurn();
+    if (timeBudget?.isSpent()) await timeBudget.nextIteration();
     return find();
   }
 

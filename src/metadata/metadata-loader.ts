@@ -7,7 +7,7 @@
  * Loading thousands of records is time-sliced. The previous image stays current until loading finishes.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import type { MetadataRecord } from '../wire/record-framing.ts';
 import { type MetadataChanges, MetadataDelta, MetadataError } from './metadata-delta.ts';
 import { emptyImage, type MetadataImage, type PartitionImage, type TopicImage } from './metadata-image.ts';
@@ -37,14 +37,14 @@ export interface MetadataSnapshot {
 export type MetadataListener = (changes: MetadataChanges, image: MetadataImage) => void | Promise<void>;
 
 export class MetadataLoader {
-  readonly #turns: Turns;
+  readonly #timeBudget: SliceBudget;
   readonly #listeners: MetadataListener[] = [];
   #image: MetadataImage = emptyImage;
   #delta: MetadataDelta | null = null;
   #transactionOpen = false;
 
-  constructor(turns: Turns) {
-    this.#turns = turns;
+  constructor(timeBudget: SliceBudget) {
+    this.#timeBudget = timeBudget;
   }
 
   /** The newest published image. */
@@ -61,7 +61,7 @@ export class MetadataLoader {
     for (const batch of batches) {
       let offset = batch.baseOffset;
       for (const record of batch.records) {
-        if (this.#turns.isSpent()) await this.#turns.nextTurn();
+        if (this.#timeBudget.isSpent()) await this.#timeBudget.nextIteration();
         await this.#replay(record, { offset, epoch: batch.leaderEpoch, timestampMs: batch.appendTimestampMs });
         offset++;
       }
@@ -75,7 +75,7 @@ export class MetadataLoader {
   async handleSnapshot(snapshot: MetadataSnapshot): Promise<void> {
     const delta = new MetadataDelta(emptyImage);
     for (const record of snapshot.records) {
-      if (this.#turns.isSpent()) await this.#turns.nextTurn();
+      if (this.#timeBudget.isSpent()) await this.#timeBudget.nextIteration();
       delta.replay(record);
     }
     delta.setFeature('kraft.version', snapshot.kraftVersion);

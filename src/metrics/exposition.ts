@@ -21,7 +21,7 @@ export interface Exposition {
 }
 
 /** Rendering a family with this many samples blocks the event loop for about a millisecond. */
-const SAMPLES_PER_TURN = 500;
+const SAMPLES_PER_SLICE = 500;
 
 export function loadExposition(sources: readonly MetricSource[], timer: Timer): Exposition {
   const { Gauge, Registry } = loadPackage(
@@ -67,7 +67,7 @@ export function loadExposition(sources: readonly MetricSource[], timer: Timer): 
         new CollectedFamily(family, registry);
         texts.push(await registry.getSingleMetricAsString(family.name));
         // With ten thousand partitions a family is slow to render, so yield to let requests run.
-        if (family.samples.length >= SAMPLES_PER_TURN) {
+        if (family.samples.length >= SAMPLES_PER_SLICE) {
           await sleep(timer, 0);
         }
       }

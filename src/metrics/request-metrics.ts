@@ -82,7 +82,7 @@ export class RequestTimes {
   #receivedMs: number;
   readonly #startMs: number;
   #localEndMs = 0;
-  #answeredMs = 0;
+  #respondedMs = 0;
   #writtenMs = 0;
   #endMs = 0;
 
@@ -114,7 +114,7 @@ export class RequestTimes {
   }
 
   answered(): void {
-    this.#answeredMs = this.#clock.monotonicMs();
+    this.#respondedMs = this.#clock.monotonicMs();
   }
 
   written(): void {
@@ -130,14 +130,14 @@ export class RequestTimes {
 
   get phases(): RequestPhases {
     const localEndMs = Math.max(this.#localEndMs, this.#startMs);
-    const answeredMs = Math.max(this.#answeredMs, localEndMs);
-    const writtenMs = Math.max(this.#writtenMs, answeredMs);
+    const respondedMs = Math.max(this.#respondedMs, localEndMs);
+    const writtenMs = Math.max(this.#writtenMs, respondedMs);
     const endMs = Math.max(this.#endMs, writtenMs);
     return {
       queueMs: this.#startMs - this.#receivedMs,
       localMs: localEndMs - this.#startMs,
-      remoteMs: answeredMs - localEndMs,
-      responseQueueMs: writtenMs - answeredMs,
+      remoteMs: respondedMs - localEndMs,
+      responseQueueMs: writtenMs - respondedMs,
       responseSendMs: endMs - writtenMs,
       totalMs: endMs - this.#receivedMs,
     };

@@ -20,7 +20,7 @@
 import { type BufferPool, POOLED_SIZE_MIN } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import type { TurnBudget } from '../base/turn-budget.ts';
+import type { TimeBudget } from '../base/time-budget.ts';
 import type { ConnectionContext, Reply, SocketTimes } from '../wire/connection-context.ts';
 import { produceRequest } from '../wire/schema/produce.ts';
 import { FrameDecoder, FrameError, LENGTH_BYTES } from './frame-decoder.ts';
@@ -34,7 +34,7 @@ export type Dispatch = (frame: Buffer, peer: ConnectionContext) => Reply | Promi
  * Reports that `bytes` of a Produce request have arrived. It calls `serve` immediately, or shortly afterwards in a
  * batch with other connections.
  */
-export type Gather = (bytes: number, serve: () => void) => void;
+export type Coalesce = (bytes: number, serve: () => void) => void;
 
 /** While a request is in flight, the connection reads ahead by at most this many bytes plus one chunk. */
 const READ_AHEAD_BYTES = 64 * 1024;
@@ -59,11 +59,11 @@ export interface ConnectionOptions {
   readonly peer: ConnectionContext;
   readonly frameSizeMax: number;
   readonly dispatch: Dispatch;
-  readonly gather?: Gather | undefined;
+  readonly coalesce?: Coalesce | undefined;
   readonly clock: Clock;
   readonly timer: Timer;
   /** The time budget that all connections share. */
-  readonly turns: TurnBudget;
+  readonly timeBudget: TimeBudget;
   readonly memory: ServerMemory;
   readonly logger: Logger;
   /** False until the broker serves requests; see `open`. */
@@ -78,10 +78,10 @@ export class Connection implements SlowReader {
   readonly #socket: ClientSocket;
   readonly #decoder: FrameDecoder;
   readonly #dispatch: Dispatch;
-  readonly #gather: Gather | undefined;
+  readonly #coalesce: Coalesce | undefined;
   readonly #clock: Clock;
   readonly #timer: Timer;
-  readonly #turns: TurnBudget;
+  readonly #timeBudget: TimeBudget;
   readonly #memory: ServerMemory;
   readonly #logger: Logger;
   readonly #onClosed: (connection: Connection) => void;
@@ -117,10 +117,10 @@ export class Connection implements SlowReader {
     this.#socket = options.socket;
     this.#decoder = new FrameDecoder(options.frameSizeMax);
     this.#dispatch = options.dispatch;
-    this.#gather = options.gather;
+    this.#coalesce = options.coalesce;
     this.#clock = options.clock;
     this.#timer = options.timer;
-    this.#turns = options.turns;
+    this.#timeBudget = options.timeBudget;
     this.#memory = options.memory;
     this.#logger = options.logger;
     this.#onClosed = options.onClosed;
@@ -202,7 +202,7 @@ export class Connection implements SlowReader {
     this.#decoder.push(chunk);
     if (this.#yielding) return;
     // Only the first chunk is delayed for coalescing. Another chunk or the end of the stream is processed immediately.
-    if (beginsProduce && this.#gather !== undefined) this.#gather(chunk.length, () => this.#pump());
+    if (beginsProduce && this.#coalesce !== undefined) this.#coalesce(chunk.length, () => this.#pump());
     else this.#pump();
   }
 
@@ -211,7 +211,7 @@ export class Connection implements SlowReader {
     this.#inputEnded = true;
     if (this.#yielding) return;
     // Closing is time-sliced too, because it is expensive and thousands of clients may disconnect at once.
-    if (this.#turns.isSpent()) this.#yield();
+    if (this.#timeBudget.isSpent()) this.#yield();
     else this.#pump();
   }
 
@@ -247,7 +247,7 @@ export class Connection implements SlowReader {
         if (!this.#reserveMemory() || this.#waiting === null || !this.#mayDispatch(this.#waiting)) break;
         const isSliceOver =
           requestsLeft <= 0 || (requestsLeft < SLICE_REQUESTS_MAX && this.#clock.monotonicMs() >= sliceEndMs);
-        if ((isSliceOver || this.#turns.isSpent()) && !(isFinalPass && isProduce(this.#waiting))) {
+        if ((isSliceOver || this.#timeBudget.isSpent()) && !(isFinalPass && isProduce(this.#waiting))) {
           this.#yield();
           break;
         }
@@ -271,7 +271,7 @@ export class Connection implements SlowReader {
 
   #yield(): void {
     this.#yielding = true;
-    this.#turns.later(() => {
+    this.#timeBudget.later(() => {
       this.#yielding = false;
       this.#pump();
     });
@@ -289,10 +289,10 @@ export class Connection implements SlowReader {
       if (this.#closed || this.#draining) return false;
       this.#starved = false;
       this.#reservedBytes = bytes;
-      this.#turns.later(() => this.#pump());
+      this.#timeBudget.later(() => this.#pump());
       return true;
     };
-    if (this.#memory.tryTakeRequest(bytes, admitted)) this.#reservedBytes = bytes;
+    if (this.#memory.tryReserveRequest(bytes, admitted)) this.#reservedBytes = bytes;
     else this.#starved = true;
     return this.#reservedBytes > 0;
   }
@@ -300,7 +300,7 @@ export class Connection implements SlowReader {
   #releaseReserved(): void {
     const bytes = this.#reservedBytes;
     this.#reservedBytes = 0;
-    if (bytes > 0) this.#memory.giveRequest(bytes);
+    if (bytes > 0) this.#memory.releaseRequest(bytes);
   }
 
   #mayDispatch(frame: Buffer): boolean {
@@ -327,7 +327,7 @@ export class Connection implements SlowReader {
     const times = this.peer.requestTimes ?? null;
     times?.received(this.#waitingSinceMs);
     if (!(reply instanceof Promise)) {
-      if (reservedBytes > 0) this.#memory.giveRequest(reservedBytes);
+      if (reservedBytes > 0) this.#memory.releaseRequest(reservedBytes);
       if (this.#pending.length === 0) this.#send(reply, times);
       else this.#pending.push({ frameBytes: 0, reservedBytes: 0, isProduce: isProduce(frame), times, reply });
       return;
@@ -349,7 +349,7 @@ export class Connection implements SlowReader {
 
   #onReply(pending: Pending, reply: Reply): void {
     this.#pendingBytes -= pending.frameBytes;
-    if (pending.reservedBytes > 0) this.#memory.giveRequest(pending.reservedBytes);
+    if (pending.reservedBytes > 0) this.#memory.releaseRequest(pending.reservedBytes);
     if (this.#closed) return;
     pending.reply = reply;
     if (this.#pending[0] !== pending) return;

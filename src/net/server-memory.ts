@@ -5,7 +5,7 @@
  * admitted while any capacity is left, so one request may exceed the limit. The others wait unread, in arrival order.
  *
  * Responses count until the client has read them. Above the limit, connections that have been backed up for
- * SLOW_READER_MS are closed. Below it, responses shrink as the free capacity shrinks (`roomForResponse`).
+ * SLOW_READER_MS are closed. Below it, responses shrink as the free capacity shrinks (`responseSizeLimit`).
  */
 import type { Clock } from '../base/clock.ts';
 
@@ -52,7 +52,7 @@ export class ServerMemory {
    * Reserves memory for a request. If none is free, it returns false and calls `admitted` when there is some;
    * `admitted` returns whether the memory is still needed.
    */
-  tryTakeRequest(bytes: number, admitted: () => boolean): boolean {
+  tryReserveRequest(bytes: number, admitted: () => boolean): boolean {
     if (this.limitsRequests && !this.#hasCapacity()) {
       this.#waiting.push({ bytes, admitted });
       return false;
@@ -61,7 +61,7 @@ export class ServerMemory {
     return true;
   }
 
-  giveRequest(bytes: number): void {
+  releaseRequest(bytes: number): void {
     this.#requestBytes -= bytes;
     while (this.#waiting.length > 0 && this.#hasCapacity()) {
       const next = this.#waiting.shift()!;
@@ -74,7 +74,7 @@ export class ServerMemory {
   }
 
   /** Returns the size limit for a response whose size the broker can choose, such as a Fetch response. */
-  roomForResponse(bytesMin: number, bytesMax: number): number {
+  responseSizeLimit(bytesMin: number, bytesMax: number): number {
     const share = Math.floor((this.#options.responseBytesMax - this.#unsentBytes) / FREE_CAPACITY_DIVISOR);
     return Math.min(bytesMax, Math.max(bytesMin, share));
   }

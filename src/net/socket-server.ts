@@ -14,10 +14,10 @@ import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
-import type { TurnBudget } from '../base/turn-budget.ts';
+import type { TimeBudget } from '../base/time-budget.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
 import { AcceptQueue, discard } from './accept-queue.ts';
-import { Connection, type Dispatch, type Gather } from './connection.ts';
+import { type Coalesce, Connection, type Dispatch } from './connection.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from './listening-socket.ts';
 import type { ServerMemory } from './server-memory.ts';
@@ -51,9 +51,9 @@ export interface SocketServerOptions {
   readonly limits: ConnectionLimits;
   readonly memory: ServerMemory;
   /** The time budget per event-loop iteration that all connections share. */
-  readonly turns: TurnBudget;
+  readonly timeBudget: TimeBudget;
   readonly dispatch: Dispatch;
-  readonly gather?: Gather | undefined;
+  readonly coalesce?: Coalesce | undefined;
   /** Defaults to TCP. */
   readonly listen?: Listen;
   /** The pool to which response buffers are returned once they have been written to the kernel. */
@@ -323,10 +323,10 @@ export class SocketServer {
       peer,
       frameSizeMax: this.#options.frameSizeMax,
       dispatch: this.#options.dispatch,
-      gather: this.#options.gather,
+      coalesce: this.#options.coalesce,
       clock: this.#options.clock,
       timer: this.#options.timer,
-      turns: this.#options.turns,
+      timeBudget: this.#options.timeBudget,
       memory: this.#options.memory,
       logger: this.#options.logger,
       isOpen: this.#open,

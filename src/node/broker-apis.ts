@@ -20,7 +20,7 @@ import type { AssertionError } from '../base/assert.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventLog } from '../base/event-log.ts';
 import type { Logger } from '../base/logger.ts';
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -50,7 +50,7 @@ export interface BrokerApisOptions {
   /** If true, no advertised listeners are configured, and each client is given the address that it connected to. */
   readonly advertisesDialledAddress: boolean;
   /** Returns a size limit for a response, within the bounds. It shrinks as unsent responses accumulate. */
-  readonly roomForResponse: (bytesMin: number, bytesMax: number) => number;
+  readonly responseSizeLimit: (bytesMin: number, bytesMax: number) => number;
   readonly logDirectories: LogDirectories;
   readonly controller: Controller;
   /** This node's replica of the metadata quorum. Only the leader can describe the whole quorum. */
@@ -58,7 +58,7 @@ export interface BrokerApisOptions {
   readonly clock: Clock;
   readonly timer: Timer;
   /** The time budget for request handling in each event-loop iteration. */
-  readonly requestTurns: Turns;
+  readonly requestBudget: SliceBudget;
   readonly logger: Logger;
   readonly events: EventLog;
   readonly loggerLevels: LoggerLevels;
@@ -111,14 +111,14 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
   });
   const table = createApiTable({
     metadata: metadataView(options, image),
-    turns: options.requestTurns,
+    timeBudget: options.requestBudget,
     features: () => ({
       supported: supportedFeatureRanges,
       finalized: image().features,
       finalizedEpoch: image().highestOffset,
     }),
     forwarding: parts.forwarding,
-    shownTopics: changes,
+    topicVisibility: changes,
     quorum: options.quorum,
     topicController: new LocalTopicController(controller, timer),
     clusterController: new LocalClusterController({ controller, timer }),
@@ -146,7 +146,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
     fetchMaxBytes: () =>
       Math.min(
         brokerConfig.current.number('fetch.max.bytes'),
-        options.roomForResponse(FETCH_RESPONSE_BYTES_MIN, FETCH_RESPONSE_BYTES_MAX),
+        options.responseSizeLimit(FETCH_RESPONSE_BYTES_MIN, FETCH_RESPONSE_BYTES_MAX),
       ),
     onBatchRejected: (batch, client) => reportRejectedBatch({ events, partitions: parts.partitions }, batch, client),
     waitForNewTopics: (entries) =>
@@ -196,7 +196,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
     clock,
     quotas: options.quotas,
     monitor: options.requestMonitor,
-    turns: options.requestTurns,
+    timeBudget: options.requestBudget,
     logger: logger.child('apis'),
     onBrokenInvariant: options.onBrokenInvariant,
   });

@@ -12,7 +12,7 @@ import {
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventLog } from '../base/event-log.ts';
 import type { Random } from '../base/random.ts';
-import type { TurnBudget } from '../base/turn-budget.ts';
+import type { TimeBudget } from '../base/time-budget.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
@@ -43,7 +43,7 @@ export interface BrokerCoordinatorsOptions {
   readonly clock: Clock;
   readonly timer: Timer;
   /** The time budget for long-running background work. */
-  readonly turns: TurnBudget;
+  readonly timeBudget: TimeBudget;
   readonly random: Random;
   readonly events: EventLog;
 }
@@ -89,7 +89,7 @@ export class BrokerCoordinators {
 
   get metricSources(): readonly MetricSource[] {
     return [
-      groupMetrics(this.groups, this.#partitions, this.#options.turns, this.#options.config.groupMetricsLimits),
+      groupMetrics(this.groups, this.#partitions, this.#options.timeBudget, this.#options.config.groupMetricsLimits),
       coordinatorMetrics({ group: this.groups.counters, transaction: this.transactions.counters }),
     ];
   }
@@ -133,7 +133,7 @@ export class BrokerCoordinators {
   }
 
   #newTransactions(): TransactionCoordinatorService {
-    const { config, channel, clock, timer, turns, events } = this.#options;
+    const { config, channel, clock, timer, timeBudget, events } = this.#options;
     return new TransactionCoordinatorService({
       config: {
         abortTimedOutIntervalMs: config.number('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
@@ -154,14 +154,14 @@ export class BrokerCoordinators {
       timer,
       logger: events.limitedLogger('coordinator'),
       loadBufferSize: config.number('transaction.state.log.load.buffer.size'),
-      turns,
+      timeBudget,
       writeTimeoutMs: config.number('request.timeout.ms'),
       queueCountMax: COORDINATOR_QUEUE_COUNT_MAX,
     });
   }
 
   #newGroups(): GroupCoordinatorService {
-    const { config, clock, timer, turns, random, events } = this.#options;
+    const { config, clock, timer, timeBudget, random, events } = this.#options;
     return new GroupCoordinatorService({
       config: {
         minSessionTimeoutMs: config.number('group.min.session.timeout.ms'),
@@ -185,7 +185,7 @@ export class BrokerCoordinators {
       events,
       compression: COMPRESSION_TYPES[config.number('offsets.topic.compression.codec')] ?? 'none',
       loadBufferSize: config.number('offsets.load.buffer.size'),
-      turns,
+      timeBudget,
       writeTimeoutMs: config.number('offsets.commit.timeout.ms'),
       appendLingerMs: config.number('group.coordinator.append.linger.ms'),
       queueCountMax: COORDINATOR_QUEUE_COUNT_MAX,

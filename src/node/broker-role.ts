@@ -5,11 +5,12 @@
  */
 import { randomUuid } from '../base/uuid.ts';
 import { presenceClientId } from '../controller/broker-connections.ts';
-import type { RegistrationTime } from '../controller/registration-error.ts';
+import type { RegistrationDeadline } from '../controller/registration-error.ts';
 import { InlineCompaction } from '../log/cleaner/inline-compaction.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
 import { isLastActiveBroker } from '../metadata/broker-states.ts';
 import { METADATA_VERSION, supportedFeatures } from '../metadata/features.ts';
+import type { DispatchGate } from '../net/dispatch-gate.ts';
 import type { SocketServer } from '../net/socket-server.ts';
 import { BrokerLifecycle } from '../peers/broker-lifecycle.ts';
 import { BrokerPresence } from '../peers/broker-presence.ts';
@@ -21,7 +22,6 @@ import type { NodeClients } from '../wire/node-client.ts';
 import { CompactionThread } from '../workers/compaction-thread.ts';
 import { BrokerParts } from './broker.ts';
 import { quorumReplica } from './controller-apis.ts';
-import type { DispatchGate } from './dispatch-gate.ts';
 import { listenerImage } from './node-addresses.ts';
 import type { NodeContext } from './node-context.ts';
 import type { NodeOptions } from './node-options.ts';
@@ -70,20 +70,20 @@ export class BrokerRole {
     started.push({ name: 'heartbeats', stop: () => lifecycle.close() });
     const reports = this.#newDirectoryReports(channel, lifecycle);
     const broker = this.#newBroker(channel, lifecycle, reports);
-    observer?.brokerMade(broker);
+    observer?.brokerCreated(broker);
     monitoring.watchBroker({ quorum, logDirectories, broker });
 
     await Promise.all([quorum.registerController(), lifecycle.register()]);
     this.#startPresence(lifecycle.brokerEpoch);
     // An earlier image may still show this broker as leader in its old epoch, although its log may have lost its tail.
-    await quorum.knowsRegistration(lifecycle.brokerEpoch);
+    await quorum.waitForRegistration(lifecycle.brokerEpoch);
 
     // Any log that this image does not assign to the broker is marked as stray.
     this.#prepare(broker);
     this.#lifecycle = lifecycle;
     monitoring.state = 'RECOVERY';
     await logDirectories.loadLogs((found) => broker.wantedLog(found));
-    storage.onWritesHeld = (log) => broker.writesHeld(log);
+    storage.onWritesPaused = (log) => broker.writesPaused(log);
     // This includes the directories that failed during startup, which the controller may have registered as online.
     storage.failures.listen(({ directoryId, error }) => {
       broker.failStorage(error);
@@ -133,7 +133,7 @@ export class BrokerRole {
     });
   }
 
-  #newLifecycle(registrationTime: RegistrationTime): BrokerLifecycle {
+  #newLifecycle(registrationTime: RegistrationDeadline): BrokerLifecycle {
     const { config, platform, addresses, clusterId, logger } = this.#node;
     const { logDirectories, brokerWatch } = this.#options;
     const quorum = this.#quorum;
@@ -189,7 +189,7 @@ export class BrokerRole {
       config: node.config,
       brokerConfig: node.brokerConfig,
       readBuffers: platform.readBuffers,
-      roomForResponse: (bytesMin, bytesMax) => sockets.roomForResponse(bytesMin, bytesMax),
+      responseSizeLimit: (bytesMin, bytesMax) => sockets.responseSizeLimit(bytesMin, bytesMax),
       clusterId: node.clusterId,
       controller: this.#quorum.controller,
       channel,
@@ -207,8 +207,8 @@ export class BrokerRole {
       advertisesDialledAddress: node.addresses.advertisesDialledAddress,
       clock: platform.clock,
       timer: platform.timer,
-      turns: node.backgroundBudget,
-      requestTurns: sockets.turns,
+      timeBudget: node.backgroundBudget,
+      requestBudget: sockets.timeBudget,
       random: platform.random,
       logger: node.logger,
       loggerLevels: node.loggerLevels,

@@ -134,7 +134,7 @@ export class BrokerParts {
 
   /** Opens the partitions of the prepared image. Do not call `publish` until this has resolved. */
   async start(): Promise<void> {
-    const { config, brokerConfig, logDirectories, turns } = this.#options;
+    const { config, brokerConfig, logDirectories, timeBudget } = this.#options;
     deleteUnassignedLogs(this.#image, config.nodeId, logDirectories);
     const changedPartitions = [...this.#image.topicsById.values()].flatMap((topic) =>
       [...topic.partitions].map(([partition, current]) => ({ topic, partition, current })),
@@ -149,13 +149,13 @@ export class BrokerParts {
       initialDelayMs: config.number('log.initial.task.delay.ms'),
       producerExpirationCheckIntervalMs: config.number('producer.id.expiration.check.interval.ms'),
       highWatermark,
-      turns,
+      timeBudget,
     });
     if (!config.boolean('log.cleaner.enable')) return;
     logDirectories.startCleaner({
       settings: () => cleanerSettings(brokerConfig.current),
       runner: this.#options.compactionRunner,
-      turns,
+      timeBudget,
       highWatermark,
     });
   }
@@ -193,8 +193,8 @@ export class BrokerParts {
     await movesEnded;
   }
 
-  writesHeld(log: PartitionLog): void {
-    this.#partitions.writesHeld(log.topicPartition);
+  writesPaused(log: PartitionLog): void {
+    this.#partitions.writesPaused(log.topicPartition);
   }
 
   failStorage(error: unknown): void {
@@ -249,13 +249,13 @@ export class BrokerParts {
   }
 
   #newPartitions(): HostedPartitions {
-    const { config, clock, timer, turns, requestTurns, logDirectories, directoryReports, logger } = this.#options;
+    const { config, clock, timer, timeBudget, requestBudget, logDirectories, directoryReports, logger } = this.#options;
     return new HostedPartitions({
       brokerId: config.nodeId,
       clock,
       timer,
-      turns,
-      requestTurns,
+      timeBudget,
+      requestBudget,
       logs: logDirectories,
       logger: logger.child('replication'),
       logConfig: (topic) => this.#topicSettings.of(topic),
@@ -297,7 +297,7 @@ export class BrokerParts {
   }
 
   #newFetchers(): ReplicaFetchers {
-    const { config, brokerConfig, brokerEpoch, replicaClients, clock, timer, requestTurns, logger } = this.#options;
+    const { config, brokerConfig, brokerEpoch, replicaClients, clock, timer, requestBudget, logger } = this.#options;
     return new ReplicaFetchers({
       brokerId: config.nodeId,
       brokerEpoch,
@@ -314,7 +314,7 @@ export class BrokerParts {
       throttle: this.#throttles.forReplication('follower'),
       clock,
       timer,
-      turns: requestTurns,
+      timeBudget: requestBudget,
       logger: logger.child('replication'),
       storageFailed: (error) => this.#partitions.failStorage(error),
     });

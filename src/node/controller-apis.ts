@@ -15,12 +15,12 @@ import type { NodeContext } from './node-context.ts';
 export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum): Dispatch {
   const { config, brokerConfig, events } = node;
   const { clock, timer } = node.platform;
-  const { turns } = node.sockets;
+  const { timeBudget } = node.sockets;
   const { clusterId, controller } = quorum;
   const dispatchOptions = {
     authorizer: node.authorizer,
     clock,
-    turns,
+    timeBudget,
     quotas: noTimeQuota,
     monitor: node.requestMonitor,
     logger: node.logger.child('apis'),
@@ -53,7 +53,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
   const table = createControllerApiTable({
     ...services,
     configs: configsView(() => quorum.image),
-    turns,
+    timeBudget,
     features: () => ({
       supported: supportedFeatureRanges,
       finalized: quorum.image.features,

@@ -1,5 +1,5 @@
 /** Starts the metadata quorum, which every node follows, and the components that only controllers run. */
-import { ControllerDuties } from '../controller/periodic-tasks.ts';
+import { ControllerTasks } from '../controller/periodic-tasks.ts';
 import type { Policies } from '../controller/policies.ts';
 import { ignoresCase } from '../log/directory/folder-claim.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
@@ -36,7 +36,7 @@ export async function openQuorum(
     policies,
     clock: platform.clock,
     timer: platform.timer,
-    turns: node.backgroundBudget,
+    timeBudget: node.backgroundBudget,
     random: platform.random,
     logger,
     onFatal: node.fatal,
@@ -49,7 +49,7 @@ export function startControllerTasks(node: NodeContext, quorum: MetadataQuorum):
   const { clock, timer, openSocket } = platform;
   const { controller } = quorum;
   const logger = node.logger.child('controller');
-  const tasks = new ControllerDuties({ ...periodicTaskSettings(config), controller, clock, timer, logger });
+  const tasks = new ControllerTasks({ ...periodicTaskSettings(config), controller, clock, timer, logger });
   tasks.start();
   started.push({ name: 'periodic tasks', stop: () => tasks.stop() });
 

@@ -5,14 +5,14 @@ import { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
 import { EventLog } from '../base/event-log.ts';
 import { LoggerLevelTable, leveledLogger } from '../base/leveled-logger.ts';
 import type { Logger } from '../base/logger.ts';
-import { TurnBudget } from '../base/turn-budget.ts';
+import { TimeBudget } from '../base/time-budget.ts';
 import { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { type NodeClientSettings, nodeClients } from '../net/node-clients.ts';
 import { type Authorizer, NO_AUTHORIZER } from '../security/authorization/permissions.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { Monitoring } from './monitoring.ts';
 import { NodeAddresses } from './node-addresses.ts';
-import { type NodeClientSettings, nodeClients } from './node-clients.ts';
 import { NodeSockets } from './node-sockets.ts';
 import { type Platform, systemPlatform } from './platform.ts';
 import { newClientQuotas } from './settings/quota-settings.ts';
@@ -42,7 +42,7 @@ export class NodeContext {
   readonly started: StartedParts;
   readonly addresses: NodeAddresses;
   readonly sockets: NodeSockets;
-  readonly backgroundBudget: TurnBudget;
+  readonly backgroundBudget: TimeBudget;
   readonly monitoring: Monitoring;
   readonly requestMonitor: RequestMonitor;
   readonly clientQuotas: ClientQuotas;
@@ -53,7 +53,7 @@ export class NodeContext {
   clusterId = '';
 
   constructor({ config, logger, platform = systemPlatform }: NodeContextOptions, fatal: (error: Error) => void) {
-    const { clock, timer, random, nextTurn } = platform;
+    const { clock, timer, random, nextIteration } = platform;
     this.config = config;
     this.platform = platform;
     this.fatal = fatal;
@@ -64,7 +64,7 @@ export class NodeContext {
     this.started.push({ name: 'event log', stop: () => this.events.close() });
     this.addresses = new NodeAddresses(config, platform.hostname);
     this.brokerConfig = new DynamicBrokerConfig(config);
-    this.backgroundBudget = new TurnBudget({ clock, nextTurn, limitMs: BACKGROUND_BUDGET_MS });
+    this.backgroundBudget = new TimeBudget({ clock, nextIteration, limitMs: BACKGROUND_BUDGET_MS });
     this.sockets = new NodeSockets({
       config,
       brokerConfig: this.brokerConfig,

@@ -22,7 +22,7 @@ import { StartError, WantedTopicError } from './public-errors.ts';
 
 export interface NodeObserver {
   quorumOpened(quorum: MetadataQuorum): void;
-  brokerMade(broker: BrokerParts): void;
+  brokerCreated(broker: BrokerParts): void;
 }
 
 export interface NodeOptions {

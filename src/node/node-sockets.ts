@@ -1,13 +1,13 @@
 /** Creates a node's socket servers, which share a memory limit, connection limits and an event-loop time budget. */
 import type { Logger } from '../base/logger.ts';
-import { TurnBudget } from '../base/turn-budget.ts';
+import { TimeBudget } from '../base/time-budget.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
-import { RequestGathering } from '../net/request-gathering.ts';
+import type { DispatchGate } from '../net/dispatch-gate.ts';
+import { RequestCoalescing } from '../net/request-coalescing.ts';
 import { ServerMemory } from '../net/server-memory.ts';
 import { SocketServer } from '../net/socket-server.ts';
-import type { DispatchGate } from './dispatch-gate.ts';
 import type { Platform } from './platform.ts';
 import { ConnectionSettings } from './settings/connection-settings.ts';
 
@@ -22,15 +22,15 @@ export interface NodeSocketsOptions {
 /** The limit on unsent response bytes across all connections. Above it, clients that are not reading are closed. */
 const UNSENT_RESPONSE_BYTES_MAX = 256 * 1024 * 1024;
 /** The time budget for request handling in each event-loop iteration. */
-const REQUESTS_TURN_MS = 4;
+const REQUEST_BUDGET_MS = 4;
 
 export class NodeSockets {
   readonly #options: NodeSocketsOptions;
   readonly #settings: ConnectionSettings;
   readonly #memory: ServerMemory;
-  readonly #gathering: RequestGathering | null;
+  readonly #coalescing: RequestCoalescing | null;
   /** The request-handling time budget that all connections share. */
-  readonly turns: TurnBudget;
+  readonly timeBudget: TimeBudget;
 
   constructor(options: NodeSocketsOptions) {
     const { config, brokerConfig, platform, logger } = options;
@@ -41,13 +41,13 @@ export class NodeSockets {
       responseBytesMax: UNSENT_RESPONSE_BYTES_MAX,
       clock: platform.clock,
     });
-    this.turns = new TurnBudget({
+    this.timeBudget = new TimeBudget({
       clock: platform.clock,
-      nextTurn: platform.nextTurn,
-      limitMs: REQUESTS_TURN_MS,
+      nextIteration: platform.nextIteration,
+      limitMs: REQUEST_BUDGET_MS,
     });
-    const { machine, clock, nextTurn } = platform;
-    this.#gathering = machine === undefined ? null : new RequestGathering({ machine, clock, nextTurn });
+    const { machine, clock, nextIteration } = platform;
+    this.#coalescing = machine === undefined ? null : new RequestCoalescing({ machine, clock, nextIteration });
   }
 
   /** Creates a server for the listeners. The caller binds it. */
@@ -69,11 +69,11 @@ export class NodeSockets {
       connectionsMaxIdleMs: config.number('connections.max.idle.ms'),
       limits,
       memory: this.#memory,
-      turns: this.turns,
+      timeBudget: this.timeBudget,
       listen: platform.listen,
       buffers: platform.readBuffers,
-      dispatch: this.#gathering === null ? dispatch : this.#gathering.before(dispatch),
-      gather: this.#gathering?.gather,
+      dispatch: this.#coalescing === null ? dispatch : this.#coalescing.before(dispatch),
+      coalesce: this.#coalescing?.coalesce,
       onDisconnected: (peer) => {
         onDisconnected(peer.connectionId);
         closed(peer);
@@ -91,7 +91,7 @@ export class NodeSockets {
     this.#settings.update(image);
   }
 
-  roomForResponse(bytesMin: number, bytesMax: number): number {
-    return this.#memory.roomForResponse(bytesMin, bytesMax);
+  responseSizeLimit(bytesMin: number, bytesMax: number): number {
+    return this.#memory.responseSizeLimit(bytesMin, bytesMax);
   }
 }

@@ -42,7 +42,7 @@ export class NodeStorage {
   readonly paths: readonly string[];
   readonly failures: DirectoryFailures;
   /** Called when a log pauses its writes because there is no disk space or no file descriptor left. */
-  onWritesHeld: (log: PartitionLog) => void = () => {};
+  onWritesPaused: (log: PartitionLog) => void = () => {};
   readonly #node: NodeContext;
   readonly #options: NodeStorageOptions;
   readonly #metadataPath: string;
@@ -85,7 +85,7 @@ export class NodeStorage {
       ...this.#directoryOptions(),
       paths,
       onOffline: (failed) => this.failures.failed(failed),
-      onWritesHeld: (log) => this.onWritesHeld(log),
+      onWritesPaused: (log) => this.onWritesPaused(log),
     });
     this.#closeOnStop('log directories', logDirectories);
     this.#logDirectories = logDirectories;
@@ -161,7 +161,7 @@ export class NodeStorage {
       tailCacheBytesMaxPerLog: TAIL_CACHE_BYTES_MAX_PER_LOG,
       openFilesMax: OPEN_FILES_MAX,
       memoryLimit: this.#memoryLimit,
-      endOfTurn: together(platform.nextTurn),
+      endOfIteration: together(platform.nextIteration),
       hasDiskBacklog: fileSystem === platform.fileSystem ? platform.hasDiskBacklog : undefined,
       ...(hasThreads(fileSystem)
         ? { recovery: recoveryThreads(() => brokerConfig.current.number('num.recovery.threads.per.data.dir')) }
@@ -170,8 +170,11 @@ export class NodeStorage {
   }
 }
 
-export function newMemoryFileSystem({ clock, nextTurn }: Pick<Platform, 'clock' | 'nextTurn'>): MemoryFileSystem {
-  return new MemoryFileSystem({ nowMs: () => clock.nowMs(), nextTurn });
+export function newMemoryFileSystem({
+  clock,
+  nextIteration,
+}: Pick<Platform, 'clock' | 'nextIteration'>): MemoryFileSystem {
+  return new MemoryFileSystem({ nowMs: () => clock.nowMs(), nextIteration });
 }
 
 /** By default, the brokers of a local cluster share half of the available memory beyond their working memory. */

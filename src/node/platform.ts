@@ -3,13 +3,13 @@ import { hostname } from 'node:os';
 import { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
-import { nextTurn, systemClock, systemRandom, systemTimer } from '../base/system.ts';
+import { nextIteration, systemClock, systemRandom, systemTimer } from '../base/system.ts';
 import { watchDiskBacklog } from '../io/disk-backlog.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { type Listen, listenTcp } from '../net/listening-socket.ts';
 import { type NodeSocketFactory, openNodeSocket } from '../net/node-socket.ts';
-import type { Machine } from '../net/request-gathering.ts';
+import type { Machine } from '../net/request-coalescing.ts';
 
 /** Enough for a few 1 MiB responses in flight at once. */
 const READ_BUFFERS_BYTES_MAX = 8 * 1_048_576;
@@ -19,7 +19,7 @@ export interface Platform {
   readonly timer: Timer;
   readonly random: Random;
   /** Runs the action in the next event-loop iteration, after pending I/O has been handled. */
-  readonly nextTurn: (action: () => void) => void;
+  readonly nextIteration: (action: () => void) => void;
   readonly fileSystem: FileSystem;
   /** Whether a write to `fileSystem` may block on earlier writes right now. Omitted if that cannot be measured. */
   readonly hasDiskBacklog?: () => boolean;
@@ -44,7 +44,7 @@ export const systemPlatform: Platform = {
   clock: systemClock,
   timer: systemTimer,
   random: systemRandom,
-  nextTurn,
+  nextIteration,
   fileSystem: new NodeFileSystem(),
   hasDiskBacklog: watchDiskBacklog(systemClock),
   listen: listenTcp,

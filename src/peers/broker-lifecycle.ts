@@ -14,7 +14,7 @@ import { sleep } from '../base/sleep.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { BrokerRegistration } from '../controller/broker-control.ts';
 import type { BrokerHeartbeatReply } from '../controller/commands.ts';
-import { notRegisteredError, RegistrationError, type RegistrationTime } from '../controller/registration-error.ts';
+import { notRegisteredError, type RegistrationDeadline, RegistrationError } from '../controller/registration-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { ControllerChannel } from './controller-channel.ts';
 
@@ -27,7 +27,7 @@ export interface BrokerLifecycleOptions {
   readonly isLast: () => boolean;
   /** `broker.heartbeat.interval.ms` */
   readonly heartbeatIntervalMs: number;
-  readonly registrationTime: RegistrationTime;
+  readonly registrationTime: RegistrationDeadline;
   readonly clock: Clock;
   readonly timer: Timer;
   readonly logger: Logger;

@@ -13,7 +13,7 @@ import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { sleep } from '../base/sleep.ts';
-import { inTurns, type Turns } from '../base/steps.ts';
+import { runTimeSliced, type SliceBudget } from '../base/steps.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { BrokerConnections } from '../controller/broker-connections.ts';
 import type { ControllerRegistration } from '../controller/broker-control.ts';
@@ -22,7 +22,7 @@ import type { ControlFailure } from '../controller/control-record.ts';
 import { Controller } from '../controller/controller.ts';
 import type { KraftVersion } from '../controller/metadata-log.ts';
 import type { Policies } from '../controller/policies.ts';
-import { notRegisteredError, RegistrationError, type RegistrationTime } from '../controller/registration-error.ts';
+import { notRegisteredError, type RegistrationDeadline, RegistrationError } from '../controller/registration-error.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { isShortage } from '../log/storage-error.ts';
@@ -89,7 +89,7 @@ export interface MetadataQuorumOptions {
   readonly clock: Clock;
   readonly timer: Timer;
   /** Time-slices work on large numbers of records. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
   readonly random: Random;
   readonly logger: Logger;
   /** Called when the node must stop, because the metadata disk failed or the log violates an invariant. */
@@ -133,7 +133,7 @@ export class MetadataQuorum {
 
   private constructor(options: MetadataQuorumOptions) {
     this.#options = options;
-    this.#loader = new MetadataLoader(options.turns);
+    this.#loader = new MetadataLoader(options.timeBudget);
     const { nodeId, random, controllerListeners, clock, timer, logger, snapshots } = options;
     this.#snapshots = new SnapshotSchedule(snapshots, clock);
     this.#registrations = new ControllerRegistrations({
@@ -211,7 +211,7 @@ export class MetadataQuorum {
    * Waits for a leader, and resolves when the image has reached the leader's high watermark. Rejects with
    * RegistrationError at the deadline or when `signal` aborts. As in Kafka, the broker then exits.
    */
-  async caughtUp(time: RegistrationTime, signal?: AbortSignal): Promise<void> {
+  async caughtUp(time: RegistrationDeadline, signal?: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     while (!this.#stopped && !this.#isCaughtUp()) {
       if (clock.monotonicMs() >= time.untilMs || signal?.aborted === true) {
@@ -222,7 +222,7 @@ export class MetadataQuorum {
   }
 
   /** Resolves when the image has this epoch's registration, and so the partition changes that came with it. */
-  async knowsRegistration(brokerEpoch: BrokerEpoch): Promise<void> {
+  async waitForRegistration(brokerEpoch: BrokerEpoch): Promise<void> {
     // The broker epoch is the base offset of the batch that contains the registration.
     while (!this.#stopped && this.image.highestOffset < brokerEpoch) await this.#pause();
   }
@@ -256,7 +256,7 @@ export class MetadataQuorum {
         kraft: this.#kraft(),
       },
       clock: this.#options.clock,
-      turns: this.#options.turns,
+      timeBudget: this.#options.timeBudget,
       random,
       logger: this.#options.logger.child('controller'),
       brokerSessionTimeoutMs: this.#options.brokerSessionTimeoutMs,
@@ -406,10 +406,10 @@ export class MetadataQuorum {
   }
 
   async #decode(records: readonly Buffer[]): Promise<MetadataRecord[]> {
-    const { turns } = this.#options;
+    const { timeBudget } = this.#options;
     const decoded: MetadataRecord[] = [];
     for (const bytes of records) {
-      if (turns.isSpent()) await turns.nextTurn();
+      if (timeBudget.isSpent()) await timeBudget.nextIteration();
       decoded.push(this.#decodeRecord(bytes));
     }
     return decoded;
@@ -445,11 +445,11 @@ export class MetadataQuorum {
     this.#snapshots.made();
     const { image } = this;
     const { highestOffset, highestEpoch, highestTimestampMs } = image;
-    const { turns, logger, snapshots } = this.#options;
+    const { timeBudget, logger, snapshots } = this.#options;
     try {
       const id = { endOffset: highestOffset + 1, epoch: highestEpoch };
       const state = { id, lastContainedLogTimestampMs: highestTimestampMs, records: imageRecords(image) };
-      const written = await inTurns(this.#driver.writeSnapshot(state), turns, () => !this.#stopped);
+      const written = await runTimeSliced(this.#driver.writeSnapshot(state), timeBudget, () => !this.#stopped);
       if (written === null) return;
       if (written) logger.child('raft').debug('wrote a metadata snapshot', id);
       this.#driver.clean(snapshots.retention);

@@ -169,7 +169,7 @@ export class PartitionQuorumLog implements QuorumLog {
     this.#snapshotIds = [id, ...others].sort(newestFirst);
   }
 
-  async startAnewAtSnapshot(): Promise<void> {
+  async resetToSnapshot(): Promise<void> {
     const newest = this.#snapshotIds[0]!;
     await this.#log.truncateFullyAndStartAt(newest.endOffset);
     // Older snapshots are useless, because the records that follow them are gone.

@@ -5,10 +5,10 @@ import {
   type Address,
   type OwnVoter,
   QuorumRefusal,
-  type RaftAnswer,
+  type RaftResult,
   type RaftTransport,
 } from '../raft/raft-transport.ts';
-import { askOver, type RaftSender } from '../raft/raft-wire.ts';
+import { type RaftSender, sendRaftRequest } from '../raft/raft-wire.ts';
 import { errorName } from '../wire/errors.ts';
 import type { NodeClient, NodeClients } from '../wire/node-client.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../wire/schema/add-raft-voter.ts';
@@ -34,9 +34,9 @@ export class NodeRaftTransport implements RaftTransport {
     this.#timeoutMs = options.requestTimeoutMs;
   }
 
-  ask(address: Address, request: RaftRequest): Promise<RaftAnswer> {
+  ask(address: Address, request: RaftRequest): Promise<RaftResult> {
     const isFetch = request.kind === 'fetch' || request.kind === 'fetchSnapshot';
-    return askOver(this.#client(isFetch ? 'fetch' : 'control', address), request, this.#sender);
+    return sendRaftRequest(this.#client(isFetch ? 'fetch' : 'control', address), request, this.#sender);
   }
 
   async updateVoter(address: Address, voter: OwnVoter, leaderEpoch: number): Promise<void> {

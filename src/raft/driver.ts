@@ -40,7 +40,7 @@ import { type QuorumView, viewQuorum } from './quorum-view.ts';
 import { RaftCore } from './raft-core.ts';
 import type { FetchRequest, FetchResponse, RaftRequest, ReplicaKey } from './raft-message.ts';
 import type { Moment, RaftEffect, RaftStateKind, RequestFailure } from './raft-state.ts';
-import { type Address, QuorumRefusal, type RaftAnswer } from './raft-transport.ts';
+import { type Address, QuorumRefusal, type RaftResult } from './raft-transport.ts';
 import { readSnapshotFile, type SnapshotContent } from './snapshot-file.ts';
 import { VoterChanges } from './voter-changes.ts';
 import { SUPPORTED_KRAFT_VERSIONS, VoterSet } from './voter-set.ts';
@@ -217,7 +217,7 @@ export class RaftDriver {
    * Handles a request from another replica. `senderAddress` is the endpoint that a new leader announces. Rejects with
    * BROKER_NOT_AVAILABLE if this replica has stopped.
    */
-  async handle(request: RaftRequest, limits: RequestLimits, senderAddress: Address | null = null): Promise<RaftAnswer> {
+  async handle(request: RaftRequest, limits: RequestLimits, senderAddress: Address | null = null): Promise<RaftResult> {
     if (this.#stopped) throw stopping();
     if (request.kind === 'beginQuorumEpoch' && request.epoch >= this.#core.epoch) {
       this.#peers.learn(request.from.replicaId, senderAddress);
@@ -583,7 +583,7 @@ export class RaftDriver {
       return;
     }
     this.#log.writeSnapshot(id, data);
-    await this.#log.startAnewAtSnapshot();
+    await this.#log.resetToSnapshot();
     if (this.#stopped) return;
     const before = { offset: -1, voters: staticVoters ?? new VoterSet([]), kraftVersion: 0 };
     const quorum = quorumOf(id, content, before);

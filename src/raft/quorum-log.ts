@@ -40,7 +40,7 @@ export interface QuorumLog extends QuorumLogView {
   /** Writes the snapshot atomically and fsyncs it. */
   writeSnapshot(id: SnapshotId, data: Buffer): void;
   /** Empties the log and moves its start to the end offset of the newest snapshot. */
-  startAnewAtSnapshot(): Promise<void>;
+  resetToSnapshot(): Promise<void>;
   /** Bytes of the log and of all snapshots. */
   readonly sizeInBytes: number;
   snapshotFacts(id: SnapshotId): { readonly sizeInBytes: number; readonly modifiedMs: number };

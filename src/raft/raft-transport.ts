@@ -8,7 +8,7 @@ export interface Address {
   readonly port: number;
 }
 
-export interface RaftAnswer {
+export interface RaftResult {
   readonly response: RaftResponse;
   /** The address of the leader that the response names, or null if the response does not include it. */
   readonly leaderAddress: Address | null;
@@ -24,7 +24,7 @@ export interface OwnVoter {
 
 export interface RaftTransport {
   /** Rejects if there is no response, or if it cannot be decoded. */
-  ask(address: Address, request: RaftRequest): Promise<RaftAnswer>;
+  ask(address: Address, request: RaftRequest): Promise<RaftResult>;
   /** Reports this voter's endpoints to the leader. Rejects if the update fails. */
   updateVoter(address: Address, voter: OwnVoter, leaderEpoch: number): Promise<void>;
   /** Requests that the leader add this replica to the voter set. Rejects if it is not added. */

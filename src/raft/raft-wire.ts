@@ -41,7 +41,7 @@ import type {
   VoteRequest,
   VoteResponse,
 } from './raft-message.ts';
-import { type Address, QuorumRefusal, type RaftAnswer } from './raft-transport.ts';
+import { type Address, QuorumRefusal, type RaftResult } from './raft-transport.ts';
 import type { VoterEndpoint } from './voter-set.ts';
 
 export const QUORUM_TOPIC_ID: Uuid = ONE_UUID;
@@ -60,7 +60,11 @@ export interface RaftSender {
 // ---- sending requests
 
 /** Rejects if there is no response, or if the response has a top-level error. */
-export async function askOver(client: NodeClient, request: RaftRequest, sender: RaftSender): Promise<RaftAnswer> {
+export async function sendRaftRequest(
+  client: NodeClient,
+  request: RaftRequest,
+  sender: RaftSender,
+): Promise<RaftResult> {
   switch (request.kind) {
     case 'vote': {
       const exchange = { request: voteRequest, response: voteResponse };
@@ -243,12 +247,12 @@ function facts(partition: { readonly errorCode: number; readonly leaderId: numbe
 
 function epochResultOf({
   body,
-}: Answer<typeof beginQuorumEpochResponse> | Answer<typeof endQuorumEpochResponse>): RaftAnswer {
+}: Answer<typeof beginQuorumEpochResponse> | Answer<typeof endQuorumEpochResponse>): RaftResult {
   const { partition, leaderAddress } = only(body);
   return { response: { kind: 'epoch', ...facts(partition) }, leaderAddress };
 }
 
-function fetchResultOf({ body }: Answer<typeof fetchResponse>): RaftAnswer {
+function fetchResultOf({ body }: Answer<typeof fetchResponse>): RaftResult {
   const partition = body.responses[0]?.partitions[0];
   if (body.errorCode !== 0 || partition === undefined) throw new QuorumRefusal(errorName(body.errorCode));
   const { leaderId, leaderEpoch } = partition.currentLeader;
@@ -268,7 +272,7 @@ function fetchResultOf({ body }: Answer<typeof fetchResponse>): RaftAnswer {
   return { response, leaderAddress: addressIn(body, leaderId) };
 }
 
-function snapshotResultOf({ body }: Answer<typeof fetchSnapshotResponse>): RaftAnswer {
+function snapshotResultOf({ body }: Answer<typeof fetchSnapshotResponse>): RaftResult {
   const partition = body.topics[0]?.partitions[0];
   if (body.errorCode !== 0 || partition === undefined) throw new QuorumRefusal(errorName(body.errorCode));
   const { leaderId, leaderEpoch } = partition.currentLeader;

@@ -8,7 +8,7 @@
  * Offsets start at 0, and every batch has the snapshot's epoch. A file without the footer is incomplete.
  */
 import type { LeaderEpoch } from '../base/flavor.ts';
-import { atOnce, type Steps } from '../base/steps.ts';
+import { runToCompletion, type Steps } from '../base/steps.ts';
 import { decode, encode } from '../wire/codec.ts';
 import { buildControlBatch, controlRecordType } from '../wire/records/control-batch.ts';
 import * as header from '../wire/records/record-batch.ts';
@@ -82,7 +82,7 @@ interface Group {
 }
 
 export function buildSnapshotFile(snapshot: SnapshotToWrite): Buffer {
-  return atOnce(snapshotFileSteps(snapshot));
+  return runToCompletion(snapshotFileSteps(snapshot));
 }
 
 export function* snapshotFileSteps(snapshot: SnapshotToWrite): Steps<Buffer> {

@@ -19,7 +19,7 @@
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -86,9 +86,9 @@ export interface FetchServices {
   readonly partitions: PartitionLookup;
   readonly timer: Timer;
   /** The time budget for requests with thousands of partitions. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
   /** Throttles followers that are not in the ISR. */
-  readonly throttle: Pick<ReplicationThrottle, 'isHeldBack' | 'responded' | 'sent'>;
+  readonly throttle: Pick<ReplicationThrottle, 'isOverLimit' | 'responded' | 'sent'>;
   /** A pool for records that are used by only one response. The sender of the response releases the buffers. */
   readonly readBuffers?: BufferPool | undefined;
   /** False if the limit of waiting fetches is reached. The request then returns the available data immediately. */
@@ -98,7 +98,7 @@ export interface FetchServices {
 }
 
 /** The number of partitions that are read between checks of the time budget. */
-export const PARTITIONS_PER_LOOK = 256;
+export const PARTITIONS_PER_BUDGET_CHECK = 256;
 
 export const noPreferredReplica = -1;
 export const noRecords: Buffer = Buffer.alloc(0);
@@ -146,7 +146,7 @@ class FetchRead {
   urgent: boolean;
   readonly #partitions: PartitionLookup;
   readonly #throttle: FetchServices['throttle'];
-  readonly #turns: Turns;
+  readonly #timeBudget: SliceBudget;
   readonly #buffers: BufferPool | undefined;
   readonly #request: FetchRequest;
   readonly #recordProgress: boolean;
@@ -163,13 +163,13 @@ class FetchRead {
    * `recordProgress` updates the request metrics and the follower's position. It is false for the read after a wait.
    */
   constructor(
-    { partitions, throttle, turns, readBuffers }: FetchServices,
+    { partitions, throttle, timeBudget, readBuffers }: FetchServices,
     request: FetchRequest,
     recordProgress: boolean,
   ) {
     this.#partitions = partitions;
     this.#throttle = throttle;
-    this.#turns = turns;
+    this.#timeBudget = timeBudget;
     this.#buffers = readBuffers;
     this.#request = request;
     this.#recordProgress = recordProgress;
@@ -208,18 +208,18 @@ class FetchRead {
       if (pending !== null) await pending;
     }
     // The caller iterates over all results too, so yield first if the time budget is spent.
-    if (length >= PARTITIONS_PER_LOOK && this.#turns.isSpent()) await this.#turns.nextTurn();
+    if (length >= PARTITIONS_PER_BUDGET_CHECK && this.#timeBudget.isSpent()) await this.#timeBudget.nextIteration();
   }
 
   #readNext(): Promise<void> | null {
     const index = this.#index++;
     const fetch = this.#request.partitions[index]!;
-    const checksBudget = this.#hasReadFile || index % PARTITIONS_PER_LOOK === PARTITIONS_PER_LOOK - 1;
-    return checksBudget && this.#turns.isSpent() ? this.#readAfterYielding(fetch) : this.#readPartition(fetch);
+    const checksBudget = this.#hasReadFile || index % PARTITIONS_PER_BUDGET_CHECK === PARTITIONS_PER_BUDGET_CHECK - 1;
+    return checksBudget && this.#timeBudget.isSpent() ? this.#readAfterYielding(fetch) : this.#readPartition(fetch);
   }
 
   async #readAfterYielding(fetch: FetchPartition): Promise<void> {
-    await this.#turns.nextTurn();
+    await this.#timeBudget.nextIteration();
     await this.#readPartition(fetch);
   }
 
@@ -272,7 +272,7 @@ class FetchRead {
     const minOneBatch = this.sizeInBytes === 0;
     // A negative limit is rejected below, but only if there is data to return. A negative remainder counts as 0.
     const maxBytes = Math.max(0, Math.min(fetch.partitionMaxBytes, request.maxBytes - this.sizeInBytes));
-    const heldBack = this.#isHeldBack(partition);
+    const heldBack = this.#isOverLimit(partition);
     if (fetchOffset >= endOffset || (maxBytes === 0 && !minOneBatch) || heldBack) {
       // Respond immediately if only a size limit withheld data. Throttled data is a reason to wait.
       if (fetchOffset < endOffset && !heldBack) this.urgent = true;
@@ -298,12 +298,14 @@ class FetchRead {
 
   /** Whether a follower's read returned nothing although the log now has records for it. */
   missed({ request, records }: FetchResult, partition: Partition): boolean {
-    return records.length === 0 && request.fetchOffset < partition.log.writtenEndOffset && !this.#isHeldBack(partition);
+    return (
+      records.length === 0 && request.fetchOffset < partition.log.writtenEndOffset && !this.#isOverLimit(partition)
+    );
   }
 
-  #isHeldBack(partition: Partition): boolean {
+  #isOverLimit(partition: Partition): boolean {
     const { replicaId } = this.#request;
-    return replicaId >= 0 && !partition.state.isr.includes(replicaId) && this.#throttle.isHeldBack(partition);
+    return replicaId >= 0 && !partition.state.isr.includes(replicaId) && this.#throttle.isOverLimit(partition);
   }
 
   #add(fetch: FetchPartition, partition: Partition, offsets: PartitionOffsets, read: LogReadResult): void {

@@ -15,7 +15,7 @@ import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
-import { atOnce, inTurns, type Steps, type Turns } from '../base/steps.ts';
+import { runTimeSliced, runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { FolderTakenError } from '../log/directory/folder-claim.ts';
 import type { LogConfig } from '../log/log-config.ts';
@@ -69,9 +69,9 @@ export interface HostedPartitionsOptions {
   readonly brokerId: number;
   readonly clock: Clock;
   readonly timer: Timer;
-  /** The time budgets for work on thousands of partitions: `turns` for background work, `requestTurns` for requests. */
-  readonly turns: Turns;
-  readonly requestTurns: Turns;
+  /** The time budgets for work on thousands of partitions: `timeBudget` for background work, `requestBudget` for requests. */
+  readonly timeBudget: SliceBudget;
+  readonly requestBudget: SliceBudget;
   readonly logs: ReplicaLogs;
   readonly logger: Logger;
   /** Returns the log options that follow from the topic's current configs. */
@@ -165,7 +165,7 @@ export class HostedPartitions implements PartitionLookup {
     this.#fetchServices = {
       partitions: this,
       timer: options.timer,
-      turns: options.requestTurns,
+      timeBudget: options.requestBudget,
       throttle: options.throttle,
       readBuffers: options.readBuffers,
       mayWait: () => this.#fetchesMayWait && this.#waitingFetches.size < options.waitingFetchesMax,
@@ -196,7 +196,7 @@ export class HostedPartitions implements PartitionLookup {
     this.#isrTimer = null;
     this.#openTimer?.cancel();
     this.#openTimer = null;
-    atOnce(this.#checkpointHighWatermarks());
+    runToCompletion(this.#checkpointHighWatermarks());
     for (const partition of this.online()) partition.close('NOT_LEADER_OR_FOLLOWER');
   }
 
@@ -205,7 +205,7 @@ export class HostedPartitions implements PartitionLookup {
    * for. Only a broken invariant makes it fail. A log that cannot be created takes its storage offline instead.
    */
   apply(changes: TopicChanges): void | Promise<void> {
-    const applied = inTurns(this.#steps(changes), this.#options.turns, () => !this.#stopped);
+    const applied = runTimeSliced(this.#steps(changes), this.#options.timeBudget, () => !this.#stopped);
     if (applied instanceof Promise) return applied.then(() => undefined);
   }
 
@@ -299,7 +299,7 @@ export class HostedPartitions implements PartitionLookup {
   }
 
   listOffset(query: ListOffsetQuery): ListedOffset | Promise<ListedOffset> {
-    return listOffset(this, query, this.#options.requestTurns);
+    return listOffset(this, query, this.#options.requestBudget);
   }
 
   endOfLeaderEpoch(query: LeaderEpochQuery): LeaderEpochEnd {
@@ -339,9 +339,9 @@ export class HostedPartitions implements PartitionLookup {
   }
 
   /** Fails the appends that are waiting for this partition's log, because its disk is full. */
-  writesHeld({ topic, partition }: { readonly topic: string; readonly partition: number }): void {
+  writesPaused({ topic, partition }: { readonly topic: string; readonly partition: number }): void {
     const found = this.find(topic, partition);
-    if (found instanceof Partition) found.writesHeld();
+    if (found instanceof Partition) found.writesPaused();
   }
 
   /** Each high watermark is read at a different moment, which is harmless because a checkpoint always lags. */
@@ -381,7 +381,7 @@ export class HostedPartitions implements PartitionLookup {
       const next = (): void => {
         if (!this.#stopped) this.#scheduleCheckpoint();
       };
-      const written = inTurns(this.#checkpointHighWatermarks(), this.#options.turns, () => !this.#stopped);
+      const written = runTimeSliced(this.#checkpointHighWatermarks(), this.#options.timeBudget, () => !this.#stopped);
       // Only a broken invariant rejects this promise, and that must not be caught.
       if (written instanceof Promise) void written.then(next);
       else next();

@@ -2,7 +2,7 @@
 
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import { StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { Partition } from './partition.ts';
@@ -44,11 +44,11 @@ export function unlistedOffset(error: ErrorName): ListedOffset {
   return { error, timestamp: -1, offset: -1, leaderEpoch: -1 };
 }
 
-/** `turns` is the time budget for requests, which may query thousands of partitions. */
+/** `timeBudget` is the time budget for requests, which may query thousands of partitions. */
 export function listOffset(
   partitions: PartitionLookup,
   query: ListOffsetQuery,
-  turns: Turns,
+  timeBudget: SliceBudget,
 ): ListedOffset | Promise<ListedOffset> {
   const partition = partitions.find(query.topic, query.partition);
   if (typeof partition === 'string') return unlistedOffset(partition);
@@ -82,7 +82,7 @@ export function listOffset(
       // Nothing is in tiered storage, which Apache Kafka reports as offset -1 without an error.
       return unlistedOffset('NONE');
     default:
-      return findRecord(partition, query.timestamp, turns).then((record) => {
+      return findRecord(partition, query.timestamp, timeBudget).then((record) => {
         if (typeof record === 'string') return unlistedOffset(record);
         if (record !== null && record.offset < fetchableEndOffset()) {
           return {
@@ -101,16 +101,16 @@ export function listOffset(
 async function findRecord(
   partition: Partition,
   timestamp: Long,
-  turns: Turns,
+  timeBudget: SliceBudget,
 ): Promise<TimestampOffset | null | ErrorName> {
   const { log } = partition;
   try {
     return await (timestamp === maxTimestamp
-      ? log.maxTimestampOffset(turns)
-      : log.offsetForTimestamp(timestamp, turns));
+      ? log.maxTimestampOffset(timeBudget)
+      : log.offsetForTimestamp(timestamp, timeBudget));
   } catch (error) {
     // The log was moved to another directory during the search.
-    if (log !== partition.log) return findRecord(partition, timestamp, turns);
+    if (log !== partition.log) return findRecord(partition, timestamp, timeBudget);
     if (error instanceof StorageError) return 'KAFKA_STORAGE_ERROR';
     throw error;
   }

@@ -512,7 +512,7 @@ export class Partition {
   }
 
   /** Fails the waiting appends with a retriable error because the disk is full. Their records may still be written. */
-  writesHeld(): void {
+  writesPaused(): void {
     this.#failAppendWaiters('KAFKA_STORAGE_ERROR');
   }
 

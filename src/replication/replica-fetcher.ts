@@ -11,7 +11,7 @@
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerEpoch, LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
-import type { Turns } from '../base/steps.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import type { Appended } from '../log/log-types.ts';
 import { isPostponed } from '../log/storage-error.ts';
 import { type ErrorName, errorName } from '../wire/errors.ts';
@@ -45,10 +45,10 @@ export interface ReplicaFetcherOptions {
   /** Closed with the fetcher. */
   readonly client: NodeClient;
   readonly settings: FetcherSettings;
-  readonly throttle: Pick<ReplicationThrottle, 'isHeldBack' | 'copied'>;
+  readonly throttle: Pick<ReplicationThrottle, 'isOverLimit' | 'copied'>;
   readonly clock: Clock;
   readonly timer: Timer;
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
   readonly logger: Logger;
   readonly storageFailed: (error: unknown) => void;
 }
@@ -228,7 +228,7 @@ export class ReplicaFetcher {
   #isReady(followed: Followed, nowMs: number): boolean {
     const { partition } = followed;
     if (followed.notBeforeMs > nowMs || !isCurrent(followed) || partition.busy !== null) return false;
-    return isWritten(partition) && (this.#isInSync(partition) || !this.#options.throttle.isHeldBack(partition));
+    return isWritten(partition) && (this.#isInSync(partition) || !this.#options.throttle.isOverLimit(partition));
   }
 
   #isInSync(partition: Partition): boolean {
@@ -322,13 +322,13 @@ export class ReplicaFetcher {
   }
 
   async #applyResponse(response: FetchResponse): Promise<void> {
-    const { turns } = this.#options;
+    const { timeBudget } = this.#options;
     const pending: Promise<void>[] = [];
     let taken = 0;
     for (const { topicId, partitions } of response.responses) {
       for (const data of partitions) {
         // Any append may be slow, because the first records of a leader epoch cause file writes.
-        if (taken++ > 0 && turns.isSpent()) await turns.nextTurn();
+        if (taken++ > 0 && timeBudget.isSpent()) await timeBudget.nextIteration();
         const followed = this.#followed.get(followedKey({ topicId, partition: data.partitionIndex }));
         // A partition that was added while the fetch was in flight was not part of the request.
         if (followed === undefined || followed.requested === null) continue;

@@ -33,7 +33,7 @@ export interface ReplicaMovesOptions {
   readonly timer: Timer;
   readonly logger: Logger;
   /** Enforces `replica.alter.log.dirs.io.max.bytes.per.second` across all moves. */
-  readonly throttle: Pick<ReplicationThrottle, 'isHeldBack' | 'copied'>;
+  readonly throttle: Pick<ReplicationThrottle, 'isOverLimit' | 'copied'>;
   /** Reports the replica's current or future directory to the controller. Resolves to false if it is not accepted. */
   readonly assign: (replica: {
     readonly topicId: Uuid;
@@ -377,7 +377,7 @@ class ReplicaMove {
         await this.#pause(SHORTAGE_RETRY_MS);
         continue;
       }
-      if (throttle.isHeldBack(this.#partition)) {
+      if (throttle.isOverLimit(this.#partition)) {
         await this.#pause(THROTTLE_CHECK_MS);
         continue;
       }

@@ -29,7 +29,7 @@ export class ReplicationThrottle {
   }
 
   /** Whether the partition is throttled and the recent rate exceeds the limit. */
-  isHeldBack(partition: TopicPartition): boolean {
+  isOverLimit(partition: TopicPartition): boolean {
     const { bytesPerSecond, nowMs } = this.#options;
     const limit = bytesPerSecond();
     // Usually there is no limit, so check that first and skip the config lookups for thousands of topics.

@@ -8,8 +8,8 @@ import type { PartitionLog } from '../../src/log/partition-log.ts';
 import { readEndTransactionMarker } from '../../src/wire/records/control-batch.ts';
 import * as batch from '../../src/wire/records/record-batch.ts';
 import { type Record, readRecords } from '../../src/wire/records/records.ts';
+import { neverSpent } from './budgets.ts';
 import { readBatches, type VirtualTime } from './logs.ts';
-import { neverSpent } from './turns.ts';
 
 export const CLEANER_BACKOFF_MS = 1000;
 
@@ -31,7 +31,7 @@ export function startCleaner(
     settings: () => cleanerSettings,
     runner: new InlineCompaction(fileSystem, time),
     highWatermark: (log) => log.writtenEndOffset,
-    turns: neverSpent,
+    timeBudget: neverSpent,
     ...options,
   });
 }

@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger } from '../../src/base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../../src/base/system.ts';
+import { nodeClients } from '../../src/net/node-clients.ts';
 import { openNodeSocket } from '../../src/net/node-socket.ts';
-import { nodeClients } from '../../src/node/node-clients.ts';
 import type { Exchange } from '../../src/wire/node-client.ts';
 import { describeQuorumRequest, describeQuorumResponse } from '../../src/wire/schema/describe-quorum.ts';
 import { metadataRequest, metadataResponse } from '../../src/wire/schema/metadata.ts';

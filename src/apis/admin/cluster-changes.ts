@@ -16,12 +16,12 @@ import {
   incrementalAlterConfigsResponse,
 } from '../../wire/schema/incremental-alter-configs.ts';
 import type { AlterConfigsController } from '../alter-configs.ts';
-import { showsCreated } from '../create-topics.ts';
+import { containsCreatedTopics } from '../create-topics.ts';
 import type { IncrementalAlterConfigsController } from '../incremental-alter-configs.ts';
-import type { AskingClient, ForwardedRequests } from '../pipeline/forwarded-requests.ts';
+import type { ForwardedClient, ForwardedRequests } from '../pipeline/forwarded-requests.ts';
 import { type CreationOrigin, reportCreation } from '../pipeline/topic-events.ts';
 import type { AlterConfigsResult } from './alter-configs-preprocess.ts';
-import type { ShownTopics, TopicController } from './topic-controller.ts';
+import type { TopicController, TopicVisibility } from './topic-controller.ts';
 
 const CREATE_TOPICS_VERSION = 7;
 const ALTER_CONFIGS_VERSION = 2;
@@ -42,10 +42,10 @@ interface CreateTopicsCommand extends Omit<Parameters<CreateTopics>[0], 'timeout
   /** If omitted, the search for an active controller takes as long as for any forwarded request. */
   readonly timeoutMs?: number;
   /** The client that `mutationQuota` belongs to. A remote controller tracks that client's quota usage itself. */
-  readonly client?: AskingClient;
+  readonly client?: ForwardedClient;
 }
 
-export class ClusterChanges implements ShownTopics {
+export class ClusterChanges implements TopicVisibility {
   readonly #options: ClusterChangesOptions;
 
   constructor(options: ClusterChangesOptions) {
@@ -60,7 +60,7 @@ export class ClusterChanges implements ShownTopics {
       const exchange = { request: createTopicsRequest, response: createTopicsResponse };
       const body = { topics: command.topics, timeoutMs: TIMEOUT_MS, validateOnly: command.validateOnly };
       const { topics } = await forwarding.ask(exchange, CREATE_TOPICS_VERSION, body, client);
-      await this.untilShown((image) => showsCreated(image, topics));
+      await this.untilVisible((image) => containsCreatedTopics(image, topics));
       return topics;
     };
     const results = await forwarding.atActiveController({ here, elsewhere }, command.timeoutMs);
@@ -71,7 +71,7 @@ export class ClusterChanges implements ShownTopics {
     return results;
   }
 
-  async untilShown(isShown: (image: MetadataImage) => boolean): Promise<void> {
+  async untilVisible(isShown: (image: MetadataImage) => boolean): Promise<void> {
     const { image, timer } = this.#options;
     for (let waitedMs = 0; waitedMs < IMAGE_WAIT_MS; waitedMs += IMAGE_CHECK_MS) {
       if (isShown(image())) return;

@@ -18,9 +18,9 @@ export interface TopicError {
 }
 
 /** Waits until this broker's metadata reflects topics that a remote controller has just created or deleted. */
-export interface ShownTopics {
+export interface TopicVisibility {
   /** Resolves when `isShown` is true for the image that responses are built from, or after a timeout. */
-  untilShown(isShown: (image: MetadataImage) => boolean): Promise<void>;
+  untilVisible(isShown: (image: MetadataImage) => boolean): Promise<void>;
 }
 
 /**

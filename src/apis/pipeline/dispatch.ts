@@ -19,7 +19,7 @@ import { AssertionError } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage, errorStack } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
-import { inTurns, type Steps, type Turns } from '../../base/steps.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import type { Authorizer } from '../../security/authorization/permissions.ts';
 import { decodeFrom, decodeInSteps, encodeInSteps, encodeInto } from '../../wire/codec.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
@@ -72,7 +72,7 @@ export interface DispatchDependencies {
   /** Null if requests are not monitored. */
   readonly monitor: RequestMonitor | null;
   /** If null, messages are never decoded or encoded in time slices. */
-  readonly turns: Turns | null;
+  readonly timeBudget: SliceBudget | null;
   readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
   /** Reports an exception that is not a KafkaError. */
   unexpected(error: unknown, apiName: string, request: unknown, context: RequestContext): void;
@@ -88,7 +88,7 @@ export interface DispatchOptions {
   /** The observers by API key. Each sees the responses of its API before they are encoded. */
   readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
   /** The time budget of requests, used to time-slice very large messages. */
-  readonly turns?: Turns;
+  readonly timeBudget?: SliceBudget;
   /** Called when an assertion fails in a handler. The node should stop. */
   readonly onBrokenInvariant?: (error: AssertionError) => void;
 }
@@ -106,7 +106,7 @@ export function createDispatch(
   const dependencies: DispatchDependencies = {
     quotas: options.quotas,
     monitor,
-    turns: options.turns ?? null,
+    timeBudget: options.timeBudget ?? null,
     observers: options.observers,
     unexpected(error, apiName, request, context) {
       options.logger.error(`${apiName} failed unexpectedly`, {
@@ -191,7 +191,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
   const respond = (
     body: InputOf<Res> | null,
     context: RequestContext,
-    { monitor, quotas, turns }: DispatchDependencies,
+    { monitor, quotas, timeBudget }: DispatchDependencies,
   ): Reply | Promise<Reply> => {
     const { apiVersion, correlationId, times, usage } = context;
     if (body !== null && !handler.exemptFromQuota) {
@@ -203,7 +203,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     // The encoder ignores the throttle time if the response has no such field.
     const outgoing = throttleTimeMs === 0 ? body : { ...body, throttleTimeMs };
     const headerVersion = responseHeaderVersion(apiVersion);
-    if (!isSliceable || turns === null || !isLargeResponse(outgoing, usage)) {
+    if (!isSliceable || timeBudget === null || !isLargeResponse(outgoing, usage)) {
       return replyOf(
         encodeResponse(response, apiVersion, headerVersion, correlationId, outgoing),
         outgoing,
@@ -211,7 +211,10 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
         monitor,
       );
     }
-    const frame = inTurns(encodeResponseInSteps(response, apiVersion, headerVersion, correlationId, outgoing), turns);
+    const frame = runTimeSliced(
+      encodeResponseInSteps(response, apiVersion, headerVersion, correlationId, outgoing),
+      timeBudget,
+    );
     return Promise.resolve(frame).then((chunks) => replyOf(chunks, outgoing, context, monitor));
   };
 
@@ -320,13 +323,13 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     flexibleFrom,
     serve(reader, context, dependencies) {
       const { apiVersion, usage } = context;
-      const { turns } = dependencies;
+      const { timeBudget } = dependencies;
       let body: ValueOf<Req> | Promise<ValueOf<Req>>;
       try {
         // Bytes after the body are ignored, as in Kafka, because librdkafka sends some with Metadata.
         body =
-          isSliceable && turns !== null && isLargeRequest(usage)
-            ? inTurns(usage.charged(decodeInSteps(request, apiVersion, reader)), turns)
+          isSliceable && timeBudget !== null && isLargeRequest(usage)
+            ? runTimeSliced(usage.charged(decodeInSteps(request, apiVersion, reader)), timeBudget)
             : decodeFrom(request, apiVersion, reader);
       } catch (error) {
         return undecodable(error, context);

@@ -39,11 +39,11 @@ const PRINCIPAL_VERSION = 0;
 const VERSION_BYTES = 2;
 
 /** The client on whose behalf a request is forwarded. The controller charges that client's quotas. */
-export type AskingClient = Pick<RequestContext, 'clientId' | 'correlationId'> & {
+export type ForwardedClient = Pick<RequestContext, 'clientId' | 'correlationId'> & {
   readonly connection: Pick<RequestContext['connection'], 'principal' | 'clientAddress'>;
 };
 
-const THIS_BROKER: AskingClient = {
+const THIS_BROKER: ForwardedClient = {
   clientId: null,
   correlationId: 0,
   connection: { principal: 'User:ANONYMOUS', clientAddress: '127.0.0.1' },
@@ -90,7 +90,7 @@ export class ForwardedRequests implements Forwarding {
     exchange: Exchange<Req, Res>,
     apiVersion: number,
     body: InputOf<Req>,
-    { clientId, correlationId, connection }: AskingClient = THIS_BROKER,
+    { clientId, correlationId, connection }: ForwardedClient = THIS_BROKER,
   ): Promise<ValueOf<Res>> {
     const response = await this.#send({
       requestData: encodeRequest(exchange.request, { apiVersion, clientId, correlationId }, body),

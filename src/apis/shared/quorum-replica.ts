@@ -7,7 +7,7 @@ import type {
   RaftRequest,
   ReplicaKey,
 } from '../../raft/raft-message.ts';
-import type { Address, OwnVoter, RaftAnswer } from '../../raft/raft-transport.ts';
+import type { Address, OwnVoter, RaftResult } from '../../raft/raft-transport.ts';
 import { epochBodyOf } from '../../raft/raft-wire.ts';
 import type { VoterChangeResult } from '../../raft/voter-changes.ts';
 import type { VoterSet } from '../../raft/voter-set.ts';
@@ -18,7 +18,7 @@ import type { RequestContext } from '../handler.ts';
 export interface QuorumReplica {
   readonly clusterId: string;
   /** Rejects if this replica is shutting down. */
-  handle(request: RaftRequest, limits: RequestLimits, senderAddress?: Address | null): Promise<RaftAnswer>;
+  handle(request: RaftRequest, limits: RequestLimits, senderAddress?: Address | null): Promise<RaftResult>;
   /** Returns null if this replica is not the leader. */
   describe(): QuorumView | null;
   readonly voters: VoterSet;

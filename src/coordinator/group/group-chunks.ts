@@ -2,7 +2,7 @@
  * Splits work on many groups of one shard into commands of bounded cost. A shard runs each command to completion and
  * has no clock, so the time budget is checked here, between commands.
  */
-import type { Turns } from '../../base/steps.ts';
+import type { SliceBudget } from '../../base/steps.ts';
 
 /**
  * The number of groups plus offsets per command, which takes about a millisecond if each needs a tombstone. A group is
@@ -15,7 +15,7 @@ export interface ChunkOptions<Result> {
   readonly offsetCountOf: (groupId: string) => number;
   /** Queues a command for these groups. Never rejects. */
   readonly submit: (groupIds: readonly string[]) => Promise<Result>;
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 /**
@@ -23,10 +23,10 @@ export interface ChunkOptions<Result> {
  * would cost one replication round trip per chunk.
  */
 export async function submitInChunks<Result>(options: ChunkOptions<Result>): Promise<Promise<Result>[]> {
-  const { groupIds, offsetCountOf, submit, turns } = options;
+  const { groupIds, offsetCountOf, submit, timeBudget } = options;
   const results: Promise<Result>[] = [];
   for (let end = 0; end < groupIds.length; ) {
-    if (turns.isSpent()) await turns.nextTurn();
+    if (timeBudget.isSpent()) await timeBudget.nextIteration();
     const start = end;
     for (let weight = 0; end < groupIds.length && weight < CHUNK_WEIGHT; end++)
       weight += 1 + offsetCountOf(groupIds[end]!);

@@ -7,8 +7,8 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import type { EventSink } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
-import { inTurns, mapInSteps } from '../../base/steps.ts';
-import type { TurnBudget } from '../../base/turn-budget.ts';
+import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
+import type { TimeBudget } from '../../base/time-budget.ts';
 import { randomUuid, type Uuid } from '../../base/uuid.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { CompressionType } from '../../wire/records/record-batch.ts';
@@ -73,7 +73,7 @@ export interface GroupCoordinatorOptions {
   readonly compression: CompressionType;
   /** `offsets.load.buffer.size`. */
   readonly loadBufferSize: number;
-  readonly turns: TurnBudget;
+  readonly timeBudget: TimeBudget;
   /** `offsets.commit.timeout.ms`. */
   readonly writeTimeoutMs: number;
   /** `group.coordinator.append.linger.ms` */
@@ -114,7 +114,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       events: options.events,
       compression: options.compression,
       loadBufferSize: options.loadBufferSize,
-      turns: options.turns,
+      timeBudget: options.timeBudget,
       writeTimeoutMs: options.writeTimeoutMs,
       appendLingerMs: options.appendLingerMs,
       queueCountMax: options.queueCountMax,
@@ -355,20 +355,20 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       (shard, committed) => shard.groupIds(committed),
       (shard, committed, groupIds) => groups.push(...shard.list(committed, groupIds).filter(isWanted)),
     );
-    const error = await inTurns(listing, this.#options.turns);
+    const error = await runTimeSliced(listing, this.#options.timeBudget);
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', groups: [] };
     return error === 'NONE' ? { error, groups } : { error: toGroupError(error), groups: [] };
   }
 
   async deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {
     if (!this.#active) return groupIds.map((groupId) => ({ groupId, error: 'COORDINATOR_NOT_AVAILABLE' }));
-    const { turns } = this.#options;
+    const { timeBudget } = this.#options;
     const byPartition = new Map<number, string[]>();
     const assign = (groupId: string): void => {
       const partition = this.partitionFor(groupId);
       if (byPartition.get(partition)?.push(groupId) === undefined) byPartition.set(partition, [groupId]);
     };
-    await inTurns(mapInSteps(groupIds, assign), turns);
+    await runTimeSliced(mapInSteps(groupIds, assign), timeBudget);
     let pending: Promise<readonly DeletedGroup[]>[] = [];
     for (const [partition, ids] of byPartition) {
       const submit = async (chunkIds: readonly string[]): Promise<readonly DeletedGroup[]> => {
@@ -380,7 +380,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     }
     const results: DeletedGroup[] = [];
     for (const chunk of await Promise.all(pending)) {
-      if (turns.isSpent()) await turns.nextTurn();
+      if (timeBudget.isSpent()) await timeBudget.nextIteration();
       results.push(...chunk);
     }
     return results;
@@ -395,7 +395,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       const count = this.#runtime.read(partition, (shard) => shard.offsetCountOf(groupId));
       return count.kind === 'done' ? count.value : 0;
     };
-    return submitInChunks({ groupIds, offsetCountOf, submit, turns: this.#options.turns });
+    return submitInChunks({ groupIds, offsetCountOf, submit, timeBudget: this.#options.timeBudget });
   }
 
   #submit<K extends RequestKind>(command: Extract<GroupCommand, { kind: K }>): Promise<Outcome<GroupResponses[K]>> {

@@ -7,9 +7,9 @@
  */
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { inTurns } from '../../base/steps.ts';
+import { runTimeSliced } from '../../base/steps.ts';
+import type { TimeBudget } from '../../base/time-budget.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
-import type { TurnBudget } from '../../base/turn-budget.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { CoordinatorCounters } from '../counters.ts';
 import { partitionForKey } from '../partition-for-key.ts';
@@ -61,7 +61,7 @@ export interface TransactionCoordinatorOptions {
   readonly logger: Logger;
   /** `transaction.state.log.load.buffer.size` */
   readonly loadBufferSize: number;
-  readonly turns: TurnBudget;
+  readonly timeBudget: TimeBudget;
   /** `request.timeout.ms`. Kafka uses the transaction's own timeout here, but clients do not wait that long. */
   readonly writeTimeoutMs: number;
   readonly queueCountMax: number;
@@ -103,7 +103,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
       // Kafka never compresses this topic.
       compression: 'none',
       loadBufferSize: options.loadBufferSize,
-      turns: options.turns,
+      timeBudget: options.timeBudget,
       writeTimeoutMs: options.writeTimeoutMs,
       queueCountMax: options.queueCountMax,
       reply: (reply) => this.#reply(reply),
@@ -202,7 +202,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
       (shard, committed) => shard.transactionalIds(committed),
       (shard, committed, ids) => transactions.push(...shard.list(filters, committed, nowMs, ids)),
     );
-    const error = await inTurns(listing, this.#options.turns);
+    const error = await runTimeSliced(listing, this.#options.timeBudget);
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', unknownStates: [], transactions: [] };
     if (error !== 'NONE') return { error, unknownStates: [], transactions: [] };
     const known: readonly string[] = transactionStates;

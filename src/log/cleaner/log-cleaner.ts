@@ -15,7 +15,7 @@ import { errorMessage } from '../../base/error-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
-import { inTurns, type Steps, type Turns } from '../../base/steps.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import { readOffsetCheckpoint, writeOffsetCheckpoint } from '../directory/checkpoint-file.ts';
 import type { LogConfig } from '../log-config.ts';
@@ -65,7 +65,7 @@ export interface CleanerOptions {
   /** Returns the high watermark of the log's partition, or null while the partition is not being served. */
   readonly highWatermark: (log: PartitionLog) => Offset | null;
   /** The time-slicing budget for applying retention to compacted logs. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 /** What the cleaner needs of its log directory. */
@@ -182,7 +182,7 @@ export class LogCleaner {
    * or an immediate retry would fail again. Rejects if the disk fails.
    */
   async cleanOne(): Promise<boolean> {
-    const retention = inTurns(this.#deleteOldSegments(), this.#options.turns, () => !this.#stopped);
+    const retention = runTimeSliced(this.#deleteOldSegments(), this.#options.timeBudget, () => !this.#stopped);
     if (retention instanceof Promise) await retention;
     if (this.#stopped) return false;
     const due = this.#mostDue();

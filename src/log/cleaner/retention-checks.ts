@@ -5,7 +5,7 @@
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Logger } from '../../base/logger.ts';
-import { inTurns, type Steps, type Turns } from '../../base/steps.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import { partitionDirectoryName } from '../log-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
@@ -19,7 +19,7 @@ export interface RetentionOptions {
   /** Returns the high watermark of the log's partition, or null while the partition is not being served. */
   readonly highWatermark: (log: PartitionLog) => Offset | null;
   /** The time-slicing budget, which keeps thousands of logs or segments from blocking requests. */
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
 }
 
 interface RetentionChecksOptions extends RetentionOptions {
@@ -34,14 +34,14 @@ export class RetentionChecks {
   readonly #checks: readonly PeriodicCheck[];
 
   constructor(options: RetentionChecksOptions) {
-    const { timer, turns, logs, checkIntervalMs, initialDelayMs, producerExpirationCheckIntervalMs } = options;
+    const { timer, timeBudget, logs, checkIntervalMs, initialDelayMs, producerExpirationCheckIntervalMs } = options;
     this.#checks = [
       new PeriodicCheck({
-        ...{ timer, turns, logs, initialDelayMs, intervalMs: checkIntervalMs },
+        ...{ timer, timeBudget, logs, initialDelayMs, intervalMs: checkIntervalMs },
         visit: (log) => deleteOldSegments(log, options),
       }),
       new PeriodicCheck({
-        ...{ timer, turns, logs, initialDelayMs: producerExpirationCheckIntervalMs },
+        ...{ timer, timeBudget, logs, initialDelayMs: producerExpirationCheckIntervalMs },
         intervalMs: producerExpirationCheckIntervalMs,
         visit: (log) => {
           log.removeExpiredProducers();
@@ -80,7 +80,7 @@ interface PeriodicCheckOptions {
   readonly initialDelayMs: number;
   readonly intervalMs: number;
   readonly logs: () => Iterable<PartitionLog>;
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
   /** Returns the steps that are left to do for this log. */
   readonly visit: (log: PartitionLog) => Iterable<void>;
 }
@@ -107,7 +107,7 @@ class PeriodicCheck {
   #schedule(delayMs: number): void {
     this.#timer = this.#options.timer.schedule(delayMs, () => {
       // A disk failure during a visit stops the periodic checks.
-      void inTurns(this.#pass(), this.#options.turns, () => !this.#stopped);
+      void runTimeSliced(this.#pass(), this.#options.timeBudget, () => !this.#stopped);
     });
   }
 

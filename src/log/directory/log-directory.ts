@@ -86,7 +86,7 @@ export interface LogDirectoryOptions extends SegmentWritesOptions {
   /** The maximum number of idle files that stay open. */
   readonly openFilesMax: number;
   /** Schedules the start of queued writes; see LogEnvironment. The default is a microtask. */
-  readonly endOfTurn?: (action: () => void) => void;
+  readonly endOfIteration?: (action: () => void) => void;
   /** The threads that recover logs after a crash. Without them, recovery runs on the event loop. */
   readonly recovery?: RecoveryThreads;
   /** Set for an ephemeral broker, which also frees deleted data immediately. */
@@ -97,7 +97,7 @@ export interface LogDirectoryOptions extends SegmentWritesOptions {
    * Called when a log's writes are paused for lack of disk space or file descriptors. Its pending appends cannot be
    * acknowledged until the writes resume.
    */
-  readonly onWritesHeld?: (log: PartitionLog) => void;
+  readonly onWritesPaused?: (log: PartitionLog) => void;
 }
 
 export interface CreateLogOptions {
@@ -193,14 +193,14 @@ export class LogDirectory {
       tailBudget: new TailBudget(options.tailCacheBytesMax),
       tailCacheBytesMaxPerLog: options.tailCacheBytesMaxPerLog,
       writes,
-      endOfTurn: options.endOfTurn ?? microtask,
+      endOfIteration: options.endOfIteration ?? microtask,
       producerIdExpirationMs: options.producerIdExpirationMs,
       storageFailed: (error) => this.#goOffline(error),
       reserveSpace: (bytes, log) => {
         this.checkMemoryRetention(log);
         this.#diskSpace.take(bytes, writes.bytesInFlight);
       },
-      writesHeld: (log, error) => this.#writesHeld(log, error),
+      writesPaused: (log, error) => this.#writesPaused(log, error),
       syncFolders: () => this.#syncFolders(),
       checkpointOutdated: () => this.#checkpoints.later(options.recoveryPointCheckpointIntervalMs),
       logStartOffsetAdvanced: (log) => {
@@ -671,7 +671,7 @@ export class LogDirectory {
     if (this.#failure === null) this.#checkpoints.checkpoint();
   }
 
-  #writesHeld(topicPartition: TopicPartition, error: StorageError | null): void {
+  #writesPaused(topicPartition: TopicPartition, error: StorageError | null): void {
     const { topic, partition } = topicPartition;
     const name = partitionDirectoryName(topic, partition);
     if (error === null) {
@@ -686,7 +686,7 @@ export class LogDirectory {
     const log = this.#logs.get(name);
     if (log === undefined) return;
     this.#heldLogs.set(name, error.message);
-    this.#options.onWritesHeld?.(log);
+    this.#options.onWritesPaused?.(log);
   }
 
   #goOffline(cause: unknown): StorageError {

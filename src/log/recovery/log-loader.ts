@@ -14,7 +14,7 @@
  */
 import type { FilePosition, Offset } from '../../base/flavor.ts';
 import type { Random } from '../../base/random.ts';
-import { atOnce } from '../../base/steps.ts';
+import { runToCompletion } from '../../base/steps.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
@@ -106,7 +106,7 @@ const NO_BYTES = Buffer.alloc(0);
 
 /** Loads a log without yielding. Throws UnsupportedFormatError. */
 export function loadLog(options: LogLoaderOptions): LoadedLog {
-  return atOnce(loadLogInSteps(options));
+  return runToCompletion(loadLogInSteps(options));
 }
 
 /**

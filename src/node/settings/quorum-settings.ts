@@ -3,7 +3,7 @@ import { topicEntries } from '../../config/config-entries.ts';
 import { ConfigValidator } from '../../config/config-validator.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
-import type { ControllerDutiesOptions } from '../../controller/periodic-tasks.ts';
+import type { ControllerTasksOptions } from '../../controller/periodic-tasks.ts';
 import type { LogConfig } from '../../log/log-config.ts';
 import type { FormatOptions } from '../../quorum/format.ts';
 import type { MetadataQuorumOptions } from '../../quorum/metadata-quorum.ts';
@@ -28,7 +28,7 @@ export type QuorumSettings = Pick<
 >;
 
 export type PeriodicTaskSettings = Pick<
-  ControllerDutiesOptions,
+  ControllerTasksOptions,
   'sessionTimeoutMs' | 'balanceIntervalMs' | 'uncleanIntervalMs' | 'noOpIntervalMs'
 >;
 

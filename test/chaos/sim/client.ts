@@ -1,6 +1,6 @@
 /** A client of the simulated cluster: it finds leaders and coordinators, asks, and asks again. */
 import { silentLogger } from '../../../src/base/logger.ts';
-import { nodeClients } from '../../../src/node/node-clients.ts';
+import { nodeClients } from '../../../src/net/node-clients.ts';
 import { type ErrorName, errorName, errors } from '../../../src/wire/errors.ts';
 import {
   type Exchange,

@@ -144,7 +144,7 @@ export class SimulatedCluster {
       clock: this.clockOf(nodeId),
       timer: this.clockOf(nodeId).timer(life, `${name} timer`),
       random,
-      nextTurn: (action) => void time.schedule(life, 0, `${name} turn`, action),
+      nextIteration: (action) => void time.schedule(life, 0, `${name} turn`, action),
       fileSystem: files,
       hasDiskBacklog: () => files.hasBacklog(),
       listen: this.#network.listen(hostOf(nodeId), life),
@@ -164,7 +164,7 @@ export class SimulatedCluster {
         quorumOpened: (quorum) => {
           running.quorum = quorum;
         },
-        brokerMade: (broker) => {
+        brokerCreated: (broker) => {
           running.broker = broker;
         },
       },

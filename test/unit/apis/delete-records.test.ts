@@ -3,7 +3,7 @@ import { deleteRecordsHandler } from '../../../src/apis/delete-records.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { deleteRecordsRequest, deleteRecordsResponse } from '../../../src/wire/schema/delete-records.ts';
-import { neverSpent } from '../../support/turns.ts';
+import { neverSpent } from '../../support/budgets.ts';
 import { Hosted, settle } from '../replication/fakes.ts';
 import { contextOf } from './api-fakes.ts';
 
@@ -15,7 +15,7 @@ test('answers each partition on its own, in every version', async () => {
     const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, offset: 2 }));
     const asked = { topics: [{ name: 't', partitions }], timeoutMs: 1000 };
     const request = decode(deleteRecordsRequest, version, encode(deleteRecordsRequest, version, asked));
-    const response = await deleteRecordsHandler({ partitions: hosted.partitions, turns: neverSpent }).handle(
+    const response = await deleteRecordsHandler({ partitions: hosted.partitions, timeBudget: neverSpent }).handle(
       request,
       contextOf(version),
     );

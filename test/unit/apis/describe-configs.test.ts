@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { describeConfigsHandler } from '../../../src/apis/describe-configs.ts';
-import type { Turns } from '../../../src/base/steps.ts';
+import type { SliceBudget } from '../../../src/base/steps.ts';
 import type { DynamicBrokerConfig } from '../../../src/config/dynamic-broker-config.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
@@ -11,8 +11,8 @@ import {
   describeConfigsRequest,
   describeConfigsResponse,
 } from '../../../src/wire/schema/describe-configs.ts';
+import { neverSpent, OneStepTurns } from '../../support/budgets.ts';
 import { withKafkasMessages } from '../../support/error-messages.ts';
-import { neverSpent, OneStepTurns } from '../../support/turns.ts';
 import { testBrokerConfig } from '../config/fixture.ts';
 import { contextOf } from './api-fakes.ts';
 
@@ -67,7 +67,7 @@ interface Options {
   readonly topics?: Readonly<Record<string, ReadonlyMap<string, string>>>;
   readonly groups?: Readonly<Record<string, ReadonlyMap<string, string>>>;
   readonly subscriptions?: Readonly<Record<string, ReadonlyMap<string, string>>>;
-  readonly turns?: Turns;
+  readonly timeBudget?: SliceBudget;
 }
 
 function handler({
@@ -75,7 +75,7 @@ function handler({
   topics = {},
   groups = {},
   subscriptions = {},
-  turns = neverSpent,
+  timeBudget = neverSpent,
 }: Options) {
   return describeConfigsHandler({
     brokerConfig: broker,
@@ -94,7 +94,7 @@ function handler({
       setLevel() {},
       unsetLevel() {},
     },
-    turns,
+    timeBudget,
   });
 }
 
@@ -257,7 +257,7 @@ test('loggers with their levels', async () => {
 test('many resources do not hold up others: each may have a turn of its own', async () => {
   const topics = { a: none, b: none, c: none };
   const resources = Object.keys(topics).map((resourceName) => ({ resourceType: 2, resourceName }));
-  const turns = new OneStepTurns();
-  expect(await ask({ topics, turns }, resources)).toEqual(await ask({ topics }, resources));
-  expect(turns.count).toBe(3);
+  const timeBudget = new OneStepTurns();
+  expect(await ask({ topics, timeBudget }, resources)).toEqual(await ask({ topics }, resources));
+  expect(timeBudget.count).toBe(3);
 });

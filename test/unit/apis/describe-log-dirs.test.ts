@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { describeLogDirsHandler } from '../../../src/apis/describe-log-dirs.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
-import type { Turns } from '../../../src/base/steps.ts';
+import type { SliceBudget } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { LogDirectories } from '../../../src/log/directory/log-directories.ts';
 import { ReplicaMoves } from '../../../src/replication/replica-moves.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { describeLogDirsResponse } from '../../../src/wire/schema/describe-log-dirs.ts';
-import { OneStepTurns, turnsOf } from '../../support/turns.ts';
+import { budgetOf, OneStepTurns } from '../../support/budgets.ts';
 import { FakeTime, Hosted, logConfig, topicId } from '../replication/fakes.ts';
 import { contextOf } from './api-fakes.ts';
 
@@ -42,11 +42,11 @@ async function newWorld(count: number) {
     partitions: new Hosted().partitions,
     timer: time,
     logger: silentLogger,
-    throttle: { isHeldBack: () => false, copied: () => {} },
+    throttle: { isOverLimit: () => false, copied: () => {} },
     assign: () => Promise.resolve(true),
   });
-  const ask = async (turns: Turns = turnsOf(time)) => {
-    const response = await describeLogDirsHandler({ logDirs, turns }).handle({ topics: null }, contextOf(VERSION));
+  const ask = async (timeBudget: SliceBudget = budgetOf(time)) => {
+    const response = await describeLogDirsHandler({ logDirs, timeBudget }).handle({ topics: null }, contextOf(VERSION));
     return decode(describeLogDirsResponse, VERSION, encode(describeLogDirsResponse, VERSION, response!));
   };
   return { directories, ask };
@@ -55,20 +55,20 @@ async function newWorld(count: number) {
 describe('DescribeLogDirs', () => {
   test('of many partitions takes turns of the event loop', async () => {
     const { ask } = await newWorld(600);
-    const turns = new OneStepTurns();
-    const response = await ask(turns);
+    const timeBudget = new OneStepTurns();
+    const response = await ask(timeBudget);
     // Twice 256 logs, one to sort them by topic, and one for the answer to be written down in.
-    expect(turns.count).toBe(4);
+    expect(timeBudget.count).toBe(4);
     expect(response.results[0]!.topics[0]!.partitions).toHaveLength(600);
     expect(response).toEqual(await ask());
   });
 
   test('leaves out what goes away meanwhile, and is not disturbed by it', async () => {
     const { directories, ask } = await newWorld(600);
-    const turns = new OneStepTurns((turn) => {
+    const timeBudget = new OneStepTurns((turn) => {
       if (turn === 1) directories.deleteLog('many', 599);
     });
-    const response = await ask(turns);
+    const response = await ask(timeBudget);
     expect(response.results[0]!.topics[0]!.partitions.map(({ partitionIndex }) => partitionIndex)).not.toContain(599);
     expect(response.results[0]!.topics[0]!.partitions).toHaveLength(599);
   });

@@ -24,7 +24,7 @@ test('every API and version has an answer for a request that failed as a whole',
       const reply = await api.serve(new Reader(Buffer.from(hex, 'hex')), contextOf(version), {
         quotas: noQuotas,
         monitor: null,
-        turns: null,
+        timeBudget: null,
         unexpected: (error) => {
           const text = String(error);
           // What these services hand out is no data; only an answer that cannot be written is of interest.

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { type FetchServices, fetchHandler } from '../../../src/apis/fetch.ts';
-import type { Turns } from '../../../src/base/steps.ts';
+import type { SliceBudget } from '../../../src/base/steps.ts';
 import { FetchSessionCache } from '../../../src/replication/fetch-session-cache.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { type FetchResponse, fetchRequest, fetchResponse } from '../../../src/wire/schema/fetch.ts';
 import type { InputOf } from '../../../src/wire/schema.ts';
-import { allSettled, OneStepTurns, turnsOf } from '../../support/turns.ts';
+import { allSettled, budgetOf, OneStepTurns } from '../../support/budgets.ts';
 import { Hosted, newPartitionState, outcome, settle, topicId } from '../replication/fakes.ts';
 import { broker, contextOf, noQuotas, partition, topic, view } from './api-fakes.ts';
 
@@ -16,12 +16,12 @@ const otherTopicId = 'BbCdEfGhIjKlMnOpQrStUg';
 
 class Fixture {
   readonly hosted: Hosted;
-  readonly turns: Turns;
+  readonly timeBudget: SliceBudget;
   readonly #handler: ReturnType<typeof fetchHandler>;
 
-  constructor(partitions = 1, quotas: FetchServices['quotas'] = noQuotas, turns?: Turns) {
-    this.hosted = new Hosted(turns === undefined ? {} : { requestTurns: turns });
-    this.turns = turns ?? turnsOf(this.hosted.time);
+  constructor(partitions = 1, quotas: FetchServices['quotas'] = noQuotas, timeBudget?: SliceBudget) {
+    this.hosted = new Hosted(timeBudget === undefined ? {} : { requestBudget: timeBudget });
+    this.timeBudget = timeBudget ?? budgetOf(this.hosted.time);
     this.hosted.setTopic(
       't',
       Array.from({ length: partitions }, () => newPartitionState()),
@@ -35,7 +35,7 @@ class Fixture {
       sessions: new FetchSessionCache({ random, sessionsMax: 10, evictionMs: 120_000 }),
       metadata,
       clock: this.hosted.time,
-      turns: this.turns,
+      timeBudget: this.timeBudget,
       fetchMaxBytes: () => 57_671_680,
       replicaSelector: null,
       quotas,
@@ -223,14 +223,14 @@ describe('Fetch of many partitions', () => {
   const offsets = Array.from({ length: count }, () => 0);
 
   test('takes turns of the event loop to be read, to be answered and to be written down, and says the same', async () => {
-    const turns = new OneStepTurns();
-    const fixture = new Fixture(count, noQuotas, turns);
+    const timeBudget = new OneStepTurns();
+    const fixture = new Fixture(count, noQuotas, timeBudget);
     await fixture.hosted.produce(1, { records: 2 });
     await settle();
     const asked = { maxWaitMs: 0, maxBytes: 1e6, topics: topicsFor(12, offsets) };
     const response = await fixture.answer(12, asked);
     // One before, two while it reads, one when it has read, two for the answer.
-    expect(turns.count).toBe(6);
+    expect(timeBudget.count).toBe(6);
     const inOneTurn = new Fixture(count);
     await inOneTurn.hosted.produce(1, { records: 2 });
     await settle();
@@ -238,28 +238,28 @@ describe('Fetch of many partitions', () => {
   });
 
   test('of few is answered without a promise', async () => {
-    const turns = new OneStepTurns();
-    const fixture = new Fixture(255, noQuotas, turns);
+    const timeBudget = new OneStepTurns();
+    const fixture = new Fixture(255, noQuotas, timeBudget);
     await fixture.answer(12, { maxWaitMs: 0, topics: topicsFor(12, offsets.slice(0, 255)) });
-    expect(turns.count).toBe(0);
+    expect(timeBudget.count).toBe(0);
   });
 
   test('hears of what came to a partition that had been read, while the others were', async () => {
     // The partition is read before the first turn that the reading takes, which is the second one.
-    const turns = new OneStepTurns((turn) => {
+    const timeBudget = new OneStepTurns((turn) => {
       if (turn === 2) void fixture.hosted.produce(1, { records: 2 });
     });
-    const fixture: Fixture = new Fixture(count, noQuotas, turns);
+    const fixture: Fixture = new Fixture(count, noQuotas, timeBudget);
     const response = await fixture.answer(12, { maxWaitMs: 500, maxBytes: 1e6, topics: topicsFor(12, offsets) });
     expect(response.responses[0]!.partitions[0]!.highWatermark).toBe(2);
     expect(fixture.hosted.time.scheduled).toBe(0);
   });
 
   test('a follower hears of it, too, although the high watermark has not moved', async () => {
-    const turns = new OneStepTurns((turn) => {
+    const timeBudget = new OneStepTurns((turn) => {
       if (turn === 2) void fixture.hosted.produce(1, { records: 2 });
     });
-    const fixture: Fixture = new Fixture(count, noQuotas, turns);
+    const fixture: Fixture = new Fixture(count, noQuotas, timeBudget);
     const replicated = { leader: 1, replicas: [1, 2], isr: [1, 2] };
     fixture.hosted.setTopic(
       't',

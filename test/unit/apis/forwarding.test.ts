@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ShownTopics, TopicController } from '../../../src/apis/admin/topic-controller.ts';
-import { createdTopicsShown, createTopicsHandler } from '../../../src/apis/create-topics.ts';
+import type { TopicController, TopicVisibility } from '../../../src/apis/admin/topic-controller.ts';
+import { createdTopicsVisible, createTopicsHandler } from '../../../src/apis/create-topics.ts';
 import { type DeleteTopicsServices, deletedTopicsGone, deleteTopicsHandler } from '../../../src/apis/delete-topics.ts';
 import type { Handler } from '../../../src/apis/handler.ts';
 import { type Forwarding, forwarded, ofActiveController } from '../../../src/apis/pipeline/forwarding.ts';
@@ -34,7 +34,7 @@ test('who is throttled by a controller elsewhere waits at the broker', async () 
 });
 
 /** A broker's image of now, and what an answer waited for in it. */
-class Shown implements ShownTopics {
+class Shown implements TopicVisibility {
   readonly waits: boolean[] = [];
   image = emptyImage;
 
@@ -47,7 +47,7 @@ class Shown implements ShownTopics {
     };
   }
 
-  async untilShown(isShown: (image: MetadataImage) => boolean): Promise<void> {
+  async untilVisible(isShown: (image: MetadataImage) => boolean): Promise<void> {
     this.waits.push(!isShown(this.image));
   }
 }
@@ -59,7 +59,7 @@ test('topics that a controller elsewhere has created are known to the broker bef
   const create = async (version: number, validateOnly = false): Promise<void> => {
     const created = { name: 'new', ...(version < 7 ? {} : { topicId: newId }) };
     const answer = { topics: [created, { name: 'old', errorCode: errorCode('TOPIC_ALREADY_EXISTS') }] };
-    const handler = forwarded(createTopics, controllerElsewhere(answer), createdTopicsShown(shown));
+    const handler = forwarded(createTopics, controllerElsewhere(answer), createdTopicsVisible(shown));
     const request: CreateTopicsRequest = { topics: [], timeoutMs: 1, validateOnly };
     expect(await handler.handle(request, contextOf(version))).toBe(answer);
   };

@@ -16,7 +16,7 @@ import { decode, encode, type InputOf, type ValueOf } from '../../../src/wire/co
 import { errorCode, errorName, KafkaError } from '../../../src/wire/errors.ts';
 import type { MessageSchema } from '../../../src/wire/schema.ts';
 import { parseVersions } from '../../../src/wire/versions.ts';
-import { neverSpent } from '../../support/turns.ts';
+import { neverSpent } from '../../support/budgets.ts';
 import { ServiceFixture } from '../coordinator/group/service-fixture.ts';
 import { broker, contextOf, partition, topic, topicIdA, topicIdB, view } from './api-fakes.ts';
 
@@ -169,7 +169,7 @@ describe('OffsetCommit and OffsetFetch', () => {
       { topicId: topicIdA, partitions: [{ partitionIndex: 1, errorCode: 0 }] },
     ]);
     expect(await fixture.committed()).toBe('t-1:7');
-    const fetched = await call(offsetFetchHandler({ groups, metadata, turns: neverSpent }), 10, {
+    const fetched = await call(offsetFetchHandler({ groups, metadata, timeBudget: neverSpent }), 10, {
       groups: [
         {
           groupId: 'g',
@@ -201,38 +201,37 @@ describe('OffsetCommit and OffsetFetch', () => {
     ]);
   });
 
-  test.each(versionsOf(offsetFetchHandler({ groups: null as never, metadata, turns: neverSpent }).request).slice(0, 9))(
-    'OffsetFetch v%i by name',
-    async (version) => {
-      const { groups } = await coordinator();
-      const committed = [{ partitionIndex: 0, committedOffset: 3, committedMetadata: '' }];
-      await call(offsetCommitHandler({ groups, metadata }), 9, {
-        groupId: 'g',
-        topics: [{ name: 't', partitions: committed }],
-      });
-      const handler = offsetFetchHandler({ groups, metadata, turns: neverSpent });
-      const topics = [{ name: 't', partitionIndexes: [0, 1] }];
-      const request = version < 8 ? { groupId: 'g', topics } : { groups: [{ groupId: 'g', topics }] };
-      const response = await call(handler, version, request);
-      const answer = version < 8 ? response : response.groups[0]!;
-      expect(answer.errorCode).toBe(0);
-      expect(answer.topics).toMatchObject([
-        {
-          name: 't',
-          partitions: [
-            { partitionIndex: 0, committedOffset: 3, metadata: '', errorCode: 0 },
-            { partitionIndex: 1, committedOffset: -1, metadata: '', errorCode: 0 },
-          ],
-        },
-      ]);
-      groups.resigned(0, null);
-      const refused = await call(handler, version, request);
-      const lost = errorCode('NOT_COORDINATOR');
-      if (version === 1) expect(refused.topics[0]!.partitions.map((each) => each.errorCode)).toEqual([lost, lost]);
-      else expect((version < 8 ? refused : refused.groups[0]!).errorCode).toBe(lost);
-      expect(() => failed(handler, version, request)).not.toThrow();
-    },
-  );
+  test.each(
+    versionsOf(offsetFetchHandler({ groups: null as never, metadata, timeBudget: neverSpent }).request).slice(0, 9),
+  )('OffsetFetch v%i by name', async (version) => {
+    const { groups } = await coordinator();
+    const committed = [{ partitionIndex: 0, committedOffset: 3, committedMetadata: '' }];
+    await call(offsetCommitHandler({ groups, metadata }), 9, {
+      groupId: 'g',
+      topics: [{ name: 't', partitions: committed }],
+    });
+    const handler = offsetFetchHandler({ groups, metadata, timeBudget: neverSpent });
+    const topics = [{ name: 't', partitionIndexes: [0, 1] }];
+    const request = version < 8 ? { groupId: 'g', topics } : { groups: [{ groupId: 'g', topics }] };
+    const response = await call(handler, version, request);
+    const answer = version < 8 ? response : response.groups[0]!;
+    expect(answer.errorCode).toBe(0);
+    expect(answer.topics).toMatchObject([
+      {
+        name: 't',
+        partitions: [
+          { partitionIndex: 0, committedOffset: 3, metadata: '', errorCode: 0 },
+          { partitionIndex: 1, committedOffset: -1, metadata: '', errorCode: 0 },
+        ],
+      },
+    ]);
+    groups.resigned(0, null);
+    const refused = await call(handler, version, request);
+    const lost = errorCode('NOT_COORDINATOR');
+    if (version === 1) expect(refused.topics[0]!.partitions.map((each) => each.errorCode)).toEqual([lost, lost]);
+    else expect((version < 8 ? refused : refused.groups[0]!).errorCode).toBe(lost);
+    expect(() => failed(handler, version, request)).not.toThrow();
+  });
 
   test('an offset of a topic that was made again meanwhile is none, also where its coordinator did not hear of that', async () => {
     const { groups } = await coordinator();
@@ -242,7 +241,7 @@ describe('OffsetCommit and OffsetFetch', () => {
     const request = { groups: [{ groupId: 'g', topics: [{ name: 't', partitionIndexes: [0] }] }] };
     const committed = [metadata, remade].map(async (known) => {
       const { groups: answered } = await call(
-        offsetFetchHandler({ groups, metadata: known, turns: neverSpent }),
+        offsetFetchHandler({ groups, metadata: known, timeBudget: neverSpent }),
         9,
         request,
       );
@@ -274,7 +273,7 @@ describe('OffsetCommit and OffsetFetch', () => {
 describe('describing, listing and deleting', () => {
   test('a group that does not exist is Dead, from v6 on an error (KIP-1043)', async () => {
     const { groups } = await coordinator();
-    const handler = describeGroupsHandler({ groups, turns: neverSpent });
+    const handler = describeGroupsHandler({ groups, timeBudget: neverSpent });
     for (const version of [0, 3, 5]) {
       const request = version >= 3 ? { groups: ['x'], includeAuthorizedOperations: true } : { groups: ['x'] };
       const response = await call(handler, version, request);
@@ -311,7 +310,7 @@ describe('describing, listing and deleting', () => {
     const { fixture, groups } = await coordinator();
     await fixture.commit(1);
     for (const version of [0, 2]) {
-      const response = await call(deleteGroupsHandler({ turns: neverSpent, groups }), version, {
+      const response = await call(deleteGroupsHandler({ timeBudget: neverSpent, groups }), version, {
         groupsNames: ['g', 'g'],
       });
       expect(response.results).toMatchObject([
@@ -357,7 +356,7 @@ describe('FindCoordinator', () => {
       internalTopics: noCreation,
       metadata: view([broker(1)], [offsetsTopic]),
     };
-    const response = await call(findCoordinatorHandler({ ...services, turns: neverSpent }), version, { key: 'g' });
+    const response = await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), version, { key: 'g' });
     expect(response).toMatchObject({ errorCode: 0, nodeId: 1 });
     expect(response.port).toBeGreaterThan(0);
     expect(response.errorMessage).toBe(version >= 1 ? 'NONE' : '');
@@ -369,7 +368,7 @@ describe('FindCoordinator', () => {
       internalTopics: noCreation,
       metadata: view([broker(1)], [offsetsTopic]),
     };
-    const response = await call(findCoordinatorHandler({ ...services, turns: neverSpent }), version, {
+    const response = await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), version, {
       coordinatorKeys: ['a', 'b'],
     });
     expect(response.coordinators).toMatchObject([
@@ -380,7 +379,7 @@ describe('FindCoordinator', () => {
 
   test('types without a coordinator fail at once, with a reason', async () => {
     const services = { coordinators: { group }, internalTopics: noCreation, metadata };
-    const response = await call(findCoordinatorHandler({ ...services, turns: neverSpent }), 4, {
+    const response = await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), 4, {
       keyType: 1,
       coordinatorKeys: ['x'],
     });
@@ -398,7 +397,7 @@ describe('FindCoordinator', () => {
       [6, 2],
       [6, 9],
     ] as const) {
-      const other = await call(findCoordinatorHandler({ ...services, turns: neverSpent }), version, {
+      const other = await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), version, {
         keyType,
         coordinatorKeys: ['x'],
       });
@@ -425,7 +424,7 @@ describe('FindCoordinator', () => {
         return image;
       },
     };
-    const handler = findCoordinatorHandler(Object.assign(services, { turns: neverSpent }));
+    const handler = findCoordinatorHandler(Object.assign(services, { timeBudget: neverSpent }));
     const answers = await Promise.all([call(handler, 3, { key: 'a' }), call(handler, 3, { key: 'b' })]);
     expect(answers.map((each) => each.nodeId)).toEqual([1, 1]);
     expect(created).toEqual([
@@ -445,7 +444,7 @@ describe('FindCoordinator', () => {
 
   test('where it cannot be created, or has no leader, clients try again', async () => {
     const none = { coordinators: { group }, internalTopics: noCreation, metadata: view([broker(1)], []) };
-    const response = await call(findCoordinatorHandler({ ...none, turns: neverSpent }), 2, { key: 'g' });
+    const response = await call(findCoordinatorHandler({ ...none, timeBudget: neverSpent }), 2, { key: 'g' });
     expect(response).toMatchObject({
       nodeId: -1,
       host: '',
@@ -455,7 +454,7 @@ describe('FindCoordinator', () => {
     expect(errorOf(response)).toBe('COORDINATOR_NOT_AVAILABLE');
     const leaderless = topic('__consumer_offsets', topicIdB, [partition({ leader: -1 })]);
     const services = { ...none, metadata: view([broker(1)], [leaderless]) };
-    expect(errorOf(await call(findCoordinatorHandler({ ...services, turns: neverSpent }), 2, { key: 'g' }))).toBe(
+    expect(errorOf(await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), 2, { key: 'g' }))).toBe(
       'COORDINATOR_NOT_AVAILABLE',
     );
   });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { listOffsetsHandler } from '../../../src/apis/list-offsets.ts';
-import type { Turns } from '../../../src/base/steps.ts';
+import type { SliceBudget } from '../../../src/base/steps.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import {
@@ -8,7 +8,7 @@ import {
   listOffsetsRequest,
   listOffsetsResponse,
 } from '../../../src/wire/schema/list-offsets.ts';
-import { OneStepTurns, turnsOf } from '../../support/turns.ts';
+import { budgetOf, OneStepTurns } from '../../support/budgets.ts';
 import { Hosted, newPartitionState, settle } from '../replication/fakes.ts';
 import { contextOf } from './api-fakes.ts';
 
@@ -17,12 +17,12 @@ async function list(
   version: number,
   timestamps: readonly number[],
   partitionIndexes = [0, 1, 2],
-  turns: Turns = turnsOf(hosted.time),
+  timeBudget: SliceBudget = budgetOf(hosted.time),
 ) {
   const partitions = timestamps.map((timestamp, index) => ({ partitionIndex: partitionIndexes[index]!, timestamp }));
   const asked = { replicaId: -1, topics: [{ name: 't', partitions }] };
   const request: ListOffsetsRequest = decode(listOffsetsRequest, version, encode(listOffsetsRequest, version, asked));
-  const handler = listOffsetsHandler({ partitions: hosted.partitions, turns });
+  const handler = listOffsetsHandler({ partitions: hosted.partitions, timeBudget });
   const response = await handler.handle(request, contextOf(version));
   const { topics } = decode(listOffsetsResponse, version, encode(listOffsetsResponse, version, response!));
   return topics[0]!.partitions.map((each) => [errorName(each.errorCode), each.offset, each.leaderEpoch]);
@@ -81,10 +81,10 @@ describe('ListOffsets', () => {
     await settle();
     const indexes = Array.from({ length: 600 }, (_, index) => index);
     const latest = indexes.map(() => -1);
-    const turns = new OneStepTurns();
-    const answer = await list(hosted, 7, latest, indexes, turns);
+    const timeBudget = new OneStepTurns();
+    const answer = await list(hosted, 7, latest, indexes, timeBudget);
     // Twice 256 partitions, and one for the answer to be written down in.
-    expect(turns.count).toBe(3);
+    expect(timeBudget.count).toBe(3);
     expect(answer).toHaveLength(600);
     expect(answer).toEqual(await list(hosted, 7, latest, indexes));
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { type MetadataServices, metadataHandler } from '../../../src/apis/metadata.ts';
 import type { MetadataView } from '../../../src/apis/shared/metadata-view.ts';
-import type { Turns } from '../../../src/base/steps.ts';
+import type { SliceBudget } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { type ErrorName, errorName, type KafkaError } from '../../../src/wire/errors.ts';
 import { type MetadataRequest, type MetadataResponse, metadataResponse } from '../../../src/wire/schema/metadata.ts';
-import { neverSpent, OneStepTurns } from '../../support/turns.ts';
+import { neverSpent, OneStepTurns } from '../../support/budgets.ts';
 import { broker, contextOf, image, partition, topic, topicIdA, topicIdB, view } from './api-fakes.ts';
 
 type Asked = { readonly name?: string | null; readonly topicId?: string };
@@ -35,7 +35,7 @@ async function ask(
     listenerName?: string;
     localPort?: number;
     autoTopicCreation?: typeof noCreation;
-    turns?: Turns;
+    timeBudget?: SliceBudget;
   } = {},
 ): Promise<MetadataResponse> {
   const {
@@ -43,9 +43,9 @@ async function ask(
     listenerName = 'PLAINTEXT',
     localPort = 9092,
     autoTopicCreation = noCreation,
-    turns = neverSpent,
+    timeBudget = neverSpent,
   } = options;
-  const handler = metadataHandler({ metadata, autoTopicCreation, turns });
+  const handler = metadataHandler({ metadata, autoTopicCreation, timeBudget });
   const response = await handler.handle(asked, contextOf(version, { listenerName, localPort }));
   return decode(metadataResponse, version, encode(metadataResponse, version, response!));
 }
@@ -240,7 +240,7 @@ describe('Metadata', () => {
             return new Set();
           },
         },
-        turns: neverSpent,
+        timeBudget: neverSpent,
       };
       const response = await metadataHandler(services).handle(asked, contextOf(options.version ?? 13));
       const topics = response!.topics!.map((each) => [each.name, errorName(each.errorCode ?? 0)]);
@@ -294,24 +294,24 @@ describe('Metadata', () => {
           return now;
         },
       };
-      const atOnce = await ask(metadata, request(null));
-      const turns = new OneStepTurns(() => {
+      const runToCompletion = await ask(metadata, request(null));
+      const timeBudget = new OneStepTurns(() => {
         now = image([broker(2)], many(2));
       });
-      expect(await ask(metadata, request(null), { turns })).toEqual(atOnce);
+      expect(await ask(metadata, request(null), { timeBudget })).toEqual(runToCompletion);
       // Three times 256 partitions, and one for the answer to be written down in.
-      expect(turns.count).toBe(4);
+      expect(timeBudget.count).toBe(4);
     });
 
     it('takes none where there are few', async () => {
-      const turns = new OneStepTurns();
-      await ask(cluster, request(null), { turns });
-      expect(turns.count).toBe(0);
+      const timeBudget = new OneStepTurns();
+      await ask(cluster, request(null), { timeBudget });
+      expect(timeBudget.count).toBe(0);
     });
   });
 
   it('answers each topic with the error when the whole request failed', () => {
-    const handler = metadataHandler({ metadata: cluster, autoTopicCreation: noCreation, turns: neverSpent });
+    const handler = metadataHandler({ metadata: cluster, autoTopicCreation: noCreation, timeBudget: neverSpent });
     const failed = handler.failed(
       request([{ name: 'a' }, { topicId: topicIdB }]),
       'INVALID_REQUEST',

@@ -17,9 +17,9 @@ import { decode, encode, type InputOf } from '../../../src/wire/codec.ts';
 import { errorName, KafkaError } from '../../../src/wire/errors.ts';
 import * as batch from '../../../src/wire/records/record-batch.ts';
 import { produceRequest, produceResponse } from '../../../src/wire/schema/produce.ts';
+import { budgetOf, neverSpent } from '../../support/budgets.ts';
 import { withKafkasMessages } from '../../support/error-messages.ts';
 import { readGolden } from '../../support/golden.ts';
-import { neverSpent, turnsOf } from '../../support/turns.ts';
 import { ServiceFixture as TransactionFixture } from '../coordinator/transaction/service-fixture.ts';
 import { aloneReplica, FakeTime, logConfig, topicId } from '../replication/fakes.ts';
 import { contextOf, broker as newBroker, noQuotas, partition, topic, view } from './api-fakes.ts';
@@ -129,8 +129,8 @@ async function openBroker(configs: Readonly<Record<string, string>>) {
     brokerId: 1,
     clock: time,
     timer: time,
-    turns: turnsOf(time),
-    requestTurns: turnsOf(time),
+    timeBudget: budgetOf(time),
+    requestBudget: budgetOf(time),
     logs,
     logger: silentLogger,
     logConfig: () => configFrom(configs),
@@ -160,7 +160,7 @@ async function openBroker(configs: Readonly<Record<string, string>>) {
     metadata: view([newBroker(1)], topics),
     verification,
     quotas: noQuotas,
-    turns: neverSpent,
+    timeBudget: neverSpent,
   });
   return { partitions, handler, time, coordinator, producer: { producerId: -1, producerEpoch: -1 } };
 }

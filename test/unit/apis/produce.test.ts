@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { type ProduceServices, produceHandler } from '../../../src/apis/produce.ts';
 import { waitForNewTopics } from '../../../src/apis/shared/new-topic-wait.ts';
-import type { Turns } from '../../../src/base/steps.ts';
+import type { SliceBudget } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { type ProduceRequest, produceResponse } from '../../../src/wire/schema/produce.ts';
+import { neverSpent, OneStepTurns } from '../../support/budgets.ts';
 import { batchOf, VirtualTime } from '../../support/logs.ts';
-import { neverSpent, OneStepTurns } from '../../support/turns.ts';
 import { Hosted, newBatch, newPartitionState, outcome, topicId } from '../replication/fakes.ts';
 import { broker, contextOf, noQuotas, partition, topic, view } from './api-fakes.ts';
 
@@ -21,8 +21,8 @@ function newRequest(acks: number, name: string, id: string, records: Buffer | nu
   return { transactionalId: null, acks, timeoutMs: 1000, topicData: [{ name, topicId: id, partitionData }] };
 }
 
-function handlerOf({ partitions }: Hosted, turns: Turns = neverSpent) {
-  return produceHandler({ partitions, metadata, verification, quotas: noQuotas, turns });
+function handlerOf({ partitions }: Hosted, timeBudget: SliceBudget = neverSpent) {
+  return produceHandler({ partitions, metadata, verification, quotas: noQuotas, timeBudget });
 }
 
 async function answer(hosted: Hosted, request: ProduceRequest, version: number) {
@@ -73,8 +73,8 @@ describe('Produce', () => {
       partitions.map(() => newPartitionState()),
     );
     const ends: number[] = [];
-    const turns = new OneStepTurns(() => ends.push(hosted.log('t', 39).logEndOffset));
-    const handler = handlerOf(hosted, turns);
+    const timeBudget = new OneStepTurns(() => ends.push(hosted.log('t', 39).logEndOffset));
+    const handler = handlerOf(hosted, timeBudget);
     const context = contextOf(12);
     const partitionData = partitions.map((index) => ({ index, records: newBatch(1) }));
     const many = handler.handle(
@@ -121,7 +121,7 @@ describe("after a producer's first batch was rejected", () => {
       },
       verification,
       quotas: noQuotas,
-      turns: neverSpent,
+      timeBudget: neverSpent,
     });
     const context = contextOf(version);
     return {
@@ -175,7 +175,7 @@ describe('Produce to a topic that the broker has not heard of yet', () => {
     const [hosted, timer] = [new Hosted(), new VirtualTime()];
     const { partitions } = hosted;
     const handler = produceHandler({
-      ...{ partitions, metadata, verification, quotas: noQuotas, turns: neverSpent },
+      ...{ partitions, metadata, verification, quotas: noQuotas, timeBudget: neverSpent },
       waitForNewTopics: (entries) => waitForNewTopics({ partitions, timer, hasPeers: () => hasPeers }, entries),
     });
     const context = contextOf(version);

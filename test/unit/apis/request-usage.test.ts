@@ -6,7 +6,7 @@ import { describeGroupsHandler } from '../../../src/apis/describe-groups.ts';
 import { describeProducersHandler } from '../../../src/apis/describe-producers.ts';
 import { describeTransactionsHandler } from '../../../src/apis/describe-transactions.ts';
 import { offsetFetchHandler } from '../../../src/apis/offset-fetch.ts';
-import { neverSpent as turns } from '../../support/turns.ts';
+import { neverSpent as timeBudget } from '../../support/budgets.ts';
 import { testBrokerConfig } from '../config/fixture.ts';
 import { broker, contextOf, partition, topic, topicIdA, view } from './api-fakes.ts';
 
@@ -24,7 +24,7 @@ test.each([
     (groups: readonly string[]) =>
       offsetFetchHandler({
         metadata,
-        turns,
+        timeBudget,
         groups: { fetchOffsets: async () => fake({ error: 'NONE', topics: [{ name: 't', partitions: many }] }) },
       }).handle(fake({ groups: groups.map((groupId) => ({ groupId, topics: null })) }), contextOf(9)),
   ],
@@ -32,7 +32,7 @@ test.each([
     'DescribeGroups',
     (groups: readonly string[]) =>
       describeGroupsHandler({
-        turns,
+        timeBudget,
         groups: { describeGroups: async () => [fake({ error: 'NONE', members: many })] },
       }).handle(fake({ groups }), contextOf(5)),
   ],
@@ -41,7 +41,7 @@ test.each([
     (groupIds: readonly string[]) => {
       const members = [{ assignment: [{ partitions: many }], targetAssignment: [] }];
       const groups = { describeConsumerGroups: async () => [fake({ error: 'NONE', members })] };
-      return consumerGroupDescribeHandler({ turns, groups }).handle(fake({ groupIds }), contextOf(1));
+      return consumerGroupDescribeHandler({ timeBudget, groups }).handle(fake({ groupIds }), contextOf(1));
     },
   ],
   [
@@ -56,7 +56,7 @@ test.each([
     'DescribeTransactions',
     async (transactionalIds: readonly string[]) =>
       describeTransactionsHandler({
-        turns,
+        timeBudget,
         transactions: { describeTransaction: () => fake({ error: 'NONE', partitions: [{ partitions: many }] }) },
       }).handle(fake({ transactionalIds }), contextOf(0)),
   ],
@@ -66,7 +66,7 @@ test.each([
       const levels = new Map(many.map((_, index) => [`logger-${index}`, 'INFO']));
       const brokerConfig = testBrokerConfig();
       const resource = { resourceType: 8, resourceName: String(brokerConfig.node.nodeId) };
-      return describeConfigsHandler(fake({ brokerConfig, turns, loggers: { levels: () => levels } })).handle(
+      return describeConfigsHandler(fake({ brokerConfig, timeBudget, loggers: { levels: () => levels } })).handle(
         fake({ resources: resources.map(() => resource) }),
         contextOf(4),
       );

@@ -14,7 +14,7 @@ import { type Api, apiOf, apiTableOf, createDispatch } from '../../../src/apis/p
 import { RequestUsage } from '../../../src/apis/pipeline/request-usage.ts';
 import { produceHandler } from '../../../src/apis/produce.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
-import { CHEAP_ITEMS_PER_STEP, type Turns } from '../../../src/base/steps.ts';
+import { CHEAP_ITEMS_PER_STEP, type SliceBudget } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { noConsumerGroup } from '../../../src/coordinator/group/consumer/consumer-group-description.ts';
 import type { DescribedGroup } from '../../../src/coordinator/group/group-coordinator.ts';
@@ -22,8 +22,8 @@ import { type AppendRequest, failedEntry } from '../../../src/replication/append
 import { unlistedOffset } from '../../../src/replication/partition-offsets.ts';
 import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { errorCode } from '../../../src/wire/errors.ts';
+import { allSettled, neverSpent, OneStepTurns } from '../../support/budgets.ts';
 import { type Body, decodeResponse, encodeRequest, type RawRequest } from '../../support/raw-client.ts';
-import { allSettled, neverSpent, OneStepTurns } from '../../support/turns.ts';
 import { broker, connection, contextOf, noQuotas, topic, view } from './api-fakes.ts';
 
 const metadata = view([broker(1)], []);
@@ -44,13 +44,13 @@ class Pieces extends OneStepTurns {
     return this.sizes.reduce((most, size) => Math.max(most, size));
   }
 
-  override nextTurn(): Promise<void> {
+  override nextIteration(): Promise<void> {
     this.sizes.push(0);
-    return super.nextTurn();
+    return super.nextIteration();
   }
 }
 
-function dispatchOf(api: Api, turns?: Turns) {
+function dispatchOf(api: Api, timeBudget?: SliceBudget) {
   const options = {
     authorizer: NO_AUTHORIZER,
     table: apiTableOf([api]),
@@ -58,18 +58,18 @@ function dispatchOf(api: Api, turns?: Turns) {
     quotas: noQuotas,
     logger: silentLogger,
   };
-  const dispatch = createDispatch(turns === undefined ? options : { ...options, turns });
+  const dispatch = createDispatch(timeBudget === undefined ? options : { ...options, timeBudget });
   return async (request: RawRequest) => dispatch(encodeRequest(request, 1).subarray(4), connection());
 }
 
-async function ask(api: Api, request: RawRequest, turns?: Turns): Promise<Body> {
-  const reply = await dispatchOf(api, turns)(request);
+async function ask(api: Api, request: RawRequest, timeBudget?: SliceBudget): Promise<Body> {
+  const reply = await dispatchOf(api, timeBudget)(request);
   if (!Array.isArray(reply)) throw new Error(`no response: ${JSON.stringify(reply)}`);
   return decodeResponse(request, Buffer.concat(reply).subarray(4));
 }
 
 describe('Produce', () => {
-  function producer(turns: Turns, onBatch: (partition: number) => void) {
+  function producer(timeBudget: SliceBudget, onBatch: (partition: number) => void) {
     const calls: AppendRequest[] = [];
     const append = (request: AppendRequest) => {
       calls.push(request);
@@ -79,7 +79,7 @@ describe('Produce', () => {
       });
     };
     const handler = produceHandler({
-      ...{ partitions: { append }, metadata, quotas: noQuotas, turns },
+      ...{ partitions: { append }, metadata, quotas: noQuotas, timeBudget },
       verification: { verify: (_id, _version, entries) => entries },
     });
     const produce = (partitions: number[], context = contextOf(12)) => {
@@ -139,7 +139,7 @@ describe('a very large message', () => {
     const describeGroups = async ([groupId]: readonly string[]) => [
       { ...dead, groupId: groupId!, ...groupOf(groupId!) },
     ];
-    return apiOf(describeGroupsHandler({ groups: { describeGroups }, turns: neverSpent }));
+    return apiOf(describeGroupsHandler({ groups: { describeGroups }, timeBudget: neverSpent }));
   };
 
   test('DescribeGroups is decoded and encoded in pieces, with the same result', async () => {
@@ -183,7 +183,7 @@ describe('a very large message', () => {
         },
       },
     ];
-    const api = apiOf(consumerGroupDescribeHandler({ groups: { describeConsumerGroups }, turns: pieces }));
+    const api = apiOf(consumerGroupDescribeHandler({ groups: { describeConsumerGroups }, timeBudget: pieces }));
     await ask(api, { api: 'ConsumerGroupDescribe', version: 1, body: { groupIds: namesOf(100) } });
     expect(pieces.largest).toBe(1);
   });
@@ -203,13 +203,13 @@ describe('a very large message', () => {
   });
 
   test('a small one is not time-sliced', async () => {
-    const turns = new OneStepTurns();
+    const timeBudget = new OneStepTurns();
     await ask(
       describing(() => ({})),
       { ...request, body: { groups: namesOf(1000) } },
-      turns,
+      timeBudget,
     );
-    expect(turns.count).toBe(0);
+    expect(timeBudget.count).toBe(0);
   });
 });
 
@@ -227,7 +227,7 @@ describe('a request with many items pauses between them', () => {
       coordinators: { group: { topic: 'o', partitionFor } },
       internalTopics: { create: async () => {} },
     };
-    const api = apiOf(findCoordinatorHandler({ ...services, metadata: withTopic, turns: pieces }));
+    const api = apiOf(findCoordinatorHandler({ ...services, metadata: withTopic, timeBudget: pieces }));
     const body = await ask(api, { api: 'FindCoordinator', version: 4, body: { coordinatorKeys: names } });
     expect(listOf(body, 'coordinators').map(({ key }) => key)).toEqual(names);
     expect(pieces.largest).toBe(CHEAP_ITEMS_PER_STEP);
@@ -240,7 +240,7 @@ describe('a request with many items pauses between them', () => {
       const numbers = { timeoutMs: 0, startTimestampMs: 0, producerId: 0, producerEpoch: 0 };
       return { error: 'NONE', transactionalId, state: 'Empty', partitions: [], ...numbers } as const;
     };
-    const api = apiOf(describeTransactionsHandler({ transactions: { describeTransaction }, turns: pieces }));
+    const api = apiOf(describeTransactionsHandler({ transactions: { describeTransaction }, timeBudget: pieces }));
     const body = await ask(api, { api: 'DescribeTransactions', version: 0, body: { transactionalIds: names } });
     expect(listOf(body, 'transactionStates').map(({ transactionalId }) => transactionalId)).toEqual(names);
     expect(pieces.largest).toBe(1);
@@ -252,7 +252,7 @@ describe('a request with many items pauses between them', () => {
       pieces.work();
       return { error: 'NONE', topics: [] } as const;
     };
-    const api = apiOf(offsetFetchHandler({ groups: { fetchOffsets }, metadata, turns: pieces }));
+    const api = apiOf(offsetFetchHandler({ groups: { fetchOffsets }, metadata, timeBudget: pieces }));
     const groups = names.map((groupId) => ({ groupId, topics: null }));
     const body = await ask(api, { api: 'OffsetFetch', version: 8, body: { groups, requireStable } });
     expect(listOf(body, 'groups').map(({ groupId }) => groupId)).toEqual(names);
@@ -260,11 +260,11 @@ describe('a request with many items pauses between them', () => {
   });
 
   test('Metadata, also with more missing topics than a call may have arguments', async () => {
-    const turns = new OneStepTurns();
+    const timeBudget = new OneStepTurns();
     const handler = metadataHandler({
       metadata,
       autoTopicCreation: { enabled: false, create: async () => new Set() },
-      turns,
+      timeBudget,
     });
     const topics = range(150_000).map((index) => ({ name: `t${index}`, topicId: ZERO_UUID }));
     const flags = {
@@ -274,7 +274,7 @@ describe('a request with many items pauses between them', () => {
     };
     expect((await handler.handle({ topics, ...flags }, contextOf(12)))!.topics).toHaveLength(topics.length);
     // Once to remove duplicates, and once to describe them.
-    expect(turns.count).toBe(2 * Math.floor(topics.length / CHEAP_ITEMS_PER_STEP));
+    expect(timeBudget.count).toBe(2 * Math.floor(topics.length / CHEAP_ITEMS_PER_STEP));
   });
 
   test('DeleteRecords', async () => {
@@ -284,7 +284,7 @@ describe('a request with many items pauses between them', () => {
         pieces.work();
         return { error: 'NONE', lowWatermark: partition } as const;
       });
-    const api = apiOf(deleteRecordsHandler({ partitions: { deleteRecords }, turns: pieces }));
+    const api = apiOf(deleteRecordsHandler({ partitions: { deleteRecords }, timeBudget: pieces }));
     const topics = [{ name: 't', partitions: range(40).map((partitionIndex) => ({ partitionIndex, offset: 1 })) }];
     const body = await ask(api, { api: 'DeleteRecords', version: 2, body: { topics } });
     expect(listOf(listOf(body, 'topics')[0]!, 'partitions').map(({ lowWatermark }) => lowWatermark)).toEqual(range(40));
@@ -298,7 +298,7 @@ describe('a request with many items pauses between them', () => {
         ...unlistedOffset('NONE'),
         offset: partition,
       }));
-    const api = apiOf(listOffsetsHandler({ partitions: { listOffset }, turns: neverSpent }));
+    const api = apiOf(listOffsetsHandler({ partitions: { listOffset }, timeBudget: neverSpent }));
     const topics = [{ name: 't', partitions: range(16).map((partitionIndex) => ({ partitionIndex, timestamp: 5 })) }];
     const response = ask(api, { api: 'ListOffsets', version: 7, body: { replicaId: -1, topics } });
     for (const _ of range(16)) {

@@ -17,7 +17,7 @@ import { decode, encode, type InputOf } from '../../../src/wire/codec.ts';
 import { type ErrorName, errorCode, errorName, KafkaError } from '../../../src/wire/errors.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import type { MessageSchema } from '../../../src/wire/schema.ts';
-import { neverSpent } from '../../support/turns.ts';
+import { neverSpent } from '../../support/budgets.ts';
 import { FakeTime, topicId } from '../replication/fakes.ts';
 import { broker, contextOf, partition, topic, view } from './api-fakes.ts';
 
@@ -308,7 +308,7 @@ describe('administration (KIP-664)', () => {
 
   test('DescribeTransactions describes one id after the other', async () => {
     const handler = describeTransactionsHandler({
-      turns: neverSpent,
+      timeBudget: neverSpent,
       transactions: {
         describeTransaction: (transactionalId) => ({
           error: transactionalId === 'x' ? 'NONE' : 'TRANSACTIONAL_ID_NOT_FOUND',

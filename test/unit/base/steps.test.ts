@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { atOnce, inTurns, type Steps } from '../../../src/base/steps.ts';
-import { TurnBudget } from '../../../src/base/turn-budget.ts';
-import { allSettled, OneStepTurns, SteppedTurns } from '../../support/turns.ts';
+import { runTimeSliced, runToCompletion, type Steps } from '../../../src/base/steps.ts';
+import { TimeBudget } from '../../../src/base/time-budget.ts';
+import { allSettled, OneStepTurns, SteppedTurns } from '../../support/budgets.ts';
 
 /** Each step takes 4 ms of the 10 that a turn has. */
 function world() {
   const stepped = new SteppedTurns();
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, monotonicMs: () => nowMs };
-  const turns = new TurnBudget({ clock, nextTurn: stepped.nextTurn, limitMs: 10 });
+  const timeBudget = new TimeBudget({ clock, nextIteration: stepped.nextIteration, limitMs: 10 });
   const done: number[] = [];
   let isClosed = false;
   function* steps(count: number): Steps<string> {
@@ -23,25 +23,25 @@ function world() {
       isClosed = true;
     }
   }
-  const nextTurn = async (): Promise<void> => {
+  const nextIteration = async (): Promise<void> => {
     stepped.run();
     await allSettled();
   };
-  return { turns, steps, done, nextTurn, isClosed: () => isClosed };
+  return { timeBudget, steps, done, nextIteration, isClosed: () => isClosed };
 }
 
 test('what has its place in one turn is done without a promise', () => {
-  const { turns, steps } = world();
-  expect(inTurns(steps(1), turns)).toBe('1 steps');
-  expect(atOnce(steps(20))).toBe('20 steps');
+  const { timeBudget, steps } = world();
+  expect(runTimeSliced(steps(1), timeBudget)).toBe('1 steps');
+  expect(runToCompletion(steps(20))).toBe('20 steps');
 });
 
 test('what has not goes on in the turns that follow, where it left off', async () => {
-  const { turns, steps, done, nextTurn } = world();
-  const result = inTurns(steps(7), turns);
+  const { timeBudget, steps, done, nextIteration } = world();
+  const result = runTimeSliced(steps(7), timeBudget);
   const seen = [done.length];
   while (done.length < 7) {
-    await nextTurn();
+    await nextIteration();
     seen.push(done.length);
   }
   // Nothing is asked before the first step, so the first turn begins with the second one.
@@ -51,29 +51,29 @@ test('what has not goes on in the turns that follow, where it left off', async (
 
 test('a turn that is spent by others still has one step', async () => {
   const { steps } = world();
-  const turns = new OneStepTurns();
-  expect(await inTurns(steps(5), turns)).toBe('5 steps');
-  expect(turns.count).toBe(4);
+  const timeBudget = new OneStepTurns();
+  expect(await runTimeSliced(steps(5), timeBudget)).toBe('5 steps');
+  expect(timeBudget.count).toBe(4);
 });
 
 test('what nobody wants any more is left undone, and closed', async () => {
-  const { turns, steps, done, nextTurn, isClosed } = world();
+  const { timeBudget, steps, done, nextIteration, isClosed } = world();
   let isWanted = true;
-  const result = inTurns(steps(20), turns, () => isWanted);
-  await nextTurn();
+  const result = runTimeSliced(steps(20), timeBudget, () => isWanted);
+  await nextIteration();
   const before = done.length;
   isWanted = false;
-  await nextTurn();
+  await nextIteration();
   expect(await result).toBeNull();
   expect(done).toHaveLength(before);
   expect(isClosed()).toBe(true);
 });
 
 test('a step that fails in a later turn is the failure of the whole', async () => {
-  const turns = new OneStepTurns();
+  const timeBudget = new OneStepTurns();
   const failing = function* (): Steps<void> {
     yield;
     throw new Error('no');
   };
-  await expect(inTurns(failing(), turns)).rejects.toThrow('no');
+  await expect(runTimeSliced(failing(), timeBudget)).rejects.toThrow('no');
 });

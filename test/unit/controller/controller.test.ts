@@ -4,9 +4,9 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { Controller } from '../../../src/controller/controller.ts';
 import type { AppendedMetadata, MetadataLog, PreparedMetadata } from '../../../src/controller/metadata-log.ts';
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
+import { budgetOf } from '../../support/budgets.ts';
 import { HurriedTime } from '../../support/hurried-time.ts';
 import { seededRandom, VirtualTime } from '../../support/logs.ts';
-import { turnsOf } from '../../support/turns.ts';
 import {
   bootstrapRecords,
   CLUSTER_ID,
@@ -50,7 +50,7 @@ async function activeController(time: Clock & Timer = new VirtualTime()) {
     clusterId: CLUSTER_ID,
     log,
     clock: time,
-    turns: turnsOf(time, (action) => time.schedule(0, action)),
+    timeBudget: budgetOf(time, (action) => time.schedule(0, action)),
     random: seededRandom(),
     brokerSessionTimeoutMs: 9000,
     isBrokerConnected: () => false,
@@ -224,9 +224,9 @@ describe('a command that makes many records', () => {
   async function hurriedController() {
     const time = new HurriedTime(5);
     const { controller, log } = await activeController(time);
-    let turns = 0;
+    let timeBudget = 0;
     const watch = (onTurn: (turn: number) => void): void => {
-      time.onTurn = () => onTurn(++turns);
+      time.onTurn = () => onTurn(++timeBudget);
     };
     const settled = async <T>(answer: Promise<T>): Promise<T> => {
       let done = false;
@@ -248,16 +248,16 @@ describe('a command that makes many records', () => {
     const { controller, log, watch, settled } = await hurriedController();
     const before = log.endOffset;
     const seen: unknown[] = [];
-    let turns = 0;
+    let timeBudget = 0;
     watch(() => {
-      turns++;
+      timeBudget++;
       if (log.endOffset === before) seen.push(controller.machine.topics.topicCount);
     });
     const first = controller.createTopics({ topics: [many], validateOnly: false });
     const second = controller.createTopics({ topics: [{ ...many, numPartitions: 1 }], validateOnly: false });
     expect((await settled(first))[0]).toMatchObject({ errorCode: 0, numPartitions: PARTITIONS });
     expect((await settled(second))[0]).toMatchObject({ errorCode: 36 });
-    expect(turns).toBeGreaterThan(4);
+    expect(timeBudget).toBeGreaterThan(4);
     expect(new Set(seen)).toEqual(new Set([0]));
     expect(log.appended.map(({ length }) => length)).toEqual([PARTITIONS + 1]);
   });
@@ -380,12 +380,12 @@ describe('a command that makes many records', () => {
       randomValues: { topicIds: ['KCr-Tq-pSDeiAlpDBYHmQw'], placementStart: 0 },
       mutationQuota: { take: () => true },
     });
-    let turns = 0;
-    time.onTurn = () => turns++;
+    let timeBudget = 0;
+    time.onTurn = () => timeBudget++;
     const batch = { baseOffset: log.endOffset, lastOffset: log.endOffset + PARTITIONS, leaderEpoch: 2 };
     const replayed = records.map(({ record }) => record);
     await controller.replayCommitted({ ...batch, appendTimestampMs: 0, records: replayed });
-    expect(turns).toBeGreaterThan(4);
+    expect(timeBudget).toBeGreaterThan(4);
     expect(controller.machine.topics.topicNamed('many')?.partitions.size).toBe(PARTITIONS);
   });
 });

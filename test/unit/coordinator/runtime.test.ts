@@ -5,7 +5,7 @@ import { partitionForKey } from '../../../src/coordinator/partition-for-key.ts';
 import { KafkaError } from '../../../src/wire/errors.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import { buildBatch, readRecords } from '../../../src/wire/records/records.ts';
-import { allSettled, SteppedTurns, turnsOf } from '../../support/turns.ts';
+import { allSettled, budgetOf, SteppedTurns } from '../../support/budgets.ts';
 import { ServiceFixture } from './group/service-fixture.ts';
 import { MemoryPartitions, settle } from './support.ts';
 
@@ -85,8 +85,8 @@ describe('serving', () => {
     // Each clock read takes 1 ms and the budget is 10 ms, so an iteration loads ten batches.
     let nowMs = 0;
     const stepped = new SteppedTurns();
-    const turns = turnsOf({ nowMs: () => 0, monotonicMs: () => nowMs++ }, stepped.nextTurn);
-    const f = new ServiceFixture({ log: before.log, turns });
+    const timeBudget = budgetOf({ nowMs: () => 0, monotonicMs: () => nowMs++ }, stepped.nextIteration);
+    const f = new ServiceFixture({ log: before.log, timeBudget });
     const loads = [f.service.load(0, 2), f.service.load(1, 2)];
     let turnCount = 0;
     for (await allSettled(); stepped.isDue; await allSettled()) {
@@ -111,8 +111,8 @@ describe('serving', () => {
     );
     let nowMs = 0;
     const stepped = new SteppedTurns();
-    const turns = turnsOf({ nowMs: () => 0, monotonicMs: () => nowMs++ }, stepped.nextTurn);
-    const f = new ServiceFixture({ log, turns });
+    const timeBudget = budgetOf({ nowMs: () => 0, monotonicMs: () => nowMs++ }, stepped.nextIteration);
+    const f = new ServiceFixture({ log, timeBudget });
     const load = f.service.load(0, 1);
     await allSettled();
     stepped.run();

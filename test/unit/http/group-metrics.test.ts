@@ -1,19 +1,20 @@
 import { expect, test } from 'vitest';
 import { groupMetrics } from '../../../src/http/group-metrics.ts';
 import { MetricCollection } from '../../../src/metrics/metric-family.ts';
-import { OneStepTurns } from '../../support/turns.ts';
+import { OneStepTurns } from '../../support/budgets.ts';
 import { ServiceFixture } from '../coordinator/group/service-fixture.ts';
 
 test('a scrape of many groups leaves the event loop to others between them', async () => {
   const fixture = new ServiceFixture();
   await fixture.service.load(0, 1);
   for (const groupId of ['a', 'b', 'c']) await fixture.commit(5, { groupId });
-  const turns = new OneStepTurns();
+  const timeBudget = new OneStepTurns();
   const samples = new MetricCollection();
-  await groupMetrics(fixture.service, { find: () => 'UNKNOWN_TOPIC_OR_PARTITION' }, turns, { groups: 3, offsets: 3 })(
-    samples,
-  );
-  expect(turns.count).toBe(3);
+  await groupMetrics(fixture.service, { find: () => 'UNKNOWN_TOPIC_OR_PARTITION' }, timeBudget, {
+    groups: 3,
+    offsets: 3,
+  })(samples);
+  expect(timeBudget.count).toBe(3);
   const offsets = samples.families().find(({ name }) => name === 'kafka_consumergroup_current_offset')!;
   expect(offsets.samples.map(({ labels, value }) => `${labels['consumergroup']} ${value}`)).toEqual([
     'a 5',

@@ -4,10 +4,10 @@ import type { LogConfig } from '../../../src/log/log-config.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { isPostponed } from '../../../src/log/storage-error.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
+import { allSettled } from '../../support/budgets.ts';
 import { letClean, startCleaner } from '../../support/compaction.ts';
 import { append, batchOf, NOW_MS, openLog, readValues, VirtualTime } from '../../support/logs.ts';
 import { type DiskFault, type DiskOperation, SimulatedDisk } from '../../support/simulated-disk.ts';
-import { allSettled } from '../../support/turns.ts';
 
 function newDisk(): SimulatedDisk {
   const disk = new SimulatedDisk();
@@ -26,7 +26,7 @@ async function open(disk: SimulatedDisk, config: Partial<LogConfig> = {}) {
   const offline: Error[] = [];
   const options = {
     time,
-    onWritesHeld: (log: PartitionLog) => held.push(log),
+    onWritesPaused: (log: PartitionLog) => held.push(log),
     onOffline: (error: Error) => offline.push(error),
   };
   return { ...(await openLog(disk, config, options)), time, held, offline };

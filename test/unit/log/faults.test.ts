@@ -43,11 +43,11 @@ function failingFrom(
 /** On a full disk nothing fails, it waits: here for room that never comes, since time stands still. */
 async function unlessHeld(work: Promise<void>): Promise<void> {
   let isOver = false;
-  const turns = async (): Promise<void> => {
+  const timeBudget = async (): Promise<void> => {
     for (let turn = 0; turn < 100 && !isOver; turn++) await new Promise((resolve) => setImmediate(resolve));
     if (!isOver) throw new Error('it waits for the disk');
   };
-  await Promise.race([work, turns()]).finally(() => {
+  await Promise.race([work, timeBudget()]).finally(() => {
     isOver = true;
   });
 }

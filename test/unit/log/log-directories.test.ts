@@ -1,7 +1,7 @@
 // Several log directories of one broker: placement, failures, and what a crash leaves of a move.
 import { describe, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
-import { atOnce } from '../../../src/base/steps.ts';
+import { runToCompletion } from '../../../src/base/steps.ts';
 import { ONE_UUID, ZERO_UUID } from '../../../src/base/uuid.ts';
 import type { FileSystem } from '../../../src/io/file-system.ts';
 import {
@@ -10,6 +10,7 @@ import {
   type OfflineDirectory,
 } from '../../../src/log/directory/log-directories.ts';
 import { LogDirectoryLockedError } from '../../../src/log/storage-error.ts';
+import { allSettled } from '../../support/budgets.ts';
 import {
   append,
   batchOf,
@@ -21,7 +22,6 @@ import {
   VirtualTime,
 } from '../../support/logs.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { allSettled } from '../../support/turns.ts';
 
 const ids = { '/a': 'aaaaaaaaaaaaaaaaaaaaaA', '/b': 'bbbbbbbbbbbbbbbbbbbbbA', '/c': 'cccccccccccccccccccccA' } as const;
 type Path = keyof typeof ids;
@@ -329,7 +329,7 @@ describe('a checkpointed high watermark', () => {
     return directories;
   };
   const checkpoint = async ({ all }: Directories, highWatermark: number) => {
-    atOnce(all.checkpointHighWatermarks(new Map([['t-0', highWatermark]])));
+    runToCompletion(all.checkpointHighWatermarks(new Map([['t-0', highWatermark]])));
     await allSettled();
   };
   const afterKill = async ({ all }: Directories, disk: SimulatedDisk, path: Path) => {
@@ -355,7 +355,7 @@ describe('a checkpointed high watermark', () => {
   test('is not that of a deleted log that was being written when the next one came', async () => {
     const disk = newDisk();
     const directories = await checkpointed(disk);
-    atOnce(directories.all.checkpointHighWatermarks(new Map([['t-0', 9]])));
+    runToCompletion(directories.all.checkpointHighWatermarks(new Map([['t-0', 9]])));
     directories.all.deleteLog('t', 0);
     await append(directories.create(0, ids['/a']), batchOf(['y']));
     await allSettled();
@@ -385,7 +385,7 @@ describe('a checkpointed high watermark', () => {
     const disk = newDisk();
     const directories = await new Directories(disk, ['/a']).load();
     for (const partition of [0, 1]) await append(directories.create(partition), batchOf(['x']));
-    atOnce(directories.all.checkpointHighWatermarks(new Map(['t-0', 't-1'].map((name) => [name, 1]))));
+    runToCompletion(directories.all.checkpointHighWatermarks(new Map(['t-0', 't-1'].map((name) => [name, 1]))));
     await allSettled();
     directories.all.deleteLog('t', 0);
     directories.create(0);

@@ -50,8 +50,8 @@ describe('the recovery of a log with many segments', () => {
       openLogDirectory(disk, { path, ...timeOf(new HurriedTime(SECONDS_PER_LOOK * 1000)), logger: loggerOf(lines) }),
     );
     await Promise.all(directories.map((directory) => directory.loadLogs(() => defaultLogConfig)));
-    const turns = lines.flatMap(({ fields }) => ('directory' in fields ? [fields.directory] : []));
-    expect(turns.slice(0, 4)).toEqual(['/one', '/two', '/one', '/two']);
+    const timeBudget = lines.flatMap(({ fields }) => ('directory' in fields ? [fields.directory] : []));
+    expect(timeBudget.slice(0, 4)).toEqual(['/one', '/two', '/one', '/two']);
     for (const directory of directories) expect(await readValues(directory.log('t', 0)!)).toHaveLength(10);
   });
 

@@ -4,6 +4,7 @@ import type { FileHandle, FileSystem } from '../../../src/io/file-system.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
+import { OneStepTurns } from '../../support/budgets.ts';
 import {
   append,
   batchOf,
@@ -16,7 +17,6 @@ import {
   VirtualTime,
 } from '../../support/logs.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { OneStepTurns } from '../../support/turns.ts';
 
 const client = { leaderEpoch: 0, origin: 'client' } as const;
 
@@ -121,7 +121,7 @@ describe('appending', () => {
   test('the callbacks of one turn share a write, where the end of a turn is known', async () => {
     const { fileSystem, counted } = observed();
     const ends: (() => void)[] = [];
-    const { log } = await openLog(fileSystem, {}, { endOfTurn: (action) => void ends.push(action) });
+    const { log } = await openLog(fileSystem, {}, { endOfIteration: (action) => void ends.push(action) });
     const appended = [log.appendAsLeader(batchOf(['a']), client)];
     // Another connection's data, some microtasks later.
     for (let i = 0; i < 10; i++) await Promise.resolve();
@@ -531,10 +531,14 @@ test('the largest timestamp is found while later records are on their way to the
 test('searches of many logs by time leave turns of the event loop to others', async () => {
   const { log } = await openLog(new SimulatedDisk());
   await append(log, batchOf(['x']));
-  const turns = new OneStepTurns();
-  const asked = [log.offsetForTimestamp(0, turns), log.offsetForTimestamp(0, turns), log.maxTimestampOffset(turns)];
+  const timeBudget = new OneStepTurns();
+  const asked = [
+    log.offsetForTimestamp(0, timeBudget),
+    log.offsetForTimestamp(0, timeBudget),
+    log.maxTimestampOffset(timeBudget),
+  ];
   expect((await Promise.all(asked)).map((found) => found?.offset)).toEqual([0, 0, 0]);
-  expect(turns.count).toBe(3);
+  expect(timeBudget.count).toBe(3);
 });
 
 test('two readers in one segment read no more of it than they ask for', async () => {

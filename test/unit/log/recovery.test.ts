@@ -6,6 +6,7 @@ import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { OffsetIndex } from '../../../src/log/segment/offset-index.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
+import { allSettled } from '../../support/budgets.ts';
 import { letClean, readCommitted, startCleaner } from '../../support/compaction.ts';
 import {
   append,
@@ -20,7 +21,6 @@ import {
   VirtualTime,
 } from '../../support/logs.ts';
 import { crashPoints, SimulatedDisk } from '../../support/simulated-disk.ts';
-import { allSettled } from '../../support/turns.ts';
 
 const offsetsOf = async (log: PartitionLog) => (await readAll(log)).map(({ offset }) => offset);
 

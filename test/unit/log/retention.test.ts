@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
+import { allSettled, neverSpent } from '../../support/budgets.ts';
 import { append, batchOf, defaultLogConfig, NOW_MS, openLog, readValues, VirtualTime } from '../../support/logs.ts';
 import { CRASHES_IN_ORDER, crashPoints, SimulatedDisk } from '../../support/simulated-disk.ts';
-import { allSettled, neverSpent } from '../../support/turns.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -198,7 +198,7 @@ describe('the look for old segments', () => {
     const idle = time.scheduledCount;
     let served = false;
     directory.startRetention({
-      turns: neverSpent,
+      timeBudget: neverSpent,
       checkIntervalMs: 1000,
       initialDelayMs: 10,
       producerExpirationCheckIntervalMs: DAY_MS,
@@ -227,7 +227,7 @@ describe('the look for old segments', () => {
     const { log, directory, time } = await logWith({ retentionMs: -1 });
     await append(log, batchOf(['x'], { producerId: 7, producerEpoch: 0, baseSequence: 0 }));
     directory.startRetention({
-      turns: neverSpent,
+      timeBudget: neverSpent,
       checkIntervalMs: 10 * DAY_MS,
       initialDelayMs: 10 * DAY_MS,
       producerExpirationCheckIntervalMs: DAY_MS / 2,

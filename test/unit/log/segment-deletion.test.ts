@@ -1,10 +1,10 @@
 // Retention of many segments leaves the event loop to others, and anything may happen to the log between two of its steps.
 import { expect, test } from 'vitest';
 import type { LogConfig } from '../../../src/log/log-config.ts';
+import { allSettled, OneStepTurns } from '../../support/budgets.ts';
 import { letClean, startCleaner } from '../../support/compaction.ts';
 import { append, batchOf, NOW_MS, openLog, readValues, VirtualTime } from '../../support/logs.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { allSettled, OneStepTurns } from '../../support/turns.ts';
 
 const DAY_MS = 86_400_000;
 const OLD = 20;
@@ -19,9 +19,9 @@ async function oldLog(config: Partial<LogConfig> = {}) {
     await append(log, batchOf([], { records, nowMs: index < OLD ? NOW_MS - 2 * DAY_MS : NOW_MS }));
   }
   const logFiles = (): number => disk.list('/data/t-0').filter((name) => name.endsWith('.log')).length;
-  const startRetention = (turns: OneStepTurns): void => {
+  const startRetention = (timeBudget: OneStepTurns): void => {
     const intervals = { checkIntervalMs: DAY_MS, initialDelayMs: 0, producerExpirationCheckIntervalMs: DAY_MS };
-    directory.startRetention({ ...intervals, highWatermark: () => log.writtenEndOffset, turns });
+    directory.startRetention({ ...intervals, highWatermark: () => log.writtenEndOffset, timeBudget });
     time.advance(0);
   };
   /** Runs steps until the first segment is gone. */
@@ -56,7 +56,7 @@ test('the segments below a DeleteRecords offset are removed in the same way', as
 test('the cleaner does the same for compacted logs', async () => {
   const { disk, time, directory, logFiles } = await oldLog({ cleanupPolicy: { compact: true, delete: true } });
   const seen = new Set<number>();
-  startCleaner(directory, disk, time, { turns: new OneStepTurns(() => seen.add(logFiles())) });
+  startCleaner(directory, disk, time, { timeBudget: new OneStepTurns(() => seen.add(logFiles())) });
   await letClean(time);
   await allSettled();
   expect([...seen]).toEqual(countdown);
@@ -94,13 +94,13 @@ test('a close between two steps leaves no timer, and the next start finishes the
 test('searches by time that start together check the budget one by one', async () => {
   const { disk, log } = await oldLog();
   const events: string[] = [];
-  const turns = { isSpent: () => events.push('check') < 0, nextTurn: async () => {} };
+  const timeBudget = { isSpent: () => events.push('check') < 0, nextIteration: async () => {} };
   const open = disk.open.bind(disk);
   log.closeFiles();
   disk.open = (...args) => {
     if (args[0].endsWith('.log') && events.at(-1) !== 'search') events.push('search');
     return open(...args);
   };
-  await Promise.all([log.offsetForTimestamp(0, turns), log.offsetForTimestamp(NOW_MS, turns)]);
+  await Promise.all([log.offsetForTimestamp(0, timeBudget), log.offsetForTimestamp(NOW_MS, timeBudget)]);
   expect(events).toEqual(['check', 'search', 'check', 'search']);
 });

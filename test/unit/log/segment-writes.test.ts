@@ -82,7 +82,7 @@ describe('while the disk has a backlog', () => {
     const { directory } = await openLog(
       disk,
       {},
-      { hasDiskBacklog: () => true, onWritesHeld: (log) => held.push(log) },
+      { hasDiskBacklog: () => true, onWritesPaused: (log) => held.push(log) },
     );
     disk.holdWrites();
     for (const log of manyLogs(directory, 60)) log.appendAsLeader(batchOf(['x'.repeat(100_000)]), client);

@@ -15,9 +15,9 @@ import { partitionRecord } from '../../../src/wire/schema/partition-record.ts';
 import { removeTopicRecord } from '../../../src/wire/schema/remove-topic-record.ts';
 import { topicRecord } from '../../../src/wire/schema/topic-record.ts';
 import type { InputOf, MessageSchema } from '../../../src/wire/schema.ts';
+import { budgetOf } from '../../support/budgets.ts';
 import { HurriedTime } from '../../support/hurried-time.ts';
 import { VirtualTime } from '../../support/logs.ts';
-import { turnsOf } from '../../support/turns.ts';
 
 const T = 'KCr-Tq-pSDeiAlpDBYHmQw';
 const U = 'sIxiCmWPSWCZUpwbx8d0jg';
@@ -40,7 +40,7 @@ class Fixture {
   #offset = 0;
 
   constructor(time: Clock & Timer = new VirtualTime()) {
-    this.loader = new MetadataLoader(turnsOf(time, (action) => time.schedule(0, action)));
+    this.loader = new MetadataLoader(budgetOf(time, (action) => time.schedule(0, action)));
     this.loader.addListener((changes, image) => {
       this.told.push([changes, image]);
     });

@@ -352,7 +352,7 @@ describe('a Produce request that gathers with those of others', () => {
       handled.push(textOf(frame));
       return [framed(frame)];
     };
-    const { server, port } = await startServer(dispatch, { gather: (_, serve) => round.push(serve) });
+    const { server, port } = await startServer(dispatch, { coalesce: (_, serve) => round.push(serve) });
     const client = await RawClient.connect(port);
     client.send(Buffer.concat(texts.map((text) => request(PRODUCE, text))));
     await until(() => round.length === 1);

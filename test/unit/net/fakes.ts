@@ -10,7 +10,7 @@ import {
 } from '../../../src/net/connection-limits.ts';
 import { ServerMemory, type ServerMemoryOptions } from '../../../src/net/server-memory.ts';
 import { SocketServer, type SocketServerOptions } from '../../../src/net/socket-server.ts';
-import { turnsOf } from '../../support/turns.ts';
+import { budgetOf } from '../../support/budgets.ts';
 
 /** Time that stands still until a test moves it. */
 export class ManualTime implements Clock, Timer {
@@ -98,7 +98,7 @@ export async function startServer(
     logger: silentLogger,
     limits: limitsOf({}),
     memory: memoryOf({}),
-    turns: turnsOf({ nowMs: () => 0, monotonicMs: () => performance.now() }, setImmediate),
+    timeBudget: budgetOf({ nowMs: () => 0, monotonicMs: () => performance.now() }, setImmediate),
     ...options,
   });
   running.push(server);

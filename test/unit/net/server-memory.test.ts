@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import type { Dispatch } from '../../../src/net/connection.ts';
 import { ServerMemory, SLOW_READER_MS, type SlowReader } from '../../../src/net/server-memory.ts';
 import type { Reply } from '../../../src/wire/connection-context.ts';
-import { SteppedTurns, turnsOf } from '../../support/turns.ts';
+import { budgetOf, SteppedTurns } from '../../support/budgets.ts';
 import { framed, ManualTime, memoryOf, RawClient, request, startServer, stopServers, textOf } from './fakes.ts';
 
 const FETCH = 1;
@@ -65,7 +65,7 @@ describe('requests of all connections (queued.max.request.bytes)', () => {
     const memory = memoryOf({ requestBytesMax: 100 });
     const woken: string[] = [];
     const wait = (name: string, isWanted = true) =>
-      memory.tryTakeRequest(60, () => {
+      memory.tryReserveRequest(60, () => {
         woken.push(name);
         return isWanted;
       });
@@ -73,15 +73,15 @@ describe('requests of all connections (queued.max.request.bytes)', () => {
       ...[true, true],
       ...[false, false, false, false],
     ]);
-    memory.giveRequest(60);
+    memory.releaseRequest(60);
     expect(woken).toEqual(['c']);
-    memory.giveRequest(60);
+    memory.releaseRequest(60);
     expect(woken).toEqual(['c', 'd', 'e']);
   });
 
   test('are not counted where there is no limit', () => {
     const memory = memoryOf({});
-    expect([memory.limitsRequests, memory.tryTakeRequest(1e12, () => true)]).toEqual([false, true]);
+    expect([memory.limitsRequests, memory.tryReserveRequest(1e12, () => true)]).toEqual([false, true]);
   });
 });
 
@@ -100,14 +100,14 @@ describe('answers that are not read', () => {
 
   test('make later ones smaller', () => {
     const memory = memoryOf({ responseBytesMax: 1000 });
-    expect(memory.roomForResponse(10, 500)).toBe(250);
+    expect(memory.responseSizeLimit(10, 500)).toBe(250);
     const slow = reader(0, () => memory);
     memory.unsentChanged(slow, 800, true);
-    expect(memory.roomForResponse(10, 500)).toBe(50);
+    expect(memory.responseSizeLimit(10, 500)).toBe(50);
     memory.unsentChanged(slow, 400, true);
-    expect(memory.roomForResponse(10, 500)).toBe(10);
+    expect(memory.responseSizeLimit(10, 500)).toBe(10);
     memory.unsentChanged(slow, -1200, false);
-    expect(memory.roomForResponse(10, 100)).toBe(100);
+    expect(memory.responseSizeLimit(10, 100)).toBe(100);
   });
 
   test('end the connections of those who have read nothing for long, once they are too many', () => {
@@ -150,28 +150,30 @@ const notes = (order: string[]): Dispatch => {
 
 test('a flood of requests of one connection does not hold up the others', async () => {
   const order: string[] = [];
-  const turns = new SteppedTurns();
-  const { port } = await startServer(notes(order), { turns: turnsOf(new ManualTime(), turns.nextTurn) });
+  const timeBudget = new SteppedTurns();
+  const { port } = await startServer(notes(order), {
+    timeBudget: budgetOf(new ManualTime(), timeBudget.nextIteration),
+  });
   const flood = await RawClient.connect(port);
   const other = await RawClient.connect(port);
   flood.send(Buffer.concat(Array.from({ length: 200 }, () => request(FETCH, 'flood'))));
   // The end of the turn, and what is left of the flood.
-  await until(() => turns.count === 2);
+  await until(() => timeBudget.count === 2);
   const inTheFirstTurn = order.length;
   expect(inTheFirstTurn).toBeLessThanOrEqual(32);
   other.send(request(FETCH, 'other'));
   await until(() => order.includes('other'));
   expect(order.indexOf('other')).toBe(inTheFirstTurn);
   while (order.length < 201) {
-    await until(() => turns.isDue);
-    turns.run();
+    await until(() => timeBudget.isDue);
+    timeBudget.run();
   }
   expect(order.filter((text) => text === 'flood')).toHaveLength(200);
 });
 
 test('many connections that come at once share the turns, in the order in which they came', async () => {
   const order: string[] = [];
-  const turns = new SteppedTurns();
+  const timeBudget = new SteppedTurns();
   let nowMs = 0;
   const { port } = await startServer(
     (frame) => {
@@ -179,19 +181,19 @@ test('many connections that come at once share the turns, in the order in which 
       order.push(textOf(frame));
       return [framed(frame)];
     },
-    { turns: turnsOf({ nowMs: () => nowMs, monotonicMs: () => nowMs }, turns.nextTurn) },
+    { timeBudget: budgetOf({ nowMs: () => nowMs, monotonicMs: () => nowMs }, timeBudget.nextIteration) },
   );
   const clients: RawClient[] = [];
   for (let i = 0; i < 8; i++) clients.push(await RawClient.connect(port));
   for (const [i, client] of clients.entries()) {
     client.send(request(FETCH, String(i)));
     // Three fit into the turn; the others wait for the next one, behind its end.
-    await until(() => order.length === Math.min(i + 1, 3) && turns.count === 1 + Math.max(0, i - 2));
+    await until(() => order.length === Math.min(i + 1, 3) && timeBudget.count === 1 + Math.max(0, i - 2));
   }
   const byTurn: string[] = [];
   while (order.length < clients.length) {
     const before = order.length;
-    turns.run();
+    timeBudget.run();
     byTurn.push(order.slice(before).join(' '));
   }
   expect(byTurn).toEqual(['3 4 5', '6 7']);
@@ -199,23 +201,23 @@ test('many connections that come at once share the turns, in the order in which 
 });
 
 test('many connections that end at once share the turns, too', async () => {
-  const turns = new SteppedTurns();
+  const timeBudget = new SteppedTurns();
   let nowMs = 0;
   const { port, server } = await startServer(
     (frame) => {
       nowMs += 10;
       return [framed(frame)];
     },
-    { turns: turnsOf({ nowMs: () => nowMs, monotonicMs: () => nowMs }, turns.nextTurn) },
+    { timeBudget: budgetOf({ nowMs: () => nowMs, monotonicMs: () => nowMs }, timeBudget.nextIteration) },
   );
   const clients: RawClient[] = [];
   for (let i = 0; i < 3; i++) clients.push(await RawClient.connect(port));
   clients[0]!.send(request(FETCH, 'takes all there is of the turn'));
   await clients[0]!.receive();
   for (const client of clients) client.socket.end();
-  await until(() => turns.count === 1 + clients.length || server.connectionCount < clients.length);
+  await until(() => timeBudget.count === 1 + clients.length || server.connectionCount < clients.length);
   expect(server.connectionCount).toBe(clients.length);
-  turns.run();
+  timeBudget.run();
   await until(() => server.connectionCount === 0);
   for (const client of clients) await client.closed();
 });

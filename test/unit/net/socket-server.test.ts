@@ -6,7 +6,7 @@ import { unlimitedConnections } from '../../../src/net/connection-limits.ts';
 import { FreePorts } from '../../../src/net/free-ports.ts';
 import { SocketServer, type SocketServerOptions } from '../../../src/net/socket-server.ts';
 import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
-import { turnsOf } from '../../support/turns.ts';
+import { budgetOf } from '../../support/budgets.ts';
 import {
   CollectingLogger,
   framed,
@@ -36,7 +36,7 @@ function newServer(listeners: SocketServerOptions['listeners'], dispatch = echo)
     connectionsMaxIdleMs: -1,
     limits: limitsOf({}),
     memory: memoryOf({}),
-    turns: turnsOf({ nowMs: () => 0, monotonicMs: () => 0 }, setImmediate),
+    timeBudget: budgetOf({ nowMs: () => 0, monotonicMs: () => 0 }, setImmediate),
     dispatch,
     clock: { nowMs: () => 0, monotonicMs: () => 0 },
     timer: systemTimer,

@@ -8,7 +8,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import type { ControllerChannel } from '../../../src/peers/controller-channel.ts';
 import { errorCode, KafkaError } from '../../../src/wire/errors.ts';
-import { turnsOf } from '../../support/turns.ts';
+import { budgetOf } from '../../support/budgets.ts';
 import { broker, contextOf, noQuotas, topic, topicIdA, view } from '../apis/api-fakes.ts';
 import { FakeTime, outcome, settle } from '../replication/fakes.ts';
 
@@ -39,7 +39,7 @@ test.each([
       timer: time,
       logger: silentLogger,
     }),
-    turns: turnsOf(time),
+    timeBudget: budgetOf(time),
   });
   const pass = async (ms: number) => {
     for (let passedMs = 0; passedMs < ms; passedMs += 50) {

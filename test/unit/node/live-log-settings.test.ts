@@ -15,10 +15,10 @@ import { cleanerSettings } from '../../../src/node/settings/cleaner-settings.ts'
 import { TopicSettings } from '../../../src/node/settings/topic-settings.ts';
 import * as batch from '../../../src/wire/records/record-batch.ts';
 import type { BatchOptions } from '../../../src/wire/records/records.ts';
+import { allSettled } from '../../support/budgets.ts';
 import { letClean, startCleaner } from '../../support/compaction.ts';
 import { batchOf, openLog, readAll, readBatches, VirtualTime } from '../../support/logs.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { allSettled } from '../../support/turns.ts';
 import { testBrokerConfig } from '../config/fixture.ts';
 
 type Route = 'the topic' | 'this broker' | 'the cluster';

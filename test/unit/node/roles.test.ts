@@ -6,8 +6,8 @@ import { configResourceType } from '../../../src/config/config-resource.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import type { Controller } from '../../../src/controller/controller.ts';
 import { FreePorts } from '../../../src/net/free-ports.ts';
+import { nodeClients } from '../../../src/net/node-clients.ts';
 import { openNodeSocket } from '../../../src/net/node-socket.ts';
-import { nodeClients } from '../../../src/node/node-clients.ts';
 import type { NodeOptions } from '../../../src/node/node-options.ts';
 import { Node } from '../../../src/node.ts';
 import type { NodeClient } from '../../../src/wire/node-client.ts';
@@ -169,7 +169,7 @@ test('a broker that is still starting refuses clients, who then ask another one'
           openNodeSocket({ host: '127.0.0.1', port: port! }, { connected, data: () => undefined, closed: resolve });
         });
       },
-      brokerMade: () => undefined,
+      brokerCreated: () => undefined,
     },
   });
   await expect(start).rejects.toThrow('no controller is active');
@@ -233,7 +233,7 @@ test('the heartbeats of a broker do not wait for what its clients asked of the c
     quorumOpened: (quorum: { readonly controller: Controller }) => {
       controller = quorum.controller;
     },
-    brokerMade: () => undefined,
+    brokerCreated: () => undefined,
   };
   const { bootstrapServers, clusterId } = await start(controllerAlone, { observer });
   const broker = await start(

@@ -165,7 +165,7 @@ test('what changes while the logs are opened counts: a deleted topic is gone, a 
       quorumOpened: (opened) => {
         quorum = opened;
       },
-      brokerMade: (made) => {
+      brokerCreated: (made) => {
         broker = made;
       },
     },
@@ -200,7 +200,7 @@ test('a stop answers consumers that wait for records', async () => {
   const node = await startOn(newDisk(), {
     observer: {
       quorumOpened: () => undefined,
-      brokerMade: (made) => {
+      brokerCreated: (made) => {
         broker = made;
       },
     },

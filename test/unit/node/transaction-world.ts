@@ -14,8 +14,8 @@ import { HostedPartitions } from '../../../src/replication/hosted-partitions.ts'
 import type { ErrorName } from '../../../src/wire/errors.ts';
 import { attributes, isControl, producerId as producerIdOf } from '../../../src/wire/records/record-batch.ts';
 import { batches, buildBatch, readRecords } from '../../../src/wire/records/records.ts';
+import { budgetOf } from '../../support/budgets.ts';
 import type { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { turnsOf } from '../../support/turns.ts';
 import { broker, image, partition, topic } from '../apis/api-fakes.ts';
 import { testConfig as groupConfig } from '../coordinator/group/shard-fixture.ts';
 import { countingRandom } from '../coordinator/support.ts';
@@ -90,8 +90,8 @@ export class World {
       brokerId: 1,
       clock: time,
       timer: time,
-      turns: turnsOf(time),
-      requestTurns: turnsOf(time),
+      timeBudget: budgetOf(time),
+      requestBudget: budgetOf(time),
       logs,
       logger: silentLogger,
       logConfig: () => logConfig,
@@ -112,7 +112,7 @@ export class World {
       timer: time,
       logger: silentLogger,
       loadBufferSize: 1 << 20,
-      turns: turnsOf(time),
+      timeBudget: budgetOf(time),
       writeTimeoutMs: 5000,
       queueCountMax: 1000,
     };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { BrokerHeartbeatReply } from '../../../src/controller/commands.ts';
-import { ControllerDuties } from '../../../src/controller/periodic-tasks.ts';
+import { ControllerTasks } from '../../../src/controller/periodic-tasks.ts';
 import { BrokerLifecycle, type BrokerLifecycleOptions } from '../../../src/peers/broker-lifecycle.ts';
 import { registration } from '../controller/fixture.ts';
 import { FakeTime, outcome, settle } from '../replication/fakes.ts';
@@ -135,10 +135,10 @@ class Duties {
   moreToBalance = 2;
   silentBrokers = 3;
   noOp: Promise<false> = Promise.resolve(false);
-  readonly duties: ControllerDuties;
+  readonly duties: ControllerTasks;
 
   constructor(noOpIntervalMs: number | null = null) {
-    this.duties = new ControllerDuties({
+    this.duties = new ControllerTasks({
       controller: {
         active: true,
         fenceStaleBroker: async () => {

@@ -10,8 +10,8 @@ import { BrokerLifecycle } from '../../../src/peers/broker-lifecycle.ts';
 import { formatStorage, readFormattedDirectories } from '../../../src/quorum/format.ts';
 import { MetadataQuorum, type MetadataQuorumOptions } from '../../../src/quorum/metadata-quorum.ts';
 import { metadataLogConfig } from '../../../src/quorum/quorum-storage.ts';
+import { budgetOf } from '../../support/budgets.ts';
 import { openLogDirectory, seededRandom, VirtualTime } from '../../support/logs.ts';
-import { turnsOf } from '../../support/turns.ts';
 import { controllerSettings, permissiveRules } from '../controller/fixture.ts';
 
 export const listeners = [{ name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }];
@@ -83,7 +83,7 @@ export async function openQuorum(
     settings: () => controllerSettings,
     clock: time,
     timer: time,
-    turns: turnsOf(time),
+    timeBudget: budgetOf(time),
     random,
     logger: silentLogger,
     onFatal: (error) => {

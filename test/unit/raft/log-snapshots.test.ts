@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { atOnce } from '../../../src/base/steps.ts';
+import { runToCompletion } from '../../../src/base/steps.ts';
 import { writeSnapshotOf } from '../../../src/raft/log-snapshots.ts';
 import { readSnapshotFile } from '../../../src/raft/snapshot-file.ts';
 import { VoterSet } from '../../../src/raft/voter-set.ts';
@@ -55,7 +55,7 @@ describe('a snapshot of thousands of records', () => {
     steps.next();
     const newer = { endOffset: RECORDS + 1, epoch: 3 };
     log.writeSnapshot(newer, Buffer.alloc(1));
-    expect(atOnce(steps)).toBe(false);
+    expect(runToCompletion(steps)).toBe(false);
     expect(log.snapshotIds()).toEqual([newer]);
   });
 });

@@ -148,7 +148,7 @@ export class MemoryQuorumLog implements QuorumLog {
     this.#disk.snapshots.set(keyOf(id), { id, data });
   }
 
-  async startAnewAtSnapshot(): Promise<void> {
+  async resetToSnapshot(): Promise<void> {
     await this.#lastSync;
     const [newest, ...older] = this.snapshotIds();
     const { endOffset } = newest!;

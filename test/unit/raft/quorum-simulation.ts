@@ -8,13 +8,13 @@
 import type { Clock, Timer, TimerHandle } from '../../../src/base/clock.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { Random } from '../../../src/base/random.ts';
-import { atOnce } from '../../../src/base/steps.ts';
+import { runToCompletion } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { RaftDriver } from '../../../src/raft/driver.ts';
 import { prepareRecords } from '../../../src/raft/prepared-records.ts';
 import type { RaftBatch } from '../../../src/raft/raft-listener.ts';
 import type { RaftRequest } from '../../../src/raft/raft-message.ts';
-import type { Address, RaftAnswer, RaftTransport } from '../../../src/raft/raft-transport.ts';
+import type { Address, RaftResult, RaftTransport } from '../../../src/raft/raft-transport.ts';
 import { buildSnapshotFile } from '../../../src/raft/snapshot-file.ts';
 import { VoterSet } from '../../../src/raft/voter-set.ts';
 import { NodeUnavailableError } from '../../../src/wire/node-client.ts';
@@ -328,7 +328,7 @@ export class Simulation {
     const records = this.committed
       .slice(0, delivered.endOffset)
       .flatMap((text) => (text === null ? [] : [Buffer.from(text)]));
-    atOnce(driver.writeSnapshot({ id: delivered, lastContainedLogTimestampMs: this.time.now, records }));
+    runToCompletion(driver.writeSnapshot({ id: delivered, lastContainedLogTimestampMs: this.time.now, records }));
     driver.clean({ maxBytes: 0, maxMs: -1 });
   }
 
@@ -412,7 +412,7 @@ export class Simulation {
     };
   }
 
-  #ask(from: Replica, life: number, address: Address, request: RaftRequest): Promise<RaftAnswer> {
+  #ask(from: Replica, life: number, address: Address, request: RaftRequest): Promise<RaftResult> {
     const limits = { maxWaitMs: 30, maxBytes: this.smallFetches || this.chance.oneIn(2) ? 1 : 1000 };
     const sent =
       request.kind === 'vote' && this.#options.sabotage?.boastfulCandidates === true

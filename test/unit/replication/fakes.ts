@@ -27,7 +27,7 @@ import {
   sizeInBytes,
 } from '../../../src/wire/records/record-batch.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { turnsOf } from '../../support/turns.ts';
+import { budgetOf } from '../../support/budgets.ts';
 
 export class FakeTime implements Clock, Timer {
   #nowMs = 1_700_000_000_000;
@@ -104,7 +104,7 @@ export const aloneReplica: Pick<
   brokerEpochOf: () => null,
   isrShouldChange: () => undefined,
   followers: { follow: () => undefined, unfollow: () => undefined },
-  throttle: { isHeldBack: () => false, responded: () => undefined, sent: () => undefined },
+  throttle: { isOverLimit: () => false, responded: () => undefined, sent: () => undefined },
 };
 
 export class FakeLog implements ReplicaLog {
@@ -420,8 +420,8 @@ export class Hosted {
       brokerId,
       clock: this.time,
       timer: this.time,
-      turns: turnsOf(this.time),
-      requestTurns: turnsOf(this.time),
+      timeBudget: budgetOf(this.time),
+      requestBudget: budgetOf(this.time),
       logger: silentLogger,
       logConfig: () => logConfig,
       minInsyncReplicas: () => this.minInsyncReplicas,

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { StorageError } from '../../../src/log/storage-error.ts';
 import type { FetchPartition, FetchRequest, FetchResult } from '../../../src/replication/fetch-records.ts';
-import { OneStepTurns } from '../../support/turns.ts';
+import { OneStepTurns } from '../../support/budgets.ts';
 import { Hosted, newPartitionState, outcome, settle, topicId } from './fakes.ts';
 
 function newFetchPartition(changes: Partial<FetchPartition> = {}): FetchPartition {
@@ -320,11 +320,11 @@ describe('the refusals of a fetch', () => {
 });
 
 test('a fetch that reads files gives way between them when its turn is over: a read need not have taken a turn', async () => {
-  const requestTurns = new OneStepTurns();
-  const hosted = await hostedWith(1, 3, new Hosted({ requestTurns }));
+  const requestBudget = new OneStepTurns();
+  const hosted = await hostedWith(1, 3, new Hosted({ requestBudget }));
   const partitions = [0, 1, 2].map((partition) => ({ partition }));
   for (const { partition } of partitions) hosted.log('t', partition).slowReads = true;
   const results = await hosted.partitions.fetch(newFetch(partitions));
   expect(results.map(({ records }) => records.length > 0)).toEqual([true, true, true]);
-  expect(requestTurns.count).toBe(2);
+  expect(requestBudget.count).toBe(2);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Turns } from '../../../src/base/steps.ts';
-import { TurnBudget } from '../../../src/base/turn-budget.ts';
+import type { SliceBudget } from '../../../src/base/steps.ts';
+import { TimeBudget } from '../../../src/base/time-budget.ts';
 import { Partition } from '../../../src/replication/partition.ts';
-import { SteppedTurns } from '../../support/turns.ts';
+import { SteppedTurns } from '../../support/budgets.ts';
 import { FakeLog, FakeLogs, FakeTime, Hosted, newPartitionState, settle, topicId } from './fakes.ts';
 
 const otherTopicId = 'BbCdEfGhIjKlMnOpQrStUg';
@@ -129,10 +129,10 @@ describe('a change of many partitions', () => {
     const time = new FakeTime();
     logs.time = time;
     const stepped = new SteppedTurns();
-    const turns = new TurnBudget({ clock: time, nextTurn: stepped.nextTurn, limitMs: 10 });
-    const hosted = new Hosted({ logs, turns });
+    const timeBudget = new TimeBudget({ clock: time, nextIteration: stepped.nextIteration, limitMs: 10 });
+    const hosted = new Hosted({ logs, timeBudget });
     stepped.run();
-    const nextTurn = async (): Promise<void> => {
+    const nextIteration = async (): Promise<void> => {
       stepped.run();
       await settle();
     };
@@ -143,7 +143,7 @@ describe('a change of many partitions', () => {
     }));
     const held = () =>
       changedPartitions.filter(({ partition }) => typeof hosted.partitions.find('many', partition) !== 'string').length;
-    return { hosted, logs, changedPartitions, held, nextTurn };
+    return { hosted, logs, changedPartitions, held, nextIteration };
   }
 
   test('that takes no time is made at once', () => {
@@ -153,33 +153,33 @@ describe('a change of many partitions', () => {
   });
 
   test('gives way to everything else when its turn is over, when topics come and when they go', async () => {
-    const { hosted, logs, changedPartitions, held, nextTurn } = newWorld(10);
+    const { hosted, logs, changedPartitions, held, nextIteration } = newWorld(10);
     const created = hosted.partitions.apply({ changedPartitions, deletedTopics: [] });
-    const turns: number[] = [held()];
+    const timeBudget: number[] = [held()];
     while (held() < 10) {
-      await nextTurn();
-      turns.push(held());
+      await nextIteration();
+      timeBudget.push(held());
     }
-    expect(turns).toEqual([3, 5, 7, 9, 10]);
+    expect(timeBudget).toEqual([3, 5, 7, 9, 10]);
     await created;
-    await nextTurn();
+    await nextIteration();
 
     const gone = hosted.partitions.apply({ changedPartitions: [], deletedTopics: [many] });
     expect(logs.deleted).toHaveLength(3);
     // Nobody is given one that is about to go.
     expect(held()).toBe(0);
-    await nextTurn();
+    await nextIteration();
     expect(logs.deleted).toHaveLength(5);
-    for (let turn = 0; turn < 3; turn++) await nextTurn();
+    for (let turn = 0; turn < 3; turn++) await nextIteration();
     await gone;
     expect(logs.deleted).toHaveLength(10);
   });
 
   test('ends where the broker stops: no log is made in a directory that may be another one’s by then', async () => {
-    const { hosted, changedPartitions, held, nextTurn } = newWorld(10);
+    const { hosted, changedPartitions, held, nextIteration } = newWorld(10);
     const created = hosted.partitions.apply({ changedPartitions, deletedTopics: [] });
     hosted.partitions.stop();
-    await nextTurn();
+    await nextIteration();
     await created;
     expect(held()).toBe(3);
     expect(hosted.time.scheduled).toBe(0);
@@ -206,46 +206,49 @@ describe('high watermarks', () => {
     async function newWorld() {
       const stepped = new SteppedTurns();
       // Every turn is spent: each step has one of its own.
-      const turns: Turns = { isSpent: () => true, nextTurn: () => new Promise((resolve) => stepped.nextTurn(resolve)) };
-      const hosted = new Hosted({ turns });
+      const timeBudget: SliceBudget = {
+        isSpent: () => true,
+        nextIteration: () => new Promise((resolve) => stepped.nextIteration(resolve)),
+      };
+      const hosted = new Hosted({ timeBudget });
       hosted.partitions.start();
       hosted.setTopic(
         't',
         Array.from({ length: 2500 }, () => newPartitionState({ partitionEpoch: 1 })),
       );
-      const nextTurn = async (): Promise<void> => {
+      const nextIteration = async (): Promise<void> => {
         stepped.run();
         await settle();
       };
-      for (let turn = 0; turn < 2500; turn++) await nextTurn();
-      return { hosted, stepped, nextTurn };
+      for (let turn = 0; turn < 2500; turn++) await nextIteration();
+      return { hosted, stepped, nextIteration };
     }
 
     test('are put together in turns, as they are by then, and the next time comes after that', async () => {
-      const { hosted, stepped, nextTurn } = await newWorld();
+      const { hosted, stepped, nextIteration } = await newWorld();
       hosted.time.advance(5000);
       expect(hosted.logs.written).toHaveLength(0);
       await hosted.produce(1, { records: 2 });
       await settle();
       for (let turn = 0; turn < 3; turn++) {
         expect(stepped.isDue).toBe(true);
-        await nextTurn();
+        await nextIteration();
       }
       const [written] = hosted.logs.written;
       expect(written!.size).toBe(2500);
       // It had been looked at before it moved.
       expect(written!.get('t-0')).toBe(0);
       hosted.time.advance(5000);
-      for (let turn = 0; turn < 3; turn++) await nextTurn();
+      for (let turn = 0; turn < 3; turn++) await nextIteration();
       expect(hosted.logs.written.at(-1)!.get('t-0')).toBe(2);
     });
 
     test('are written once when the broker stops in between', async () => {
-      const { hosted, nextTurn } = await newWorld();
+      const { hosted, nextIteration } = await newWorld();
       hosted.time.advance(5000);
-      await nextTurn();
+      await nextIteration();
       hosted.partitions.stop();
-      for (let turn = 0; turn < 3; turn++) await nextTurn();
+      for (let turn = 0; turn < 3; turn++) await nextIteration();
       expect(hosted.logs.written.map(({ size }) => size)).toEqual([2500]);
       expect(hosted.time.scheduled).toBe(0);
     });

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
-import type { Turns } from '../../../src/base/steps.ts';
+import type { SliceBudget } from '../../../src/base/steps.ts';
 import { StorageError } from '../../../src/log/storage-error.ts';
 import type { FetchPartition, FetchResult } from '../../../src/replication/fetch-records.ts';
 import type { Partition } from '../../../src/replication/partition.ts';
@@ -9,7 +9,7 @@ import { errorCode } from '../../../src/wire/errors.ts';
 import type { NodeClient } from '../../../src/wire/node-client.ts';
 import { NodeUnavailableError } from '../../../src/wire/node-client.ts';
 import { setPartitionLeaderEpoch } from '../../../src/wire/records/record-batch.ts';
-import { allSettled, neverSpent, OneStepTurns } from '../../support/turns.ts';
+import { allSettled, neverSpent, OneStepTurns } from '../../support/budgets.ts';
 import { Hosted, newBatch, newPartitionState, outcome, settle, topicId } from './fakes.ts';
 
 const LEADER = 1;
@@ -35,10 +35,10 @@ class Pair {
 
   /** `client`: what the follower asks instead of the leader. */
   constructor({
-    turns = neverSpent,
+    timeBudget = neverSpent,
     client,
     waitMaxMs = WAIT_MAX_MS,
-  }: { turns?: Turns; client?: NodeClient; waitMaxMs?: number } = {}) {
+  }: { timeBudget?: SliceBudget; client?: NodeClient; waitMaxMs?: number } = {}) {
     this.leader = new Hosted({
       isIsrEligible: () => this.eligible,
       isrShouldChange: (_partition, isr) => this.isrs.push(isr),
@@ -59,10 +59,10 @@ class Pair {
         partitionBytesMax: 1_000_000,
         backoffMs: BACKOFF_MS,
       }),
-      throttle: { isHeldBack: () => false, copied: () => undefined },
+      throttle: { isOverLimit: () => false, copied: () => undefined },
       clock: { nowMs: () => this.follower.time.nowMs(), monotonicMs: () => this.follower.time.nowMs() },
       timer: { schedule: (delayMs, action) => this.follower.time.schedule(delayMs, action) },
-      turns,
+      timeBudget,
       logger: silentLogger,
       storageFailed: (error) => {
         throw error;
@@ -254,8 +254,8 @@ describe('a follower', () => {
       send: () => answers.shift() ?? new Promise(() => {}),
       close: () => undefined,
     } as unknown as NodeClient;
-    const turns = new OneStepTurns();
-    const { follower } = new Pair({ turns, client });
+    const timeBudget = new OneStepTurns();
+    const { follower } = new Pair({ timeBudget, client });
     const state = newPartitionState({ partitionEpoch: 1, replicas: [LEADER, FOLLOWER], isr: [LEADER, FOLLOWER] });
     follower.setTopic(
       't',
@@ -263,7 +263,7 @@ describe('a follower', () => {
     );
     await allSettled();
     expect(partitions.map((partition) => follower.log('t', partition).logEndOffset)).toEqual(partitions.map(() => 1));
-    expect(turns.count).toBe(partitions.length - 1);
+    expect(timeBudget.count).toBe(partitions.length - 1);
   });
 
   test('names its partitions once; after a lost connection once more, in a new session', async () => {

@@ -6,9 +6,9 @@ import { HostedPartitions } from '../../../src/replication/hosted-partitions.ts'
 import { Partition } from '../../../src/replication/partition.ts';
 import { ReplicaMoves } from '../../../src/replication/replica-moves.ts';
 import { setBaseOffset, setPartitionLeaderEpoch } from '../../../src/wire/records/record-batch.ts';
+import { allSettled, budgetOf } from '../../support/budgets.ts';
 import { batchOf, readValues, seededRandom } from '../../support/logs.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { allSettled, turnsOf } from '../../support/turns.ts';
 import { aloneReplica, brokerId, FakeTime, logConfig, newPartitionState, topicId } from './fakes.ts';
 
 /** As the leader of that epoch sends it. */
@@ -43,8 +43,8 @@ async function newFollower(disk: SimulatedDisk, time: FakeTime) {
     brokerId,
     clock: time,
     timer: time,
-    turns: turnsOf(time),
-    requestTurns: turnsOf(time),
+    timeBudget: budgetOf(time),
+    requestBudget: budgetOf(time),
     logs: directories,
     logger: silentLogger,
     logConfig: () => logConfig,
@@ -90,21 +90,21 @@ async function moveUnderWay(prepare: (partition: Partition) => Promise<void> | v
     partitions,
     timer: time,
     logger: silentLogger,
-    throttle: { isHeldBack: () => false, copied: () => {} },
+    throttle: { isOverLimit: () => false, copied: () => {} },
     assign: () => Promise.resolve(true),
   });
-  const turns = async () => {
+  const timeBudget = async () => {
     for (let turn = 0; turn < 20; turn++) {
       time.advance(100);
       await allSettled();
     }
   };
   expect(moves.alter('t', 0, '/b')).toBe('NONE');
-  await turns();
+  await timeBudget();
   expect(directories.future('t', 0)?.log.logEndOffset).toBe(partition.log.logEndOffset);
   const ended = async () => {
     release();
-    await turns();
+    await timeBudget();
     expect(directories.directoryOf('t', 0)?.path).toBe('/b');
     return directories.log('t', 0)!;
   };

@@ -24,43 +24,43 @@ const partition = (index: number) => ({ topic: 't', partition: index });
 test('what is above the rate waits until it is not any more', () => {
   const { made, advance } = throttle('*');
   made.copied(partition(0), 1000);
-  expect(made.isHeldBack(partition(0))).toBe(false);
+  expect(made.isOverLimit(partition(0))).toBe(false);
   made.copied(partition(0), 4000);
-  expect(made.isHeldBack(partition(0))).toBe(true);
-  expect(made.isHeldBack(partition(7))).toBe(true);
+  expect(made.isOverLimit(partition(0))).toBe(true);
+  expect(made.isOverLimit(partition(7))).toBe(true);
   advance(4999);
-  expect(made.isHeldBack(partition(0))).toBe(true);
+  expect(made.isOverLimit(partition(0))).toBe(true);
   advance(1);
-  expect(made.isHeldBack(partition(0))).toBe(false);
+  expect(made.isOverLimit(partition(0))).toBe(false);
 });
 
 test('what a leader sends is more than the records, and each answer to a follower is something', () => {
   const { made, advance } = throttle('*', 70);
   made.sent(partition(0), 14);
-  expect(made.isHeldBack(partition(0))).toBe(true);
+  expect(made.isOverLimit(partition(0))).toBe(true);
   advance(20_000);
   // Two fetches a second that bring nothing: 32 bytes a second.
   const idle = throttle('*', 2);
   for (let i = 0; i < 60; i++) {
     idle.made.responded();
     idle.advance(500);
-    expect(idle.made.isHeldBack(partition(0))).toBe(true);
+    expect(idle.made.isOverLimit(partition(0))).toBe(true);
   }
 });
 
 test('only the replicas that the topic names are counted and held back', () => {
   const { made } = throttle('0:1, 1:2');
   made.copied(partition(1), 1_000_000);
-  expect(made.isHeldBack(partition(0))).toBe(false);
+  expect(made.isOverLimit(partition(0))).toBe(false);
   made.copied(partition(0), 1_000_000);
-  expect(made.isHeldBack(partition(0))).toBe(true);
-  expect(made.isHeldBack(partition(1))).toBe(false);
-  expect(throttle(undefined).made.isHeldBack(partition(0))).toBe(false);
+  expect(made.isOverLimit(partition(0))).toBe(true);
+  expect(made.isOverLimit(partition(1))).toBe(false);
+  expect(throttle(undefined).made.isOverLimit(partition(0))).toBe(false);
 });
 
 test('a leader holds back a follower that is not in sync, and no other', async () => {
   const hosted = new Hosted({
-    throttle: { isHeldBack: () => true, responded: () => undefined, sent: () => undefined },
+    throttle: { isOverLimit: () => true, responded: () => undefined, sent: () => undefined },
   });
   hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, replicas: [1, 2, 3], isr: [1, 2] })]);
   await hosted.produce(1);

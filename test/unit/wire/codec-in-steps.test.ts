@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { atOnce } from '../../../src/base/steps.ts';
+import { runToCompletion } from '../../../src/base/steps.ts';
 import { decode, decodeInSteps, encode, encodeInSteps } from '../../../src/wire/codec.ts';
 import { Reader } from '../../../src/wire/reader.ts';
 import { Writer } from '../../../src/wire/writer.ts';
@@ -14,9 +14,9 @@ test.each(goldenFiles('messages'))('the time-sliced codecs agree with the plain 
   for (const { name, version, hex } of vectors) {
     const [schema, bytes] = [schemas.get(name)!, Buffer.from(hex, 'hex')];
     const value = decode(schema, version, bytes);
-    expect(atOnce(decodeInSteps(schema, version, new Reader(bytes))), `${name} v${version}`).toEqual(value);
+    expect(runToCompletion(decodeInSteps(schema, version, new Reader(bytes))), `${name} v${version}`).toEqual(value);
     const writer = new Writer();
-    atOnce(encodeInSteps(schema, version, value, writer));
+    runToCompletion(encodeInSteps(schema, version, value, writer));
     expect(writer.toBuffer().toString('hex'), `${name} v${version}`).toBe(
       encode(schema, version, value).toString('hex'),
     );

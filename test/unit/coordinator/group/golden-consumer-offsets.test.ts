@@ -8,8 +8,8 @@ import { partitionForKey } from '../../../../src/coordinator/partition-for-key.t
 import type { PartitionWriter } from '../../../../src/coordinator/partition-writer.ts';
 import { attributes, isControl, lastOffset } from '../../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../../src/wire/records/records.ts';
+import { budgetOf } from '../../../support/budgets.ts';
 import { readExpectedDirectory, unpackDataDirectory } from '../../../support/data-directory.ts';
-import { turnsOf } from '../../../support/turns.ts';
 import { countingRandom, MemoryPartitions, VirtualTime } from '../support.ts';
 import { testConfig } from './shard-fixture.ts';
 
@@ -52,7 +52,7 @@ async function loadGolden() {
     logger: silentLogger,
     compression: 'none',
     loadBufferSize: 1 << 20,
-    turns: turnsOf(time),
+    timeBudget: budgetOf(time),
     writeTimeoutMs: 5000,
     appendLingerMs: -1,
     queueCountMax: 100,

@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { newOffsetCommitRecord, newOffsetCommitTombstone } from '../../../../src/coordinator/group/group-records.ts';
 import { readRecords } from '../../../../src/wire/records/records.ts';
+import { allSettled, budgetOf, SteppedTurns } from '../../../support/budgets.ts';
 import { seededRandom } from '../../../support/logs.ts';
-import { allSettled, SteppedTurns, turnsOf } from '../../../support/turns.ts';
 import { ServiceFixture } from './service-fixture.ts';
 import { ShardFixture, testConfig } from './shard-fixture.ts';
 
@@ -156,8 +156,8 @@ test('slices share the time budget of all partitions, and commands are served be
   const stepped = new SteppedTurns();
   let nowMs = 0;
   // Each clock read takes 1 ms, and an iteration's budget is 10 ms.
-  const turns = turnsOf({ nowMs: () => 0, monotonicMs: () => nowMs++ }, stepped.nextTurn);
-  const f = new ServiceFixture({ turns, config: { offsetsRetentionMs: 1 } });
+  const timeBudget = budgetOf({ nowMs: () => 0, monotonicMs: () => nowMs++ }, stepped.nextIteration);
+  const f = new ServiceFixture({ timeBudget, config: { offsetsRetentionMs: 1 } });
   const load = f.service.load(0, 1);
   await allSettled();
   while (stepped.isDue) stepped.run();

@@ -1,6 +1,6 @@
 // A group coordinator over one partition in memory, on virtual time.
 import { type Logger, silentLogger } from '../../../../src/base/logger.ts';
-import type { TurnBudget } from '../../../../src/base/turn-budget.ts';
+import type { TimeBudget } from '../../../../src/base/time-budget.ts';
 import type { GroupConfig } from '../../../../src/coordinator/group/group-config.ts';
 import type {
   ConsumerGroupHeartbeatInput,
@@ -8,7 +8,7 @@ import type {
   OffsetCommitInput,
 } from '../../../../src/coordinator/group/group-coordinator.ts';
 import { GroupCoordinatorService } from '../../../../src/coordinator/group/group-coordinator-service.ts';
-import { turnsOf } from '../../../support/turns.ts';
+import { budgetOf } from '../../../support/budgets.ts';
 import { countingRandom, MemoryPartitions, VirtualTime } from '../support.ts';
 import { subscription, testConfig } from './shard-fixture.ts';
 
@@ -24,7 +24,7 @@ export class ServiceFixture {
       readonly time?: VirtualTime;
       readonly queueCountMax?: number;
       readonly appendLingerMs?: number;
-      readonly turns?: TurnBudget;
+      readonly timeBudget?: TimeBudget;
       readonly logger?: Logger;
     } = {},
   ) {
@@ -40,7 +40,7 @@ export class ServiceFixture {
       logger: options.logger ?? silentLogger,
       compression: 'none',
       loadBufferSize: 1 << 20,
-      turns: options.turns ?? turnsOf(this.time),
+      timeBudget: options.timeBudget ?? budgetOf(this.time),
       writeTimeoutMs: 5000,
       appendLingerMs: options.appendLingerMs ?? -1,
       queueCountMax: options.queueCountMax ?? 1000,

@@ -1,7 +1,7 @@
 // Work on many groups yields to the event loop. Time advances here only when records are written or the clock is read.
 import { expect, test } from 'vitest';
-import { TurnBudget } from '../../../../src/base/turn-budget.ts';
-import { allSettled, SteppedTurns } from '../../../support/turns.ts';
+import { TimeBudget } from '../../../../src/base/time-budget.ts';
+import { allSettled, SteppedTurns } from '../../../support/budgets.ts';
 import { MemoryPartitions } from '../support.ts';
 import { ServiceFixture } from './service-fixture.ts';
 
@@ -12,27 +12,31 @@ const groupIds = Array.from({ length: 2000 }, (_, index) => `g${index}`);
 /** Each group has one offset. A record takes 10 µs, so an iteration's 4 ms are 400 records. */
 async function withGroups(msPerClockRead = 0) {
   const log = new MemoryPartitions();
-  const turns = new SteppedTurns();
+  const timeBudget = new SteppedTurns();
   let readsMs = 0;
   let costMs = 0;
   const monotonicMs = (): number => {
     readsMs += costMs;
     return readsMs + log.logEndOffset / 100;
   };
-  const budget = new TurnBudget({ clock: { nowMs: () => 0, monotonicMs }, nextTurn: turns.nextTurn, limitMs: 4 });
-  const f = new ServiceFixture({ log, turns: budget, queueCountMax: 10_000 });
+  const budget = new TimeBudget({
+    clock: { nowMs: () => 0, monotonicMs },
+    nextIteration: timeBudget.nextIteration,
+    limitMs: 4,
+  });
+  const f = new ServiceFixture({ log, timeBudget: budget, queueCountMax: 10_000 });
   await f.service.load(0, 1);
   await Promise.all(groupIds.map((groupId) => f.commit(7, { groupId })));
-  turns.run();
+  timeBudget.run();
   costMs = msPerClockRead;
   /** Returns the number of records written in each event-loop iteration. */
   const runToEnd = async (): Promise<number[]> => {
     const written: number[] = [];
     for (let before = log.logEndOffset; ; before = log.logEndOffset) {
-      if (written.length > 0) turns.run();
+      if (written.length > 0) timeBudget.run();
       await allSettled();
       written.push(log.logEndOffset - before);
-      if (!turns.isDue) return written;
+      if (!timeBudget.isDue) return written;
     }
   };
   return { f, log, runToEnd };

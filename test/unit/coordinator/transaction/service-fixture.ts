@@ -1,11 +1,11 @@
 // A transaction coordinator over one in-memory partition, on virtual time. Data partitions only record their markers.
 import { silentLogger } from '../../../../src/base/logger.ts';
-import type { TurnBudget } from '../../../../src/base/turn-budget.ts';
+import type { TimeBudget } from '../../../../src/base/time-budget.ts';
 import type { MarkerResult } from '../../../../src/coordinator/transaction/transaction-coordinator.ts';
 import { TransactionCoordinatorService } from '../../../../src/coordinator/transaction/transaction-coordinator-service.ts';
 import type { TopicPartitions } from '../../../../src/coordinator/transaction/transaction-metadata.ts';
 import type { TransactionConfig } from '../../../../src/coordinator/transaction/transaction-shard.ts';
-import { turnsOf } from '../../../support/turns.ts';
+import { budgetOf } from '../../../support/budgets.ts';
 import { MemoryPartitions, VirtualTime } from '../support.ts';
 
 export const testConfig: TransactionConfig = {
@@ -31,7 +31,7 @@ export class ServiceFixture {
       readonly log?: MemoryPartitions;
       readonly time?: VirtualTime;
       readonly firstProducerId?: number;
-      readonly turns?: TurnBudget;
+      readonly timeBudget?: TimeBudget;
     } = {},
   ) {
     this.time = options.time ?? new VirtualTime();
@@ -58,7 +58,7 @@ export class ServiceFixture {
       timer: this.time,
       logger: silentLogger,
       loadBufferSize: 1 << 20,
-      turns: options.turns ?? turnsOf(this.time),
+      timeBudget: options.timeBudget ?? budgetOf(this.time),
       writeTimeoutMs: 5000,
       queueCountMax: 1000,
     });

@@ -5,7 +5,7 @@ import {
   transactionRecordCodec,
 } from '../../../../src/coordinator/transaction/transaction-records.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
-import { turnsOf } from '../../../support/turns.ts';
+import { budgetOf } from '../../../support/budgets.ts';
 import { MemoryPartitions, settle } from '../support.ts';
 import { ServiceFixture } from './service-fixture.ts';
 
@@ -542,7 +542,9 @@ describe('listing', () => {
   test('of many transactional ids yields to the event loop', async () => {
     // Each clock read takes 6 ms of an iteration's 10 ms budget.
     let nowMs = 0;
-    const fixture = await ready({ turns: turnsOf({ nowMs: () => 0, monotonicMs: () => (nowMs += 6) }, setImmediate) });
+    const fixture = await ready({
+      timeBudget: budgetOf({ nowMs: () => 0, monotonicMs: () => (nowMs += 6) }, setImmediate),
+    });
     const ids = Array.from({ length: 1000 }, (_, index) => `id-${index}`);
     for (const id of ids) await fixture.init({}, id);
     let [matched, matchedBeforeOthers] = [0, 0];

@@ -1,5 +1,5 @@
-import type { Dispatch } from '../net/connection.ts';
 import type { ConnectionContext, Reply } from '../wire/connection-context.ts';
+import type { Dispatch } from './connection.ts';
 
 /**
  * A placeholder for a listener's dispatch, because ports are bound before the components that serve them exist. The

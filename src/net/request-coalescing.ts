@@ -15,7 +15,7 @@
  */
 import type { Clock } from '../base/clock.ts';
 import { together } from '../base/together.ts';
-import type { Dispatch, Gather } from './connection.ts';
+import type { Coalesce, Dispatch } from './connection.ts';
 
 export interface Machine {
   /** Whether all CPU cores have been busy since the last call. */
@@ -24,11 +24,11 @@ export interface Machine {
   sleep(ms: number): void;
 }
 
-export interface RequestGatheringOptions {
+export interface RequestCoalescingOptions {
   readonly machine: Machine;
   readonly clock: Clock;
   /** Runs the action at the end of this event-loop iteration. */
-  readonly nextTurn: (action: () => void) => void;
+  readonly nextIteration: (action: () => void) => void;
 }
 
 /** The interval between checks of the traffic pattern. */
@@ -114,8 +114,8 @@ type Plan =
   | { readonly kind: 'many-producers'; readonly passMs: number; readonly passClientsMin: number }
   | { readonly kind: 'pipelining'; readonly clients: ReadonlySet<object>; readonly sleepMs: number };
 
-export class RequestGathering {
-  readonly #options: RequestGatheringOptions;
+export class RequestCoalescing {
+  readonly #options: RequestCoalescingOptions;
   #traffic = new Traffic();
   #plan: Plan = { kind: 'none' };
   #checkedMs = 0;
@@ -135,12 +135,12 @@ export class RequestGathering {
   #clientsOfPass = 0;
   #bytesOfPass = 0;
   #sparsePasses = 0;
-  readonly #inNextPass = together((serveAll) => this.#options.nextTurn(() => this.#awaitPass(serveAll)));
+  readonly #inNextPass = together((serveAll) => this.#options.nextIteration(() => this.#awaitPass(serveAll)));
 
   readonly #endIteration = (): void => {
     this.#checkTraffic();
     // The sleep is deferred, because this iteration's responses are sent at its end.
-    if (this.#isWorthSleeping()) this.#options.nextTurn(this.#sleep);
+    if (this.#isWorthSleeping()) this.#options.nextIteration(this.#sleep);
     this.#requestsOfIteration = 0;
     this.#bytesOfIteration = 0;
     this.#lastClient = null;
@@ -154,7 +154,7 @@ export class RequestGathering {
     this.#options.machine.sleep(plan.sleepMs);
   };
 
-  constructor(options: RequestGatheringOptions) {
+  constructor(options: RequestCoalescingOptions) {
     this.#options = options;
   }
 
@@ -166,7 +166,7 @@ export class RequestGathering {
     };
   }
 
-  readonly gather: Gather = (bytes, serve) => {
+  readonly coalesce: Coalesce = (bytes, serve) => {
     this.#traffic.producers++;
     if (this.#plan.kind !== 'many-producers') return serve();
     this.#clientsOfPass++;
@@ -175,7 +175,7 @@ export class RequestGathering {
   };
 
   #awaitPass(serveAll: () => void): void {
-    const { clock, machine, nextTurn } = this.#options;
+    const { clock, machine, nextIteration } = this.#options;
     const begin = (): void => {
       this.#planNextPass();
       serveAll();
@@ -183,7 +183,7 @@ export class RequestGathering {
     const sleepMs = Math.min(this.#nextPassMs - clock.monotonicMs(), MANY_SLEEP_MS_MAX);
     if (sleepMs > 0 && this.#bytesOfPass < FULL_ITERATION_BYTES) machine.sleep(sleepMs);
     // The pass starts in the next iteration, so that requests that arrived during the sleep are read first.
-    nextTurn(begin);
+    nextIteration(begin);
   }
 
   #planNextPass(): void {
@@ -198,7 +198,7 @@ export class RequestGathering {
   }
 
   #requested(client: object, bytes: number): void {
-    if (this.#requestsOfIteration === 0) this.#options.nextTurn(this.#endIteration);
+    if (this.#requestsOfIteration === 0) this.#options.nextIteration(this.#endIteration);
     this.#requestsOfIteration++;
     this.#bytesOfIteration += bytes;
     this.#requestsInRow = client === this.#lastClient ? this.#requestsInRow + 1 : 1;

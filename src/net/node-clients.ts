@@ -3,9 +3,9 @@ import type { Clock, Timer } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { version } from '../base/version.ts';
-import { NodeConnection } from '../net/node-connection.ts';
-import type { NodeSocketFactory } from '../net/node-socket.ts';
 import type { NodeClients } from '../wire/node-client.ts';
+import { NodeConnection } from './node-connection.ts';
+import type { NodeSocketFactory } from './node-socket.ts';
 
 /** The injected dependencies of a connection, which a simulation replaces. */
 export interface NodeClientEnvironment {

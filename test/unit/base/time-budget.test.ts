@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { TurnBudget } from '../../../src/base/turn-budget.ts';
-import { SteppedTurns } from '../../support/turns.ts';
+import { TimeBudget } from '../../../src/base/time-budget.ts';
+import { SteppedTurns } from '../../support/budgets.ts';
 
 /** Each piece of work takes 4 ms of the 10 that a turn has. */
 function world() {
-  const turns = new SteppedTurns();
+  const timeBudget = new SteppedTurns();
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, monotonicMs: () => nowMs };
   const done: string[] = [];
@@ -12,11 +12,16 @@ function world() {
     done.push(name);
     nowMs += 4;
   };
-  return { budget: new TurnBudget({ clock, nextTurn: turns.nextTurn, limitMs: 10 }), turns, done, work };
+  return {
+    budget: new TimeBudget({ clock, nextIteration: timeBudget.nextIteration, limitMs: 10 }),
+    timeBudget,
+    done,
+    work,
+  };
 }
 
 test('a turn takes what begins within its time, and the next one has time again', () => {
-  const { budget, turns, work } = world();
+  const { budget, timeBudget, work } = world();
   for (let turn = 0; turn < 3; turn++) {
     const spent = [1, 2, 3, 4, 5].map(() => {
       const isSpent = budget.isSpent();
@@ -24,24 +29,24 @@ test('a turn takes what begins within its time, and the next one has time again'
       return isSpent;
     });
     expect(spent).toEqual([false, false, false, true, true]);
-    turns.run();
+    timeBudget.run();
   }
 });
 
 test('what was put off runs in order, in turns of the same length, one piece a callback', () => {
-  const { budget, turns, done, work } = world();
+  const { budget, timeBudget, done, work } = world();
   for (let i = 0; i < 7; i++) budget.later(() => work(String(i)));
   const byTurn: string[] = [];
-  while (turns.isDue) {
+  while (timeBudget.isDue) {
     const before = done.length;
-    turns.run();
+    timeBudget.run();
     byTurn.push(done.slice(before).join(' '));
   }
   expect(byTurn.filter((each) => each !== '')).toEqual(['0 1 2', '3 4 5', '6']);
 });
 
 test('who puts itself off again goes behind those who wait', () => {
-  const { budget, turns, done, work } = world();
+  const { budget, timeBudget, done, work } = world();
   for (const name of ['a', 'b', 'c', 'd']) {
     let left = 2;
     const action = (): void => {
@@ -50,42 +55,42 @@ test('who puts itself off again goes behind those who wait', () => {
     };
     budget.later(action);
   }
-  while (turns.isDue) turns.run();
+  while (timeBudget.isDue) timeBudget.run();
   expect(done.join('')).toBe('abcdabcd');
 });
 
 test('who comes while the turn is full waits behind the others', () => {
-  const { budget, turns, done, work } = world();
+  const { budget, timeBudget, done, work } = world();
   for (const name of ['a', 'b', 'c', 'd']) budget.later(() => work(name));
-  turns.run();
+  timeBudget.run();
   expect(done.join('')).toBe('abc');
   expect(budget.isSpent()).toBe(true);
   budget.later(() => work('new'));
-  while (turns.isDue) turns.run();
+  while (timeBudget.isDue) timeBudget.run();
   expect(done).toEqual(['a', 'b', 'c', 'd', 'new']);
 });
 
 test('a piece that takes longer than a turn does not stop the others', () => {
-  const { budget, turns, done, work } = world();
+  const { budget, timeBudget, done, work } = world();
   budget.later(() => {
     for (let i = 0; i < 100; i++) work('long');
   });
   budget.later(() => work('short'));
-  while (turns.isDue) turns.run();
+  while (timeBudget.isDue) timeBudget.run();
   expect(done.at(-1)).toBe('short');
 });
 
 test('an asynchronous loop goes on when it is told', async () => {
-  const { budget, turns, done, work } = world();
+  const { budget, timeBudget, done, work } = world();
   const loop = (async () => {
     for (let i = 0; i < 7; i++) {
-      if (budget.isSpent()) await budget.nextTurn();
+      if (budget.isSpent()) await budget.nextIteration();
       work(String(i));
     }
   })();
   const byTurn = [done.length];
-  while (turns.isDue) {
-    turns.run();
+  while (timeBudget.isDue) {
+    timeBudget.run();
     await new Promise((resolve) => setImmediate(resolve));
     byTurn.push(done.length);
   }
@@ -94,39 +99,39 @@ test('an asynchronous loop goes on when it is told', async () => {
 });
 
 test('thousands who wait are all served in order, without a callback for each of them in each turn', () => {
-  const turns = new SteppedTurns();
+  const timeBudget = new SteppedTurns();
   const done: number[] = [];
   let callbacks = 0;
-  const budget = new TurnBudget({
+  const budget = new TimeBudget({
     clock: { nowMs: () => 0, monotonicMs: () => done.length },
-    nextTurn: (action) => {
+    nextIteration: (action) => {
       callbacks++;
-      turns.nextTurn(action);
+      timeBudget.nextIteration(action);
     },
     limitMs: 100,
   });
   const all = Array.from({ length: 5000 }, (_, i) => i);
   for (const i of all) budget.later(() => done.push(i));
-  while (turns.isDue) turns.run();
+  while (timeBudget.isDue) timeBudget.run();
   expect(done).toEqual(all);
   expect(callbacks).toBeLessThan(4 * all.length);
 });
 
 test('a request that arrives during a very long piece runs before the next piece', async () => {
-  const { budget, turns, done, work } = world();
+  const { budget, timeBudget, done, work } = world();
   const loop = async (): Promise<void> => {
     for (const name of ['first', 'second']) {
-      if (budget.isSpent()) await budget.nextTurn();
+      if (budget.isSpent()) await budget.nextIteration();
       for (let i = 0; i < 25; i++) work(name);
     }
   };
   const ended = loop();
   // The callbacks of this iteration run before the sockets are polled again.
-  turns.run();
+  timeBudget.run();
   await null;
   budget.later(() => work('request'));
-  while (turns.isDue) {
-    turns.run();
+  while (timeBudget.isDue) {
+    timeBudget.run();
     await null;
   }
   await ended;

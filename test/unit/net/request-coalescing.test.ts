@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { RequestGathering } from '../../../src/net/request-gathering.ts';
+import { RequestCoalescing } from '../../../src/net/request-coalescing.ts';
 import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 
 const TURNS = 6000;
@@ -20,12 +20,12 @@ function runUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = () => tr
   let turn = 0;
   const sleeps: { turn: number; ms: number }[] = [];
   const atEnd: (() => void)[] = [];
-  const gathering = new RequestGathering({
+  const coalescing = new RequestCoalescing({
     machine: { isBusy: () => isBusy(turn), sleep: (ms) => sleeps.push({ turn, ms }) },
     clock: { nowMs: () => turn * turnMs, monotonicMs: () => turn * turnMs },
-    nextTurn: (action) => atEnd.push(action),
+    nextIteration: (action) => atEnd.push(action),
   });
-  const dispatch = gathering.before(() => null);
+  const dispatch = coalescing.before(() => null);
   const peers = Array.from({ length: 200 }, (_, i) => ({ connectionId: String(i) }) as ConnectionContext);
   const request = Buffer.alloc(requestBytes);
   const served: { came: number; turn: number }[] = [];
@@ -36,7 +36,7 @@ function runUnder({ senders, turnMs = 0.5, requestBytes = 100, isBusy = () => tr
         served.push({ came, turn });
         dispatch(request, peers[sender]!);
       };
-      if (sender < producers) gathering.gather(request.length, serve);
+      if (sender < producers) coalescing.coalesce(request.length, serve);
       else serve();
     }
     for (const action of atEnd.splice(0)) action();

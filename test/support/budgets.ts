@@ -1,18 +1,18 @@
 // Turns of an event loop for tests.
 import type { Clock } from '../../src/base/clock.ts';
-import type { Turns } from '../../src/base/steps.ts';
-import { TurnBudget } from '../../src/base/turn-budget.ts';
+import type { SliceBudget } from '../../src/base/steps.ts';
+import { TimeBudget } from '../../src/base/time-budget.ts';
 
 /** Never spent where the clock stands still. */
-export function turnsOf(clock: Clock, nextTurn: (action: () => void) => void = queueMicrotask): TurnBudget {
-  return new TurnBudget({ clock, nextTurn, limitMs: 10 });
+export function budgetOf(clock: Clock, nextIteration: (action: () => void) => void = queueMicrotask): TimeBudget {
+  return new TimeBudget({ clock, nextIteration, limitMs: 10 });
 }
 
 /** There is always time. */
-export const neverSpent: Turns = { isSpent: () => false, nextTurn: () => Promise.resolve() };
+export const neverSpent: SliceBudget = { isSpent: () => false, nextIteration: () => Promise.resolve() };
 
 /** Each step has a turn of its own, which comes by itself. */
-export class OneStepTurns implements Turns {
+export class OneStepTurns implements SliceBudget {
   /** Turns that were waited for. */
   count = 0;
   readonly #between: (turn: number) => void;
@@ -26,7 +26,7 @@ export class OneStepTurns implements Turns {
     return true;
   }
 
-  nextTurn(): Promise<void> {
+  nextIteration(): Promise<void> {
     this.#between(++this.count);
     return Promise.resolve();
   }
@@ -45,7 +45,7 @@ export class SteppedTurns {
     return this.#actions.length > 0;
   }
 
-  readonly nextTurn = (action: () => void): void => {
+  readonly nextIteration = (action: () => void): void => {
     this.#actions.push(action);
   };
 

@@ -12,10 +12,10 @@
  */
 import type { Clock } from './clock.ts';
 
-export interface TurnBudgetOptions {
+export interface TimeBudgetOptions {
   readonly clock: Clock;
   /** Runs the action at the end of this event-loop iteration or in a later one. Actions run in call order. */
-  readonly nextTurn: (action: () => void) => void;
+  readonly nextIteration: (action: () => void) => void;
   readonly limitMs: number;
 }
 
@@ -31,9 +31,9 @@ const CALLBACKS_KEPT_MAX = 256;
  */
 const OVERRUN_MS = 10;
 
-export class TurnBudget {
+export class TimeBudget {
   readonly #clock: Clock;
-  readonly #nextTurn: (action: () => void) => void;
+  readonly #nextIteration: (action: () => void) => void;
   readonly #limitMs: number;
   /** When the budget of this iteration ends; null before its first task. */
   #endMs: number | null = null;
@@ -41,13 +41,13 @@ export class TurnBudget {
   /** The number of scheduled `#runOne` calls. */
   #callbacks = 0;
   readonly #runOne = (): void => this.#run();
-  readonly #endTurn = (): void => {
+  readonly #endIteration = (): void => {
     this.#endMs = null;
   };
 
-  constructor({ clock, nextTurn, limitMs }: TurnBudgetOptions) {
+  constructor({ clock, nextIteration, limitMs }: TimeBudgetOptions) {
     this.#clock = clock;
-    this.#nextTurn = nextTurn;
+    this.#nextIteration = nextIteration;
     this.#limitMs = limitMs;
   }
 
@@ -56,7 +56,7 @@ export class TurnBudget {
     const nowMs = this.#clock.monotonicMs();
     if (this.#endMs !== null) return nowMs >= this.#endMs;
     this.#endMs = nowMs + this.#limitMs;
-    this.#nextTurn(this.#endTurn);
+    this.#nextIteration(this.#endIteration);
     return false;
   }
 
@@ -70,18 +70,18 @@ export class TurnBudget {
    * loop joins the queue only when the sockets have been polled again. A request that arrived during that task then
    * runs before the next one.
    */
-  nextTurn(): Promise<void> {
+  nextIteration(): Promise<void> {
     const isOverrun = this.#endMs !== null && this.#clock.monotonicMs() >= this.#endMs + OVERRUN_MS;
     return new Promise((resolve) => {
       // The first callback may still run in this iteration; the second always runs after the next poll.
-      if (isOverrun) this.#nextTurn(() => this.#nextTurn(() => this.later(resolve)));
+      if (isOverrun) this.#nextIteration(() => this.#nextIteration(() => this.later(resolve)));
       else this.later(resolve);
     });
   }
 
   #callBack(): void {
     this.#callbacks++;
-    this.#nextTurn(this.#runOne);
+    this.#nextIteration(this.#runOne);
   }
 
   #run(): void {
