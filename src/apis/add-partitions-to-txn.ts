@@ -19,7 +19,7 @@ import {
   addPartitionsToTxnResponse,
 } from '../wire/schema/add-partitions-to-txn.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface AddPartitionsToTxnServices {
@@ -42,11 +42,7 @@ export function addPartitionsToTxnHandler(
   return {
     request: addPartitionsToTxnRequest,
     response: addPartitionsToTxnResponse,
-    access: [
-      checkedByHandler('CLUSTER_ACTION', 'CLUSTER'),
-      checkedByHandler('WRITE', 'TRANSACTIONAL_ID'),
-      checkedByHandler('WRITE', 'TOPIC'),
-    ],
+    access: [perItem('CLUSTER_ACTION', 'CLUSTER'), perItem('WRITE', 'TRANSACTIONAL_ID'), perItem('WRITE', 'TOPIC')],
 
     async handle(request, { apiVersion }) {
       if (apiVersion < firstVersionForBrokers) {

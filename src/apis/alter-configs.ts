@@ -22,7 +22,7 @@ import {
 } from './admin/alter-configs-preprocess.ts';
 import type { Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 type Resource = AlterConfigsRequest['resources'][number];
 
@@ -45,11 +45,7 @@ export function alterConfigsHandler(
   return {
     request: alterConfigsRequest,
     response: alterConfigsResponse,
-    access: [
-      checkedByHandler('ALTER_CONFIGS', 'CLUSTER'),
-      checkedByHandler('ALTER_CONFIGS', 'TOPIC'),
-      checkedByHandler('ALTER_CONFIGS', 'GROUP'),
-    ],
+    access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
     async handle(request) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);

@@ -11,7 +11,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { consumerGroupDescribeRequest, consumerGroupDescribeResponse } from '../wire/schema/consumer-group-describe.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 export interface ConsumerGroupDescribeServices {
@@ -30,7 +30,7 @@ export function consumerGroupDescribeHandler(
   return {
     request: consumerGroupDescribeRequest,
     response: consumerGroupDescribeResponse,
-    access: [checkedByHandler('DESCRIBE', 'GROUP'), checkedByHandler('DESCRIBE', 'TOPIC')],
+    access: [perItem('DESCRIBE', 'GROUP'), perItem('DESCRIBE', 'TOPIC')],
 
     async handle(request, { usage }) {
       const groups: ResponseGroup[] = [];

@@ -13,7 +13,7 @@ import {
   consumerGroupHeartbeatResponse,
 } from '../wire/schema/consumer-group-heartbeat.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler, onResource } from './pipeline/access.ts';
+import { onResource, perItem } from './pipeline/access.ts';
 
 export interface ConsumerGroupHeartbeatServices {
   readonly groups: Pick<GroupCoordinator, 'consumerGroupHeartbeat'>;
@@ -25,7 +25,7 @@ export function consumerGroupHeartbeatHandler(
   return {
     request: consumerGroupHeartbeatRequest,
     response: consumerGroupHeartbeatResponse,
-    access: [onResource('READ', 'GROUP', (request) => request.groupId), checkedByHandler('DESCRIBE', 'TOPIC')],
+    access: [onResource('READ', 'GROUP', (request) => request.groupId), perItem('DESCRIBE', 'TOPIC')],
 
     async handle(request, { apiVersion, clientId, connection }) {
       const client = { clientId: clientId ?? '', clientHost: `/${connection.clientAddress}` };

@@ -27,7 +27,7 @@ import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logg
 import type { AlterConfigsController } from './alter-configs.ts';
 import type { Handler } from './handler.ts';
 import type { IncrementalAlterConfigsController } from './incremental-alter-configs.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 export function controllerAlterConfigsHandler(services: {
   readonly controller: AlterConfigsController;
@@ -35,11 +35,7 @@ export function controllerAlterConfigsHandler(services: {
   return {
     request: alterConfigsRequest,
     response: alterConfigsResponse,
-    access: [
-      checkedByHandler('ALTER_CONFIGS', 'CLUSTER'),
-      checkedByHandler('ALTER_CONFIGS', 'TOPIC'),
-      checkedByHandler('ALTER_CONFIGS', 'GROUP'),
-    ],
+    access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
     handle: ({ resources, validateOnly }) =>
       alter(resources, new Map(), (remaining) => services.controller.alterConfigs(remaining, { validateOnly })),
     failed: (request, error, message) => allFailed(request, error, message),
@@ -55,11 +51,7 @@ export function controllerIncrementalAlterConfigsHandler(services: {
   return {
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
-    access: [
-      checkedByHandler('ALTER_CONFIGS', 'CLUSTER'),
-      checkedByHandler('ALTER_CONFIGS', 'TOPIC'),
-      checkedByHandler('ALTER_CONFIGS', 'GROUP'),
-    ],
+    access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
     handle({ resources, validateOnly }) {
       const ofLoggers = resources.filter(({ resourceType }) => resourceType === configResourceType.BROKER_LOGGER);
       const localResults = new Map(

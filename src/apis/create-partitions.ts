@@ -11,7 +11,7 @@ import { createPartitionsRequest, createPartitionsResponse } from '../wire/schem
 import type { InputOf } from '../wire/schema.ts';
 import type { TopicController } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 
 type Result = NonNullable<InputOf<typeof createPartitionsResponse>['results']>[number];
@@ -25,7 +25,7 @@ export function createPartitionsHandler(services: {
   return {
     request: createPartitionsRequest,
     response: createPartitionsResponse,
-    access: [checkedByHandler('ALTER', 'TOPIC')],
+    access: [perItem('ALTER', 'TOPIC')],
     async handle(request, context) {
       const seen = new Set<string>();
       const duplicates = new Set<string>();

@@ -16,7 +16,7 @@ import { type CreateTopicsRequest, createTopicsRequest, createTopicsResponse } f
 import type { InputOf } from '../wire/schema.ts';
 import type { CreatableTopicResult, TopicController, TopicVisibility } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 
 const firstVersionWithStrictQuota = 6;
@@ -28,11 +28,7 @@ export function createTopicsHandler(services: {
   return {
     request: createTopicsRequest,
     response: createTopicsResponse,
-    access: [
-      checkedByHandler('CREATE', 'CLUSTER'),
-      checkedByHandler('CREATE', 'TOPIC'),
-      checkedByHandler('DESCRIBE_CONFIGS', 'TOPIC'),
-    ],
+    access: [perItem('CREATE', 'CLUSTER'), perItem('CREATE', 'TOPIC'), perItem('DESCRIBE_CONFIGS', 'TOPIC')],
     async handle(request, context) {
       const seen = new Set<string>();
       const duplicates = new Set<string>();

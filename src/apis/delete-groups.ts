@@ -10,7 +10,7 @@ import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts
 import { errorCode } from '../wire/errors.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../wire/schema/delete-groups.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 export interface DeleteGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'deleteGroups'>;
@@ -23,7 +23,7 @@ export function deleteGroupsHandler(
   return {
     request: deleteGroupsRequest,
     response: deleteGroupsResponse,
-    access: [checkedByHandler('DELETE', 'GROUP')],
+    access: [perItem('DELETE', 'GROUP')],
 
     async handle(request) {
       const { groups, timeBudget } = services;

@@ -17,7 +17,7 @@ import {
   deleteRecordsResponse,
 } from '../wire/schema/delete-records.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 export interface DeleteRecordsServices {
   readonly partitions: Pick<HostedPartitions, 'deleteRecords'>;
@@ -30,7 +30,7 @@ export function deleteRecordsHandler(
   return {
     request: deleteRecordsRequest,
     response: deleteRecordsResponse,
-    access: [checkedByHandler('DELETE', 'TOPIC')],
+    access: [perItem('DELETE', 'TOPIC')],
 
     async handle(request, { usage }) {
       const requested = requestedOffsets(request);

@@ -13,7 +13,7 @@ import { type DeleteTopicsRequest, deleteTopicsRequest, deleteTopicsResponse } f
 import type { InputOf } from '../wire/schema.ts';
 import type { TopicController, TopicVisibility } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
@@ -37,11 +37,7 @@ export function deleteTopicsHandler(
   return {
     request: deleteTopicsRequest,
     response: deleteTopicsResponse,
-    access: [
-      checkedByHandler('DELETE', 'CLUSTER'),
-      checkedByHandler('DELETE', 'TOPIC'),
-      checkedByHandler('DESCRIBE', 'TOPIC'),
-    ],
+    access: [perItem('DELETE', 'CLUSTER'), perItem('DELETE', 'TOPIC'), perItem('DESCRIBE', 'TOPIC')],
     async handle(request, context) {
       if (!services.topicDeletion.enabled) {
         if (context.apiVersion < 3) {

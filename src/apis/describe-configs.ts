@@ -30,7 +30,7 @@ import {
 } from '../wire/schema/describe-configs.ts';
 import { type LoggerLevels, parseNodeId } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { RequestUsage } from './pipeline/request-usage.ts';
 
 /** The committed configs in the cluster metadata. */
@@ -85,9 +85,9 @@ export function describeConfigsHandler(
     request: describeConfigsRequest,
     response: describeConfigsResponse,
     access: [
-      checkedByHandler('DESCRIBE_CONFIGS', 'CLUSTER'),
-      checkedByHandler('DESCRIBE_CONFIGS', 'TOPIC'),
-      checkedByHandler('DESCRIBE_CONFIGS', 'GROUP'),
+      perItem('DESCRIBE_CONFIGS', 'CLUSTER'),
+      perItem('DESCRIBE_CONFIGS', 'TOPIC'),
+      perItem('DESCRIBE_CONFIGS', 'GROUP'),
     ],
     handle(request, { usage }) {
       if (request.resources.some((resource) => !knownResourceTypes.includes(resource.resourceType))) {

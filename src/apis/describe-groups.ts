@@ -12,7 +12,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../wire/schema/describe-groups.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 export interface DescribeGroupsServices {
@@ -29,7 +29,7 @@ export function describeGroupsHandler(
   return {
     request: describeGroupsRequest,
     response: describeGroupsResponse,
-    access: [checkedByHandler('DESCRIBE', 'GROUP')],
+    access: [perItem('DESCRIBE', 'GROUP')],
 
     async handle(request, { apiVersion, usage }) {
       const groups: ResponseGroup[] = [];

@@ -10,7 +10,7 @@ import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../wire/schema/describe-producers.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface DescribeProducersServices {
@@ -24,7 +24,7 @@ export function describeProducersHandler(
   return {
     request: describeProducersRequest,
     response: describeProducersResponse,
-    access: [checkedByHandler('READ', 'TOPIC')],
+    access: [perItem('READ', 'TOPIC')],
 
     handle: ({ topics }, { usage }) => ({
       topics: topics.map(({ name, partitionIndexes }) => {

@@ -15,7 +15,7 @@ import {
 } from '../wire/schema/describe-topic-partitions.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import { ALL_TOPIC_OPERATIONS } from './shared/authorized-operations.ts';
 import { type MetadataView, viewPartition } from './shared/metadata-view.ts';
 import { missingTopicError } from './shared/topic-names.ts';
@@ -39,7 +39,7 @@ export function describeTopicPartitionsHandler(
   return {
     request: describeTopicPartitionsRequest,
     response: describeTopicPartitionsResponse,
-    access: [checkedByHandler('DESCRIBE', 'TOPIC')],
+    access: [perItem('DESCRIBE', 'TOPIC')],
     handle(request, context) {
       const { image } = metadata;
       const names = selectNames(request, image);

@@ -11,7 +11,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeTransactionsRequest, describeTransactionsResponse } from '../wire/schema/describe-transactions.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { RequestUsage } from './pipeline/request-usage.ts';
 
 export interface DescribeTransactionsServices {
@@ -27,7 +27,7 @@ export function describeTransactionsHandler(
   return {
     request: describeTransactionsRequest,
     response: describeTransactionsResponse,
-    access: [checkedByHandler('DESCRIBE', 'TRANSACTIONAL_ID'), checkedByHandler('DESCRIBE', 'TOPIC')],
+    access: [perItem('DESCRIBE', 'TRANSACTIONAL_ID'), perItem('DESCRIBE', 'TOPIC')],
 
     handle: ({ transactionalIds }, { usage }) =>
       runTimeSliced(usage.charged(describeInSteps(services, transactionalIds, usage)), services.timeBudget),

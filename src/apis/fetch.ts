@@ -32,7 +32,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type FetchRequest, fetchRequest, fetchResponse } from '../wire/schema/fetch.ts';
 import type { Handler, RequestContext } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import type { RequestMonitor } from './pipeline/request-monitor.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
@@ -114,7 +114,7 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
   return {
     request: fetchRequest,
     response: fetchResponse,
-    access: [checkedByHandler('CLUSTER_ACTION', 'CLUSTER'), checkedByHandler('READ', 'TOPIC')],
+    access: [perItem('CLUSTER_ACTION', 'CLUSTER'), perItem('READ', 'TOPIC')],
 
     handle(request, context) {
       // Decoding a request with many partitions may have used up the time budget.

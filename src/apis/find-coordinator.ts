@@ -19,7 +19,7 @@ import {
   findCoordinatorResponse,
 } from '../wire/schema/find-coordinator.ts';
 import type { Handler, RequestContext } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import { endpointFor, type MetadataView } from './shared/metadata-view.ts';
 
 /** One kind of coordinator: the internal topic whose partition leaders are the coordinators. */
@@ -65,7 +65,7 @@ export function findCoordinatorHandler(
   return {
     request: findCoordinatorRequest,
     response: findCoordinatorResponse,
-    access: [checkedByHandler('DESCRIBE', 'GROUP'), checkedByHandler('DESCRIBE', 'TRANSACTIONAL_ID')],
+    access: [perItem('DESCRIBE', 'GROUP'), perItem('DESCRIBE', 'TRANSACTIONAL_ID')],
 
     async handle(request, context) {
       const kind = coordinatorKind(services, request.keyType, context.apiVersion);

@@ -29,7 +29,7 @@ import {
 } from './admin/alter-configs-preprocess.ts';
 import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number];
 
@@ -53,11 +53,7 @@ export function incrementalAlterConfigsHandler(
   return {
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
-    access: [
-      checkedByHandler('ALTER_CONFIGS', 'CLUSTER'),
-      checkedByHandler('ALTER_CONFIGS', 'TOPIC'),
-      checkedByHandler('ALTER_CONFIGS', 'GROUP'),
-    ],
+    access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
     async handle(request) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);

@@ -14,7 +14,7 @@ import type { TransactionCoordinator } from '../coordinator/transaction/transact
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../wire/schema/init-producer-id.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler, onResource } from './pipeline/access.ts';
+import { onResource, perItem } from './pipeline/access.ts';
 
 export interface InitProducerIdServices {
   readonly transactions: Pick<TransactionCoordinator, 'initProducerId'>;
@@ -37,8 +37,8 @@ export function initProducerIdHandler(
     response: initProducerIdResponse,
     access: [
       onResource('WRITE', 'TRANSACTIONAL_ID', (request) => request.transactionalId),
-      checkedByHandler('IDEMPOTENT_WRITE', 'CLUSTER'),
-      checkedByHandler('WRITE', 'TOPIC'),
+      perItem('IDEMPOTENT_WRITE', 'CLUSTER'),
+      perItem('WRITE', 'TOPIC'),
     ],
     versions: { min: 0, max: 5 },
 

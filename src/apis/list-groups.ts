@@ -8,7 +8,7 @@ import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts
 import { errorCode } from '../wire/errors.ts';
 import { listGroupsRequest, listGroupsResponse } from '../wire/schema/list-groups.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 export interface ListGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'listGroups'>;
@@ -20,7 +20,7 @@ export function listGroupsHandler(
   return {
     request: listGroupsRequest,
     response: listGroupsResponse,
-    access: [checkedByHandler('DESCRIBE', 'CLUSTER'), checkedByHandler('DESCRIBE', 'GROUP')],
+    access: [perItem('DESCRIBE', 'CLUSTER'), perItem('DESCRIBE', 'GROUP')],
 
     async handle(request) {
       const { error, groups } = await services.groups.listGroups(request.statesFilter, request.typesFilter);

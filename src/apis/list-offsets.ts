@@ -24,7 +24,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type ListOffsetsRequest, listOffsetsRequest, listOffsetsResponse } from '../wire/schema/list-offsets.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 export interface ListOffsetsServices {
   readonly partitions: Pick<HostedPartitions, 'listOffset'>;
@@ -60,7 +60,7 @@ export function listOffsetsHandler(
   return {
     request: listOffsetsRequest,
     response: listOffsetsResponse,
-    access: [checkedByHandler('DESCRIBE', 'TOPIC')],
+    access: [perItem('DESCRIBE', 'TOPIC')],
 
     handle(request, { apiVersion }) {
       const { replicaId, isolationLevel } = request;

@@ -13,7 +13,7 @@ import type { TransactionCoordinator } from '../coordinator/transaction/transact
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../wire/schema/list-transactions.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 export interface ListTransactionsServices {
   readonly transactions: Pick<TransactionCoordinator, 'listTransactions'>;
@@ -25,7 +25,7 @@ export function listTransactionsHandler(
   return {
     request: listTransactionsRequest,
     response: listTransactionsResponse,
-    access: [checkedByHandler('DESCRIBE', 'TRANSACTIONAL_ID')],
+    access: [perItem('DESCRIBE', 'TRANSACTIONAL_ID')],
 
     async handle(request) {
       const { error, unknownStates, transactions } = await services.transactions.listTransactions({

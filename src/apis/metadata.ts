@@ -18,7 +18,7 @@ import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type MetadataRequest, metadataRequest, metadataResponse } from '../wire/schema/metadata.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler, RequestContext } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import { ALL_CLUSTER_OPERATIONS, ALL_TOPIC_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 import {
   aliveBrokers,
@@ -70,11 +70,7 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
   return {
     request: metadataRequest,
     response: metadataResponse,
-    access: [
-      checkedByHandler('DESCRIBE', 'TOPIC'),
-      checkedByHandler('CREATE', 'CLUSTER'),
-      checkedByHandler('CREATE', 'TOPIC'),
-    ],
+    access: [perItem('DESCRIBE', 'TOPIC'), perItem('CREATE', 'CLUSTER'), perItem('CREATE', 'TOPIC')],
     handle(request, context) {
       checkTopics(request, context.apiVersion);
       const requested = runTimeSliced(context.usage.charged(requestedTopicsInSteps(request, services)), timeBudget);

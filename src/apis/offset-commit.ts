@@ -13,7 +13,7 @@ import type { GroupCoordinator, OffsetCommitInput } from '../coordinator/group/g
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetCommitRequest, offsetCommitRequest, offsetCommitResponse } from '../wire/schema/offset-commit.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler, onResource } from './pipeline/access.ts';
+import { onResource, perItem } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetCommitServices {
@@ -35,7 +35,7 @@ export function offsetCommitHandler(
   return {
     request: offsetCommitRequest,
     response: offsetCommitResponse,
-    access: [onResource('READ', 'GROUP', (request) => request.groupId), checkedByHandler('READ', 'TOPIC')],
+    access: [onResource('READ', 'GROUP', (request) => request.groupId), perItem('READ', 'TOPIC')],
 
     async handle(request, { apiVersion }) {
       const { image } = services.metadata;

@@ -9,7 +9,7 @@ import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { offsetDeleteRequest, offsetDeleteResponse } from '../wire/schema/offset-delete.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler, onResource } from './pipeline/access.ts';
+import { onResource, perItem } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetDeleteServices {
@@ -23,7 +23,7 @@ export function offsetDeleteHandler(
   return {
     request: offsetDeleteRequest,
     response: offsetDeleteResponse,
-    access: [onResource('DELETE', 'GROUP', (request) => request.groupId), checkedByHandler('READ', 'TOPIC')],
+    access: [onResource('DELETE', 'GROUP', (request) => request.groupId), perItem('READ', 'TOPIC')],
 
     async handle(request) {
       const { image } = services.metadata;

@@ -15,7 +15,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetFetchRequest, offsetFetchRequest, offsetFetchResponse } from '../wire/schema/offset-fetch.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetFetchServices {
@@ -45,7 +45,7 @@ export function offsetFetchHandler(
   return {
     request: offsetFetchRequest,
     response: offsetFetchResponse,
-    access: [checkedByHandler('DESCRIBE', 'GROUP'), checkedByHandler('DESCRIBE', 'TOPIC')],
+    access: [perItem('DESCRIBE', 'GROUP'), perItem('DESCRIBE', 'TOPIC')],
 
     async handle(request, { apiVersion, usage }) {
       if (apiVersion < firstVersionWithGroups) {

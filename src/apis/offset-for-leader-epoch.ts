@@ -10,7 +10,7 @@ import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { errorCode } from '../wire/errors.ts';
 import { offsetForLeaderEpochRequest, offsetForLeaderEpochResponse } from '../wire/schema/offset-for-leader-epoch.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 export interface OffsetForLeaderEpochServices {
   readonly partitions: Pick<HostedPartitions, 'endOfLeaderEpoch'>;
@@ -22,7 +22,7 @@ export function offsetForLeaderEpochHandler(
   return {
     request: offsetForLeaderEpochRequest,
     response: offsetForLeaderEpochResponse,
-    access: [checkedByHandler('CLUSTER_ACTION', 'CLUSTER'), checkedByHandler('DESCRIBE', 'TOPIC')],
+    access: [perItem('CLUSTER_ACTION', 'CLUSTER'), perItem('DESCRIBE', 'TOPIC')],
 
     handle(request) {
       return {

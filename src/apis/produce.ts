@@ -27,7 +27,7 @@ import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { ATTRIBUTES_POSITION, attributes, isTransactional, MAGIC_POSITION } from '../wire/records/record-batch.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../wire/schema/produce.ts';
 import type { Handler, RequestContext } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
@@ -83,7 +83,7 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
   return {
     request: produceRequest,
     response: produceResponse,
-    access: [checkedByHandler('WRITE', 'TRANSACTIONAL_ID'), checkedByHandler('WRITE', 'TOPIC')],
+    access: [perItem('WRITE', 'TRANSACTIONAL_ID'), perItem('WRITE', 'TOPIC')],
     advertised: { min: 0, max: 13 },
 
     handle(received, context) {

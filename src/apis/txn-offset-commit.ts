@@ -23,7 +23,7 @@ import {
   txnOffsetCommitResponse,
 } from '../wire/schema/txn-offset-commit.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler, onResource } from './pipeline/access.ts';
+import { onResource, perItem } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface TxnOffsetCommitServices {
@@ -52,7 +52,7 @@ export function txnOffsetCommitHandler(
     access: [
       onResource('WRITE', 'TRANSACTIONAL_ID', (request) => request.transactionalId),
       onResource('READ', 'GROUP', (request) => request.groupId),
-      checkedByHandler('READ', 'TOPIC'),
+      perItem('READ', 'TOPIC'),
     ],
 
     async handle(request, { apiVersion }) {

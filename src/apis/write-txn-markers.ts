@@ -13,7 +13,7 @@ import { isSaturated } from '../wire/int64.ts';
 import { NO_PRODUCER_ID } from '../wire/records/record-batch.ts';
 import { writeTxnMarkersRequest, writeTxnMarkersResponse } from '../wire/schema/write-txn-markers.ts';
 import type { Handler } from './handler.ts';
-import { checkedByHandler } from './pipeline/access.ts';
+import { perItem } from './pipeline/access.ts';
 
 export interface WriteTxnMarkersServices {
   readonly markers: {
@@ -38,7 +38,7 @@ export function writeTxnMarkersHandler(
     request: writeTxnMarkersRequest,
     exemptFromQuota: true,
     response: writeTxnMarkersResponse,
-    access: [checkedByHandler('ALTER', 'CLUSTER'), checkedByHandler('CLUSTER_ACTION', 'CLUSTER')],
+    access: [perItem('ALTER', 'CLUSTER'), perItem('CLUSTER_ACTION', 'CLUSTER')],
 
     async handle(request) {
       // Such a marker would end no transaction, and would add an invalid entry to the partition's producer state.

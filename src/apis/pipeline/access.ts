@@ -44,15 +44,14 @@ export function onResource<Request>(
 }
 
 /** The handler checks this operation itself, usually for each item of the request. */
-export function checkedByHandler(operation: Operation, type: ResourceType): Requirement<unknown> {
+export function perItem(operation: Operation, type: ResourceType): Requirement<unknown> {
   return { operation, type };
 }
 
 /** Returns the same declaration, but leaves all of its checks to the handler. */
 export function deferredAccess<Request>(access: Access<Request>): Access<Request> {
   if (access === 'anyone') return access;
-  const deferred = ({ operation, type }: Requirement<Request>): Requirement<Request> =>
-    checkedByHandler(operation, type);
+  const deferred = ({ operation, type }: Requirement<Request>): Requirement<Request> => perItem(operation, type);
   const [first, ...rest] = access;
   return [deferred(first), ...rest.map(deferred)];
 }
