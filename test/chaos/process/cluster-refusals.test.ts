@@ -69,7 +69,7 @@ describe('ottla --brokers 3 says what is wrong', () => {
     const nodeId = ((await cluster.controllerId()) % 3) + 1;
     const env = { ...process.env, CLUSTER_ID: keptCluster().clusterId };
     const twin = startProcess(process.execPath, [ottlaMainPath(), await propertiesOf(nodeId, 600_000)], { env });
-    await until(() => /each broker a node\.id of its own|give each node a unique node\.id/.test(twin.output()));
+    await until(() => /each broker a unique node\.id|give each node a unique node\.id/.test(twin.output()));
     await twin.stop('SIGTERM');
     expect(twin.output()).not.toContain('"msg":"serving"');
   });
