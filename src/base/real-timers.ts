@@ -23,7 +23,9 @@ const nothing = (): void => undefined;
  */
 function realScheduler() {
   const { scheduler } = process.getBuiltinModule('node:timers/promises');
-  const { wait, yield: yieldOnce } = Object.getPrototypeOf(scheduler) as typeof scheduler;
+  const prototype = Object.getPrototypeOf(scheduler) as typeof scheduler;
+  // Bun has these functions on the object itself.
+  const { wait, yield: yieldOnce } = typeof prototype.wait === 'function' ? prototype : scheduler;
   return { wait: wait.bind(scheduler), yield: yieldOnce.bind(scheduler) };
 }
 
