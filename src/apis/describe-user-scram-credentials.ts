@@ -30,7 +30,7 @@ export function describeUserScramCredentialsHandler(services: {
       for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
       const results = [...counts].map(([user, count]) => {
         if (count > 1) {
-          const errorMessage = `The request lists user ${user} more than once. List each user once.`;
+          const errorMessage = `The request asks for the SCRAM credentials of ${user} more than once. List each user once.`;
           return { user, errorCode: errorCode('DUPLICATE_RESOURCE'), errorMessage };
         }
         const credentialInfos = scramMechanisms.flatMap(({ type }) => {

@@ -3,16 +3,23 @@
 
 /** Quoted values, placeholders of the normalisers, dotted or dashed names, constants and numbers. */
 const FACT = /(?<!\w)'([^'\s]+)'|"([^"\s]+)"|<[\w ]+>|(?<![\w.])-?\w+(?:[._-]\w+)+|(?<![\w.])-?\w*\d\w*|\b[A-Z]{4,}\b/g;
-/** Java's class names, and English words that look like names. */
-const NOT_A_FACT =
-  /^(org\.apache\.|java\.|kafka\.\w+\.|non-[a-z]+$|e\.g$|i\.e$|(in-sync|auto-\w+|comma-separated|\d+-bit)$)/;
+/** Names from Kafka's Java code, syntax templates, and English words that look like names. */
+const NOT_A_FACT = [
+  /^(org\.apache\.|java\.|kafka\.\w+\.)/,
+  /^(<unresolved>|KRAFT_VERSION_1|\{host\}:\{port\}|by_duration:<.*)$/,
+  /^(non-[a-z]+|auto-\w+|\d+-bit|e\.g|i\.e|in-sync|comma-separated|topic-partition|meta-address)$/,
+];
+/** The text of a StringIndexOutOfBoundsException, which Kafka passes on for some malformed settings. */
+const STRING_INDEXES = /begin \d+, end -?\d+, length \d+/;
 const EXCEPTION = /\b[\w.]+(?:Exception|Error)\b/g;
 /** The last alternative is how kafka-reassign-partitions prints the error of one partition. */
 const ERROR_LINE = /Exception|\berror\b|\bfailed\b|\bcould not\b|^[\w.-]+-\d+: [A-Z]/i;
 
 export function factsOf(message: string): string[] {
-  const facts = [...message.matchAll(FACT)].map(([whole, single, double]) => single ?? double ?? whole);
-  return [...new Set(facts)].filter((fact) => !NOT_A_FACT.test(fact));
+  const facts = [...message.replace(STRING_INDEXES, '').matchAll(FACT)].map(
+    ([whole, single, double]) => single ?? double ?? whole,
+  );
+  return [...new Set(facts)].filter((fact) => !NOT_A_FACT.some((pattern) => pattern.test(fact)));
 }
 
 function mentions(message: string, fact: string): boolean {

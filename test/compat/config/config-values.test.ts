@@ -135,13 +135,13 @@ const meant: readonly {
   {
     setting: /^node\.id=/,
     apache: /for configuration broker\.id/,
-    ottla: /for configuration node\.id/,
+    ottla: /node\.id cannot be/,
     documented: 'a bad `node.id`',
   },
   {
     setting: /^listener\.security\.protocol\.map=/,
     apache: /begin 0, end -1/,
-    ottla: /^says "Error parsing configuration property/,
+    ottla: /not of the form NAME:PROTOCOL/,
     documented: 'an entry without a colon in `listener.security.protocol.map`',
   },
   {

@@ -20,12 +20,6 @@ const INVALID_REQUEST = 42;
 
 export const deviations: readonly Deviation[] = [
   {
-    script: /^storage-bad-settings$/,
-    step: /log\.(retention\.ms|roll\.ms|roll\.jitter\.ms)=/,
-    path: /errorMessage$/,
-    documented: 'some begin with `requirement failed: `',
-  },
-  {
     script: /^metadata$/,
     step: /neither name nor id/,
     path: /errorCode$/,
@@ -99,13 +93,6 @@ export const deviations: readonly Deviation[] = [
     step: / logger /,
     path: /value$/,
     documented: 'Logger names (BROKER_LOGGER)',
-  },
-  {
-    script: /^incremental-alter-configs$/,
-    step: /log\.cleaner\.threads=0/,
-    path: /errorMessage$/,
-    apache: '/ by zero',
-    documented: '`log.cleaner.threads=0`',
   },
   {
     script: /^controller-configs$/,

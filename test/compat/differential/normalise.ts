@@ -114,7 +114,7 @@ export class Normaliser {
     for (const uuid of this.#numbers.get('uuid')?.keys() ?? []) {
       text = text.replaceAll(uuid, this.#nameOf('uuid', uuid));
     }
-    text = text.replace(/(?<=directoryId=)[\w-]{22}/g, (id) => this.#nameOf('uuid', id));
+    text = text.replace(/(?<=directoryId=|\(directory )[\w-]{22}/g, (id) => this.#nameOf('uuid', id));
     // Now, less the largest int64.
     text = text.replace(/(?<=\D)-922337\d{13}\b/g, '<ages ago>');
     text = text.replace(/\b\d{13}\b/g, (digits) => (isAboutNow(Number(digits)) ? '<now>' : digits));

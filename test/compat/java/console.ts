@@ -156,7 +156,7 @@ export function consoleSuite(sides: () => Sides): void {
       const text = await expectSame(sides(), (side) =>
         side.outcome('kafka-console-producer', ['--topic', 'compacted'], { stdin: 'no key\n' }),
       );
-      expect(text).toContain('Compacted topic cannot accept message without key');
+      expect(text).toContain('is compacted. Give every record a key');
     });
 
     test('committed offsets can be read from __consumer_offsets with the official formatter', async () => {

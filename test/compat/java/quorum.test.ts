@@ -69,7 +69,8 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
       const { stdout, stderr } = await metadataQuorum(leader!, ['remove-controller', ...identity(follower!)]);
       return stdout + stderr;
     };
-    await expect.poll(remove, { timeout: 120_000 }).toContain("Cluster doesn't support removing voter");
+    const refusal = kinds[0] === 'ottla' ? 'The voters are static' : "Cluster doesn't support removing voter";
+    await expect.poll(remove, { timeout: 120_000 }).toContain(refusal);
     // Until the follower has reported: "not all of the voters support it".
     await expect.poll(upgrade, { timeout: 120_000 }).toContain('kraft.version was upgraded to 1.');
     const voter = ({ nodeId, port, dataPath }: ControllerProcess) => ({
@@ -252,7 +253,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     const four = await quorum.until(({ voterIds }) => voterIds.length === 4);
     expect(four.quorum.voterIds).toEqual([1, 2, 3, 4]);
     const twice = await metadataQuorum(someone!, ['--command-config', newcomer.propertiesPath, 'add-controller']);
-    expect(twice.stdout + twice.stderr).toContain('already part of the set of voters');
+    expect(twice.stdout + twice.stderr).toContain('its id is in use');
 
     // The leader itself: another one takes over when the change is committed.
     const { leader } = four;
@@ -265,7 +266,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     });
     expect(three.quorum.voterIds).not.toContain(leader.nodeId);
     const again = await metadataQuorum(three.leader, ['remove-controller', ...identity(leader)]);
-    expect(again.stdout + again.stderr).toContain('Cannot remove voter');
+    expect(again.stdout + again.stderr).toContain('cannot be removed');
   });
 });
 
