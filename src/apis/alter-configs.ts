@@ -23,6 +23,7 @@ import {
 import type { Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
 
 type Resource = AlterConfigsRequest['resources'][number];
 
@@ -31,6 +32,7 @@ export interface AlterConfigsController {
   alterConfigs(
     resources: readonly Resource[],
     options: { readonly validateOnly: boolean },
+    client: ForwardedClient,
   ): Promise<readonly AlterConfigsResult[]>;
 }
 
@@ -46,7 +48,7 @@ export function alterConfigsHandler(
     request: alterConfigsRequest,
     response: alterConfigsResponse,
     access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
-    async handle(request) {
+    async handle(request, context) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);
       const refused = new Map<Resource, Problem>();
@@ -55,7 +57,7 @@ export function alterConfigsHandler(
         if (problem !== null) refused.set(resource, problem);
       }
       const remaining = resources.filter((resource) => !refused.has(resource));
-      const results = remaining.length === 0 ? [] : await services.controller.alterConfigs(remaining, { validateOnly });
+      const results = remaining.length === 0 ? [] : await services.controller.alterConfigs(remaining, { validateOnly }, context);
       return assemble(resources, refused, results);
     },
     failed: (request, error, message) => allFailed(request, error, message),

@@ -3,8 +3,8 @@
  *
  * The response to the embedded request is returned unchanged, including its errors.
  * Errors: NOT_CONTROLLER (also if the embedded request failed with it, so that the broker retries on the next
- * controller), INVALID_REQUEST (the embedded request cannot be decoded or may not be forwarded), UNSUPPORTED_VERSION,
- * PRINCIPAL_DESERIALIZATION_FAILURE.
+ * controller), INVALID_REQUEST (an invalid client address, or the embedded request cannot be decoded or may not be
+ * forwarded), UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED, PRINCIPAL_DESERIALIZATION_FAILURE.
  */
 
 import { decode } from '../wire/codec.ts';
@@ -30,8 +30,8 @@ export function envelopeHandler(services: EnvelopeServices): Handler<typeof enve
       if (!services.isActiveController()) throw new KafkaError('NOT_CONTROLLER');
       const client: ConnectionContext = {
         ...connection,
-        principal: principalOf(requestPrincipal),
-        clientAddress: addressOf(clientHostAddress) ?? connection.clientAddress,
+        ...identityOf(requestPrincipal),
+        clientAddress: addressOf(clientHostAddress),
       };
       const responseData = await services.serveForwarded(requestData, client);
       if (!Buffer.isBuffer(responseData)) throw new KafkaError(responseData);
@@ -45,19 +45,20 @@ const VERSION_BYTES = 2;
 const IPV4_BYTES = 4;
 const IPV6_BYTES = 16;
 
-/** Decodes a serialized principal into the form `User:alice`. */
-function principalOf(bytes: Buffer | null): string {
+/** Decodes a serialized principal into the form `User:alice`, and its delegation token flag. */
+function identityOf(bytes: Buffer | null): { readonly principal: string; readonly isTokenAuthenticated: boolean } {
   try {
     if (bytes === null) throw new Error('the envelope has no principal');
-    const { type, name } = decode(defaultPrincipalData, bytes.readInt16BE(0), bytes.subarray(VERSION_BYTES));
-    return `${type}:${name}`;
+    const data = decode(defaultPrincipalData, bytes.readInt16BE(0), bytes.subarray(VERSION_BYTES));
+    return { principal: `${data.type}:${data.name}`, isTokenAuthenticated: data.tokenAuthenticated };
   } catch {
     throw new KafkaError('PRINCIPAL_DESERIALIZATION_FAILURE');
   }
 }
 
-function addressOf(bytes: Buffer): string | null {
+/** ACLs may name hosts, so the broker's address must never stand in for the client's. */
+function addressOf(bytes: Buffer): string {
   if (bytes.length === IPV4_BYTES) return bytes.join('.');
-  if (bytes.length !== IPV6_BYTES) return null;
+  if (bytes.length !== IPV6_BYTES) throw new KafkaError('INVALID_REQUEST');
   return Array.from({ length: IPV6_BYTES / 2 }, (_, i) => bytes.readUInt16BE(2 * i).toString(16)).join(':');
 }

@@ -30,6 +30,7 @@ import {
 import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number];
 
@@ -38,6 +39,7 @@ export interface IncrementalAlterConfigsController {
   incrementalAlterConfigs(
     resources: readonly Resource[],
     options: { readonly validateOnly: boolean },
+    client: ForwardedClient,
   ): Promise<readonly AlterConfigsResult[]>;
 }
 
@@ -54,7 +56,7 @@ export function incrementalAlterConfigsHandler(
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
     access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
-    async handle(request) {
+    async handle(request, context) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);
       // A null value means that the resource was applied on this broker and does not go to the controller.
@@ -68,7 +70,7 @@ export function incrementalAlterConfigsHandler(
       }
       const remaining = resources.filter((resource) => !localResults.has(resource));
       const results =
-        remaining.length === 0 ? [] : await services.controller.incrementalAlterConfigs(remaining, { validateOnly });
+        remaining.length === 0 ? [] : await services.controller.incrementalAlterConfigs(remaining, { validateOnly }, context);
       return assemble(resources, localResults, results);
     },
     failed: (request, error, message) => allFailed(request, error, message),

@@ -1,6 +1,7 @@
 /**
- * Sends the broker's own topic creations (automatic, internal and startup topics) and config changes to the active
- * controller, whether that is local or remote.
+ * Sends topic creations (automatic, internal and startup topics) and clients' config changes to the active controller,
+ * whether that is local or remote. As in Kafka, a remote controller authorizes the client that caused a change, and the
+ * broker itself if there is no such client.
  */
 
 import type { Timer } from '../../base/clock.ts';
@@ -8,7 +9,7 @@ import type { EventSink } from '../../base/event-log.ts';
 import { sleep } from '../../base/sleep.ts';
 import type { Controller } from '../../controller/controller.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
-import { errorName } from '../../wire/errors.ts';
+import { errorName, KafkaError } from '../../wire/errors.ts';
 import { alterConfigsRequest, alterConfigsResponse } from '../../wire/schema/alter-configs.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/create-topics.ts';
 import {
@@ -41,7 +42,7 @@ type CreateTopics = TopicController['createTopics'];
 interface CreateTopicsCommand extends Omit<Parameters<CreateTopics>[0], 'timeoutMs'> {
   /** If omitted, the search for an active controller takes as long as for any forwarded request. */
   readonly timeoutMs?: number;
-  /** The client that `mutationQuota` belongs to. A remote controller tracks that client's quota usage itself. */
+  /** The client that `mutationQuota` belongs to. A remote controller authorizes it and tracks its quota usage. */
   readonly client?: ForwardedClient;
 }
 
@@ -59,7 +60,13 @@ export class ClusterChanges implements TopicVisibility {
     const elsewhere = async () => {
       const exchange = { request: createTopicsRequest, response: createTopicsResponse };
       const body = { topics: command.topics, timeoutMs: TIMEOUT_MS, validateOnly: command.validateOnly };
-      const { topics } = await forwarding.ask(exchange, CREATE_TOPICS_VERSION, body, client);
+      const { topics } = await (client === undefined
+        ? forwarding.askAsBroker(exchange, body)
+        : forwarding.ask(exchange, CREATE_TOPICS_VERSION, body, client));
+      // Without an Envelope, a former controller reports this for each topic.
+      if (topics.some(({ errorCode }) => errorName(errorCode) === 'NOT_CONTROLLER')) {
+        throw new KafkaError('NOT_CONTROLLER');
+      }
       await this.untilVisible((image) => containsCreatedTopics(image, topics));
       return topics;
     };
@@ -80,7 +87,7 @@ export class ClusterChanges implements TopicVisibility {
   }
 
   incrementalAlterConfigs(
-    ...[resources, { validateOnly }]: Parameters<IncrementalAlterConfigsController['incrementalAlterConfigs']>
+    ...[resources, { validateOnly }, client]: Parameters<IncrementalAlterConfigsController['incrementalAlterConfigs']>
   ): Promise<readonly AlterConfigsResult[]> {
     const { forwarding } = this.#options;
     return forwarding.atActiveController({
@@ -88,21 +95,22 @@ export class ClusterChanges implements TopicVisibility {
       elsewhere: async () => {
         const exchange = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
         const body = { resources, validateOnly };
-        const { responses } = await forwarding.ask(exchange, INCREMENTAL_ALTER_CONFIGS_VERSION, body);
+        const { responses } = await forwarding.ask(exchange, INCREMENTAL_ALTER_CONFIGS_VERSION, body, client);
         return responses.map(resultOf);
       },
     });
   }
 
   alterConfigs(
-    ...[resources, { validateOnly }]: Parameters<AlterConfigsController['alterConfigs']>
+    ...[resources, { validateOnly }, client]: Parameters<AlterConfigsController['alterConfigs']>
   ): Promise<readonly AlterConfigsResult[]> {
     const { forwarding } = this.#options;
     return forwarding.atActiveController({
       here: (controller) => controller.alterConfigs(resources, { validateOnly }),
       elsewhere: async () => {
         const exchange = { request: alterConfigsRequest, response: alterConfigsResponse };
-        const { responses } = await forwarding.ask(exchange, ALTER_CONFIGS_VERSION, { resources, validateOnly });
+        const body = { resources, validateOnly };
+        const { responses } = await forwarding.ask(exchange, ALTER_CONFIGS_VERSION, body, client);
         return responses.map(resultOf);
       },
     });

@@ -37,16 +37,11 @@ type Exchange<Req extends MessageSchema, Res extends MessageSchema> = {
 const RETRY_MS = 50;
 const PRINCIPAL_VERSION = 0;
 const VERSION_BYTES = 2;
+const BROKER_DENIED = 'The broker may not forward requests to the controller, because it lacks ClusterAction.';
 
-/** The client on whose behalf a request is forwarded. The controller charges that client's quotas. */
+/** The client on whose behalf a request is forwarded. The controller authorizes it and charges its quotas. */
 export type ForwardedClient = Pick<RequestContext, 'clientId' | 'correlationId'> & {
-  readonly connection: Pick<RequestContext['connection'], 'principal' | 'clientAddress'>;
-};
-
-const THIS_BROKER: ForwardedClient = {
-  clientId: null,
-  correlationId: 0,
-  connection: { principal: 'User:ANONYMOUS', clientAddress: '127.0.0.1' },
+  readonly connection: Pick<RequestContext['connection'], 'principal' | 'clientAddress' | 'isTokenAuthenticated'>;
 };
 
 export class ForwardedRequests implements Forwarding {
@@ -85,29 +80,42 @@ export class ForwardedRequests implements Forwarding {
     return response as unknown as InputOf<Res>;
   }
 
-  /** Like `forward`, but for a request that the broker builds itself, optionally on behalf of a client. */
+  /** Like `forward`, but for a request that the broker builds itself on behalf of a client. */
   async ask<Req extends MessageSchema, Res extends MessageSchema>(
     exchange: Exchange<Req, Res>,
     apiVersion: number,
     body: InputOf<Req>,
-    { clientId, correlationId, connection }: ForwardedClient = THIS_BROKER,
+    { clientId, correlationId, connection }: ForwardedClient,
   ): Promise<ValueOf<Res>> {
     const response = await this.#send({
       requestData: encodeRequest(exchange.request, { apiVersion, clientId, correlationId }, body),
-      requestPrincipal: encodePrincipal(connection.principal),
+      requestPrincipal: encodePrincipal(connection),
       clientHostAddress: encodeAddress(connection.clientAddress),
     });
     return decodeResponse(exchange, apiVersion, response);
   }
 
-  /** Rejects with NOT_CONTROLLER also if the active controller is unknown or unreachable. */
-  async #send(body: InputOf<typeof envelopeRequest>): Promise<Buffer> {
-    const exchange = { request: envelopeRequest, response: envelopeResponse };
+  /**
+   * Sends a request without an Envelope, so that the controller authorizes the principal of this broker's connection.
+   * Rejects with NOT_CONTROLLER if the active controller is unknown or unreachable.
+   */
+  async askAsBroker<Req extends MessageSchema, Res extends MessageSchema>(
+    exchange: Exchange<Req, Res>,
+    body: InputOf<Req>,
+  ): Promise<ValueOf<Res>> {
     const response = await this.#options.channel.send(exchange, { body }).catch((error: unknown) => {
       throw error instanceof KafkaError ? error : new KafkaError('NOT_CONTROLLER');
     });
-    const { errorCode, responseData } = response.body;
-    if (errorCode !== 0) throw new KafkaError(errorName(errorCode));
+    return response.body;
+  }
+
+  async #send(body: InputOf<typeof envelopeRequest>): Promise<Buffer> {
+    const exchange = { request: envelopeRequest, response: envelopeResponse };
+    const { errorCode, responseData } = await this.askAsBroker(exchange, body);
+    const error = errorName(errorCode);
+    // This error is about the broker. Passed on, it would tell the client that it lacks an ACL.
+    if (error === 'CLUSTER_AUTHORIZATION_FAILED') throw new KafkaError('UNKNOWN_SERVER_ERROR', BROKER_DENIED);
+    if (error !== 'NONE') throw new KafkaError(error);
     if (responseData === null) throw new KafkaError('UNKNOWN_SERVER_ERROR');
     return responseData;
   }
@@ -148,12 +156,13 @@ function decodeResponse<Req extends MessageSchema, Res extends MessageSchema>(
 }
 
 /** Serializes a principal as Apache Kafka's brokers do: an int16 version, followed by the message. */
-function encodePrincipal(principal: string): Buffer {
+function encodePrincipal({ principal, isTokenAuthenticated }: ForwardedClient['connection']): Buffer {
   const colon = principal.indexOf(':');
   const [type, name] = [principal.slice(0, colon), principal.slice(colon + 1)];
   const version = Buffer.alloc(VERSION_BYTES);
   version.writeInt16BE(PRINCIPAL_VERSION);
-  const message = encode(defaultPrincipalData, PRINCIPAL_VERSION, { type, name, tokenAuthenticated: false });
+  const tokenAuthenticated = isTokenAuthenticated === true;
+  const message = encode(defaultPrincipalData, PRINCIPAL_VERSION, { type, name, tokenAuthenticated });
   return Buffer.concat([version, message]);
 }
 
