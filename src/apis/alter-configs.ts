@@ -57,7 +57,8 @@ export function alterConfigsHandler(
         if (problem !== null) refused.set(resource, problem);
       }
       const remaining = resources.filter((resource) => !refused.has(resource));
-      const results = remaining.length === 0 ? [] : await services.controller.alterConfigs(remaining, { validateOnly }, context);
+      const results =
+        remaining.length === 0 ? [] : await services.controller.alterConfigs(remaining, { validateOnly }, context);
       return assemble(resources, refused, results);
     },
     failed: (request, error, message) => allFailed(request, error, message),

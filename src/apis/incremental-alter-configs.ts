@@ -70,7 +70,9 @@ export function incrementalAlterConfigsHandler(
       }
       const remaining = resources.filter((resource) => !localResults.has(resource));
       const results =
-        remaining.length === 0 ? [] : await services.controller.incrementalAlterConfigs(remaining, { validateOnly }, context);
+        remaining.length === 0
+          ? []
+          : await services.controller.incrementalAlterConfigs(remaining, { validateOnly }, context);
       return assemble(resources, localResults, results);
     },
     failed: (request, error, message) => allFailed(request, error, message),

@@ -105,6 +105,12 @@ function memberProperties({ nodeId, controllers }: ClusterToJoin, port: number):
   };
 }
 
+function isFirstListenerTls(properties: Readonly<Record<string, string>>): boolean {
+  const name = properties['listeners']!.split(':')[0];
+  const entries = properties['listener.security.protocol.map']!.split(',');
+  return entries.some((entry) => entry.startsWith(`${name}:`) && entry.endsWith('SSL'));
+}
+
 async function startBroker(
   kind: RunningBroker['kind'],
   launch: (propertiesPath: string) => RunningProcess,
@@ -128,7 +134,7 @@ async function startBroker(
       .join(''),
   );
   if (options.dataPath === undefined) await prepare(propertiesPath);
-  const address = { host: '127.0.0.1', port };
+  const address = { host: '127.0.0.1', port, isTls: isFirstListenerTls(properties) };
   let broker = launch(propertiesPath);
   await waitUntilServing(broker, address, options.startTimeoutMs ?? START_TIMEOUT_MS);
   const bootstrap = `127.0.0.1:${port}`;

@@ -7,6 +7,7 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connect as connectTls } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { isFree } from '../../src/net/free-ports.ts';
 
@@ -227,9 +228,15 @@ export async function runOrThrow(
 // ApiVersions version 0, correlation id 1, no client id: the smallest request every broker answers.
 const apiVersionsFrame = Buffer.from([0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0xff, 0xff]);
 
-async function answersApiVersions(host: string, port: number): Promise<boolean> {
+interface ProbedAddress {
+  readonly host: string;
+  readonly port: number;
+  readonly isTls?: boolean;
+}
+
+async function answersApiVersions({ host, port, isTls }: ProbedAddress): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port });
+    const socket = isTls === true ? connectTls({ host, port, rejectUnauthorized: false }) : connect({ host, port });
     let received = Buffer.alloc(0);
     const finish = (answer: boolean): void => {
       socket.destroy();
@@ -249,7 +256,7 @@ async function answersApiVersions(host: string, port: number): Promise<boolean> 
 /** Waits until the broker answers; throws with the process's output when it ends first or `timeoutMs` pass. */
 export async function waitUntilServing(
   broker: RunningProcess,
-  address: { host: string; port: number },
+  address: ProbedAddress,
   timeoutMs: number,
 ): Promise<void> {
   let ended = false;
@@ -257,7 +264,7 @@ export async function waitUntilServing(
     ended = true;
   });
   const deadline = performance.now() + timeoutMs;
-  while (!(await answersApiVersions(address.host, address.port))) {
+  while (!(await answersApiVersions(address))) {
     if (ended) throw new Error(`The broker ended before it served:\n${broker.output()}`);
     if (performance.now() > deadline) {
       await broker.stop('SIGKILL');
