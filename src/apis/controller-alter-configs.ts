@@ -36,8 +36,10 @@ export function controllerAlterConfigsHandler(services: {
     request: alterConfigsRequest,
     response: alterConfigsResponse,
     access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
-    handle: ({ resources, validateOnly }) =>
-      alter(resources, new Map(), (remaining) => services.controller.alterConfigs(remaining, { validateOnly })),
+    handle: ({ resources, validateOnly }, context) =>
+      alter(resources, new Map(), (remaining) =>
+        services.controller.alterConfigs(remaining, { validateOnly }, context),
+      ),
     failed: (request, error, message) => allFailed(request, error, message),
   };
 }
@@ -52,7 +54,7 @@ export function controllerIncrementalAlterConfigsHandler(services: {
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
     access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
-    handle({ resources, validateOnly }) {
+    handle({ resources, validateOnly }, context) {
       const ofLoggers = resources.filter(({ resourceType }) => resourceType === configResourceType.BROKER_LOGGER);
       const localResults = new Map(
         ofLoggers.map((resource) => [
@@ -62,7 +64,7 @@ export function controllerIncrementalAlterConfigsHandler(services: {
         ]),
       );
       return alter(resources, localResults, (remaining) =>
-        controller.incrementalAlterConfigs(remaining, { validateOnly }),
+        controller.incrementalAlterConfigs(remaining, { validateOnly }, context),
       );
     },
     failed: (request, error, message) => allFailed(request, error, message),
