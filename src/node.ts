@@ -180,6 +180,7 @@ export class Node {
     this.#context.clusterId = identified.clusterId;
     const quorum = await openQuorum(this.#context, this.#storage, identified, policies);
     this.#quorum = quorum;
+    this.#context.authorization.follow(quorum);
     observer?.quorumOpened(quorum);
     this.#context.started.push({ name: 'quorum', stop: () => quorum.stop(), kill: () => quorum.abandon() });
     return quorum;

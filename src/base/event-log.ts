@@ -19,6 +19,7 @@ const KINDS = {
   rebalance: ['coordinator', 'info'],
   'record-rejected': ['apis', 'warn'],
   'request-rejected': ['apis', 'warn'],
+  'access-denied': ['apis', 'warn'],
   'internal-topic-unavailable': ['coordinator', 'warn'],
 } as const;
 

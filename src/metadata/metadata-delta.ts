@@ -2,7 +2,7 @@
  * Applies metadata records on top of an image to build the next image.
  *
  * The partitions of a changed topic and the configs of a changed resource are copied once per batch, however many
- * records change them. The two topic maps are persistent data structures and are never copied.
+ * records change them. The two topic maps and the ACLs are persistent data structures and are never copied.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -53,7 +53,8 @@ export interface MetadataChanges {
   readonly featuresChanged: boolean;
   readonly clientQuotasChanged: boolean;
   readonly scramCredentialsChanged: boolean;
-  readonly aclsChanged: boolean;
+  /** The ids of the ACLs that were created or deleted. */
+  readonly changedAcls: readonly Uuid[];
   readonly delegationTokensChanged: boolean;
 }
 
@@ -86,13 +87,15 @@ export class MetadataDelta {
   #nextProducerId: number;
   #clientQuotas: Map<string, ClientQuotaImage> | null = null;
   #scramCredentials: Map<string, NonNullable<ReturnType<MetadataImage['scramCredentials']['get']>>> | null = null;
-  #acls: Map<Uuid, NonNullable<ReturnType<MetadataImage['acls']['get']>>> | null = null;
+  #acls: MetadataImage['acls'];
+  readonly #changedAcls = new Set<Uuid>();
   #delegationTokens: Map<string, NonNullable<ReturnType<MetadataImage['delegationTokens']['get']>>> | null = null;
   #zkMigrationState: number;
   #unknownRecords: MetadataImage['unknownRecords'];
 
   constructor(base: MetadataImage) {
     this.#base = base;
+    this.#acls = base.acls;
     this.#nextProducerId = base.nextProducerId;
     this.#zkMigrationState = base.zkMigrationState;
     this.#unknownRecords = base.unknownRecords;
@@ -164,12 +167,12 @@ export class MetadataDelta {
         this.#scramCredentials.delete(scramKey(record.value.mechanism, record.value.name));
         return;
       case 'AccessControlEntryRecord':
-        this.#acls ??= new Map(this.#base.acls);
-        this.#acls.set(record.value.id, record.value);
+        this.#acls = PersistentMap.of(this.#acls).set(record.value.id, record.value);
+        this.#changedAcls.add(record.value.id);
         return;
       case 'RemoveAccessControlEntryRecord':
-        this.#acls ??= new Map(this.#base.acls);
-        this.#acls.delete(record.value.id);
+        this.#acls = PersistentMap.of(this.#acls).delete(record.value.id);
+        this.#changedAcls.add(record.value.id);
         return;
       case 'DelegationTokenRecord':
         this.#delegationTokens ??= new Map(this.#base.delegationTokens);
@@ -244,7 +247,7 @@ export class MetadataDelta {
       nextProducerId: this.#nextProducerId,
       clientQuotas: this.#clientQuotas ?? base.clientQuotas,
       scramCredentials: this.#scramCredentials ?? base.scramCredentials,
-      acls: this.#acls ?? base.acls,
+      acls: this.#acls,
       delegationTokens: this.#delegationTokens ?? base.delegationTokens,
       zkMigrationState: this.#zkMigrationState,
       unknownRecords: this.#unknownRecords,
@@ -261,7 +264,7 @@ export class MetadataDelta {
       featuresChanged: this.#features !== null,
       clientQuotasChanged: this.#clientQuotas !== null,
       scramCredentialsChanged: this.#scramCredentials !== null,
-      aclsChanged: this.#acls !== null,
+      changedAcls: [...this.#changedAcls],
       delegationTokensChanged: this.#delegationTokens !== null,
     };
     return { image, changes };

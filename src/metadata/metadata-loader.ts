@@ -161,7 +161,10 @@ function differences(previous: MetadataImage, image: MetadataImage): MetadataCha
     featuresChanged: true,
     clientQuotasChanged: true,
     scramCredentialsChanged: true,
-    aclsChanged: true,
+    changedAcls: [
+      ...[...previous.acls.keys()].filter((id) => !image.acls.has(id)),
+      ...[...image.acls.keys()].filter((id) => !previous.acls.has(id)),
+    ],
     delegationTokensChanged: true,
   };
 }

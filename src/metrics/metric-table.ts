@@ -99,6 +99,13 @@ export const metricTable = {
   ),
   kafka_server_socket_server_metrics_connection_close_total: counter(['listener'], 'Connections that were closed.'),
 
+  // Authorization. These metrics exist only on a node that has an authorizer.
+  ottla_authorizer_denials_total: counter(
+    ['operation', 'resource_type'],
+    'Operations that the authorizer denied. Resources that are only hidden from a listing are not counted.',
+  ),
+  ottla_authorizer_acls: gauge([], 'ACLs that this node enforces.'),
+
   // Replicas of this broker.
   kafka_server_replicamanager_partitioncount: gauge([], 'Replicas on this broker.'),
   kafka_server_replicamanager_leadercount: gauge([], 'Partitions that this broker leads.'),

@@ -21,7 +21,6 @@ import { type Coalesce, Connection, type Dispatch } from './connection.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from './listening-socket.ts';
 import type { ServerMemory } from './server-memory.ts';
-import { withFastPaths } from './socket-fast-path.ts';
 
 export interface ListenerOptions {
   /** Kafka's listener name, upper case. */
@@ -320,7 +319,7 @@ export class SocketServer {
       requestTimes: null,
     };
     const connection = new Connection({
-      socket: withFastPaths(socket),
+      socket,
       peer,
       frameSizeMax: this.#options.frameSizeMax,
       dispatch: this.#options.dispatch,

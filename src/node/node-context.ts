@@ -9,12 +9,13 @@ import { TimeBudget } from '../base/time-budget.ts';
 import { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { type NodeClientSettings, nodeClients } from '../net/node-clients.ts';
-import { type Authorizer, NO_AUTHORIZER } from '../security/authorization/permissions.ts';
+import type { Authorizer } from '../security/authorization/permissions.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { Monitoring } from './monitoring.ts';
 import { NodeAddresses } from './node-addresses.ts';
 import { NodeSockets } from './node-sockets.ts';
 import { type Platform, systemPlatform } from './platform.ts';
+import { type EmbeddedAuthorizer, NodeAuthorization } from './security/authorization.ts';
 import { newClientQuotas } from './settings/quota-settings.ts';
 import { StartedParts } from './started-parts.ts';
 
@@ -29,6 +30,7 @@ export interface NodeContextOptions {
   readonly config: NodeConfig;
   readonly logger: Logger;
   readonly platform?: Platform;
+  readonly authorizer?: EmbeddedAuthorizer | undefined;
 }
 
 export class NodeContext {
@@ -46,13 +48,17 @@ export class NodeContext {
   readonly monitoring: Monitoring;
   readonly requestMonitor: RequestMonitor;
   readonly clientQuotas: ClientQuotas;
-  readonly authorizer: Authorizer = NO_AUTHORIZER;
+  readonly authorization: NodeAuthorization;
+  readonly authorizer: Authorizer;
   /** Stops the node after an error that it cannot recover from. */
   readonly fatal: (error: Error) => void;
   /** It is empty until the data directories have been read. */
   clusterId = '';
 
-  constructor({ config, logger, platform = systemPlatform }: NodeContextOptions, fatal: (error: Error) => void) {
+  constructor(
+    { config, logger, platform = systemPlatform, authorizer }: NodeContextOptions,
+    fatal: (error: Error) => void,
+  ) {
     const { clock, timer, random, nextIteration } = platform;
     this.config = config;
     this.platform = platform;
@@ -82,6 +88,14 @@ export class NodeContext {
       random,
       logger: this.logger.child('http'),
     });
+    this.authorization = new NodeAuthorization({
+      config,
+      embedded: authorizer,
+      events: this.events,
+      monitoring: this.monitoring,
+      logger: this.logger.child('config'),
+    });
+    this.authorizer = this.authorization.authorizer;
     this.clientQuotas = newClientQuotas(config, clock);
     this.requestMonitor = new RequestMonitor({
       clock,

@@ -19,6 +19,7 @@ import type { BrokerParts } from './broker.ts';
 import { MonitoringPortError } from './monitoring.ts';
 import type { Platform } from './platform.ts';
 import { StartError, WantedTopicError } from './public-errors.ts';
+import type { EmbeddedAuthorizer } from './security/authorization.ts';
 
 export interface NodeObserver {
   quorumOpened(quorum: MetadataQuorum): void;
@@ -39,6 +40,8 @@ export interface NodeOptions {
   readonly topics: readonly TopicSpec[];
   /** The policy callbacks of an embedded broker. */
   readonly policies?: Policies;
+  /** The authorizer function of an embedded broker. */
+  readonly authorizer?: EmbeddedAuthorizer | undefined;
   readonly logger: Logger;
   /** Lets a test inject disk faults. Defaults to the platform's file system, or to memory for an ephemeral node. */
   readonly fileSystem?: FileSystem;

@@ -126,6 +126,7 @@ export class MetadataQuorum {
   #writingSnapshot = false;
   #transport: NodeRaftTransport | null = null;
   #stopped = false;
+  #hasCaughtUp = false;
   #registrationClient: { readonly address: Address; readonly client: NodeClient } | null = null;
   #driver!: RaftDriver;
   #controller!: Controller;
@@ -225,6 +226,20 @@ export class MetadataQuorum {
   async waitForRegistration(brokerEpoch: BrokerEpoch): Promise<void> {
     // The broker epoch is the base offset of the batch that contains the registration.
     while (!this.#stopped && this.image.highestOffset < brokerEpoch) await this.#pause();
+    this.#hasCaughtUp ||= !this.#stopped;
+  }
+
+  /**
+   * Whether the image has, at some time, contained everything that was committed before this node started. A new leader
+   * reports an old high watermark until it commits a record in its own epoch, so the image must have such a record.
+   */
+  get hasCaughtUp(): boolean {
+    return this.#noteCatchUp();
+  }
+
+  #noteCatchUp(): boolean {
+    this.#hasCaughtUp ||= this.#isCaughtUp() && this.image.highestEpoch === this.#driver.leaderEpoch;
+    return this.#hasCaughtUp;
   }
 
   #pause(): Promise<void> {
@@ -299,7 +314,10 @@ export class MetadataQuorum {
       onFatal: (error) => this.#fatal(error),
     });
     const driver = this.#driver;
-    this.#loader.addListener(() => this.#registrations.check());
+    this.#loader.addListener(() => {
+      this.#noteCatchUp();
+      this.#registrations.check();
+    });
     if (!this.isSoleVoter) {
       driver.start();
       return;

@@ -1,4 +1,7 @@
 /** The operations and resource types of Kafka's ACLs, with the codes that they have on the wire and in metadata records. */
+import type { ErrorName } from '../../wire/errors.ts';
+
+export { CLUSTER_RESOURCE_NAME } from '../../metadata/acl-binding.ts';
 
 export const OPERATION_CODES = {
   READ: 3,
@@ -29,5 +32,17 @@ export const RESOURCE_TYPE_CODES = {
 
 export type ResourceType = keyof typeof RESOURCE_TYPE_CODES;
 
-/** The name of the only resource of type CLUSTER. */
-export const CLUSTER_RESOURCE_NAME = 'kafka-cluster';
+/** The error that a client receives when it is denied an operation on a resource of each type. */
+export const AUTHORIZATION_ERRORS = {
+  TOPIC: 'TOPIC_AUTHORIZATION_FAILED',
+  GROUP: 'GROUP_AUTHORIZATION_FAILED',
+  CLUSTER: 'CLUSTER_AUTHORIZATION_FAILED',
+  TRANSACTIONAL_ID: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+  DELEGATION_TOKEN: 'DELEGATION_TOKEN_AUTHORIZATION_FAILED',
+  USER: 'DELEGATION_TOKEN_AUTHORIZATION_FAILED',
+} as const satisfies Record<ResourceType, ErrorName>;
+
+/** Spells an operation or a resource type as `kafka-acls` and Kafka's documentation do, such as `DescribeConfigs`. */
+export function displayName(name: Operation | ResourceType): string {
+  return name.toLowerCase().replace(/(?:^|_)(\w)/g, (_match, letter: string) => letter.toUpperCase());
+}

@@ -1,7 +1,9 @@
 /** What the client behind one request may do. Handlers reach the authorizer only through this interface. */
+import type { AclBinding } from '../../metadata/acl-binding.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 import type { Operation, ResourceType } from './acl-types.ts';
 
+/** A check throws a KafkaError while the node has not loaded its ACLs, unless the client is a super user. */
 export interface Permissions {
   /** False if the node has no authorizer. Hot paths check this first and then skip their per-item checks. */
   readonly isEnforced: boolean;
@@ -13,7 +15,16 @@ export interface Permissions {
   allowsOnAny(operation: Operation, type: ResourceType): boolean;
 }
 
+/** The ACLs that a node enforces. */
+export interface AclView {
+  /** Later changes do not affect an iteration. */
+  all(): Iterable<AclBinding>;
+  has(acl: AclBinding): boolean;
+}
+
 export interface Authorizer {
+  /** It is absent unless the authorizer uses the ACLs in the metadata log. */
+  readonly acls?: AclView;
   /** Called for every request, so it must be cheap. */
   permissionsOf(connection: ConnectionContext, apiName: string): Permissions;
 }
@@ -24,6 +35,9 @@ export const ALL_PERMISSIONS: Permissions = {
   allowsSilently: () => true,
   allowsOnAny: () => true,
 };
+
+/** Every check passes, but the node has an authorizer. */
+export const SUPER_USER_PERMISSIONS: Permissions = { ...ALL_PERMISSIONS, isEnforced: true };
 
 /** Stands in for the authorizer on a node that has none. */
 export const NO_AUTHORIZER: Authorizer = { permissionsOf: () => ALL_PERMISSIONS };

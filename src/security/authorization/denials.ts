@@ -1,0 +1,114 @@
+/** Logs and counts denied operations. Each line says what would allow the operation. */
+import type { EventSink } from '../../base/event-log.ts';
+import { type AclBinding, ALL_OPERATIONS, PATTERN_TYPES } from '../../metadata/acl-binding.ts';
+import type { MetricCollection } from '../../metrics/metric-family.ts';
+import { entryOf } from './acl-index.ts';
+import { AUTHORIZATION_ERRORS, displayName, type Operation, type ResourceType } from './acl-types.ts';
+import { javaHost } from './java-host.ts';
+
+/** The client behind one request. */
+export interface Caller {
+  readonly principal: string;
+  readonly clientAddress: string;
+  readonly listenerName: string;
+  readonly apiName: string;
+}
+
+export interface Action {
+  readonly operation: Operation;
+  readonly type: ResourceType;
+  readonly name: string;
+}
+
+const RESOURCE_FLAGS = {
+  TOPIC: '--topic',
+  GROUP: '--group',
+  CLUSTER: '--cluster',
+  TRANSACTIONAL_ID: '--transactional-id',
+  DELEGATION_TOKEN: '--delegation-token',
+  USER: '--user-principal',
+} as const satisfies Record<ResourceType, string>;
+
+/** The event log shortens longer fields, and a command that is cut short would name another resource. */
+const COMMAND_LENGTH_MAX = 500;
+
+export class Denials {
+  readonly #events: EventSink;
+  readonly #counts = new Map<ResourceType, Map<Operation, number>>();
+
+  constructor(events: EventSink) {
+    this.#events = events;
+  }
+
+  /** `denying` is the Deny ACL that matched, or undefined if an Allow ACL is missing. */
+  byAcls(caller: Caller, action: Action, denying: AclBinding | undefined): void {
+    const command = denying === undefined ? addCommand(caller, action) : removeCommand(denying, action);
+    const fix = command.length <= COMMAND_LENGTH_MAX ? command : null;
+    // A node that is denied needs more than this one ACL: it must be let in before the ACLs are loaded.
+    const setting = action.operation === 'CLUSTER_ACTION' ? 'super.users' : null;
+    this.report(caller, action, denying === undefined ? 'no ACL allows it' : 'an ACL denies it', { fix, setting });
+  }
+
+  report(caller: Caller, { operation, type, name }: Action, reason: string, details: object = {}): void {
+    const counts = entryOf(this.#counts, type, () => new Map<Operation, number>());
+    counts.set(operation, (counts.get(operation) ?? 0) + 1);
+    this.#events.report({
+      kind: 'access-denied',
+      message: `access denied: ${reason}`,
+      fields: {
+        ...callerFields(caller),
+        operation,
+        resourceType: type,
+        resourceName: name,
+        error: AUTHORIZATION_ERRORS[type],
+        ...details,
+      },
+      repeatKey: `${operation} ${type} ${caller.clientAddress} ${caller.principal} ${name}`,
+    });
+  }
+
+  beforeLoading(caller: Caller): void {
+    this.#events.report({
+      kind: 'access-denied',
+      message:
+        'request rejected: only super users are served until the ACLs are loaded; list every node in super.users',
+      fields: { ...callerFields(caller), setting: 'super.users' },
+      repeatKey: `${caller.clientAddress} ${caller.principal}`,
+    });
+  }
+
+  collect(samples: MetricCollection): void {
+    for (const [type, counts] of this.#counts) {
+      for (const [operation, count] of counts) {
+        samples.add('ottla_authorizer_denials_total', count, { operation, resource_type: type });
+      }
+    }
+  }
+}
+
+function callerFields({ principal, clientAddress, listenerName, apiName }: Caller): object {
+  return { principal, host: javaHost(clientAddress), listener: listenerName, api: apiName };
+}
+
+function addCommand({ principal }: Caller, { operation, type, name }: Action): string {
+  const entry = `--allow-principal ${quoted(principal)} --operation ${displayName(operation)}`;
+  return `kafka-acls --add ${entry} ${resourceFlag(type, name)}`;
+}
+
+function removeCommand(acl: AclBinding, { operation, type }: Action): string {
+  const operationName = acl.operation === ALL_OPERATIONS ? 'All' : displayName(operation);
+  const entry = `--deny-principal ${quoted(acl.principal)} --deny-host ${quoted(acl.host)} --operation ${operationName}`;
+  const pattern = acl.patternType === PATTERN_TYPES.PREFIXED ? ' --resource-pattern-type prefixed' : '';
+  return `kafka-acls --remove ${entry} ${resourceFlag(type, acl.resourceName)}${pattern}`;
+}
+
+function resourceFlag(type: ResourceType, name: string): string {
+  if (type === 'CLUSTER') return RESOURCE_FLAGS[type];
+  // A separate argument that starts with a dash would be read as another option.
+  return `${RESOURCE_FLAGS[type]}${name.startsWith('-') ? '=' : ' '}${quoted(name)}`;
+}
+
+/** Clients choose these texts, and an operator may paste the command into a shell. */
+function quoted(text: string): string {
+  return /^[\w.:@/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
