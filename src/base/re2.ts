@@ -9,6 +9,8 @@ import { requireFrom } from './require.ts';
 
 type Re2 = typeof import('re2js');
 
+export type Pattern = ReturnType<Re2['RE2JS']['compile']>;
+
 let loaded: Re2 | null = null;
 
 /**
@@ -29,6 +31,12 @@ export class ExpressionError extends Error {
 
 /** Returns a function that tests whether a whole string matches. Throws ExpressionError or PackageLoadError. */
 export function compileExpression(expression: string): (text: string) => boolean {
+  const pattern = compilePattern(expression);
+  return (text) => pattern.matches(text);
+}
+
+/** Returns the compiled expression, for a caller that needs its groups. Throws ExpressionError or PackageLoadError. */
+export function compilePattern(expression: string): Pattern {
   // The library is loaded on first use, because most brokers never see a regular expression.
   loaded ??= loadPackage(
     { name: 're2js', consequence: 'regular expressions in subscriptions and filters cannot be used' },
@@ -40,7 +48,7 @@ export function compileExpression(expression: string): (text: string) => boolean
   try {
     const compiled = RE2JS.compile(expression);
     if (compiled.programSize() > PROGRAM_SIZE_MAX) throw new ExpressionError('expression too large');
-    return (text) => compiled.matches(text);
+    return compiled;
   } catch (error) {
     throw error instanceof RE2JSSyntaxException ? new ExpressionError(error.getDescription()) : error;
   }

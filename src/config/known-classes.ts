@@ -10,6 +10,7 @@ const oauth = 'org.apache.kafka.common.security.oauthbearer';
 /** The accepted classes by setting. Some of these settings hold class names although their type is not CLASS. */
 const knownClasses: Readonly<Record<string, readonly string[]>> = {
   'principal.builder.class': [principalBuilder],
+  'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
   'sasl.oauthbearer.jwt.retriever.class': [`${oauth}.DefaultJwtRetriever`],
   'sasl.oauthbearer.jwt.validator.class': [`${oauth}.DefaultJwtValidator`],
   'metric.reporters': ['org.apache.kafka.common.metrics.JmxReporter'],

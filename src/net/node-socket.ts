@@ -1,7 +1,9 @@
 /** An abstraction of an outgoing socket, so that a simulation can substitute its own network. */
-import { connect } from 'node:net';
+import { connect, isIP, type Socket } from 'node:net';
+import { type ClientTls, tlsErrorText, verificationOptions } from './tls-context.ts';
 
 export interface SocketEvents {
+  /** With TLS, this is called once the server has been verified. */
   connected(): void;
   data(chunk: Buffer): void;
   /**
@@ -17,25 +19,33 @@ export interface NodeSocket {
   destroy(): void;
 }
 
-export type NodeSocketFactory = (
-  address: { readonly host: string; readonly port: number },
-  events: SocketEvents,
-) => NodeSocket;
+export interface SocketAddress {
+  readonly host: string;
+  readonly port: number;
+  /** The connection is plaintext if this is omitted. */
+  readonly tls?: ClientTls | undefined;
+}
+
+export type NodeSocketFactory = (address: SocketAddress, events: SocketEvents) => NodeSocket;
 
 /** Opens a real TCP connection. */
-export const openNodeSocket: NodeSocketFactory = ({ host, port }, events) => {
-  const socket = connect({ host, port, noDelay: true, keepAlive: true });
+export const openNodeSocket: NodeSocketFactory = ({ host, port, tls }, events) => {
+  const socket =
+    tls === undefined ? connect({ host, port, noDelay: true, keepAlive: true }) : connectTls({ host, port }, tls);
   let failure: Error | null = null;
   let over = false;
-  socket.on('connect', () => events.connected());
+  socket.on(tls === undefined ? 'connect' : 'secureConnect', () => events.connected());
   socket.on('data', (chunk: Buffer) => events.data(chunk));
   socket.on('error', (error) => {
-    failure = error;
+    failure ??= error;
+    // A TLS socket stays open after a fatal alert.
+    socket.destroy();
   });
   socket.on('close', () => {
     if (over) return;
     over = true;
-    events.closed(failure?.message ?? 'the connection was closed', failure !== null && isRefusal(failure));
+    if (failure === null) events.closed('the connection was closed', false);
+    else events.closed(tlsErrorText(failure), isRefusal(failure));
   });
   return {
     write: (chunks) => {
@@ -49,6 +59,17 @@ export const openNodeSocket: NodeSocketFactory = ({ host, port }, events) => {
     },
   };
 };
+
+function connectTls({ host, port }: SocketAddress, tls: ClientTls): Socket {
+  return (
+    process
+      .getBuiltinModule('node:tls')
+      // The server name extension must not hold an IP address (RFC 6066).
+      .connect({ host, port, ...(isIP(host) === 0 ? { servername: host } : {}), ...verificationOptions(tls) })
+      .setNoDelay(true)
+      .setKeepAlive(true)
+  );
+}
 
 /** Whether the connection was refused. If the host name has several addresses, all of them must have refused. */
 function isRefusal(error: NodeJS.ErrnoException): boolean {

@@ -8,6 +8,8 @@
  * refuse connections until `bind`, so that clients try another broker while this one starts. Between `bind` and `open`,
  * connections are accepted but not read. All connections share one idle timer, which runs only while there are
  * connections.
+ *
+ * A new connection passes these stages:  accept queue -> connection limits -> TLS handshake, if any -> Connection
  */
 
 import type { BufferPool } from '../base/buffer-pool.ts';
@@ -20,7 +22,10 @@ import { AcceptQueue, discard } from './accept-queue.ts';
 import { type Coalesce, Connection, type Dispatch } from './connection.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from './listening-socket.ts';
+import { PendingHandshakes } from './pending-handshakes.ts';
 import type { ServerMemory } from './server-memory.ts';
+import { withFastPaths } from './socket-fast-path.ts';
+import type { ServerTls } from './tls-context.ts';
 
 export interface ListenerOptions {
   /** Kafka's listener name, upper case. */
@@ -54,6 +59,8 @@ export interface SocketServerOptions {
   readonly timeBudget: TimeBudget;
   readonly dispatch: Dispatch;
   readonly coalesce?: Coalesce | undefined;
+  /** Returns the current TLS state of an SSL or SASL_SSL listener. Without it, such a listener serves nobody. */
+  readonly tls?: (listenerName: string) => ServerTls;
   /** Defaults to TCP. */
   readonly listen?: Listen;
   /** The pool to which response buffers are returned once they have been written to the kernel. */
@@ -90,6 +97,7 @@ export class SocketServer {
   /** Refused, and not closed yet. */
   readonly #refused = new Map<ClientSocket, TimerHandle>();
   readonly #acceptedByListener = new Map<string, number>();
+  readonly #handshakes: PendingHandshakes;
   #open = false;
   #stopping = false;
   #nextIndex = 0;
@@ -98,6 +106,7 @@ export class SocketServer {
 
   constructor(options: SocketServerOptions) {
     this.#options = options;
+    this.#handshakes = new PendingHandshakes(options.timer, options.connectionsMaxIdleMs);
   }
 
   get connectionCount(): number {
@@ -144,6 +153,7 @@ export class SocketServer {
       if (this.#stopping) await this.#closeServers();
     } catch (error) {
       const serversClosed = this.#closeServers();
+      this.#handshakes.abortAll();
       for (const connection of [...this.#connections]) connection.destroy();
       await serversClosed;
       throw error;
@@ -155,6 +165,7 @@ export class SocketServer {
   open(): void {
     this.#open = true;
     for (const connection of this.#connections) connection.open();
+    this.#handshakes.open();
   }
 
   /**
@@ -167,6 +178,7 @@ export class SocketServer {
     this.#idleTimer = null;
     const serversClosed = this.#closeServers();
     for (const queue of this.#queues) queue.close();
+    this.#handshakes.abortAll();
     for (const [socket, timer] of this.#refused) {
       timer.cancel();
       discard(socket);
@@ -318,6 +330,37 @@ export class SocketServer {
       clientSoftwareVersion: 'unknown',
       requestTimes: null,
     };
+    this.#acceptedByListener.set(listener.name, (this.#acceptedByListener.get(listener.name) ?? 0) + 1);
+    const { securityProtocol } = listener;
+    if (securityProtocol === 'PLAINTEXT' || securityProtocol === 'SASL_PLAINTEXT')
+      this.#serve(withFastPaths(socket), peer);
+    else this.#secure(socket, peer);
+  }
+
+  #secure(socket: ClientSocket, peer: ConnectionContext): void {
+    const { tls, logger } = this.#options;
+    const failed = (cause: string | null): void => {
+      const fields = { listener: peer.listenerName, client: `${peer.clientAddress}:${peer.clientPort}` };
+      if (cause !== null) logger.warn(`TLS handshake failed: ${cause}`, fields);
+      this.#release(peer);
+    };
+    if (tls === undefined) {
+      discard(socket);
+      failed('the listener has no TLS settings');
+      return;
+    }
+    this.#handshakes.add({
+      socket,
+      tls: () => tls(peer.listenerName),
+      secured: (secureSocket, user) => {
+        if (user !== null) peer.principal = `User:${user}`;
+        this.#serve(secureSocket, peer);
+      },
+      failed,
+    });
+  }
+
+  #serve(socket: ClientSocket, peer: ConnectionContext): void {
     const connection = new Connection({
       socket,
       peer,
@@ -334,7 +377,6 @@ export class SocketServer {
       buffers: this.#options.buffers,
     });
     this.#connections.add(connection);
-    this.#acceptedByListener.set(listener.name, (this.#acceptedByListener.get(listener.name) ?? 0) + 1);
     this.#scheduleIdleSweep();
   }
 
@@ -355,13 +397,18 @@ export class SocketServer {
   #forget(connection: Connection): void {
     if (!this.#connections.delete(connection)) return;
     this.#options.onDisconnected?.(connection.peer);
-    this.#options.limits.closed(connection.peer.listenerName, connection.peer.clientAddress);
-    for (const queue of this.#queues) queue.resume();
+    this.#release(connection.peer);
     if (this.#connections.size === 0) {
       this.#idleTimer?.cancel();
       this.#idleTimer = null;
       this.#whenEmpty?.();
     }
+  }
+
+  /** Frees a connection's place under the limits. */
+  #release({ listenerName, clientAddress }: ConnectionContext): void {
+    this.#options.limits.closed(listenerName, clientAddress);
+    for (const queue of this.#queues) queue.resume();
   }
 
   #scheduleIdleSweep(): void {

@@ -1,0 +1,51 @@
+/** What the two sides of a TLS connection need. node:tls is loaded on first use. */
+import type { ConnectionOptions, SecureContext } from 'node:tls';
+import type { KeyMaterial } from '../security/tls/key-material.ts';
+import type { PrincipalMapper } from '../security/tls/principal-rules.ts';
+import type { ClientAuth, TlsOffer } from '../security/tls/tls-settings.ts';
+
+export interface ServerTls {
+  readonly context: SecureContext;
+  readonly clientAuth: ClientAuth;
+  /** Null if a client's certificate does not name the principal. */
+  readonly mapPrincipal: PrincipalMapper | null;
+}
+
+export interface ClientTls {
+  readonly context: SecureContext;
+  /** The server's certificate chain is verified in either case. */
+  readonly verifiesHostName: boolean;
+}
+
+/** Throws OpenSSL's error if it rejects the key or the offer. */
+export function newTlsContext({ keyPem, chainPem, trustedPem }: KeyMaterial, offer: TlsOffer): SecureContext {
+  return process.getBuiltinModule('node:tls').createSecureContext({
+    ...(keyPem === null ? {} : { key: keyPem, cert: chainPem.join('\n') }),
+    // Java trusts every certificate in a trust store, whether or not it is a self-signed root.
+    ...(trustedPem === null ? {} : { ca: [...trustedPem], allowPartialTrustChain: true }),
+    ...(offer.ciphers === null ? {} : { ciphers: offer.ciphers.join(':') }),
+    minVersion: offer.minVersion,
+    maxVersion: offer.maxVersion,
+    honorCipherOrder: true,
+    dhparam: 'auto',
+    // Kafka does not allow renegotiation either. It would let a client change its certificate after the check.
+    secureOptions: process.getBuiltinModule('node:crypto').constants.SSL_OP_NO_RENEGOTIATION,
+    // Without this, OpenSSL fails a handshake that resumes a session with a client certificate.
+    sessionIdContext: 'ottla',
+  });
+}
+
+/** Returns the options of `tls.connect` that decide whether the server is trusted. */
+export function verificationOptions({ context, verifiesHostName }: ClientTls): ConnectionOptions {
+  return {
+    secureContext: context,
+    // This is explicit so that NODE_TLS_REJECT_UNAUTHORIZED has no effect.
+    rejectUnauthorized: true,
+    ...(verifiesHostName ? {} : { checkServerIdentity: () => undefined }),
+  };
+}
+
+/** Returns the cause of a TLS error without OpenSSL's source locations. */
+export function tlsErrorText(error: Error): string {
+  return /:error:[0-9A-F]+:[^:]*:[^:]*:([^:]+):/.exec(`:${error.message}:`)?.[1] ?? error.message;
+}

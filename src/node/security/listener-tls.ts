@@ -1,0 +1,120 @@
+/** Loads one listener's TLS settings and stores, and checks that they work. */
+import type { BrokerSettings } from '../../config/broker-settings.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import { ListenerSettings } from '../../config/listener-settings.ts';
+import {
+  type ClientTls,
+  newTlsContext,
+  type ServerTls,
+  tlsErrorText,
+  verificationOptions,
+} from '../../net/tls-context.ts';
+import { trialHandshake } from '../../net/trial-handshake.ts';
+import { type KeyMaterial, loadKeyMaterial } from '../../security/tls/key-material.ts';
+import { assertReplaceable } from '../../security/tls/store-changes.ts';
+import { type ClientAuth, type TlsOffer, tlsSettingsOf } from '../../security/tls/tls-settings.ts';
+
+export interface TlsListener {
+  readonly name: string;
+  readonly securityProtocol: 'SSL' | 'SASL_SSL';
+  /** False if this node only connects to the listener. */
+  readonly isBound: boolean;
+  readonly isInterBroker: boolean;
+}
+
+export interface ListenerTls {
+  readonly settings: ListenerSettings;
+  readonly material: KeyMaterial;
+  readonly server: ServerTls;
+  readonly client: ClientTls;
+  readonly warnings: readonly string[];
+}
+
+/** Rejects with ConfigError. */
+export async function loadListenerTls(
+  listener: TlsListener,
+  brokerSettings: BrokerSettings,
+  readFile: (path: string) => Buffer,
+): Promise<ListenerTls> {
+  const settings = new ListenerSettings(brokerSettings, listener.name);
+  const { incoming, outgoing, clientAuth, mapPrincipal, verifiesHostName } = tlsSettingsOf(
+    settings,
+    listener.securityProtocol,
+  );
+  const material = await loadKeyMaterial(settings, readFile);
+  if (listener.isBound && material.keyPem === null) {
+    throw new ConfigError(
+      `Listener ${listener.name} uses ${listener.securityProtocol}, but it has no key store. Set ssl.keystore.location, ` +
+        'or ssl.keystore.key and ssl.keystore.certificate.chain.',
+    );
+  }
+  const contextFor = (offer: TlsOffer) => {
+    try {
+      return newTlsContext(material, offer);
+    } catch (error) {
+      throw unusable(settings, tlsErrorText(error as Error)); // node:tls throws nothing but errors
+    }
+  };
+  const server = { context: contextFor(incoming), clientAuth, mapPrincipal };
+  const client = { context: contextFor(outgoing), verifiesHostName };
+  if (listener.isBound) {
+    // This finds cipher suites that do not fit the type of the key.
+    const anyServer = { secureContext: server.context, rejectUnauthorized: false };
+    const cause = await trialHandshake({ ...server, clientAuth: 'none' }, anyServer);
+    if (cause !== null) throw unusable(settings, `a trial handshake failed because ${cause}`);
+  }
+  const warnings = listener.isBound ? clientAuthWarnings(settings, clientAuth, material) : [];
+  return { settings, material, server, client, warnings };
+}
+
+/** Whether `loaded` has the `ssl.*` values that its listener has in `brokerSettings`. */
+export function hasSameSettings(loaded: ListenerTls, brokerSettings: BrokerSettings): boolean {
+  const before = loaded.settings;
+  const after = new ListenerSettings(brokerSettings, before.listenerName);
+  return [...before.settings.keys(), ...after.settings.keys()].every(
+    (name) => !name.startsWith('ssl.') || before.settings.get(name) === after.settings.get(name),
+  );
+}
+
+/** Rejects with ConfigError unless `next` may replace `current` at run time. */
+export async function assertCanReplace(
+  listener: TlsListener,
+  { current, next }: { readonly current: ListenerTls; readonly next: ListenerTls },
+): Promise<void> {
+  assertReplaceable({ current: current.material, next: next.material }, next.settings);
+  // Brokers are updated one at a time, so the old and the new stores must accept each other. Stores that do not even
+  // accept themselves, as after an expiry, set no standard for their replacement.
+  if (!listener.isInterBroker || (await connectionProblem(current, current)) !== null) return;
+  const cause = (await connectionProblem(current, next)) ?? (await connectionProblem(next, current));
+  if (cause === null) return;
+  throw new ConfigError(
+    `Brokers with the current and the new TLS settings of listener ${listener.name} could not connect to each other: ` +
+      `${cause}. To change the CA, first add the new one to the trust store of every broker.`,
+  );
+}
+
+function connectionProblem(from: ListenerTls, to: ListenerTls): Promise<string | null> {
+  return trialHandshake(
+    { ...to.server, mapPrincipal: null },
+    verificationOptions({ ...from.client, verifiesHostName: false }),
+  );
+}
+
+function unusable(settings: ListenerSettings, cause: string): ConfigError {
+  const others = `${settings.nameAsSet('ssl.cipher.suites')} and ${settings.nameAsSet('ssl.enabled.protocols')}`;
+  return new ConfigError(
+    `Listener ${settings.listenerName} cannot use its TLS settings: ${cause}. Check that the key is an RSA key of at ` +
+      `least 2048 bits or an EC key, and that ${others} fit it.`,
+  );
+}
+
+function clientAuthWarnings(settings: ListenerSettings, clientAuth: ClientAuth, material: KeyMaterial): string[] {
+  if (clientAuth !== settings.text('ssl.client.auth')) {
+    const prefixed = `listener.name.${settings.listenerName.toLowerCase()}.ssl.client.auth`;
+    return [`ssl.client.auth does not apply to a SASL_SSL listener; set ${prefixed} to request client certificates`];
+  }
+  if (clientAuth === 'none' || material.trustedPem !== null) return [];
+  return [
+    'there is no trust store, so a client certificate from any public CA is accepted; set ssl.truststore.location',
+  ];
+}
