@@ -121,6 +121,7 @@ export class Node {
     const startMs = platform.clock.monotonicMs();
     this.#logConfigNotes();
     started.push({ name: 'package failure log', stop: logPackageFailures(logger.child('node')) });
+    await context.tls.start();
     // The monitoring port opens first and closes last, so that it can report startup and shutdown.
     await monitoring.start();
     started.push({ name: 'monitoring port', stop: () => monitoring.stop() });
@@ -153,6 +154,8 @@ export class Node {
     const broker = role === null ? null : await role.start(brokerServer, brokerGate);
     if (broker === null) await startControllerOnly(context, quorum);
 
+    // No client is served with stores that the dynamic configuration has replaced.
+    await context.tls.settled();
     brokerServer.open();
     monitoring.state = 'RUNNING';
     started.push({

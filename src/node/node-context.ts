@@ -16,6 +16,7 @@ import { NodeAddresses } from './node-addresses.ts';
 import { NodeSockets } from './node-sockets.ts';
 import { type Platform, systemPlatform } from './platform.ts';
 import { type EmbeddedAuthorizer, NodeAuthorization } from './security/authorization.ts';
+import { NodeTls } from './security/tls.ts';
 import { newClientQuotas } from './settings/quota-settings.ts';
 import { StartedParts } from './started-parts.ts';
 
@@ -43,6 +44,7 @@ export class NodeContext {
   /** Each component adds itself here when it starts, which determines the shutdown order. */
   readonly started: StartedParts;
   readonly addresses: NodeAddresses;
+  readonly tls: NodeTls;
   readonly sockets: NodeSockets;
   readonly backgroundBudget: TimeBudget;
   readonly monitoring: Monitoring;
@@ -71,7 +73,14 @@ export class NodeContext {
     this.addresses = new NodeAddresses(config, platform.hostname);
     this.brokerConfig = new DynamicBrokerConfig(config);
     this.backgroundBudget = new TimeBudget({ clock, nextIteration, limitMs: BACKGROUND_BUDGET_MS });
+    this.tls = new NodeTls({
+      brokerConfig: this.brokerConfig,
+      readFile: (path) => platform.fileSystem.readFile(path),
+      clock,
+      logger: this.logger.child('net'),
+    });
     this.sockets = new NodeSockets({
+      tls: this.tls,
       config,
       brokerConfig: this.brokerConfig,
       platform,

@@ -9,12 +9,14 @@ import { RequestCoalescing } from '../net/request-coalescing.ts';
 import { ServerMemory } from '../net/server-memory.ts';
 import { SocketServer } from '../net/socket-server.ts';
 import type { Platform } from './platform.ts';
+import type { NodeTls } from './security/tls.ts';
 import { ConnectionSettings } from './settings/connection-settings.ts';
 
 export interface NodeSocketsOptions {
   readonly config: NodeConfig;
   readonly brokerConfig: DynamicBrokerConfig;
   readonly platform: Platform;
+  readonly tls: NodeTls;
   readonly onDisconnected: (connectionId: string) => void;
   readonly logger: Logger;
 }
@@ -70,6 +72,7 @@ export class NodeSockets {
       limits,
       memory: this.#memory,
       timeBudget: this.timeBudget,
+      tls: (listenerName) => this.#options.tls.serverOptions(listenerName),
       listen: platform.listen,
       buffers: platform.readBuffers,
       dispatch: this.#coalescing === null ? dispatch : this.#coalescing.before(dispatch),
@@ -86,9 +89,11 @@ export class NodeSockets {
     return server;
   }
 
-  /** Applies the current connection limits and quotas. */
+  /** Applies the current connection limits, quotas and TLS settings. */
   update(image: MetadataImage): void {
+    const { config, tls } = this.#options;
     this.#settings.update(image);
+    tls.update(image.configs.broker(config.nodeId));
   }
 
   responseSizeLimit(bytesMin: number, bytesMax: number): number {
