@@ -1,7 +1,7 @@
 /** An abstraction of a listening port, so that a simulation can substitute its own network. */
 import { connect, createServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { type FastPaths, withFastPaths } from './socket-fast-path.ts';
+import type { FastPaths } from './socket-fast-path.ts';
 
 /** The parts of a TCP socket that the server uses. */
 export type ClientSocket = Duplex &
@@ -52,7 +52,7 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
   }
   const server = createServer(
     { allowHalfOpen: true, noDelay: true, keepAlive: true, highWaterMark: SOCKET_HIGH_WATER_MARK },
-    (socket) => events.connected(withFastPaths(socket)),
+    (socket) => events.connected(socket),
   );
   return new Promise((resolve, reject) => {
     server.once('error', reject);

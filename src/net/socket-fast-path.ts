@@ -5,9 +5,14 @@
  *
  * The stream still handles every other case: a pause, buffered bytes, the end of input, an error or a full socket. It
  * also handles everything if Node's internals are not as expected.
+ *
+ * A TLS socket shares its file descriptor with the TCP socket below it, and a write to that descriptor would send
+ * plaintext. The fast paths are therefore added only to a bare TCP socket, at the moment when it is handed to its
+ * Connection, so that no layer can be put on top of it afterwards.
  */
 import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 
 export interface FastPaths {
   /**
@@ -17,7 +22,9 @@ export interface FastPaths {
   writeAtOnce(chunk: Buffer): number;
 }
 
-export function withFastPaths(socket: Socket): Socket & FastPaths {
+/** Returns any other stream unchanged, including a subclass of Socket such as TLSSocket. */
+export function withFastPaths<Stream extends Duplex>(socket: Stream): Stream & Partial<FastPaths> {
+  if (Object.getPrototypeOf(socket) !== Socket.prototype) return socket;
   // `_handle.fd` is undocumented, and is -1 on Windows. It stays valid until the socket is destroyed.
   const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd ?? -1;
   return Object.assign(socket, { descriptor, push, writeAtOnce });

@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { withFastPaths } from '../../../src/net/socket-fast-path.ts';
+import { listenTcp } from '../../../src/net/listening-socket.ts';
+import { type FastPaths, withFastPaths } from '../../../src/net/socket-fast-path.ts';
 
 /** Both ends of a connection; the client reads nothing until it is told. */
 async function connected() {
@@ -10,7 +12,7 @@ async function connected() {
   const client = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => {});
   const [[socket]] = await Promise.all([once(server, 'connection'), once(client, 'connect')]);
   server.close();
-  const accepted = withFastPaths(socket as Socket);
+  const accepted = withFastPaths(socket as Socket) as Socket & FastPaths;
   onTestFinished(() => {
     client.destroy();
     accepted.destroy();
@@ -99,5 +101,25 @@ describe.runIf(process.platform !== 'win32')('what is written at once', () => {
     while (accepted.writeAtOnce(Buffer.from('x')) > 0) await new Promise(setImmediate);
     accepted.write('x');
     expect((await failed)[0].code).toMatch(/^(EPIPE|ECONNRESET)$/);
+  });
+});
+
+describe('a connection with TLS', () => {
+  it('has no way to write to its descriptor, neither on the TLS socket nor on the TCP socket below it', async () => {
+    let accept: (socket: unknown) => void = () => {};
+    const accepted = new Promise((resolve) => {
+      accept = resolve;
+    });
+    const server = await listenTcp({ host: '127.0.0.1', port: 0, backlog: 1 }, { connected: accept, failed: () => {} });
+    const client = connect(server.port, '127.0.0.1').on('error', () => {});
+    const tcp = (await accepted) as Socket;
+    const secure = withFastPaths(new TLSSocket(tcp, { isServer: true }));
+    onTestFinished(() => {
+      client.destroy();
+      secure.destroy();
+      return server.close();
+    });
+    expect('writeAtOnce' in tcp).toBe(false);
+    expect('writeAtOnce' in secure).toBe(false);
   });
 });
