@@ -10,10 +10,6 @@ const LATER = 'not implemented yet';
 
 /** The APIs that an Apache Kafka broker serves and Ottla does not, with the reason. */
 const absent: Readonly<Record<string, string>> = {
-  CreateDelegationToken: 'requires SASL, which is not supported yet',
-  RenewDelegationToken: 'requires SASL, which is not supported yet',
-  ExpireDelegationToken: 'requires SASL, which is not supported yet',
-  DescribeDelegationToken: 'requires SASL, which is not supported yet',
   ShareGroupHeartbeat: LATER,
   ShareGroupDescribe: LATER,
   ShareFetch: LATER,

@@ -17,6 +17,7 @@ import { brokerRegistrationHandler } from './broker-registration.ts';
 import { controllerAlterConfigsHandler, controllerIncrementalAlterConfigsHandler } from './controller-alter-configs.ts';
 import { controllerRegistrationHandler } from './controller-registration.ts';
 import { createAclsHandler } from './create-acls.ts';
+import { createDelegationTokenHandler } from './create-delegation-token.ts';
 import { createPartitionsHandler } from './create-partitions.ts';
 import { createTopicsHandler } from './create-topics.ts';
 import { deleteAclsHandler } from './delete-acls.ts';
@@ -24,19 +25,23 @@ import { deleteTopicsHandler } from './delete-topics.ts';
 import { describeAclsHandler } from './describe-acls.ts';
 import { describeConfigsHandler } from './describe-configs.ts';
 import { describeControllersHandler } from './describe-controllers.ts';
+import { describeDelegationTokenHandler } from './describe-delegation-token.ts';
 import { describeQuorumHandler } from './describe-quorum.ts';
 import { electLeadersHandler } from './elect-leaders.ts';
 import { endQuorumEpochHandler } from './end-quorum-epoch.ts';
 import { type EnvelopeServices, envelopeHandler } from './envelope.ts';
+import { expireDelegationTokenHandler } from './expire-delegation-token.ts';
 import { fetchQuorumHandler } from './fetch-quorum.ts';
 import { fetchSnapshotHandler } from './fetch-snapshot.ts';
 import { listPartitionReassignmentsHandler } from './list-partition-reassignments.ts';
 import { type Api, type ApiTable, apiOf, apiTableOf } from './pipeline/dispatch.ts';
 import { ofActiveController } from './pipeline/forwarding.ts';
 import { removeRaftVoterHandler } from './remove-raft-voter.ts';
+import { renewDelegationTokenHandler } from './renew-delegation-token.ts';
 import { saslAuthenticateHandler } from './sasl-authenticate.ts';
 import { saslHandshakeHandler } from './sasl-handshake.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
+import type { TokenServices } from './shared/token-requests.ts';
 import { unregisterBrokerHandler } from './unregister-broker.ts';
 import { updateFeaturesHandler } from './update-features.ts';
 import { updateRaftVoterHandler } from './update-raft-voter.ts';
@@ -52,6 +57,7 @@ export type ForwardedApiServices = ServicesOf<typeof createTopicsHandler> &
   ServicesOf<typeof electLeadersHandler> &
   ServicesOf<typeof alterClientQuotasHandler> &
   ServicesOf<typeof alterUserScramCredentialsHandler> &
+  TokenServices &
   QuorumServices;
 
 export type ControllerApiServices = Pick<ApiVersionsServices, 'features'> &
@@ -72,6 +78,7 @@ export function createControllerApiTable(services: ControllerApiServices): ApiTa
     apiOf(saslHandshakeHandler),
     apiOf(saslAuthenticateHandler),
     apiOf(describeAclsHandler),
+    apiOf(describeDelegationTokenHandler(services)),
     apiOf(controllerRegistrationHandler(services)),
     apiOf(brokerRegistrationHandler(services)),
     apiOf(brokerHeartbeatHandler(services)),
@@ -112,6 +119,9 @@ function forwardedApis(services: ForwardedApiServices, newApi: typeof apiOf): Ap
     newApi(removeRaftVoterHandler(services)),
     newApi(alterClientQuotasHandler(services)),
     newApi(alterUserScramCredentialsHandler(services)),
+    newApi(createDelegationTokenHandler(services)),
+    newApi(renewDelegationTokenHandler(services)),
+    newApi(expireDelegationTokenHandler(services)),
     newApi(createAclsHandler),
     newApi(deleteAclsHandler),
   ];

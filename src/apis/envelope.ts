@@ -32,6 +32,7 @@ export function envelopeHandler(services: EnvelopeServices): Handler<typeof enve
         ...connection,
         ...identityOf(requestPrincipal),
         clientAddress: addressOf(clientHostAddress),
+        isForwarded: true,
       };
       const responseData = await services.serveForwarded(requestData, client);
       if (!Buffer.isBuffer(responseData)) throw new KafkaError(responseData);

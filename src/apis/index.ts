@@ -16,6 +16,7 @@ import { type ApiVersionsServices, apiVersionsHandler } from './api-versions.ts'
 import { consumerGroupDescribeHandler } from './consumer-group-describe.ts';
 import { consumerGroupHeartbeatHandler } from './consumer-group-heartbeat.ts';
 import { createAclsHandler } from './create-acls.ts';
+import { createDelegationTokenHandler, createdTokenVisible } from './create-delegation-token.ts';
 import { createPartitionsHandler } from './create-partitions.ts';
 import { createdTopicsVisible, createTopicsHandler } from './create-topics.ts';
 import { deleteAclsHandler } from './delete-acls.ts';
@@ -26,6 +27,7 @@ import { describeAclsHandler } from './describe-acls.ts';
 import { describeClientQuotasHandler } from './describe-client-quotas.ts';
 import { describeClusterHandler } from './describe-cluster.ts';
 import { describeConfigsHandler } from './describe-configs.ts';
+import { describeDelegationTokenHandler } from './describe-delegation-token.ts';
 import { describeGroupsHandler } from './describe-groups.ts';
 import { describeLogDirsHandler } from './describe-log-dirs.ts';
 import { describeProducersHandler } from './describe-producers.ts';
@@ -35,6 +37,7 @@ import { describeTransactionsHandler } from './describe-transactions.ts';
 import { describeUserScramCredentialsHandler } from './describe-user-scram-credentials.ts';
 import { electLeadersHandler } from './elect-leaders.ts';
 import { endTxnHandler } from './end-txn.ts';
+import { expireDelegationTokenHandler, tokenExpiryVisible } from './expire-delegation-token.ts';
 import { fetchHandler } from './fetch.ts';
 import { findCoordinatorHandler } from './find-coordinator.ts';
 import { getTelemetrySubscriptionsHandler, type TelemetryServices } from './get-telemetry-subscriptions.ts';
@@ -58,9 +61,11 @@ import { type Forwarding, forwarded } from './pipeline/forwarding.ts';
 import { produceHandler } from './produce.ts';
 import { pushTelemetryHandler } from './push-telemetry.ts';
 import { removeRaftVoterHandler } from './remove-raft-voter.ts';
+import { renewDelegationTokenHandler } from './renew-delegation-token.ts';
 import { saslAuthenticateHandler } from './sasl-authenticate.ts';
 import { saslHandshakeHandler } from './sasl-handshake.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
+import { forwardedTokenRequest, type TokenServices } from './shared/token-requests.ts';
 import { syncGroupHandler } from './sync-group.ts';
 import { txnOffsetCommitHandler } from './txn-offset-commit.ts';
 import { unregisterBrokerHandler } from './unregister-broker.ts';
@@ -78,6 +83,7 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   readonly forwarding: Forwarding;
   readonly topicVisibility: TopicVisibility;
 } & QuorumServices &
+  TokenServices &
   ServicesOf<typeof metadataHandler> &
   ServicesOf<typeof createTopicsHandler> &
   ServicesOf<typeof deleteTopicsHandler> &
@@ -127,7 +133,7 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   };
 
 export function createApiTable(services: ApiServices): ApiTable {
-  const { telemetry } = services;
+  const { telemetry, forwarding, topicVisibility, tokens } = services;
   const table: ApiTable = apiTableOf([
     apiOf(metadataHandler(services)),
     apiOf(apiVersionsHandler({ apis: (): readonly Api[] => [...table.values()], features: services.features })),
@@ -157,6 +163,18 @@ export function createApiTable(services: ApiServices): ApiTable {
     apiOf(describeAclsHandler),
     apiOf(forwarded(createAclsHandler, services.forwarding)),
     apiOf(forwarded(deleteAclsHandler, services.forwarding)),
+    apiOf(
+      forwardedTokenRequest(createDelegationTokenHandler(services), forwarding, createdTokenVisible(topicVisibility)),
+    ),
+    apiOf(forwardedTokenRequest(renewDelegationTokenHandler(services), forwarding)),
+    apiOf(
+      forwardedTokenRequest(
+        expireDelegationTokenHandler(services),
+        forwarding,
+        tokenExpiryVisible(topicVisibility, tokens),
+      ),
+    ),
+    apiOf(describeDelegationTokenHandler(services)),
     apiOf(findCoordinatorHandler(services)),
     apiOf(joinGroupHandler(services)),
     apiOf(syncGroupHandler(services)),

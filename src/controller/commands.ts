@@ -22,6 +22,7 @@ import type { ProducerIdBlock } from './producer-id-control.ts';
 import type { AlterClientQuotasResult, ClientQuotaAlteration } from './quota-control.ts';
 import type { OngoingReassignments, ReassignmentResults } from './reassignment-control.ts';
 import type { ScramAlterations } from './scram-control.ts';
+import type { NewToken, TokenExpiryChange, TokenResult } from './token-control.ts';
 import type {
   CreatableTopicResult,
   CreatePartitionsCommand,
@@ -81,6 +82,16 @@ export interface CommandTable {
     readonly command: ScramAlterations;
     readonly response: ReadonlyMap<string, ControlFailure>;
   };
+  createToken: {
+    readonly command: NewToken & { readonly tokenId: string; readonly nowMs: number };
+    readonly response: TokenResult;
+  };
+  changeTokenExpiry: {
+    readonly command: TokenExpiryChange & { readonly nowMs: number };
+    readonly response: TokenResult;
+  };
+  /** The response is true if more tokens may have expired. */
+  removeExpiredTokens: { readonly command: { readonly nowMs: number }; readonly response: boolean };
   allocateProducerIds: { readonly command: BrokerOfEpoch; readonly response: ProducerIdBlock | ControlFailure };
   /** `newBrokerEpoch` is the offset of the next record in the metadata log. */
   registerBroker: {

@@ -54,6 +54,7 @@ import { ProducerIdControl } from './producer-id-control.ts';
 import { QuotaControl } from './quota-control.ts';
 import { ReassignmentControl } from './reassignment-control.ts';
 import { ScramControl } from './scram-control.ts';
+import { TokenControl } from './token-control.ts';
 import { TopicControl } from './topic-control.ts';
 
 export interface ControllerMachineOptions {
@@ -80,6 +81,7 @@ export class ControllerMachine {
   readonly producerIds: ProducerIdControl;
   readonly quotas: QuotaControl;
   readonly scramCredentials: ScramControl;
+  readonly tokens: TokenControl;
   /** Offset of the BeginTransaction record of an open transaction; null when none is open. */
   #transactionStartOffset: Offset | null = null;
 
@@ -116,6 +118,7 @@ export class ControllerMachine {
     this.producerIds = new ProducerIdControl(registry);
     this.quotas = new QuotaControl({ registry, rules });
     this.scramCredentials = new ScramControl({ registry, features });
+    this.tokens = new TokenControl({ registry, features });
   }
 
   /** Saves the current state as the state at `endOffset` (exclusive), so that `revertTo` can restore it. */
@@ -167,6 +170,12 @@ export class ControllerMachine {
         return validated(this.#limited(this.quotas.alter(command.entries, command.unknownHosts)), command);
       case 'alterScramCredentials':
         return this.#limited(this.scramCredentials.alter(command));
+      case 'createToken':
+        return this.tokens.create(command);
+      case 'changeTokenExpiry':
+        return yield* this.tokens.changeExpiry(command);
+      case 'removeExpiredTokens':
+        return this.tokens.removeExpired(command.nowMs);
       case 'allocateProducerIds':
         return this.#staleEpochResult(command) ?? this.producerIds.allocate(command.brokerId, command.brokerEpoch);
       case 'registerBroker':
@@ -490,6 +499,12 @@ export class ControllerMachine {
         if (this.#transactionStartOffset !== null) this.#registry.revertTo(this.#transactionStartOffset);
         this.#transactionStartOffset = null;
         return;
+      case 'DelegationTokenRecord':
+        this.tokens.replay(record.value);
+        return;
+      case 'RemoveDelegationTokenRecord':
+        this.tokens.replayRemoval(record.value.tokenId);
+        return;
       case 'UserScramCredentialRecord':
         this.scramCredentials.replay(record.value);
         return;
@@ -499,8 +514,6 @@ export class ControllerMachine {
       // No command reads or changes this state yet. The metadata image keeps it.
       case 'AccessControlEntryRecord':
       case 'RemoveAccessControlEntryRecord':
-      case 'DelegationTokenRecord':
-      case 'RemoveDelegationTokenRecord':
       case 'ZkMigrationStateRecord':
       case 'NoOpRecord':
       case 'unknown':

@@ -48,6 +48,7 @@ import type { Policies } from './policies.ts';
 import type { ProducerIdBlock } from './producer-id-control.ts';
 import type { AlterClientQuotasResult, ClientQuotaAlteration } from './quota-control.ts';
 import type { ScramAlterations } from './scram-control.ts';
+import type { NewToken, TokenExpiryChange, TokenResult } from './token-control.ts';
 import type { CreatableTopic, CreatableTopicResult, CreatePartitionsTopic } from './topic-control.ts';
 
 export interface ControllerOptions {
@@ -261,6 +262,15 @@ export class Controller {
     return this.#run({ kind: 'alterScramCredentials', deletions, upsertions });
   }
 
+  async createToken(token: NewToken): Promise<TokenResult> {
+    const { random, clock } = this.#options;
+    return this.#run({ kind: 'createToken', ...token, tokenId: randomUuid(random), nowMs: clock.nowMs() });
+  }
+
+  async changeTokenExpiry(change: TokenExpiryChange): Promise<TokenResult> {
+    return this.#run({ kind: 'changeTokenExpiry', ...change, nowMs: this.#options.clock.nowMs() });
+  }
+
   async allocateProducerIds(broker: BrokerOfEpoch): Promise<ProducerIdBlock | ControlFailure> {
     return this.#run({ kind: 'allocateProducerIds', ...broker });
   }
@@ -438,6 +448,11 @@ export class Controller {
   /** Runs one pass of unclean leader elections. Returns true if more may be needed. */
   async electUncleanLeaders(): Promise<boolean> {
     return this.#run({ kind: 'electUncleanLeaders' });
+  }
+
+  /** Removes expired delegation tokens. Returns true if there may be more. */
+  async removeExpiredTokens(): Promise<boolean> {
+    return this.#run({ kind: 'removeExpiredTokens', nowMs: this.#options.clock.nowMs() });
   }
 
   /** Appends a NoOpRecord. Callers wait for the result, because a second one is useless until the first commits. */

@@ -1,7 +1,8 @@
 /**
  * The active controller's periodic tasks. They fence brokers whose sessions have expired, return leadership to
- * preferred replicas, and hold unclean elections for leaderless partitions whose topic allows them. They also append
- * NoOpRecords, so that readers of the metadata log can tell that they are up to date.
+ * preferred replicas, and hold unclean elections for leaderless partitions whose topic allows them. They also remove
+ * expired delegation tokens, and append NoOpRecords so that readers of the metadata log can tell that they are up to
+ * date.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -10,7 +11,13 @@ import type { Controller } from './controller.ts';
 export interface ControllerTasksOptions {
   readonly controller: Pick<
     Controller,
-    'active' | 'fenceStaleBroker' | 'restartSessions' | 'balanceLeaders' | 'electUncleanLeaders' | 'writeNoOp'
+    | 'active'
+    | 'fenceStaleBroker'
+    | 'restartSessions'
+    | 'balanceLeaders'
+    | 'electUncleanLeaders'
+    | 'writeNoOp'
+    | 'removeExpiredTokens'
   >;
   /** `broker.session.timeout.ms` */
   readonly sessionTimeoutMs: number;
@@ -23,6 +30,8 @@ export interface ControllerTasksOptions {
    * is not idle.
    */
   readonly noOpIntervalMs: number | null;
+  /** `delegation.token.expiry.check.interval.ms`, or null if delegation tokens are disabled. */
+  readonly tokenCheckIntervalMs: number | null;
   readonly clock: Clock;
   readonly timer: Timer;
   readonly logger: Logger;
@@ -54,6 +63,8 @@ export class ControllerTasks {
     if (balanceIntervalMs !== null) this.#every(balanceIntervalMs, () => controller.balanceLeaders());
     this.#every(uncleanIntervalMs, () => controller.electUncleanLeaders());
     if (noOpIntervalMs !== null) this.#every(noOpIntervalMs, () => controller.writeNoOp());
+    const { tokenCheckIntervalMs } = this.#options;
+    if (tokenCheckIntervalMs !== null) this.#every(tokenCheckIntervalMs, () => controller.removeExpiredTokens());
   }
 
   stop(): void {

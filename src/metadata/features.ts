@@ -78,6 +78,7 @@ export const CORDONED_LOG_DIRS_METADATA_VERSION = 30;
 export const allows = {
   scramCredentials: (metadataVersion: number): boolean => metadataVersion >= SCRAM_METADATA_VERSION,
   metadataTransactions: (metadataVersion: number): boolean => metadataVersion >= 13,
+  delegationTokens: (metadataVersion: number): boolean => metadataVersion >= 14,
   controllerRegistration: (metadataVersion: number): boolean => metadataVersion >= 15,
   directoryAssignment: (metadataVersion: number): boolean => metadataVersion >= 17,
   eligibleLeaderReplicas: (metadataVersion: number): boolean => metadataVersion >= 23,

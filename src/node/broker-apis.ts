@@ -42,6 +42,7 @@ import type { ReplicaMoves } from '../replication/replica-moves.ts';
 import type { Authorizer } from '../security/authorization/permissions.ts';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
+import { newDelegationTokens } from './security/tokens.ts';
 
 export interface BrokerApisOptions {
   readonly config: NodeConfig;
@@ -175,8 +176,11 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
       incrementalAlterConfigs: (...request) => changes.incrementalAlterConfigs(...request),
       alterClientQuotas: (...request) => controller.alterClientQuotas(...request),
       alterScramCredentials: (...request) => controller.alterScramCredentials(...request),
+      createToken: (token) => controller.createToken(token),
+      changeTokenExpiry: (change) => controller.changeTokenExpiry(change),
     },
     groups,
+    tokens: newDelegationTokens(config),
     hosts: { addressOf },
     quotas: options.quotas,
     coordinators: {

@@ -11,6 +11,7 @@ import type { Dispatch } from '../net/connection.ts';
 import { addressOf } from '../net/host-lookup.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import type { NodeContext } from './node-context.ts';
+import { newDelegationTokens } from './security/tokens.ts';
 
 export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum): Dispatch {
   const { config, brokerConfig, events } = node;
@@ -38,6 +39,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
     },
     brokerConfig,
     loggers: node.loggerLevels,
+    tokens: newDelegationTokens(config),
     hosts: { addressOf },
     quotas: mutationQuotas(node.clientQuotas, quorum),
     metadata: {

@@ -11,6 +11,8 @@ export interface ConnectionContext {
   principal: string;
   /** Whether the client logged in with a delegation token. Such a client may not create or renew tokens. */
   isTokenAuthenticated?: boolean;
+  /** Set for a request in an Envelope. The listener and the protocol are then those of the forwarding broker. */
+  readonly isForwarded?: boolean;
   /** The client's IP address. A group member's `clientHost` is this address with a leading `/`. */
   readonly clientAddress: string;
   readonly clientPort: number;

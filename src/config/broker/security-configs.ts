@@ -8,10 +8,25 @@ export const securityConfigs = {
     doc: 'The authorizer class. Ottla has none and does not start if this is set, so every client has full access.',
   }),
   'connections.max.reauth.ms': key('LONG', '0', 'MEDIUM', 'read-only'),
-  'delegation.token.expiry.check.interval.ms': key('LONG', '3600000', 'LOW', 'read-only', { valid: '[1,...]' }),
-  'delegation.token.expiry.time.ms': key('LONG', '86400000', 'MEDIUM', 'read-only', { valid: '[1,...]' }),
-  'delegation.token.max.lifetime.ms': key('LONG', '604800000', 'MEDIUM', 'read-only', { valid: '[1,...]' }),
-  'delegation.token.secret.key': key('PASSWORD', null, 'MEDIUM', 'read-only'),
+  'delegation.token.expiry.check.interval.ms': key('LONG', '3600000', 'LOW', 'read-only', {
+    valid: '[1,...]',
+    acts: true,
+    doc: 'How often the active controller removes expired delegation tokens.',
+  }),
+  'delegation.token.expiry.time.ms': key('LONG', '86400000', 'MEDIUM', 'read-only', {
+    valid: '[1,...]',
+    acts: true,
+    doc: 'How long a delegation token stays valid after it is created or renewed.',
+  }),
+  'delegation.token.max.lifetime.ms': key('LONG', '604800000', 'MEDIUM', 'read-only', {
+    valid: '[1,...]',
+    acts: true,
+    doc: 'The time after its creation beyond which a delegation token cannot be renewed.',
+  }),
+  'delegation.token.secret.key': key('PASSWORD', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Enables delegation tokens and signs them. It must be the same on every broker and controller.',
+  }),
   'principal.builder.class': key(
     'CLASS',
     'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder',

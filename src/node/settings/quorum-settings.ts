@@ -9,6 +9,7 @@ import type { FormatOptions } from '../../quorum/format.ts';
 import type { MetadataQuorumOptions } from '../../quorum/metadata-quorum.ts';
 import { metadataLogConfig } from '../../quorum/quorum-storage.ts';
 import type { NodeAddresses } from '../node-addresses.ts';
+import { newDelegationTokens } from '../security/tokens.ts';
 
 export type QuorumSettings = Pick<
   MetadataQuorumOptions,
@@ -29,7 +30,7 @@ export type QuorumSettings = Pick<
 
 export type PeriodicTaskSettings = Pick<
   ControllerTasksOptions,
-  'sessionTimeoutMs' | 'balanceIntervalMs' | 'uncleanIntervalMs' | 'noOpIntervalMs'
+  'sessionTimeoutMs' | 'balanceIntervalMs' | 'uncleanIntervalMs' | 'noOpIntervalMs' | 'tokenCheckIntervalMs'
 >;
 
 const MS_PER_SECOND = 1000;
@@ -103,5 +104,8 @@ export function periodicTaskSettings(config: NodeConfig): PeriodicTaskSettings {
       : null,
     uncleanIntervalMs: config.number('unclean.leader.election.interval.ms'),
     noOpIntervalMs: config.number('metadata.max.idle.interval.ms') || null,
+    tokenCheckIntervalMs: newDelegationTokens(config).isEnabled
+      ? config.number('delegation.token.expiry.check.interval.ms')
+      : null,
   };
 }

@@ -139,12 +139,14 @@ class Duties {
 
   constructor(noOpIntervalMs: number | null = null) {
     this.duties = new ControllerTasks({
+      tokenCheckIntervalMs: null,
       controller: {
         active: true,
         fenceStaleBroker: async () => {
           this.done.push('fence');
           return this.silentBrokers-- > 0;
         },
+        removeExpiredTokens: async () => false,
         restartSessions: () => {
           this.done.push('restart');
         },

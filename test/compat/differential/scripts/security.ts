@@ -99,4 +99,26 @@ const acls: Script = {
   ],
 };
 
-export const securityScripts: readonly Script[] = [sasl, scramCredentials, acls];
+const ann = { principalType: 'User', principalName: 'ann' };
+const hmac = Buffer.alloc(64, 7);
+const tokenChanges = {
+  CreateDelegationToken: { renewers: [ann], maxLifetimeMs: -1 },
+  RenewDelegationToken: { hmac, renewPeriodMs: -1 },
+  ExpireDelegationToken: { hmac, expiryTimePeriodMs: -1 },
+};
+
+const tokens: Script = {
+  name: 'delegation-tokens-without-authentication',
+  steps: [
+    ...Object.entries(tokenChanges).flatMap(([api, body]): RequestStep[] => [
+      ...eachVersion(api, () => ({ body })),
+      { ...ask('a controller', api, body), listener: 'controller' },
+    ]),
+    ask('another owner', 'CreateDelegationToken', { ownerPrincipalType: 'User', ownerPrincipalName: 'ann' }),
+    ask('a group as renewer', 'CreateDelegationToken', { renewers: [{ ...ann, principalType: 'Group' }] }),
+    ...eachVersion('DescribeDelegationToken', () => ({ name: 'all', body: { owners: null } })),
+    ask('one owner', 'DescribeDelegationToken', { owners: [ann] }),
+  ],
+};
+
+export const securityScripts: readonly Script[] = [sasl, scramCredentials, acls, tokens];
