@@ -28,7 +28,6 @@ const MARKER = '<!-- The rest of this page is generated from src/config by `npm 
 const STOPS_THE_START = new Set([
   'authorizer.class.name',
   'client.quota.callback.class',
-  'config.providers',
   'remote.log.storage.system.enable',
 ]);
 /** These settings have Kafka's dynamic update mode, but `dynamic-broker-config.ts` rejects any change to them. */

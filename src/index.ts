@@ -35,6 +35,7 @@ import { loadNodeConfig } from './config/node-config.ts';
 import { likelySetting, unknownNames } from './config/setting-names.ts';
 import type { TopicSpec } from './config/topic-spec.ts';
 import type { Policies } from './controller/policies.ts';
+import { providerAccess } from './io/regular-file.ts';
 import { checkOptions, invalidOption, type OptionType } from './local/checked-options.ts';
 import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { LocalCluster } from './local/local-cluster.ts';
@@ -203,6 +204,7 @@ export class Broker implements AsyncDisposable {
     const config = loadNodeConfig({
       flags,
       overrides: settingsOf(options),
+      providerAccess,
       isFormatted: options.ephemeral === true ? undefined : isFormatted,
     });
     const node = await Node.start({

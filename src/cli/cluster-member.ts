@@ -7,6 +7,7 @@
  */
 import { systemTimer } from '../base/system.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
+import { providerAccess } from '../io/regular-file.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { FormatOptions } from '../quorum/format.ts';
@@ -115,6 +116,7 @@ async function start(member: MemberStart): Promise<Node> {
       environment: process.env,
       flags: new Map(flags),
       overrides: new Map(overrides),
+      providerAccess,
       clusterSize,
     }),
     ephemeral,

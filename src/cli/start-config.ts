@@ -4,6 +4,7 @@ import { ConfigError } from '../config/config-key.ts';
 import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
 import type { PropertiesFile } from '../config/properties-file.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
+import { providerAccess } from '../io/regular-file.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
 import { CLUSTER_FILE } from '../quorum/directory-contents.ts';
 import type { StartCommand } from './command-line.ts';
@@ -27,6 +28,7 @@ export function loadStartConfig(command: StartCommand): NodeConfig {
     flags,
     listenerFlags: { host, port, advertise },
     overrides: command.overrides,
+    providerAccess,
     isFormatted: command.ephemeral ? undefined : isFormatted,
     ...(brokers > 1 ? { clusterSize: brokers } : {}),
   });
@@ -34,7 +36,7 @@ export function loadStartConfig(command: StartCommand): NodeConfig {
 
 /** Loads the configuration for `ottla format`. Like `kafka-storage.sh`, it ignores environment variables. */
 export function loadFormatConfig(path: string): NodeConfig {
-  const config = loadNodeConfig({ file: readPropertiesFile(path), isFormatted });
+  const config = loadNodeConfig({ file: readPropertiesFile(path), isFormatted, providerAccess });
   if (config.profile === 'kafka') return config;
   throw new ConfigError(`${path} does not set process.roles, so it needs no formatting. Run: ottla start ${path}`);
 }

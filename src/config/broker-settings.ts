@@ -12,6 +12,7 @@ import {
 } from './broker-configs.ts';
 import { findKey } from './config-key.ts';
 import { type ConfigValue, defaultValue, type ParsedValue, parseConfig } from './config-value.ts';
+import { ProvidedValues } from './providers/provided-values.ts';
 
 type NumberName =
   | BrokerConfigNameOf<'INT'>
@@ -25,11 +26,14 @@ const requiredNames = (Object.keys(brokerConfigs) as BrokerConfigName[]).filter(
 export class BrokerSettings {
   /** The raw text of every explicit setting, including unknown names. */
   readonly settings: ReadonlyMap<string, string>;
+  /** The values that came from config providers. They must not appear in messages or responses. */
+  readonly provided: ProvidedValues;
   readonly #parsed = new Map<string, ParsedValue>();
 
   /** Throws ConfigError. */
-  constructor(settings: ReadonlyMap<string, string>) {
+  constructor(settings: ReadonlyMap<string, string>, provided = new ProvidedValues()) {
     this.settings = settings;
+    this.provided = provided;
     for (const [name, text] of settings) {
       const configKey = findKey(brokerConfigs, name);
       if (configKey !== undefined) this.#parsed.set(name, parseConfig(name, configKey, text));

@@ -14,6 +14,9 @@ import { readImageVariables, type StartTopic } from './image-variables.ts';
 import { dropObsolete, dropZooKeeper, fitToOneBroker, translateAddresses } from './legacy-settings.ts';
 import { applyListenerFlags, type ListenerFlags } from './listener-flags.ts';
 import { checkEncoding, givenInFile, type PropertiesFile, refuseVariablesInFile } from './properties-file.ts';
+import { type ConfigProviders, resolveGiven } from './providers/config-providers.ts';
+import type { ProvidedValues } from './providers/provided-values.ts';
+import type { ProviderAccess } from './providers/provider.ts';
 import { isKnown } from './setting-names.ts';
 
 export interface NodeConfigSources {
@@ -31,6 +34,8 @@ export interface NodeConfigSources {
   readonly clusterSize?: number;
   /** Omit this to skip the directory checks, as for an ephemeral broker. */
   readonly isFormatted?: IsFormatted | undefined;
+  /** What `config.providers` read from. Without it, they find no file and no variable. */
+  readonly providerAccess?: ProviderAccess;
 }
 
 export interface ComposedSettings {
@@ -45,6 +50,8 @@ export interface ComposedSettings {
   readonly clusterId: string | undefined;
   readonly topics: readonly StartTopic[];
   readonly findings: ConfigFindings;
+  readonly providers: ConfigProviders;
+  readonly provided: ProvidedValues;
 }
 
 export function composeSettings(sources: NodeConfigSources): ComposedSettings {
@@ -55,6 +62,7 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   for (const [name, text] of sources.overrides ?? [])
     given.set(name, { text, source: 'override', typed: name, place: null });
   const findings = new ConfigFindings(given);
+  const resolved = resolveGiven(given, sources.providerAccess, findings);
 
   // Another program's KAFKA_HOME or KAFKA_BOOTSTRAP_SERVERS is not a broker setting, and must not select the profile.
   const isDeployment = file !== null || [...variables.keys()].some(isKnown);
@@ -90,5 +98,16 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   const clientListenerName = sources.clusterSize === undefined ? chosen : null;
   const hasHostFlag = (sources.listenerFlags?.host ?? null) !== null;
   const { clusterId } = image;
-  return { given, settings, profile, clusterSize, clientListenerName, hasHostFlag, clusterId, topics, findings };
+  return {
+    given,
+    settings,
+    profile,
+    clusterSize,
+    clientListenerName,
+    hasHostFlag,
+    clusterId,
+    topics,
+    findings,
+    ...resolved,
+  };
 }

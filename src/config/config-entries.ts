@@ -1,6 +1,7 @@
 /**
  * Builds a resource's config entries for DescribeConfigs: the effective value, its source and its synonyms. Synonyms
- * are listed in order of precedence, so the first one is in effect.
+ * are listed in order of precedence, so the first one is in effect. A value from a config provider is reported as
+ * sensitive, also where a topic or a group inherits it.
  */
 import { brokerConfigSynonyms, brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
 import { effectiveClientMetricsConfigs } from './client-metrics-config.ts';
@@ -43,7 +44,9 @@ export function brokerEntries(config: DynamicBrokerConfig): ConfigEntry[] {
   for (const [name, configKey] of Object.entries<ConfigKey>(brokerConfigs)) {
     if (!configKey.internal) shown.set(name, current.parsed(name as keyof typeof brokerConfigs).text);
   }
-  return [...shown].map(([name, text]) => brokerEntry(name, text, brokerSynonyms(config, name)));
+  return [...shown].map(([name, text]) =>
+    concealedIf(current.provided.has(name), brokerEntry(name, text, brokerSynonyms(config, name))),
+  );
 }
 
 /** Returns the entries of the cluster-wide default, which include only the settings that are set there. */
@@ -62,7 +65,9 @@ export function topicEntries(config: DynamicBrokerConfig, overrides: Configs): C
   return shownNames(topicConfigs, overrides).map((name) => {
     const brokerName = topicConfigSynonyms[name as TopicConfigName]?.[0]?.name;
     const below = brokerName === undefined ? [] : brokerSynonyms(config, brokerName);
-    return resourceEntry(topicConfigs, name, effective, overrides, configSource.TOPIC, below);
+    const inherited = overrides.has(name) ? [] : (topicConfigSynonyms[name as TopicConfigName] ?? []);
+    const isProvided = inherited.some((synonym) => config.current.provided.has(synonym.name));
+    return concealedIf(isProvided, resourceEntry(topicConfigs, name, effective, overrides, configSource.TOPIC, below));
   });
 }
 
@@ -75,7 +80,8 @@ export function groupEntries(config: DynamicBrokerConfig, overrides: Configs): C
       brokerName === undefined
         ? [{ name, value: defaultText, source: configSource.DEFAULT }]
         : brokerSynonyms(config, brokerName);
-    return resourceEntry(groupConfigs, name, effective, overrides, configSource.GROUP, below);
+    const isProvided = brokerName !== undefined && !overrides.has(name) && config.current.provided.has(brokerName);
+    return concealedIf(isProvided, resourceEntry(groupConfigs, name, effective, overrides, configSource.GROUP, below));
   });
 }
 
@@ -84,6 +90,10 @@ export function clientMetricsEntries(overrides: Configs): ConfigEntry[] {
   return shownNames(clientMetricsConfigs, overrides).map((name) =>
     resourceEntry(clientMetricsConfigs, name, effective, overrides, configSource.CLIENT_METRICS, []),
   );
+}
+
+function concealedIf(isProvided: boolean, entry: ConfigEntry): ConfigEntry {
+  return isProvided ? { ...entry, value: null, sensitive: true } : entry;
 }
 
 function shownNames(table: ConfigTable, overrides: Configs): string[] {
@@ -147,7 +157,9 @@ function brokerSynonyms(config: DynamicBrokerConfig, name: string): ConfigSynony
   const add = (source: ConfigSource, textOf: (synonym: string) => string | null | undefined) => {
     for (const synonym of names) {
       const text = textOf(synonym);
-      if (text !== null && text !== undefined) found.push({ name: synonym, value: sensitive ? null : text, source });
+      // The dynamic values still have their references, but the static ones are resolved.
+      const isHidden = sensitive || (source === configSource.STATIC_BROKER && config.node.provided.has(synonym));
+      if (text !== null && text !== undefined) found.push({ name: synonym, value: isHidden ? null : text, source });
     }
   };
   add(configSource.DYNAMIC_BROKER, (synonym) => config.dynamic.broker.get(synonym));

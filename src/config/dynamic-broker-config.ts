@@ -13,7 +13,15 @@ import { ConfigError, type ConfigKey, findKey } from './config-key.ts';
 import { listText, parseConfig } from './config-value.ts';
 import type { NodeConfig } from './node-config.ts';
 import { assertSettingsConsistent } from './node-consistency.ts';
-import { baseName } from './setting-names.ts';
+import {
+  DynamicReferences,
+  providedInEffect,
+  type Resolve,
+  type ResolvedConfigs,
+  resolveRequested,
+} from './providers/dynamic-references.ts';
+import { ProvidedValues } from './providers/provided-values.ts';
+import { baseName, isProviderSetting } from './setting-names.ts';
 
 export interface DynamicConfigs {
   readonly broker: ReadonlyMap<string, string>;
@@ -27,12 +35,17 @@ export interface ChangedConfigs {
   readonly ignored: readonly { readonly name: string; readonly reason: string }[];
 }
 
+type Scope = keyof DynamicConfigs;
+type ResolvedScopes = Readonly<Record<Scope, ResolvedConfigs>>;
+
 const none: ReadonlyMap<string, string> = new Map();
+const noneResolved: ResolvedConfigs = { configs: none, provided: new ProvidedValues() };
 
 export class DynamicBrokerConfig {
   readonly node: NodeConfig;
-  #broker = none;
-  #clusterDefault = none;
+  #written: DynamicConfigs = { broker: none, clusterDefault: none };
+  #resolved: ResolvedScopes = { broker: noneResolved, clusterDefault: noneResolved };
+  readonly #references = { broker: new DynamicReferences(), clusterDefault: new DynamicReferences() };
   #current: BrokerSettings;
 
   constructor(node: NodeConfig) {
@@ -45,43 +58,87 @@ export class DynamicBrokerConfig {
     return this.#current;
   }
 
-  /** The dynamic values that have taken effect. */
+  /** The dynamic values that have taken effect, with their references to config providers unresolved. */
   get dynamic(): DynamicConfigs {
-    return { broker: this.#broker, clusterDefault: this.#clusterDefault };
+    return this.#written;
   }
 
   /** Applies the dynamic configs from the current metadata. */
   update(configs: DynamicConfigs): ChangedConfigs {
     const ignored: { name: string; reason: string }[] = [];
-    const broker = acceptable(configs.broker, true, ignored);
-    const clusterDefault = acceptable(configs.clusterDefault, false, ignored);
+    const resolve = this.#resolverOfStored(configs);
+    const accept = (scope: Scope): ResolvedConfigs =>
+      acceptable(this.#references[scope].resolveStored(configs[scope], resolve, ignored), scope === 'broker', ignored);
+    const resolved = { broker: accept('broker'), clusterDefault: accept('clusterDefault') };
     const before = this.#current.settings;
-    const settings = withOverrides(withOverrides(this.node.settings, clusterDefault), broker);
     try {
-      const next = new BrokerSettings(settings);
-      assertSettingsConsistent(next);
-      this.#current = next;
+      this.#current = this.#checked(resolved, assertSettingsConsistent);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       return { changed: [], ignored: [...ignored, { name: '*', reason: error.message }] };
     }
-    this.#broker = broker;
-    this.#clusterDefault = clusterDefault;
+    const written = (scope: Scope) =>
+      new Map([...configs[scope]].filter(([name]) => resolved[scope].configs.has(name)));
+    this.#resolved = resolved;
+    this.#written = { broker: written('broker'), clusterDefault: written('clusterDefault') };
+    const { settings } = this.#current;
     const names = new Set([...before.keys(), ...settings.keys()]);
     return { changed: [...names].filter((name) => before.get(name) !== settings.get(name)), ignored };
   }
 
-  /** Throws ConfigError unless `configs` is valid as the complete set of dynamic values for the scope. */
-  validate(configs: ReadonlyMap<string, string>, scope: 'broker' | 'clusterDefault'): void {
-    assertDynamic(configs, scope === 'broker');
-    const below = this.node.settings;
-    const settings =
-      scope === 'broker'
-        ? withOverrides(withOverrides(below, this.#clusterDefault), configs)
-        : withOverrides(withOverrides(below, configs), this.#broker);
-    const next = new BrokerSettings(settings);
-    assertSettingsConsistent(next);
-    assertReconfigurable(this.#current, next);
+  /**
+   * Throws ConfigError unless `configs` is valid as the complete set of dynamic values for the scope. Returns the
+   * settings that would be in effect.
+   */
+  validate(configs: ReadonlyMap<string, string>, scope: Scope): BrokerSettings {
+    const requested = resolveRequested(configs, this.#resolver({ ...this.#written, [scope]: configs }));
+    concealing(requested.provided, () => assertDynamic(requested.configs, scope === 'broker'));
+    return this.#checked({ ...this.#resolved, [scope]: requested }, (next) => {
+      assertSettingsConsistent(next);
+      assertReconfigurable(this.#current, next);
+    });
+  }
+
+  /** Layers the dynamic values over the static ones, and runs `check` on the result. Throws ConfigError. */
+  #checked({ broker, clusterDefault }: ResolvedScopes, check: (next: BrokerSettings) => void): BrokerSettings {
+    const { node } = this;
+    const provided = providedInEffect([{ configs: node.settings, provided: node.provided }, clusterDefault, broker]);
+    const settings = withOverrides(withOverrides(node.settings, clusterDefault.configs), broker.configs);
+    // A message may compare the new value with the current one.
+    return concealing(new ProvidedValues([...this.#current.provided.bySetting, ...provided.bySetting]), () => {
+      const next = new BrokerSettings(settings, provided);
+      check(next);
+      return next;
+    });
+  }
+
+  /** As in Kafka, providers may be declared at any level. Throws ConfigError if a declaration is invalid. */
+  #resolver({ broker, clusterDefault }: DynamicConfigs): Resolve {
+    const providers = this.node.providers.forDynamicConfigs(
+      new Map([...this.node.settings, ...clusterDefault, ...broker]),
+    );
+    return (name, written) => providers.resolve(name, written);
+  }
+
+  /** An invalid declaration affects only the stored values that have references. */
+  #resolverOfStored(configs: DynamicConfigs): Resolve {
+    try {
+      return this.#resolver(configs);
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      return (name, written) => {
+        if (written.includes('${') && !isProviderSetting(name)) throw error;
+        return { text: written, values: [] };
+      };
+    }
+  }
+}
+
+function concealing<Result>(provided: ProvidedValues, check: () => Result): Result {
+  try {
+    return check();
+  } catch (error) {
+    throw error instanceof ConfigError ? new ConfigError(provided.concealFromClient(error.message)) : error;
   }
 }
 
@@ -149,21 +206,24 @@ function assertType(name: string, text: string): void {
 
 /** Returns the stored values that are valid, and adds the others to `ignored`. */
 function acceptable(
-  configs: ReadonlyMap<string, string>,
+  { configs, provided }: ResolvedConfigs,
   perBroker: boolean,
   ignored: { name: string; reason: string }[],
-): Map<string, string> {
+): ResolvedConfigs {
   const accepted = new Map<string, string>();
   for (const [name, text] of configs) {
     try {
-      assertDynamic(new Map([[name, text]]), perBroker);
+      concealing(provided, () => assertDynamic(new Map([[name, text]]), perBroker));
       accepted.set(name, text);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       ignored.push({ name, reason: error.message });
     }
   }
-  return accepted;
+  return {
+    configs: accepted,
+    provided: new ProvidedValues([...provided.bySetting].filter(([name]) => accepted.has(name))),
+  };
 }
 
 /** As in Kafka, one update can at most halve or double a thread count, even though Ottla has no such threads. */

@@ -29,6 +29,8 @@ export interface ConfigProblems extends ConfigError {
 /** Collects problems and notes, so that the user sees all of them at once. */
 export class ConfigFindings {
   readonly notes: ConfigNote[] = [];
+  /** Removes the values of config providers from a message. */
+  conceal = (message: string): string => message;
   readonly #given: ReadonlyMap<string, GivenSetting>;
   /** Maps each problem's reason to the places where its settings were given. */
   readonly #problems = new Map<string, readonly string[]>();
@@ -38,12 +40,18 @@ export class ConfigFindings {
   }
 
   warn(message: string, fields?: object): void {
-    this.notes.push({ level: 'warn', message, ...(fields === undefined ? {} : { fields }) });
+    const concealed = Object.entries(fields ?? {}).map(([name, value]) => [
+      name,
+      typeof value === 'string' ? this.conceal(value) : value,
+    ]);
+    const rest = fields === undefined ? {} : { fields: Object.fromEntries(concealed) };
+    this.notes.push({ level: 'warn', message: this.conceal(message), ...rest });
   }
 
   /** `names` are the settings at fault; by default, those that the reason mentions. */
   problem(reason: string, names: readonly string[] = reason.match(/[a-z]+(?:\.[a-z0-9]+)+/g) ?? []): void {
-    this.#problems.set(reason, [...new Set(names.flatMap((name) => this.#given.get(name)?.place ?? []))]);
+    const places = names.flatMap((name) => this.#given.get(name)?.place ?? []);
+    this.#problems.set(this.conceal(reason), [...new Set(places)]);
   }
 
   /** Runs a check. If it throws a ConfigError, records that as a problem and returns false. */

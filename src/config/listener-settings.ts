@@ -24,7 +24,7 @@ export class ListenerSettings extends BrokerSettings {
         prefixedNames.set(name.slice(prefix.length), name);
       }
     }
-    super(settings);
+    super(settings, broker.provided);
     this.listenerName = listenerName;
     this.#prefixedNames = prefixedNames;
   }

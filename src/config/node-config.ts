@@ -22,6 +22,7 @@ import {
 } from './listeners.ts';
 import { checkSettings, checkTopology } from './node-consistency.ts';
 import { type OttlaConfigName, ottlaConfigs } from './ottla-configs.ts';
+import type { ConfigProviders } from './providers/config-providers.ts';
 import { completeRequired, refuseSecureListeners, refuseUnenforced, removeInvalid } from './setting-checks.ts';
 import { baseName, unknownNames } from './setting-names.ts';
 
@@ -115,12 +116,15 @@ export class NodeConfig extends BrokerSettings {
   /** The cluster ID and the initial topics come from the container images' environment variables. */
   readonly clusterId: string | undefined;
   readonly topics: readonly StartTopic[];
+  /** The static `config.providers`, which also serve the dynamic configs. */
+  readonly providers: ConfigProviders;
 
   /**
    * Use `loadNodeConfig` instead. This records problems in `findings`, and throws only if validation cannot continue.
    */
   constructor({ settings, given, profile, clusterSize, findings, ...composed }: ComposedSettings) {
-    super(withNodeIdSynonym(settings));
+    super(withNodeIdSynonym(settings), composed.provided);
+    this.providers = composed.providers;
     this.profile = profile;
     this.notes = findings.notes;
     this.clientListenerName = composed.clientListenerName;

@@ -95,11 +95,6 @@ export function refuseUnenforced(settings: ReadonlyMap<string, string>, findings
   if (text('remote.log.storage.system.enable').toLowerCase() === 'true') {
     findings.problem('remote.log.storage.system.enable is true, but Ottla has no tiered storage.');
   }
-  if (text('config.providers') !== '') {
-    findings.problem(
-      'config.providers is set, but Ottla has no providers and would not resolve references to them. Remove the setting, and write the values directly.',
-    );
-  }
 }
 
 export interface ListenerView {

@@ -21,9 +21,14 @@ export function baseName(name: string): string {
   return listenerMechanismConfigs.find((suffix) => rest.endsWith(suffix)) ?? rest;
 }
 
+/** Whether the setting is `config.providers`, or the class or a parameter of a provider. */
+export function isProviderSetting(name: string): boolean {
+  return /^config\.providers($|\..+\.class$|\..+\.param\.)/.test(name);
+}
+
 /** Whether Kafka's brokers have the setting. */
 export function isKnown(name: string): boolean {
-  return findKey(brokerConfigs, baseName(name)) !== undefined;
+  return findKey(brokerConfigs, baseName(name)) !== undefined || isProviderSetting(name);
 }
 
 /** The names that are settings of neither Kafka nor Ottla. */

@@ -13,6 +13,7 @@ import type { Policies } from '../controller/policies.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
+import { providerAccess } from '../io/regular-file.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
 import { FreePorts } from '../net/free-ports.ts';
 import { SeverableNetwork } from '../net/severable-network.ts';
@@ -243,7 +244,7 @@ export class LocalCluster {
     member.isIsolated = false;
     member.network.mend();
     member.node = await Node.start({
-      config: loadNodeConfig({ flags, overrides: settings, clusterSize: brokers }),
+      config: loadNodeConfig({ flags, overrides: settings, clusterSize: brokers, providerAccess }),
       ephemeral: dataDir === null,
       format: true,
       clusterId: layout.clusterId,

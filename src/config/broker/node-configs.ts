@@ -27,7 +27,10 @@ export const nodeConfigs = {
     acts: true,
     doc: 'A class that computes client quotas. Ottla rejects it, because it runs no Java classes.',
   }),
-  'config.providers': key('LIST', '', 'LOW', 'cluster-wide'),
+  'config.providers': key('LIST', '', 'LOW', 'cluster-wide', {
+    acts: true,
+    doc: 'Aliases of the providers that resolve references in other settings from files, directories or environment variables.',
+  }),
   'connection.failed.authentication.delay.ms': key('INT', '100', 'LOW', 'read-only', { valid: '[0,...]' }),
   'connections.max.idle.ms': key('LONG', '600000', 'MEDIUM', 'read-only', {
     acts: true,

@@ -5,6 +5,7 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { ConfigError } from '../../config/config-key.ts';
 import type { ListenerSettings } from '../../config/listener-settings.ts';
+import { readFailure } from '../../config/read-failure.ts';
 import { DerError, Tag } from './der.ts';
 import { JKS_MAGIC, readJks } from './stores/jks.ts';
 import { looksLikePem, pemText, readPemCertificates, readPemKey } from './stores/pem.ts';
@@ -106,7 +107,7 @@ function readStoreFile({ location, isPem, type }: StoreFile, readFile: ReadFile)
   try {
     file = readFile(location.value);
   } catch (error) {
-    throw new StoreError(readFailure((error as NodeJS.ErrnoException).code));
+    throw new StoreError(readFailure(error));
   }
   if (file.length === 0) throw new StoreError('The file is empty.');
   if (file.length > MAX_STORE_BYTES) throw new StoreError(`The file is larger than ${MAX_STORE_BYTES} bytes.`);
@@ -118,13 +119,6 @@ function readStoreFile({ location, isPem, type }: StoreFile, readFile: ReadFile)
     throw new StoreError(`It is in ${format} format. Set ${type.name} to ${format}.`);
   }
   return file;
-}
-
-function readFailure(code: string | undefined): string {
-  if (code === 'ENOENT' || code === 'ENOTDIR') return 'The file does not exist.';
-  if (code === 'EISDIR') return 'It is a directory.';
-  if (code === 'EACCES' || code === 'EPERM') return "The broker's user has no permission to read the file.";
-  return `The file cannot be read${code === undefined ? '' : ` (${code})`}.`;
 }
 
 function formatOf(file: Buffer): 'JKS' | 'JCEKS' | 'PKCS12' | 'DER' | 'PEM' | null {
@@ -159,7 +153,7 @@ async function withKeyPassword({ name, value }: Setting, readKey: () => Promise<
 }
 
 function describe({ location }: StoreFile): string {
-  return `"${location.value}" (${location.name})`;
+  return location.isProvided ? `the file that ${location.name} names` : `"${location.value}" (${location.name})`;
 }
 
 async function loading<Result>(source: string, load: () => Result | Promise<Result>): Promise<Result> {

@@ -119,7 +119,12 @@ const meant: readonly {
     ottla: /cannot enforce access rules/,
     documented: '`authorizer.class.name`',
   },
-  { setting: /^config\.providers=/, apache: /^accepts/, ottla: /has no providers/, documented: '`config.providers`' },
+  {
+    setting: /^config\.providers=/,
+    apache: /^accepts/,
+    ottla: /which has no class/,
+    documented: 'an alias in `config.providers` without a class',
+  },
   {
     setting: /^remote\.log\.storage\.system\.enable=true/i,
     apache: /^accepts/,

@@ -8,6 +8,8 @@ export interface Setting<Value = string | null> {
   /** The name as the user typed it, with its listener prefix. */
   readonly name: string;
   readonly value: Value;
+  /** A value from a config provider must not be quoted. */
+  readonly isProvided: boolean;
 }
 
 export interface StoreFile {
@@ -33,7 +35,8 @@ export function settingOf(
   settings: ListenerSettings,
   name: BrokerConfigNameOf<'STRING'> | BrokerConfigNameOf<'PASSWORD'>,
 ): Setting {
-  return { name: settings.nameAsSet(name), value: settings.textOrNull(name) };
+  const nameAsSet = settings.nameAsSet(name);
+  return { name: nameAsSet, value: settings.textOrNull(name), isProvided: settings.provided.has(nameAsSet) };
 }
 
 export function keyStoreSource(settings: ListenerSettings): StoreFile | InlineKeyStore | null {
@@ -62,7 +65,7 @@ function storeFile(settings: ListenerSettings, store: 'keystore' | 'truststore',
   }
   const format = type.value?.toUpperCase();
   if (format !== 'JKS' && format !== 'PKCS12' && format !== 'PEM') {
-    throw ConfigError.invalid(type.name, type.value, 'Use JKS, PKCS12 or PEM.');
+    throw new ConfigError(`${type.name} must be JKS, PKCS12 or PEM.`);
   }
   const isPem = format === 'PEM';
   if (isSet(inline) && !isPem) throw new ConfigError(`${inline.name} is set, so ${type.name} must be PEM.`);

@@ -1,0 +1,77 @@
+/** Records which settings have values from config providers, so that messages and DescribeConfigs do not reveal them. */
+import { brokerConfigs, dynamicOnlyConfigs } from '../broker-configs.ts';
+import { findKey, isSensitive } from '../config-key.ts';
+import { elementsOf } from '../config-value.ts';
+import { ottlaConfigs } from '../ottla-configs.ts';
+import { baseName } from '../setting-names.ts';
+
+export interface ProvidedValue {
+  /** The reference as it was written, such as `${env:PASSWORD}`. */
+  readonly reference: string;
+  readonly value: string;
+}
+
+/** A value of up to this length, such as 1, also occurs by coincidence inside other words and numbers. */
+const SHORT_VALUE = 3;
+
+export class ProvidedValues {
+  /** The values of each setting that has any, by its full name. */
+  readonly bySetting: ReadonlyMap<string, readonly ProvidedValue[]>;
+
+  constructor(bySetting: Iterable<readonly [string, readonly ProvidedValue[]]> = []) {
+    this.bySetting = new Map([...bySetting].filter(([, values]) => values.length > 0));
+  }
+
+  has(name: string): boolean {
+    return this.bySetting.has(name);
+  }
+
+  /** Replaces each value that a message quotes, whole or as an element of a list, with its reference. */
+  conceal(message: string): string {
+    const parts = this.#quotable()
+      .flatMap(([, values]) => values)
+      .flatMap(({ reference, value }) =>
+        [value.trim(), ...elementsOf(value)].map((text) => ({ reference, text: text.toUpperCase() })),
+      )
+      .filter(({ text }) => text !== '' && text.length <= message.length)
+      .sort((a, b) => b.text.length - a.text.length);
+    if (parts.length === 0) return message;
+    let concealed = '';
+    for (let at = 0; at < message.length; ) {
+      const part = parts.find(
+        ({ text }) =>
+          message.slice(at, at + text.length).toUpperCase() === text &&
+          (text.length > SHORT_VALUE || !/\w/.test(message.charAt(at - 1) + message.charAt(at + text.length))),
+      );
+      concealed += part?.reference ?? message[at];
+      at += part?.text.length ?? 1;
+    }
+    return concealed;
+  }
+
+  /**
+   * A client chooses both the file and the setting of a dynamic config, and could pick a message that quotes the value
+   * in a form that `conceal` does not recognize. So a message that may concern such a setting is withheld entirely.
+   */
+  concealFromClient(message: string): string {
+    const quotable = this.#quotable();
+    const named = quotable.filter(([name]) => message.includes(baseName(name)));
+    const upperCase = message.toUpperCase();
+    const isQuoted = ({ value }: ProvidedValue) =>
+      elementsOf(value).some((text) => text.length > SHORT_VALUE && upperCase.includes(text.toUpperCase()));
+    const concerned = named.length > 0 ? named : quotable.filter(([, values]) => values.some(isQuoted));
+    const names = concerned.map(([name]) => name);
+    if (names.length === 0) return message;
+    return `The configs are invalid with the value of ${names.join(' or ')}. The reason is withheld, because that value comes from a config provider.`;
+  }
+
+  /** No message quotes a password. Replacing one that is also a common word would only give it away. */
+  #quotable(): [string, readonly ProvidedValue[]][] {
+    return [...this.bySetting].filter(([name]) => {
+      const base = baseName(name);
+      return !isSensitive(
+        findKey(brokerConfigs, base) ?? findKey(dynamicOnlyConfigs, base) ?? findKey(ottlaConfigs, base),
+      );
+    });
+  }
+}

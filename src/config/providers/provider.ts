@@ -1,0 +1,146 @@
+/** The three config providers that Kafka ships: a properties file, a directory of files, and the environment. */
+import { isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { PackageLoadError } from '../../base/packages.ts';
+import { compileExpression, ExpressionError } from '../../base/re2.ts';
+import { ConfigError } from '../config-key.ts';
+import { elementsOf } from '../config-value.ts';
+import { parseProperties } from '../properties.ts';
+import { decodeProperties } from '../properties-encoding.ts';
+import { readFailure } from '../read-failure.ts';
+
+/** The outside world. The file functions throw errors that have a `code`. */
+export interface ProviderAccess {
+  readFile(path: string, maxBytes: number): Buffer;
+  /** Returns the absolute path without symbolic links. */
+  realPath(path: string): string;
+  variable(name: string): string | undefined;
+}
+
+/** What `${alias:path:key}` or `${alias:key}` asks for. */
+export interface Lookup {
+  readonly path: string;
+  readonly key: string;
+}
+
+/** What a lookup would read. */
+export type Target = { readonly file: string } | { readonly variable: string };
+
+export interface Provider {
+  /** The name of the parameter that limits the provider, or null if that is not set. */
+  readonly limit: string | null;
+  /** Throws ConfigError. */
+  targetOf(lookup: Lookup): Target;
+  allows(target: Target): boolean;
+  /** Throws ConfigError. */
+  read(lookup: Lookup): string;
+}
+
+const PACKAGE = 'org.apache.kafka.common.config.provider.';
+const FILE = `${PACKAGE}FileConfigProvider`;
+const DIRECTORY = `${PACKAGE}DirectoryConfigProvider`;
+const ENVIRONMENT = `${PACKAGE}EnvVarConfigProvider`;
+const MAX_FILE_BYTES = 1024 * 1024;
+
+/** Builds the provider that `config.providers.<alias>.*` describes, or returns null if it has no class. */
+export function createProvider(
+  alias: string,
+  settings: ReadonlyMap<string, string>,
+  access: ProviderAccess,
+): Provider | null {
+  const prefix = `config.providers.${alias}.`;
+  const className = settings.get(`${prefix}class`)?.trim();
+  if (className === undefined) return null;
+  if (className !== FILE && className !== DIRECTORY && className !== ENVIRONMENT) {
+    const advice = `Ottla runs no Java classes. Use ${FILE}, ${DIRECTORY} or ${ENVIRONMENT}.`;
+    throw ConfigError.invalid(`${prefix}class`, className, advice);
+  }
+  const limit = `${prefix}param.${className === ENVIRONMENT ? 'allowlist.pattern' : 'allowed.paths'}`;
+  // A misspelled limit would leave the provider unrestricted.
+  const unknown = [...settings.keys()].find((name) => name.startsWith(`${prefix}param.`) && name !== limit);
+  if (unknown !== undefined) throw new ConfigError(`${unknown} is not known. The only parameter is ${limit}.`);
+  const text = settings.get(limit);
+  return className === ENVIRONMENT
+    ? environmentProvider(limit, text, access)
+    : fileProvider({ isDirectory: className === DIRECTORY, limit, paths: elementsOf(text ?? '') }, access);
+}
+
+function environmentProvider(limit: string, pattern: string | undefined, access: ProviderAccess): Provider {
+  let matches = (_name: string) => true;
+  try {
+    if (pattern !== undefined) matches = compileExpression(pattern);
+  } catch (error) {
+    if (error instanceof PackageLoadError) throw new ConfigError(`${limit} cannot be enforced. ${error.message}`);
+    if (!(error instanceof ExpressionError)) throw error;
+    throw ConfigError.invalid(limit, pattern ?? null, `Use a regular expression in RE2 syntax (${error.message}).`);
+  }
+  return {
+    limit: pattern === undefined ? null : limit,
+    targetOf({ path, key }) {
+      if (path !== '') throw new ConfigError('An environment variable has neither a path nor a default value.');
+      return { variable: key };
+    },
+    allows: (target) => 'variable' in target && matches(target.variable),
+    read({ key }) {
+      const value = access.variable(key);
+      if (value === undefined) throw new ConfigError('The environment variable is not set.');
+      return value;
+    },
+  };
+}
+
+function fileProvider(
+  { isDirectory, limit, paths }: { isDirectory: boolean; limit: string; paths: readonly string[] },
+  access: ProviderAccess,
+): Provider {
+  const realPath = (path: string): string | null => {
+    try {
+      return access.realPath(path);
+    } catch {
+      return null;
+    }
+  };
+  const roots = paths.flatMap((path) => {
+    const real = isAbsolute(path) ? realPath(path) : null;
+    if (real === null) throw ConfigError.invalid(limit, path, 'List absolute paths that exist.');
+    return [real, path];
+  });
+  const fileOf = ({ path, key }: Lookup): string => {
+    if (path === '') throw new ConfigError('The reference needs both a path and a key, separated by a colon.');
+    if (isDirectory && /[/\\]/.test(key)) throw new ConfigError('The key must be the name of a file in the directory.');
+    // Following the links first keeps one from leading out of the allowed paths.
+    const file = resolve(isDirectory ? join(path, key) : path);
+    return realPath(file) ?? file;
+  };
+  return {
+    limit: paths.length === 0 ? null : limit,
+    targetOf: (lookup) => ({ file: fileOf(lookup) }),
+    allows: (target) => 'file' in target && (paths.length === 0 || roots.some((root) => contains(root, target.file))),
+    read(lookup) {
+      const file = fileOf(lookup);
+      let bytes: Buffer;
+      try {
+        bytes = access.readFile(file, MAX_FILE_BYTES);
+      } catch (error) {
+        throw new ConfigError(readFailure(error));
+      }
+      return isDirectory ? bytes.toString('utf8').replace(/^\ufeff/, '') : propertyOf(bytes, lookup.key);
+    },
+  };
+}
+
+function contains(root: string, file: string): boolean {
+  const path = relative(root, file);
+  return !isAbsolute(path) && path.split(sep)[0] !== '..';
+}
+
+function propertyOf(bytes: Buffer, key: string): string {
+  let value: string | undefined;
+  try {
+    value = parseProperties(decodeProperties(bytes)).get(key);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    throw new ConfigError('The file is not a valid properties file.');
+  }
+  if (value === undefined) throw new ConfigError('The file has no such key.');
+  return value;
+}

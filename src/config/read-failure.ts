@@ -1,0 +1,20 @@
+/** Explains in one sentence why a file that a setting names could not be read. */
+export function readFailure(error: unknown): string {
+  const code = (error as NodeJS.ErrnoException | null)?.code;
+  switch (code) {
+    case 'ENOENT':
+    case 'ENOTDIR':
+      return 'The file does not exist.';
+    case 'EISDIR':
+      return 'It is a directory.';
+    case 'EFTYPE':
+      return 'It is not a regular file.';
+    case 'EFBIG':
+      return 'The file is too large.';
+    case 'EACCES':
+    case 'EPERM':
+      return "The broker's user has no permission to read the file.";
+    default:
+      return `The file cannot be read${code === undefined ? '' : ` (${code})`}.`;
+  }
+}
