@@ -55,6 +55,7 @@ export type ForwardedApiServices = ServicesOf<typeof createTopicsHandler> &
   ServicesOf<typeof controllerAlterConfigsHandler> &
   ServicesOf<typeof controllerIncrementalAlterConfigsHandler> &
   ServicesOf<typeof electLeadersHandler> &
+  ServicesOf<typeof createAclsHandler> &
   ServicesOf<typeof alterClientQuotasHandler> &
   ServicesOf<typeof alterUserScramCredentialsHandler> &
   TokenServices &
@@ -77,7 +78,7 @@ export function createControllerApiTable(services: ControllerApiServices): ApiTa
     apiOf(describeConfigsHandler(services)),
     apiOf(saslHandshakeHandler),
     apiOf(saslAuthenticateHandler),
-    apiOf(describeAclsHandler),
+    apiOf(describeAclsHandler(services)),
     apiOf(describeDelegationTokenHandler(services)),
     apiOf(controllerRegistrationHandler(services)),
     apiOf(brokerRegistrationHandler(services)),
@@ -122,7 +123,7 @@ function forwardedApis(services: ForwardedApiServices, newApi: typeof apiOf): Ap
     newApi(createDelegationTokenHandler(services)),
     newApi(renewDelegationTokenHandler(services)),
     newApi(expireDelegationTokenHandler(services)),
-    newApi(createAclsHandler),
-    newApi(deleteAclsHandler),
+    newApi(createAclsHandler(services)),
+    newApi(deleteAclsHandler(services)),
   ];
 }

@@ -1,23 +1,52 @@
 /**
  * CreateAcls, key 30, versions 1-3.
  *
- * v2 flexible; v3 user resources.
- * Errors: always SECURITY_DISABLED, because there is no authorizer. Apache Kafka responds the same way without
- * `authorizer.class.name`, and clients handle this error.
+ * v2 flexible; v3 user resources. The ACLs are in force on this node before it responds.
+ * Errors: per ACL INVALID_REQUEST (an unknown code, an empty name, a principal without a type, a cluster name other than
+ * `kafka-cluster`); POLICY_VIOLATION for more than 10,000 new ACLs; UNKNOWN_SERVER_ERROR if an ACL has ANY or MATCH;
+ * SECURITY_DISABLED without `authorizer.class.name`.
  */
 
-import { errorCode } from '../wire/errors.ts';
-import { createAclsRequest, createAclsResponse } from '../wire/schema/create-acls.ts';
+import { FILTER_CODE_PROBLEM, hasFilterCode } from '../controller/acl-control.ts';
+import type { AclBinding } from '../metadata/acl-binding.ts';
+import { errorCode, KafkaError } from '../wire/errors.ts';
+import { type CreateAclsRequest, createAclsRequest, createAclsResponse } from '../wire/schema/create-acls.ts';
+import type { InputOf } from '../wire/schema.ts';
+import type { TopicVisibility } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
-import { withoutAuthorizer } from './shared/authorized-operations.ts';
+import { type AclServices, enforcedAcls } from './shared/acl-services.ts';
 
-export const createAclsHandler: Handler<typeof createAclsRequest, typeof createAclsResponse> = {
-  request: createAclsRequest,
-  response: createAclsResponse,
-  access: [onCluster('ALTER')],
-  handle: withoutAuthorizer('ACLs cannot be created, because this cluster has no authorizer.'),
-  failed: ({ creations }, error, message) => ({
-    results: creations.map(() => ({ errorCode: errorCode(error), errorMessage: message })),
-  }),
-};
+export function createAclsHandler(services: AclServices): Handler<typeof createAclsRequest, typeof createAclsResponse> {
+  return {
+    request: createAclsRequest,
+    response: createAclsResponse,
+    access: [onCluster('ALTER')],
+    async handle({ creations }) {
+      enforcedAcls(services, 'created');
+      const acls = creations.map(bindingOf);
+      // Kafka fails the whole request with this error, and creates none of its ACLs.
+      if (acls.some(hasFilterCode)) throw new KafkaError('UNKNOWN_SERVER_ERROR', FILTER_CODE_PROBLEM);
+      const results = await services.aclController.createAcls(acls);
+      return { results: results.map(({ error, message }) => ({ errorCode: errorCode(error), errorMessage: message })) };
+    },
+    failed: ({ creations }, error, message) => ({
+      results: creations.map(() => ({ errorCode: errorCode(error), errorMessage: message })),
+    }),
+  };
+}
+
+/** Delays the response of a remote controller until this broker enforces the new ACLs. */
+export function createdAclsInForce(services: AclServices & { readonly topicVisibility: TopicVisibility }) {
+  return async ({ creations }: CreateAclsRequest, { results = [] }: InputOf<typeof createAclsResponse>) => {
+    const { acls } = services.authorizer;
+    if (acls === undefined) return;
+    const created = creations.filter((_, index) => results[index]?.errorCode === 0).map(bindingOf);
+    await services.topicVisibility.untilVisible(() => created.every((acl) => acls.has(acl)));
+  };
+}
+
+function bindingOf(creation: CreateAclsRequest['creations'][number]): AclBinding {
+  const { resourceType, resourceName, resourcePatternType, principal, host, operation, permissionType } = creation;
+  return { resourceType, resourceName, patternType: resourcePatternType, principal, host, operation, permissionType };
+}

@@ -1,23 +1,49 @@
 /**
  * DeleteAcls, key 31, versions 1-3.
  *
- * v2 flexible; v3 user resources.
- * Errors: always SECURITY_DISABLED, because there is no authorizer. Apache Kafka responds the same way without
- * `authorizer.class.name`, and clients handle this error.
+ * v2 flexible; v3 user resources. The deletion is in force on this node before it responds.
+ * Errors: per filter INVALID_REQUEST (an unknown code; for all filters if they match more than 10,000 ACLs);
+ * SECURITY_DISABLED without `authorizer.class.name`.
  */
 
+import type { AclBinding } from '../metadata/acl-binding.ts';
 import { errorCode } from '../wire/errors.ts';
-import { deleteAclsRequest, deleteAclsResponse } from '../wire/schema/delete-acls.ts';
+import { type DeleteAclsRequest, deleteAclsRequest, deleteAclsResponse } from '../wire/schema/delete-acls.ts';
+import type { InputOf } from '../wire/schema.ts';
+import type { TopicVisibility } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
-import { withoutAuthorizer } from './shared/authorized-operations.ts';
+import { type AclServices, enforcedAcls } from './shared/acl-services.ts';
 
-export const deleteAclsHandler: Handler<typeof deleteAclsRequest, typeof deleteAclsResponse> = {
-  request: deleteAclsRequest,
-  response: deleteAclsResponse,
-  access: [onCluster('ALTER')],
-  handle: withoutAuthorizer('ACLs cannot be deleted, because this cluster has no authorizer.'),
-  failed: ({ filters }, error, message) => ({
-    filterResults: filters.map(() => ({ errorCode: errorCode(error), errorMessage: message })),
-  }),
-};
+export function deleteAclsHandler(services: AclServices): Handler<typeof deleteAclsRequest, typeof deleteAclsResponse> {
+  return {
+    request: deleteAclsRequest,
+    response: deleteAclsResponse,
+    access: [onCluster('ALTER')],
+    async handle({ filters }) {
+      enforcedAcls(services, 'deleted');
+      const results = await services.aclController.deleteAcls(filters);
+      return {
+        filterResults: results.map(({ error, message, deleted }) => ({
+          errorCode: errorCode(error),
+          errorMessage: message,
+          matchingAcls: deleted.map((acl) => ({ ...acl, errorMessage: null })),
+        })),
+      };
+    },
+    failed: ({ filters }, error, message) => ({
+      filterResults: filters.map(() => ({ errorCode: errorCode(error), errorMessage: message })),
+    }),
+  };
+}
+
+/** Delays the response of a remote controller until this broker has dropped the deleted ACLs. */
+export function deletedAclsGone(services: AclServices & { readonly topicVisibility: TopicVisibility }) {
+  return async (_request: DeleteAclsRequest, { filterResults = [] }: InputOf<typeof deleteAclsResponse>) => {
+    const { acls } = services.authorizer;
+    if (acls === undefined) return;
+    // The response was decoded, so it has every field.
+    const deleted = filterResults.flatMap(({ matchingAcls = [] }) => matchingAcls) as AclBinding[];
+    await services.topicVisibility.untilVisible(() => !deleted.some((acl) => acls.has(acl)));
+  };
+}

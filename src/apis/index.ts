@@ -15,11 +15,11 @@ import { alterUserScramCredentialsHandler } from './alter-user-scram-credentials
 import { type ApiVersionsServices, apiVersionsHandler } from './api-versions.ts';
 import { consumerGroupDescribeHandler } from './consumer-group-describe.ts';
 import { consumerGroupHeartbeatHandler } from './consumer-group-heartbeat.ts';
-import { createAclsHandler } from './create-acls.ts';
+import { createAclsHandler, createdAclsInForce } from './create-acls.ts';
 import { createDelegationTokenHandler, createdTokenVisible } from './create-delegation-token.ts';
 import { createPartitionsHandler } from './create-partitions.ts';
 import { createdTopicsVisible, createTopicsHandler } from './create-topics.ts';
-import { deleteAclsHandler } from './delete-acls.ts';
+import { deleteAclsHandler, deletedAclsGone } from './delete-acls.ts';
 import { deleteGroupsHandler } from './delete-groups.ts';
 import { deleteRecordsHandler } from './delete-records.ts';
 import { deletedTopicsGone, deleteTopicsHandler } from './delete-topics.ts';
@@ -104,6 +104,7 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   ServicesOf<typeof alterClientQuotasHandler> &
   ServicesOf<typeof describeUserScramCredentialsHandler> &
   ServicesOf<typeof alterUserScramCredentialsHandler> &
+  ServicesOf<typeof describeAclsHandler> &
   ServicesOf<typeof findCoordinatorHandler> &
   ServicesOf<typeof joinGroupHandler> &
   ServicesOf<typeof syncGroupHandler> &
@@ -160,9 +161,9 @@ export function createApiTable(services: ApiServices): ApiTable {
     apiOf(forwarded(alterUserScramCredentialsHandler(services), services.forwarding)),
     apiOf(saslHandshakeHandler),
     apiOf(saslAuthenticateHandler),
-    apiOf(describeAclsHandler),
-    apiOf(forwarded(createAclsHandler, services.forwarding)),
-    apiOf(forwarded(deleteAclsHandler, services.forwarding)),
+    apiOf(describeAclsHandler(services)),
+    apiOf(forwarded(createAclsHandler(services), services.forwarding, createdAclsInForce(services))),
+    apiOf(forwarded(deleteAclsHandler(services), services.forwarding, deletedAclsGone(services))),
     apiOf(
       forwardedTokenRequest(createDelegationTokenHandler(services), forwarding, createdTokenVisible(topicVisibility)),
     ),

@@ -5,11 +5,13 @@
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { Steps } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
+import type { AclFilter } from '../metadata/acl-binding.ts';
 import type { AlterPartitionRequest } from '../wire/schema/alter-partition.ts';
 import type { AlterPartitionReassignmentsRequest } from '../wire/schema/alter-partition-reassignments.ts';
 import type { AssignReplicasToDirsRequest } from '../wire/schema/assign-replicas-to-dirs.ts';
 import type { ElectLeadersRequest } from '../wire/schema/elect-leaders.ts';
 import type { ListPartitionReassignmentsRequest } from '../wire/schema/list-partition-reassignments.ts';
+import type { CreateAclsCommand, DeleteAclsResult } from './acl-control.ts';
 import type { BrokerRegistration, ControllerRegistration } from './broker-control.ts';
 import type { ConfigChange, ConfigResource } from './config-control.ts';
 import type { ControlFailure } from './control-record.ts';
@@ -92,6 +94,11 @@ export interface CommandTable {
   };
   /** The response is true if more tokens may have expired. */
   removeExpiredTokens: { readonly command: { readonly nowMs: number }; readonly response: boolean };
+  createAcls: { readonly command: CreateAclsCommand; readonly response: readonly ControlFailure[] };
+  deleteAcls: {
+    readonly command: { readonly filters: readonly AclFilter[] };
+    readonly response: readonly DeleteAclsResult[];
+  };
   allocateProducerIds: { readonly command: BrokerOfEpoch; readonly response: ProducerIdBlock | ControlFailure };
   /** `newBrokerEpoch` is the offset of the next record in the metadata log. */
   registerBroker: {

@@ -21,6 +21,7 @@ import { beginTransactionRecord } from '../wire/schema/begin-transaction-record.
 import { configRecord } from '../wire/schema/config-record.ts';
 import { endTransactionRecord } from '../wire/schema/end-transaction-record.ts';
 import { noOpRecord } from '../wire/schema/no-op-record.ts';
+import { AclControl } from './acl-control.ts';
 import { BrokerControl, listenerProblem } from './broker-control.ts';
 import type {
   AlterConfigsResult,
@@ -80,6 +81,7 @@ export class ControllerMachine {
   readonly directories: DirectoryControl;
   readonly producerIds: ProducerIdControl;
   readonly quotas: QuotaControl;
+  readonly acls: AclControl;
   readonly scramCredentials: ScramControl;
   readonly tokens: TokenControl;
   /** Offset of the BeginTransaction record of an open transaction; null when none is open. */
@@ -116,6 +118,7 @@ export class ControllerMachine {
     this.inSyncReplicas = new IsrControl({ topics, brokers, partitions });
     this.directories = new DirectoryControl({ topics, brokers, partitions });
     this.producerIds = new ProducerIdControl(registry);
+    this.acls = new AclControl(registry);
     this.quotas = new QuotaControl({ registry, rules });
     this.scramCredentials = new ScramControl({ registry, features });
     this.tokens = new TokenControl({ registry, features });
@@ -176,6 +179,10 @@ export class ControllerMachine {
         return yield* this.tokens.changeExpiry(command);
       case 'removeExpiredTokens':
         return this.tokens.removeExpired(command.nowMs);
+      case 'createAcls':
+        return yield* this.acls.create(command);
+      case 'deleteAcls':
+        return yield* this.acls.delete(command.filters);
       case 'allocateProducerIds':
         return this.#staleEpochResult(command) ?? this.producerIds.allocate(command.brokerId, command.brokerEpoch);
       case 'registerBroker':
@@ -488,6 +495,12 @@ export class ControllerMachine {
       case 'ClientQuotaRecord':
         this.quotas.replay(record.value);
         return;
+      case 'AccessControlEntryRecord':
+        this.acls.replay(record.value);
+        return;
+      case 'RemoveAccessControlEntryRecord':
+        this.acls.replayRemoval(record.value.id);
+        return;
       case 'BeginTransactionRecord':
         this.takeSnapshot(offset);
         this.#transactionStartOffset = offset;
@@ -512,8 +525,6 @@ export class ControllerMachine {
         this.scramCredentials.replayRemoval(record.value);
         return;
       // No command reads or changes this state yet. The metadata image keeps it.
-      case 'AccessControlEntryRecord':
-      case 'RemoveAccessControlEntryRecord':
       case 'ZkMigrationStateRecord':
       case 'NoOpRecord':
       case 'unknown':

@@ -19,9 +19,11 @@ import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { runTimeSliced, runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
 import { randomUuid, type Uuid } from '../base/uuid.ts';
+import type { AclBinding, AclFilter } from '../metadata/acl-binding.ts';
 import { KRAFT_VERSION } from '../metadata/features.ts';
 import type { CommittedBatch, MetadataSnapshot } from '../metadata/metadata-loader.ts';
 import { KafkaError } from '../wire/errors.ts';
+import type { DeleteAclsResult } from './acl-control.ts';
 import type { BrokerRegistration, ControllerRegistration } from './broker-control.ts';
 import { BrokerSessions } from './broker-sessions.ts';
 import type {
@@ -269,6 +271,16 @@ export class Controller {
 
   async changeTokenExpiry(change: TokenExpiryChange): Promise<TokenResult> {
     return this.#run({ kind: 'changeTokenExpiry', ...change, nowMs: this.#options.clock.nowMs() });
+  }
+
+  /** One result per ACL, in order. */
+  async createAcls(acls: readonly AclBinding[]): Promise<readonly ControlFailure[]> {
+    return this.#run({ kind: 'createAcls', acls, newId: () => randomUuid(this.#options.random) });
+  }
+
+  /** One result per filter, in order. */
+  async deleteAcls(filters: readonly AclFilter[]): Promise<readonly DeleteAclsResult[]> {
+    return this.#run({ kind: 'deleteAcls', filters });
   }
 
   async allocateProducerIds(broker: BrokerOfEpoch): Promise<ProducerIdBlock | ControlFailure> {

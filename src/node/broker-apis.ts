@@ -120,6 +120,8 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
     }),
     forwarding: parts.forwarding,
     topicVisibility: changes,
+    authorizer: options.authorizer,
+    aclController: controller,
     quorum: options.quorum,
     topicController: new LocalTopicController(controller, timer),
     clusterController: new LocalClusterController({ controller, timer }),

@@ -30,6 +30,8 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
   const services = {
     controller,
     quorum: quorumReplica(quorum),
+    authorizer: node.authorizer,
+    aclController: controller,
     topicController: new LocalTopicController(controller, timer),
     clusterController: new LocalClusterController({ controller, timer }),
     topicDeletion: {
@@ -51,7 +53,11 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
       advertisesDialledAddress: false,
     },
   };
-  const forwarded = createDispatch({ ...dispatchOptions, table: createForwardedApiTable(services) });
+  const forwarded = createDispatch({
+    ...dispatchOptions,
+    authorizer: node.authorization.forwardedAuthorizer,
+    table: createForwardedApiTable(services),
+  });
   const table = createControllerApiTable({
     ...services,
     configs: configsView(() => quorum.image),

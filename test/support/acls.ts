@@ -40,7 +40,9 @@ export async function createAcls(ask: Ask, acls: readonly AclBinding[], version 
 /** Returns, for each filter, its error or the number of ACLs that it deleted. */
 export async function deleteAcls(ask: Ask, filters: readonly AclFilter[], version = 3): Promise<(string | number)[]> {
   const { filterResults } = await ask<DeleteAclsResponse>('DeleteAcls', version, { filters });
-  return filterResults.map(({ errorCode, matchingAcls }) => (errorCode === 0 ? matchingAcls.length : errorName(errorCode)));
+  return filterResults.map(({ errorCode, matchingAcls }) =>
+    errorCode === 0 ? matchingAcls.length : errorName(errorCode),
+  );
 }
 
 /** Returns the ACLs in a fixed order. Throws the name of the error, if there is one. */

@@ -33,7 +33,7 @@ import { parseVersions, type VersionRange } from '../../wire/versions.ts';
 import { Writer } from '../../wire/writer.ts';
 import { unsupportedApiVersionsResponse } from '../api-versions.ts';
 import type { Handler, RequestContext } from '../handler.ts';
-import { enforceAccess } from './access.ts';
+import { type Access, enforceAccess } from './access.ts';
 import type { TimeQuota } from './client-quotas.ts';
 import { isLargeRequest, isLargeResponse, mayBeTimeSliced } from './large-messages.ts';
 import { loggableMessage } from './loggable-message.ts';
@@ -49,6 +49,8 @@ export interface Api {
   readonly name: string;
   readonly versions: VersionRange;
   readonly advertised: VersionRange;
+  /** The ACLs that the handler declares, for the documentation. */
+  readonly access: Access<never>;
   /** The first version that uses request header v2, or infinity if there is none. */
   readonly flexibleFrom: number;
   serve(reader: Reader, context: RequestContext, dependencies: DispatchDependencies): Reply | Promise<Reply>;
@@ -320,6 +322,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     name,
     versions,
     advertised: handler.advertised ?? versions,
+    access: handler.access,
     flexibleFrom,
     serve(reader, context, dependencies) {
       const { apiVersion, usage } = context;
