@@ -12,14 +12,15 @@
 
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
+import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import {
   type AddPartitionsToTxnRequest,
   addPartitionsToTxnRequest,
   addPartitionsToTxnResponse,
 } from '../wire/schema/add-partitions-to-txn.ts';
-import type { Handler } from './handler.ts';
-import { perItem } from './pipeline/access.ts';
+import type { Handler, RequestContext } from './handler.ts';
+import { onResource, perItem } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface AddPartitionsToTxnServices {
@@ -42,15 +43,23 @@ export function addPartitionsToTxnHandler(
   return {
     request: addPartitionsToTxnRequest,
     response: addPartitionsToTxnResponse,
-    access: [perItem('CLUSTER_ACTION', 'CLUSTER'), perItem('WRITE', 'TRANSACTIONAL_ID'), perItem('WRITE', 'TOPIC')],
+    access: [
+      onResource('CLUSTER_ACTION', 'CLUSTER', (_request, apiVersion) =>
+        apiVersion >= firstVersionForBrokers ? CLUSTER_RESOURCE_NAME : null,
+      ),
+      onResource('WRITE', 'TRANSACTIONAL_ID', (request, apiVersion) =>
+        apiVersion < firstVersionForBrokers ? request.v3AndBelowTransactionalId : null,
+      ),
+      perItem('WRITE', 'TOPIC'),
+    ],
 
-    async handle(request, { apiVersion }) {
-      if (apiVersion < firstVersionForBrokers) {
+    async handle(request, context) {
+      if (context.apiVersion < firstVersionForBrokers) {
         const transaction = transactionOf(request);
-        return { resultsByTopicV3AndBelow: results(transaction, await decide(services, transaction, apiVersion)) };
+        return { resultsByTopicV3AndBelow: results(transaction, await decide(services, transaction, context)) };
       }
       // All transactions are submitted before any is awaited, so each shard sees them in request order.
-      const outcomes = await Promise.all(request.transactions.map((each) => decide(services, each, apiVersion)));
+      const outcomes = await Promise.all(request.transactions.map((each) => decide(services, each, context)));
       return {
         resultsByTransaction: request.transactions.map((transaction, index) => ({
           transactionalId: transaction.transactionalId,
@@ -80,11 +89,16 @@ function transactionOf(request: AddPartitionsToTxnRequest): Transaction {
 async function decide(
   services: AddPartitionsToTxnServices,
   transaction: Transaction,
-  apiVersion: number,
+  { apiVersion, permissions }: RequestContext,
 ): Promise<ErrorOf> {
+  // A broker has already authorized the producer on whose behalf it sends the request.
+  const checked = apiVersion < firstVersionForBrokers ? transaction.topics.map(({ name }) => name) : [];
+  const denied = new Set(
+    checked.filter((name) => isInternalTopic(name) || !permissions.allows('WRITE', 'TOPIC', name)),
+  );
   const { topicsByName } = services.metadata.image;
   const problemOf: ErrorOf = (topic, partition) => {
-    if (apiVersion < firstVersionForBrokers && isInternalTopic(topic)) return 'TOPIC_AUTHORIZATION_FAILED';
+    if (denied.has(topic)) return 'TOPIC_AUTHORIZATION_FAILED';
     return topicsByName.get(topic)?.partitions.has(partition) ? 'NONE' : 'UNKNOWN_TOPIC_OR_PARTITION';
   };
   if (transaction.topics.some(({ name, partitions }) => partitions.some((each) => problemOf(name, each) !== 'NONE'))) {

@@ -7,6 +7,7 @@
 
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import { type AlterConfigsRequest, alterConfigsRequest, alterConfigsResponse } from '../wire/schema/alter-configs.ts';
 import {
   type AlterConfigsResult,
@@ -20,9 +21,9 @@ import {
   repeatedResourceProblem,
   repeatedResources,
 } from './admin/alter-configs-preprocess.ts';
+import { configAccess, configDenial } from './admin/config-access.ts';
 import type { Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
-import { perItem } from './pipeline/access.ts';
 import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
 
 type Resource = AlterConfigsRequest['resources'][number];
@@ -47,13 +48,15 @@ export function alterConfigsHandler(
   return {
     request: alterConfigsRequest,
     response: alterConfigsResponse,
-    access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
+    access: configAccess('ALTER_CONFIGS'),
     async handle(request, context) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);
       const refused = new Map<Resource, Problem>();
       for (const resource of resources) {
-        const problem = repeated.has(resource) ? repeatedResourceProblem : resourceProblem(services, resource);
+        const problem = repeated.has(resource)
+          ? repeatedResourceProblem
+          : resourceProblem(services, resource, context.permissions);
         if (problem !== null) refused.set(resource, problem);
       }
       const remaining = resources.filter((resource) => !refused.has(resource));
@@ -65,16 +68,22 @@ export function alterConfigsHandler(
   };
 }
 
-function resourceProblem({ brokerConfig }: AlterConfigsServices, resource: Resource): Problem | null {
+function resourceProblem(
+  { brokerConfig }: AlterConfigsServices,
+  resource: Resource,
+  permissions: Permissions,
+): Problem | null {
   const problem = configsProblem(resource.configs, () => true);
   if (problem !== null) return problem;
-  if (isStoredResourceType(resource.resourceType)) return null;
+  if (isStoredResourceType(resource.resourceType)) return configDenial(permissions, 'ALTER_CONFIGS', resource);
   if (resource.resourceType !== configResourceType.BROKER) {
     return invalidRequest(`AlterConfigs does not support resource type ${resource.resourceType}.`);
   }
   const configs = new Map(resource.configs.map((config) => [config.name, config.value ?? '']));
   return (
     brokerNameProblem(brokerConfig, resource.resourceName) ??
+    // Validation may read files that the configs name, so the client is authorized first.
+    configDenial(permissions, 'ALTER_CONFIGS', resource) ??
     brokerConfigsProblem(brokerConfig, resource.resourceName, configs)
   );
 }

@@ -7,12 +7,13 @@
 
 import type { SliceBudget } from '../base/steps.ts';
 import type { DescribedConsumerGroup, GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { consumerGroupDescribeRequest, consumerGroupDescribeResponse } from '../wire/schema/consumer-group-describe.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
-import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
+import { authorizedOperations, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 export interface ConsumerGroupDescribeServices {
   readonly groups: Pick<GroupCoordinator, 'describeConsumerGroups'>;
@@ -22,6 +23,7 @@ export interface ConsumerGroupDescribeServices {
 
 type ResponseGroup = NonNullable<InputOf<typeof consumerGroupDescribeResponse>['groups']>[number];
 
+const hiddenTopicMessage = 'The client needs the Describe permission on every topic that is assigned in the group.';
 const memberType = { classic: 0, consumer: 1 } as const;
 
 export function consumerGroupDescribeHandler(
@@ -32,19 +34,35 @@ export function consumerGroupDescribeHandler(
     response: consumerGroupDescribeResponse,
     access: [perItem('DESCRIBE', 'GROUP'), perItem('DESCRIBE', 'TOPIC')],
 
-    async handle(request, { usage }) {
+    async handle(request, { usage, permissions }) {
       const groups: ResponseGroup[] = [];
+      const denied: ResponseGroup[] = [];
       for (const groupId of request.groupIds) {
-        if (groups.length > 0 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
+        if (groups.length + denied.length > 0 && services.timeBudget.isSpent())
+          await services.timeBudget.nextIteration();
+        if (!permissions.allows('DESCRIBE', 'GROUP', groupId)) {
+          denied.push({ groupId, errorCode: errorCode('GROUP_AUTHORIZATION_FAILED') });
+          continue;
+        }
         const [group] = await services.groups.describeConsumerGroups([groupId]);
+        if (isAssignedHiddenTopic(group!, permissions)) {
+          groups.push({
+            groupId,
+            errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED'),
+            errorMessage: hiddenTopicMessage,
+          });
+          continue;
+        }
         for (const { assignment, targetAssignment } of group!.members) {
           usage.addResponseEntries(1);
           for (const { partitions } of [...assignment, ...targetAssignment])
             usage.addResponseEntries(partitions.length);
         }
-        groups.push(responseGroup(group!, request.includeAuthorizedOperations));
+        const withOperations = request.includeAuthorizedOperations && group!.error === 'NONE';
+        const operations = withOperations ? authorizedOperations(permissions, 'GROUP', groupId) : OPERATIONS_OMITTED;
+        groups.push(responseGroup(group!, operations));
       }
-      return { groups };
+      return { groups: denied.concat(groups) };
     },
 
     failed(request, error, message) {
@@ -55,7 +73,14 @@ export function consumerGroupDescribeHandler(
   };
 }
 
-function responseGroup({ error, members, ...group }: DescribedConsumerGroup, withOperations: boolean): ResponseGroup {
+function isAssignedHiddenTopic({ members }: DescribedConsumerGroup, permissions: Permissions): boolean {
+  if (!permissions.isEnforced) return false;
+  const assigned = members.flatMap(({ assignment, targetAssignment }) => [...assignment, ...targetAssignment]);
+  const topics = new Set(assigned.map(({ topicName }) => topicName));
+  return [...topics].some((topic) => !permissions.allows('DESCRIBE', 'TOPIC', topic));
+}
+
+function responseGroup({ error, members, ...group }: DescribedConsumerGroup, operations: number): ResponseGroup {
   return Object.assign(group, {
     errorCode: errorCode(error),
     members: members.map(({ usesClassicProtocol, assignment, targetAssignment, ...member }) => ({
@@ -64,6 +89,6 @@ function responseGroup({ error, members, ...group }: DescribedConsumerGroup, wit
       targetAssignment: { topicPartitions: targetAssignment },
       memberType: usesClassicProtocol ? memberType.classic : memberType.consumer,
     })),
-    authorizedOperations: withOperations && error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_OMITTED,
+    authorizedOperations: operations,
   });
 }

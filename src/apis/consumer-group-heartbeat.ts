@@ -14,6 +14,7 @@ import {
 } from '../wire/schema/consumer-group-heartbeat.ts';
 import type { Handler } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
+import { groupClientOf } from './shared/group-client.ts';
 
 export interface ConsumerGroupHeartbeatServices {
   readonly groups: Pick<GroupCoordinator, 'consumerGroupHeartbeat'>;
@@ -27,9 +28,13 @@ export function consumerGroupHeartbeatHandler(
     response: consumerGroupHeartbeatResponse,
     access: [onResource('READ', 'GROUP', (request) => request.groupId), perItem('DESCRIBE', 'TOPIC')],
 
-    async handle(request, { apiVersion, clientId, connection }) {
-      const client = { clientId: clientId ?? '', clientHost: `/${connection.clientAddress}` };
-      const result = await services.groups.consumerGroupHeartbeat(request, client, apiVersion);
+    async handle(request, context) {
+      const { apiVersion, permissions } = context;
+      // A regular expression is not checked here. It skips the topics that the client may not describe.
+      if (request.subscribedTopicNames?.some((topic) => !permissions.allows('DESCRIBE', 'TOPIC', topic))) {
+        return { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };
+      }
+      const result = await services.groups.consumerGroupHeartbeat(request, groupClientOf(context), apiVersion);
       return {
         errorCode: errorCode(result.error),
         errorMessage: result.errorMessage,

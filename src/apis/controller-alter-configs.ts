@@ -9,6 +9,7 @@
 
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import { alterConfigsRequest, alterConfigsResponse } from '../wire/schema/alter-configs.ts';
 import {
   incrementalAlterConfigsRequest,
@@ -23,6 +24,7 @@ import {
   nodeIdProblem,
   type ResourceName,
 } from './admin/alter-configs-preprocess.ts';
+import { configAccess, configDenial } from './admin/config-access.ts';
 import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
 import type { AlterConfigsController } from './alter-configs.ts';
 import type { Handler } from './handler.ts';
@@ -35,9 +37,9 @@ export function controllerAlterConfigsHandler(services: {
   return {
     request: alterConfigsRequest,
     response: alterConfigsResponse,
-    access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
+    access: configAccess('ALTER_CONFIGS'),
     handle: ({ resources, validateOnly }, context) =>
-      alter(resources, new Map(), (remaining) =>
+      alter(resources, new Map(), context.permissions, (remaining) =>
         services.controller.alterConfigs(remaining, { validateOnly }, context),
       ),
     failed: (request, error, message) => allFailed(request, error, message),
@@ -53,17 +55,20 @@ export function controllerIncrementalAlterConfigsHandler(services: {
   return {
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
-    access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
+    access: [...configAccess('ALTER_CONFIGS'), perItem('CLUSTER_ACTION', 'CLUSTER')],
     handle({ resources, validateOnly }, context) {
+      const { permissions } = context;
       const ofLoggers = resources.filter(({ resourceType }) => resourceType === configResourceType.BROKER_LOGGER);
       const localResults = new Map(
         ofLoggers.map((resource) => [
           resource,
-          nodeIdProblem(brokerConfig, resource.resourceName) ??
+          // Unlike a broker, a Kafka controller requires ClusterAction to change log levels.
+          configDenial(permissions, 'CLUSTER_ACTION', resource) ??
+            nodeIdProblem(brokerConfig, resource.resourceName) ??
             alterLoggerLevels(loggers, resource.configs, validateOnly),
         ]),
       );
-      return alter(resources, localResults, (remaining) =>
+      return alter(resources, localResults, permissions, (remaining) =>
         controller.incrementalAlterConfigs(remaining, { validateOnly }, context),
       );
     },
@@ -78,6 +83,7 @@ const repeatedResourceProblem = invalidRequest('The request lists this resource 
 async function alter<R extends ResourceName>(
   resources: readonly R[],
   localResults: ReadonlyMap<R, Problem | null>,
+  permissions: Permissions,
   alterRemaining: (resources: readonly R[]) => Promise<readonly AlterConfigsResult[]>,
 ) {
   const outcomes = new Map(localResults);
@@ -96,6 +102,10 @@ async function alter<R extends ResourceName>(
     outcomes.set(earlier, repeatedResourceProblem);
     return false;
   });
+  for (const resource of reported) {
+    const denial = outcomes.has(resource) ? null : configDenial(permissions, 'ALTER_CONFIGS', resource);
+    if (denial !== null) outcomes.set(resource, denial);
+  }
   const remaining = reported.filter((resource) => !outcomes.has(resource));
   return assemble(reported, outcomes, remaining.length === 0 ? [] : await alterRemaining(remaining));
 }

@@ -13,6 +13,7 @@ import type { TopicController } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
+import { splitByAccess } from './shared/item-access.ts';
 
 type Result = NonNullable<InputOf<typeof createPartitionsResponse>['results']>[number];
 
@@ -38,7 +39,16 @@ export function createPartitionsHandler(services: {
         errorCode: errorCode('INVALID_REQUEST'),
         errorMessage: 'The request lists this topic more than once. List it once.',
       }));
-      const topics = request.topics.filter(({ name }) => !duplicates.has(name));
+      const valid = request.topics.filter(({ name }) => !duplicates.has(name));
+      const { allowed: topics, denied } = splitByAccess(
+        context.permissions,
+        'ALTER',
+        'TOPIC',
+        valid,
+        ({ name }) => name,
+      );
+      for (const { name } of denied)
+        results.push({ name, errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED'), errorMessage: null });
       if (topics.length > 0) {
         const { timeoutMs, validateOnly } = request;
         const mutationQuota = services.quotas.mutations(context, context.apiVersion >= firstVersionWithStrictQuota);

@@ -11,13 +11,15 @@
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import { errorCode } from '../wire/errors.ts';
 import { type CreateTopicsRequest, createTopicsRequest, createTopicsResponse } from '../wire/schema/create-topics.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { CreatableTopicResult, TopicController, TopicVisibility } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
-import { perItem } from './pipeline/access.ts';
+import { denialOf, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
+import { holdsOnCluster, splitByAccess } from './shared/item-access.ts';
 
 const firstVersionWithStrictQuota = 6;
 
@@ -36,13 +38,20 @@ export function createTopicsHandler(services: {
         if (seen.has(name)) duplicates.add(name);
         seen.add(name);
       }
-      const topics = request.topics.filter(({ name }) => !duplicates.has(name) && name !== CLUSTER_METADATA_TOPIC);
+      const { permissions } = context;
+      const valid = request.topics.filter(({ name }) => !duplicates.has(name) && name !== CLUSTER_METADATA_TOPIC);
+      // Create on the cluster is enough even if an ACL denies the topic.
+      const { allowed: topics, denied } = holdsOnCluster(permissions, 'CREATE')
+        ? { allowed: valid, denied: [] }
+        : splitByAccess(permissions, 'CREATE', 'TOPIC', valid, ({ name }) => name);
       const results: CreatableTopicResult[] = [];
       if (topics.length > 0) {
         const { timeoutMs, validateOnly } = request;
         const mutationQuota = services.quotas.mutations(context, context.apiVersion >= firstVersionWithStrictQuota);
         const command = { topics, timeoutMs, validateOnly, mutationQuota };
-        results.push(...(await services.topicController.createTopics(command, context)));
+        for (const result of await services.topicController.createTopics(command, context)) {
+          results.push(withVisibleSettings(result, permissions));
+        }
         context.usage.throttleTimeMs = mutationQuota.throttleTimeMs();
       }
       for (const name of duplicates) {
@@ -51,6 +60,10 @@ export function createTopicsHandler(services: {
       if (seen.has(CLUSTER_METADATA_TOPIC) && !duplicates.has(CLUSTER_METADATA_TOPIC)) {
         const message = `The name ${CLUSTER_METADATA_TOPIC} is reserved for the metadata log. Choose another name.`;
         results.push(invalidRequest(CLUSTER_METADATA_TOPIC, message));
+      }
+      for (const { name } of denied) {
+        const { error, message } = denialOf('CREATE', 'TOPIC');
+        results.push({ name, errorCode: errorCode(error), errorMessage: message });
       }
       return { topics: results };
     },
@@ -79,6 +92,14 @@ export function containsCreatedTopics(
     const shown = topicsByName.get(name)?.topicId;
     return errorCode !== 0 || (shown !== undefined && (topicId === ZERO_UUID || topicId === shown));
   });
+}
+
+/** A client without DescribeConfigs creates the topic, but gets an error in place of its settings (KIP-525). */
+function withVisibleSettings(result: CreatableTopicResult, permissions: Permissions): CreatableTopicResult {
+  const isCreated = (result.errorCode ?? 0) === 0;
+  if (!isCreated || permissions.allowsSilently('DESCRIBE_CONFIGS', 'TOPIC', result.name ?? '')) return result;
+  const topicConfigErrorCode = errorCode('TOPIC_AUTHORIZATION_FAILED');
+  return { ...result, topicConfigErrorCode, numPartitions: -1, replicationFactor: -1, configs: [] };
 }
 
 function invalidRequest(name: string, errorMessage: string): CreatableTopicResult {

@@ -11,6 +11,7 @@ import { errorCode } from '../wire/errors.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../wire/schema/delete-groups.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import { splitByAccess } from './shared/item-access.ts';
 
 export interface DeleteGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'deleteGroups'>;
@@ -25,10 +26,15 @@ export function deleteGroupsHandler(
     response: deleteGroupsResponse,
     access: [perItem('DELETE', 'GROUP')],
 
-    async handle(request) {
+    async handle(request, { permissions }) {
       const { groups, timeBudget } = services;
-      const deleted = await groups.deleteGroups(await runTimeSliced(distinctInSteps(request.groupsNames), timeBudget));
-      const results = mapInSteps(deleted, ({ groupId, error }) => ({ groupId, errorCode: errorCode(error) }));
+      const groupIds = await runTimeSliced(distinctInSteps(request.groupsNames), timeBudget);
+      const { allowed, denied } = splitByAccess(permissions, 'DELETE', 'GROUP', groupIds, (groupId) => groupId);
+      const outcomes = [
+        ...(await groups.deleteGroups(allowed)),
+        ...denied.map((groupId) => ({ groupId, error: 'GROUP_AUTHORIZATION_FAILED' as const })),
+      ];
+      const results = mapInSteps(outcomes, ({ groupId, error }) => ({ groupId, errorCode: errorCode(error) }));
       return { results: await runTimeSliced(results, timeBudget) };
     },
 

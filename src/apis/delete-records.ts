@@ -10,7 +10,7 @@ import type { Offset } from '../base/flavor.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import type { DeletedRecords } from '../replication/delete-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
-import { errorCode } from '../wire/errors.ts';
+import { type ErrorName, errorCode } from '../wire/errors.ts';
 import {
   type DeleteRecordsRequest,
   deleteRecordsRequest,
@@ -18,6 +18,7 @@ import {
 } from '../wire/schema/delete-records.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import { splitByAccess } from './shared/item-access.ts';
 
 export interface DeleteRecordsServices {
   readonly partitions: Pick<HostedPartitions, 'deleteRecords'>;
@@ -32,38 +33,38 @@ export function deleteRecordsHandler(
     response: deleteRecordsResponse,
     access: [perItem('DELETE', 'TOPIC')],
 
-    async handle(request, { usage }) {
-      const requested = requestedOffsets(request);
+    async handle(request, { usage, permissions }) {
+      const { allowed, denied } = splitByAccess(permissions, 'DELETE', 'TOPIC', request.topics, ({ name }) => name);
+      const requested = requestedOffsets(allowed);
       const pending = await runTimeSliced(
         usage.charged(deleteInSteps(services, requested, request.timeoutMs)),
         services.timeBudget,
       );
       const results = (await Promise.all(pending)).flat();
       let next = 0;
-      return {
-        topics: Array.from(requested, ([name, offsets]) => ({
-          name,
-          partitions: Array.from(offsets.keys(), (partitionIndex) => {
-            const { error, lowWatermark } = results[next++]!;
-            return { partitionIndex, lowWatermark, errorCode: errorCode(error) };
-          }),
-        })),
-      };
+      const topics = Array.from(requested, ([name, offsets]) => ({
+        name,
+        partitions: Array.from(offsets.keys(), (partitionIndex) => {
+          const { error, lowWatermark } = results[next++]!;
+          return { partitionIndex, lowWatermark, errorCode: errorCode(error) };
+        }),
+      }));
+      return { topics: [...topics, ...failedTopics(denied, 'TOPIC_AUTHORIZATION_FAILED')] };
     },
 
-    failed(request, error) {
-      return {
-        topics: request.topics.map(({ name, partitions }) => ({
-          name,
-          partitions: partitions.map(({ partitionIndex }) => ({
-            partitionIndex,
-            lowWatermark: -1,
-            errorCode: errorCode(error),
-          })),
-        })),
-      };
-    },
+    failed: (request, error) => ({ topics: failedTopics(request.topics, error) }),
   };
+}
+
+function failedTopics(topics: DeleteRecordsRequest['topics'], error: ErrorName) {
+  return topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({
+      partitionIndex,
+      lowWatermark: -1,
+      errorCode: errorCode(error),
+    })),
+  }));
 }
 
 /**
@@ -86,9 +87,9 @@ function* deleteInSteps(
 }
 
 /** Returns the offsets by topic and partition. If a partition is listed twice, its last offset wins. */
-function requestedOffsets(request: DeleteRecordsRequest): Map<string, Map<number, Offset>> {
+function requestedOffsets(topics: DeleteRecordsRequest['topics']): Map<string, Map<number, Offset>> {
   const requested = new Map<string, Map<number, Offset>>();
-  for (const { name, partitions } of request.topics) {
+  for (const { name, partitions } of topics) {
     const offsets = requested.get(name) ?? new Map<number, Offset>();
     if (partitions.length > 0) requested.set(name, offsets);
     for (const { partitionIndex, offset } of partitions) offsets.set(partitionIndex, offset);

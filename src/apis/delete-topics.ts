@@ -8,13 +8,15 @@
  */
 
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type DeleteTopicsRequest, deleteTopicsRequest, deleteTopicsResponse } from '../wire/schema/delete-topics.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { TopicController, TopicVisibility } from './admin/topic-controller.ts';
 import type { Handler } from './handler.ts';
-import { perItem } from './pipeline/access.ts';
+import { denialOf, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
+import { holdsOnCluster } from './shared/item-access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface DeleteTopicsServices {
@@ -45,7 +47,7 @@ export function deleteTopicsHandler(
         }
         throw new KafkaError('TOPIC_DELETION_DISABLED');
       }
-      const { responses, nameById } = resolveTopics(request, services.metadata);
+      const { responses, nameById } = resolveTopics(request, services.metadata, context.permissions);
       if (nameById.size > 0) {
         const mutationQuota = services.quotas.mutations(context, context.apiVersion >= firstVersionWithStrictQuota);
         const command = { topicIds: [...nameById.keys()], timeoutMs: request.timeoutMs, mutationQuota };
@@ -81,6 +83,7 @@ export function deletedTopicsGone(topicVisibility: TopicVisibility) {
 function resolveTopics(
   request: DeleteTopicsRequest,
   metadata: MetadataView,
+  permissions: Permissions,
 ): { responses: Result[]; nameById: Map<Uuid, string> } {
   const responses: Result[] = [];
   const invalid = (name: string | null, topicId: Uuid, message: string): void => {
@@ -100,16 +103,26 @@ function resolveTopics(
   for (const name of names.repeated) invalid(name, ZERO_UUID, repeated);
   for (const topicId of ids.repeated) invalid(null, topicId, repeated);
 
+  // Delete on the cluster is enough even if an ACL denies the topic.
+  const mayDeleteAll = holdsOnCluster(permissions, 'DELETE');
+  const may = (operation: 'DESCRIBE' | 'DELETE', name: string): boolean =>
+    mayDeleteAll || permissions.allows(operation, 'TOPIC', name);
+  const deny = (name: string | null, topicId: Uuid): void => {
+    const { error, message } = denialOf('DELETE', 'TOPIC');
+    responses.push(failure(name, topicId, error, message));
+  };
   const { topicsByName, topicsById } = metadata.image;
   const nameById = new Map<Uuid, string>();
   for (const topicId of ids.single) {
     const topic = topicsById.get(topicId);
-    if (topic !== undefined) nameById.set(topicId, topic.name);
-    else responses.push(failure(null, topicId, 'UNKNOWN_TOPIC_ID', 'No topic has this id.'));
+    if (topic === undefined) responses.push(failure(null, topicId, 'UNKNOWN_TOPIC_ID', 'No topic has this id.'));
+    else if (may('DELETE', topic.name)) nameById.set(topicId, topic.name);
+    else deny(may('DESCRIBE', topic.name) ? topic.name : null, topicId);
   }
   for (const name of names.single) {
     const topic = topicsByName.get(name);
-    if (topic === undefined) {
+    if (!may('DESCRIBE', name) || (topic !== undefined && !may('DELETE', name))) deny(name, ZERO_UUID);
+    else if (topic === undefined) {
       const message = 'The topic does not exist.';
       responses.push(failure(name, ZERO_UUID, 'UNKNOWN_TOPIC_OR_PARTITION', message));
     } else if (nameById.has(topic.topicId) || ids.repeated.has(topic.topicId)) {

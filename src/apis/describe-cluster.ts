@@ -8,7 +8,7 @@ import { errorCode } from '../wire/errors.ts';
 import { describeClusterRequest, describeClusterResponse } from '../wire/schema/describe-cluster.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler } from './handler.ts';
-import { ALL_CLUSTER_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
+import { clusterOperations } from './shared/authorized-operations.ts';
 import { controllerIdForClients, endpointFor, type MetadataView } from './shared/metadata-view.ts';
 
 const BROKER_ENDPOINT = 1;
@@ -54,9 +54,7 @@ export function describeClusterHandler(services: {
       return {
         clusterId: metadata.clusterId,
         controllerId: brokers.some((broker) => broker.brokerId === controllerId) ? controllerId : -1,
-        clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
-          ? ALL_CLUSTER_OPERATIONS
-          : OPERATIONS_OMITTED,
+        clusterAuthorizedOperations: clusterOperations(context.permissions, request.includeClusterAuthorizedOperations),
         brokers,
         endpointType: BROKER_ENDPOINT,
       };

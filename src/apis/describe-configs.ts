@@ -28,10 +28,9 @@ import {
   describeConfigsRequest,
   describeConfigsResponse,
 } from '../wire/schema/describe-configs.ts';
+import { configAccess, configDenial } from './admin/config-access.ts';
 import { type LoggerLevels, parseNodeId } from './admin/logger-levels.ts';
-import type { Handler } from './handler.ts';
-import { perItem } from './pipeline/access.ts';
-import type { RequestUsage } from './pipeline/request-usage.ts';
+import type { Handler, RequestContext } from './handler.ts';
 
 /** The committed configs in the cluster metadata. */
 export interface ConfigsView {
@@ -84,16 +83,12 @@ export function describeConfigsHandler(
   return {
     request: describeConfigsRequest,
     response: describeConfigsResponse,
-    access: [
-      perItem('DESCRIBE_CONFIGS', 'CLUSTER'),
-      perItem('DESCRIBE_CONFIGS', 'TOPIC'),
-      perItem('DESCRIBE_CONFIGS', 'GROUP'),
-    ],
-    handle(request, { usage }) {
+    access: configAccess('DESCRIBE_CONFIGS'),
+    handle(request, context) {
       if (request.resources.some((resource) => !knownResourceTypes.includes(resource.resourceType))) {
         return allFailed(request, 'INVALID_REQUEST', unknownResourceType);
       }
-      return runTimeSliced(usage.charged(describeInSteps(services, request, usage)), services.timeBudget);
+      return runTimeSliced(context.usage.charged(describeInSteps(services, request, context)), services.timeBudget);
     },
     failed: (request, error, message) => allFailed(request, error, message),
   };
@@ -102,16 +97,20 @@ export function describeConfigsHandler(
 function* describeInSteps(
   services: DescribeConfigsServices,
   request: DescribeConfigsRequest,
-  usage: RequestUsage,
+  { usage, permissions }: RequestContext,
 ): Steps<{ results: Result[] }> {
   const results: Result[] = [];
+  const denied: Result[] = [];
   for (const resource of request.resources) {
-    const result = describe(services, resource, request);
-    usage.addResponseEntries(result.configs?.length ?? 0);
-    results.push(result);
+    const denial = configDenial(permissions, 'DESCRIBE_CONFIGS', resource);
+    if (denial === null) {
+      const result = describe(services, resource, request);
+      usage.addResponseEntries(result.configs?.length ?? 0);
+      results.push(result);
+    } else denied.push(failure(resource, denial.error, denial.message));
     yield;
   }
-  return { results };
+  return { results: results.concat(denied) };
 }
 
 function allFailed(request: DescribeConfigsRequest, error: ErrorName, message: string | null): { results: Result[] } {

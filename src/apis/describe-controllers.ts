@@ -10,7 +10,7 @@ import { errorCode } from '../wire/errors.ts';
 import { describeClusterRequest, describeClusterResponse } from '../wire/schema/describe-cluster.ts';
 import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
-import { ALL_CLUSTER_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
+import { clusterOperations } from './shared/authorized-operations.ts';
 
 const BROKER_ENDPOINT = 1;
 const CONTROLLER_ENDPOINT = 2;
@@ -52,9 +52,7 @@ export function describeControllersHandler(services: {
       return {
         clusterId: controllers.clusterId,
         controllerId: leaderId !== null && brokers.some(({ brokerId }) => brokerId === leaderId) ? leaderId : -1,
-        clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
-          ? ALL_CLUSTER_OPERATIONS
-          : OPERATIONS_OMITTED,
+        clusterAuthorizedOperations: clusterOperations(context.permissions, request.includeClusterAuthorizedOperations),
         brokers,
         endpointType: CONTROLLER_ENDPOINT,
       };

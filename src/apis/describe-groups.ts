@@ -13,7 +13,7 @@ import { errorCode } from '../wire/errors.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../wire/schema/describe-groups.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
-import { ALL_GROUP_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
+import { authorizedOperations, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 export interface DescribeGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'describeGroups'>;
@@ -31,10 +31,16 @@ export function describeGroupsHandler(
     response: describeGroupsResponse,
     access: [perItem('DESCRIBE', 'GROUP')],
 
-    async handle(request, { apiVersion, usage }) {
+    async handle(request, { apiVersion, usage, permissions }) {
       const groups: ResponseGroup[] = [];
+      const denied: ResponseGroup[] = [];
       for (const groupId of request.groups) {
-        if (groups.length > 0 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
+        if (groups.length + denied.length > 0 && services.timeBudget.isSpent())
+          await services.timeBudget.nextIteration();
+        if (!permissions.allows('DESCRIBE', 'GROUP', groupId)) {
+          denied.push({ groupId, errorCode: errorCode('GROUP_AUTHORIZATION_FAILED') });
+          continue;
+        }
         const group = (await services.groups.describeGroups([groupId], apiVersion))[0]!;
         usage.addResponseEntries(group.members.length);
         groups.push({
@@ -46,10 +52,12 @@ export function describeGroupsHandler(
           protocolData: group.protocolData,
           members: group.members,
           authorizedOperations:
-            request.includeAuthorizedOperations && group.error === 'NONE' ? ALL_GROUP_OPERATIONS : OPERATIONS_OMITTED,
+            request.includeAuthorizedOperations && group.error === 'NONE'
+              ? authorizedOperations(permissions, 'GROUP', groupId)
+              : OPERATIONS_OMITTED,
         });
       }
-      return { groups };
+      return { groups: denied.concat(groups) };
     },
 
     failed(request, error) {

@@ -7,10 +7,11 @@
 
 import { topicNameProblem } from '../base/topic-name.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../wire/schema/describe-producers.ts';
 import type { Handler } from './handler.ts';
-import { perItem } from './pipeline/access.ts';
+import { denialOf, perItem } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface DescribeProducersServices {
@@ -26,9 +27,9 @@ export function describeProducersHandler(
     response: describeProducersResponse,
     access: [perItem('READ', 'TOPIC')],
 
-    handle: ({ topics }, { usage }) => ({
+    handle: ({ topics }, { usage, permissions }) => ({
       topics: topics.map(({ name, partitionIndexes }) => {
-        const problem = problemOf(services.metadata, name);
+        const problem = problemOf(services.metadata, permissions, name);
         return {
           name,
           partitions: partitionIndexes.map((partitionIndex) => {
@@ -63,9 +64,14 @@ export function describeProducersHandler(
   };
 }
 
-function problemOf(metadata: MetadataView, name: string): { error: ErrorName; message: string } | null {
+function problemOf(
+  metadata: MetadataView,
+  permissions: Permissions,
+  name: string,
+): { error: ErrorName; message: string } | null {
   const problem = topicNameProblem(name);
   if (problem !== null) return { error: 'INVALID_TOPIC_EXCEPTION', message: problem };
+  if (!permissions.allows('READ', 'TOPIC', name)) return denialOf('READ', 'TOPIC');
   if (metadata.image.topicsByName.has(name)) return null;
   return { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: 'The topic does not exist.' };
 }

@@ -16,7 +16,7 @@ import {
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
-import { ALL_TOPIC_OPERATIONS } from './shared/authorized-operations.ts';
+import { authorizedOperations } from './shared/authorized-operations.ts';
 import { type MetadataView, viewPartition } from './shared/metadata-view.ts';
 import { missingTopicError } from './shared/topic-names.ts';
 
@@ -42,16 +42,26 @@ export function describeTopicPartitionsHandler(
     access: [perItem('DESCRIBE', 'TOPIC')],
     handle(request, context) {
       const { image } = metadata;
+      const { permissions } = context;
       const names = selectNames(request, image);
       const limit = Math.max(Math.min(limits.maxRequestPartitionSizeLimit, request.responsePartitionLimit), 1);
       const requestsAll = request.topics.length === 0;
       const topics: ResponseTopic[] = [];
+      const denied: ResponseTopic[] = [];
+      const page = (nextCursor: Response['nextCursor'] = null) => ({ topics: topics.concat(denied), nextCursor });
       let remaining = limit;
       for (const name of names) {
-        if (remaining === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
+        // This check comes first, so that the cursor never names a hidden topic.
+        if (requestsAll && !permissions.allowsSilently('DESCRIBE', 'TOPIC', name)) continue;
+        if (!requestsAll && !permissions.allows('DESCRIBE', 'TOPIC', name)) {
+          denied.push({ name, errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') });
+          continue;
+        }
+        if (remaining === 0) return page({ topicName: name, partitionIndex: 0 });
+        const topicAuthorizedOperations = authorizedOperations(permissions, 'TOPIC', name);
         const topic = image.topicsByName.get(name);
         if (topic === undefined) {
-          if (!requestsAll) topics.push(describeMissing(name));
+          if (!requestsAll) topics.push({ ...describeMissing(name), topicAuthorizedOperations });
           continue;
         }
         const start = request.cursor?.topicName === name ? request.cursor.partitionIndex : 0;
@@ -62,12 +72,12 @@ export function describeTopicPartitionsHandler(
           topicId: topic.topicId,
           isInternal: isInternalTopic(name),
           partitions,
-          topicAuthorizedOperations: ALL_TOPIC_OPERATIONS,
+          topicAuthorizedOperations,
         });
-        if (end < topic.partitions.size) return { topics, nextCursor: { topicName: name, partitionIndex: end } };
+        if (end < topic.partitions.size) return page({ topicName: name, partitionIndex: end });
         remaining -= partitions.length;
       }
-      return { topics };
+      return page();
     },
     failed: (request, error) => ({
       topics: request.topics.map((topic) => ({ name: topic.name, errorCode: errorCode(error) })),
@@ -104,7 +114,6 @@ function describeMissing(name: string): ResponseTopic {
     errorCode: errorCode(missingTopicError(name)),
     name,
     isInternal: isInternalTopic(name),
-    topicAuthorizedOperations: ALL_TOPIC_OPERATIONS,
   };
 }
 

@@ -10,9 +10,9 @@ import type { TransactionCoordinator } from '../coordinator/transaction/transact
 import type { InputOf } from '../wire/codec.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeTransactionsRequest, describeTransactionsResponse } from '../wire/schema/describe-transactions.ts';
-import type { Handler } from './handler.ts';
+import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
-import type { RequestUsage } from './pipeline/request-usage.ts';
+import { visibleItems } from './shared/item-access.ts';
 
 export interface DescribeTransactionsServices {
   readonly transactions: Pick<TransactionCoordinator, 'describeTransaction'>;
@@ -29,8 +29,8 @@ export function describeTransactionsHandler(
     response: describeTransactionsResponse,
     access: [perItem('DESCRIBE', 'TRANSACTIONAL_ID'), perItem('DESCRIBE', 'TOPIC')],
 
-    handle: ({ transactionalIds }, { usage }) =>
-      runTimeSliced(usage.charged(describeInSteps(services, transactionalIds, usage)), services.timeBudget),
+    handle: ({ transactionalIds }, context) =>
+      runTimeSliced(context.usage.charged(describeInSteps(services, transactionalIds, context)), services.timeBudget),
 
     failed: ({ transactionalIds }, error) => ({
       transactionStates: transactionalIds.map((transactionalId) => ({ errorCode: errorCode(error), transactionalId })),
@@ -41,11 +41,15 @@ export function describeTransactionsHandler(
 function* describeInSteps(
   services: DescribeTransactionsServices,
   transactionalIds: readonly string[],
-  usage: RequestUsage,
+  { usage, permissions }: RequestContext,
 ): Steps<Response> {
   const transactionStates: NonNullable<Response['transactionStates']>[number][] = [];
   for (const transactionalId of transactionalIds) {
     if (transactionStates.length > 0) yield;
+    if (!permissions.allows('DESCRIBE', 'TRANSACTIONAL_ID', transactionalId)) {
+      transactionStates.push({ errorCode: errorCode('TRANSACTIONAL_ID_AUTHORIZATION_FAILED'), transactionalId });
+      continue;
+    }
     const described = services.transactions.describeTransaction(transactionalId);
     for (const { partitions } of described.partitions) usage.addResponseEntries(partitions.length);
     transactionStates.push({
@@ -56,7 +60,7 @@ function* describeInSteps(
       transactionStartTimeMs: described.startTimestampMs,
       producerId: described.producerId,
       producerEpoch: described.producerEpoch,
-      topics: described.partitions,
+      topics: visibleItems(permissions, 'TOPIC', described.partitions, ({ topic }) => topic),
     });
   }
   return { transactionStates };

@@ -8,6 +8,8 @@
  * FETCH_SESSION_TOPIC_ID_ERROR; per partition UNKNOWN_TOPIC_ID, INCONSISTENT_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
  * NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR.
  *
+ * Every request authorizes all partitions of its session, so a revoked ACL takes effect with the next request.
+ *
  * Record batches are sent as they are read from the log, without being parsed.
  */
 
@@ -28,6 +30,8 @@ import { partitionKey, SessionPartition } from '../replication/fetch-session.ts'
 import type { FetchSessionCache, SessionRequest } from '../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { Partition } from '../replication/partition.ts';
+import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type FetchRequest, fetchRequest, fetchResponse } from '../wire/schema/fetch.ts';
@@ -85,11 +89,12 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
     }
     const replicaId = version >= firstVersionWithReplicaState ? request.replicaState.replicaId : request.replicaId;
     services.monitor?.alsoAs(replicaId >= 0 ? 'FetchFollower' : 'FetchConsumer', context);
-    const session = sessions.begin(sessionRequest(request, version, replicaId, metadata, clock.nowMs()));
-    const { interesting, erroneous } = splitUnknown(session.partitions, metadata, version);
+    const reader = readerOf(replicaId, context.permissions);
+    const session = sessions.begin(sessionRequest(request, context, reader, metadata, clock.nowMs()));
+    const { interesting, erroneous } = splitUnreadable(session.partitions, context, reader, metadata);
     const complete = (read: readonly FetchResult[]): Response | Promise<Response> => {
       const results = erroneous.length === 0 ? read : [...read, ...erroneous];
-      const outcome = { session, results, fromFollower: replicaId >= 0 };
+      const outcome = { session, results, fromFollower: reader === 'follower' };
       return results.length < PARTITIONS_PER_BUDGET_CHECK
         ? respond(services, context, outcome)
         : respondTimeSliced(services, context, outcome);
@@ -136,6 +141,15 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
   };
 }
 
+/** A client that claims a replica id without ClusterAction reads nothing, and has none of a follower's privileges. */
+type Reader = 'consumer' | 'follower' | 'unauthorized-follower';
+
+function readerOf(replicaId: number, permissions: Permissions): Reader {
+  if (replicaId < 0) return 'consumer';
+  const isAllowed = !permissions.isEnforced || permissions.allows('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME);
+  return isAllowed ? 'follower' : 'unauthorized-follower';
+}
+
 function hasManyPartitions({ topics }: FetchRequest): boolean {
   let count = 0;
   for (const { partitions } of topics) count += partitions.length;
@@ -163,12 +177,12 @@ function isolationOf(replicaId: number, isolationLevel: number): FetchIsolation 
 
 function sessionRequest(
   request: FetchRequest,
-  version: number,
-  replicaId: number,
+  { apiVersion, connection, permissions }: RequestContext,
+  reader: Reader,
   metadata: MetadataView,
   nowMs: number,
 ): SessionRequest {
-  const usesTopicIds = version >= firstVersionWithTopicIds;
+  const usesTopicIds = apiVersion >= firstVersionWithTopicIds;
   const { topicsById } = metadata.image;
   const partitions: RequestedPartition[] = [];
   for (const topic of request.topics) {
@@ -198,7 +212,8 @@ function sessionRequest(
     // Versions before 7 have no sessions, and the schema's defaults describe a sessionless fetch.
     sessionId: request.sessionId,
     sessionEpoch: request.sessionEpoch,
-    fromFollower: replicaId >= 0,
+    owner: permissions.isEnforced ? connection.principal : undefined,
+    fromFollower: reader === 'follower',
     usesTopicIds,
     partitions: withoutRepeats(partitions),
     forgotten,
@@ -222,23 +237,34 @@ function withoutRepeats(partitions: RequestedPartition[]): readonly RequestedPar
   return [...new Map(partitions.map((partition) => [partitionKey(partition), partition])).values()];
 }
 
-/** Separates the partitions that must be read from those that the metadata alone shows to be unknown. */
-function splitUnknown(
+/** Separates the partitions that must be read from those that are unknown or that the client may not read. */
+function splitUnreadable(
   partitions: readonly RequestedPartition[],
+  { apiVersion: version, permissions }: RequestContext,
+  reader: Reader,
   metadata: MetadataView,
-  version: number,
 ): { readonly interesting: readonly RequestedPartition[]; readonly erroneous: readonly FetchResult[] } {
   const { topicsByName, topicsById } = metadata.image;
   const erroneous: FetchResult[] = [];
   let interesting: RequestedPartition[] | null = null;
+  const checksTopics = permissions.isEnforced && reader === 'consumer';
+  // Consecutive partitions of a topic share one check.
+  let checkedTopic: string | null = null;
+  let isAllowed = reader !== 'unauthorized-follower';
   for (let index = 0; index < partitions.length; index++) {
     const partition = partitions[index]!;
     // A session may hold a topic id that this broker did not know yet when the client added it.
     if (partition.topic === '' && version >= firstVersionWithTopicIds && partition instanceof SessionPartition) {
       partition.topic = topicsById.get(partition.topicId)?.name ?? '';
     }
+    const isUnknownId = partition.topic === '' && version >= firstVersionWithTopicIds;
+    if (checksTopics && partition.topic !== checkedTopic) {
+      checkedTopic = partition.topic;
+      isAllowed = isUnknownId || permissions.allows('READ', 'TOPIC', checkedTopic);
+    }
     let error: ErrorName = 'NONE';
-    if (partition.topic === '' && version >= firstVersionWithTopicIds) error = 'UNKNOWN_TOPIC_ID';
+    if (!isAllowed) error = 'TOPIC_AUTHORIZATION_FAILED';
+    else if (isUnknownId) error = 'UNKNOWN_TOPIC_ID';
     else if (!topicsByName.get(partition.topic)?.partitions.has(partition.partition))
       error = 'UNKNOWN_TOPIC_OR_PARTITION';
     if (error === 'NONE') {

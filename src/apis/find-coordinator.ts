@@ -11,6 +11,7 @@
  */
 
 import { mapInSteps, runTimeSliced, runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
+import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import {
@@ -19,7 +20,7 @@ import {
   findCoordinatorResponse,
 } from '../wire/schema/find-coordinator.ts';
 import type { Handler, RequestContext } from './handler.ts';
-import { perItem } from './pipeline/access.ts';
+import { denialOf, onResource, perItem } from './pipeline/access.ts';
 import { endpointFor, type MetadataView } from './shared/metadata-view.ts';
 
 /** One kind of coordinator: the internal topic whose partition leaders are the coordinators. */
@@ -50,9 +51,16 @@ type Found =
   | { readonly error: 'NONE'; readonly nodeId: number; readonly host: string; readonly port: number }
   | { readonly error: Exclude<ErrorName, 'NONE'>; readonly message: string };
 
+const keyTypes = { group: 0, transaction: 1, share: 2 } as const;
 const firstVersionWithShare = 6;
 const firstVersionWithKeys = 4;
 const unknownTypeMessage = 'The request has a coordinator type that this broker does not support.';
+/** From v4 on, Kafka reports these for a key with an empty message. */
+const errorsWithoutMessage: readonly ErrorName[] = [
+  'COORDINATOR_NOT_AVAILABLE',
+  'GROUP_AUTHORIZATION_FAILED',
+  'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+];
 const noNode = { nodeId: -1, host: '', port: -1 };
 const notAvailable: Found = {
   error: 'COORDINATOR_NOT_AVAILABLE',
@@ -65,12 +73,22 @@ export function findCoordinatorHandler(
   return {
     request: findCoordinatorRequest,
     response: findCoordinatorResponse,
-    access: [perItem('DESCRIBE', 'GROUP'), perItem('DESCRIBE', 'TRANSACTIONAL_ID')],
+    access: [
+      // Only brokers look for share coordinators.
+      onResource('CLUSTER_ACTION', 'CLUSTER', ({ keyType }, apiVersion) =>
+        keyType === keyTypes.share && apiVersion >= firstVersionWithShare ? CLUSTER_RESOURCE_NAME : null,
+      ),
+      perItem('DESCRIBE', 'GROUP'),
+      perItem('DESCRIBE', 'TRANSACTIONAL_ID'),
+    ],
 
     async handle(request, context) {
       const kind = coordinatorKind(services, request.keyType, context.apiVersion);
       const keys = context.apiVersion < firstVersionWithKeys ? [request.key] : request.coordinatorKeys;
-      const findOne = typeof kind === 'string' ? () => invalid(kind) : await finderOf(services, kind, context);
+      const findOne =
+        typeof kind === 'string'
+          ? () => invalid(kind)
+          : await authorizedFinderOf(services, kind, { keyType: request.keyType, keys }, context);
       return runTimeSliced(context.usage.charged(respond(keys, findOne, context.apiVersion)), services.timeBudget);
     },
 
@@ -90,11 +108,11 @@ function coordinatorKind(
 ): CoordinatorKind | string {
   const { group, transaction, share } = services.coordinators;
   switch (keyType) {
-    case 0:
+    case keyTypes.group:
       return group;
-    case 1:
+    case keyTypes.transaction:
       return transaction ?? 'This broker does not support transactions.';
-    case 2:
+    case keyTypes.share:
       if (apiVersion < firstVersionWithShare) return '';
       return share ?? 'This broker does not support share groups.';
     default:
@@ -104,6 +122,22 @@ function coordinatorKind(
 
 function invalid(message: string): Found {
   return { error: 'INVALID_REQUEST', message };
+}
+
+/** A client that may describe none of its keys does not cause the internal topic to be created. */
+async function authorizedFinderOf(
+  services: FindCoordinatorServices,
+  kind: CoordinatorKind,
+  { keyType, keys }: { readonly keyType: number; readonly keys: readonly string[] },
+  context: RequestContext,
+): Promise<(key: string) => Found> {
+  const { permissions } = context;
+  if (!permissions.isEnforced || keyType === keyTypes.share) return finderOf(services, kind, context);
+  const type = keyType === keyTypes.group ? 'GROUP' : 'TRANSACTIONAL_ID';
+  const isAnyAllowed = keys.some((key) => permissions.allowsSilently('DESCRIBE', type, key));
+  const findOne = isAnyAllowed ? await finderOf(services, kind, context) : () => notAvailable;
+  const denial = denialOf('DESCRIBE', type);
+  return (key) => (permissions.allows('DESCRIBE', type, key) ? findOne(key) : denial);
 }
 
 /** Creates the internal topic if it is missing. */
@@ -150,7 +184,7 @@ function* respond(keys: readonly string[], findOne: (key: string) => Found, apiV
         const { nodeId, host, port } = found;
         return { key, errorCode: errorCode('NONE'), errorMessage: '', nodeId, host, port };
       }
-      const errorMessage = found.error === 'COORDINATOR_NOT_AVAILABLE' ? '' : found.message;
+      const errorMessage = errorsWithoutMessage.includes(found.error) ? '' : found.message;
       return { key, errorCode: errorCode(found.error), errorMessage, ...noNode };
     }),
   };

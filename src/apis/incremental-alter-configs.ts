@@ -9,6 +9,7 @@
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import { applyBrokerChanges, configOperation } from '../config/incremental-configs.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import {
   type IncrementalAlterConfigsRequest,
   incrementalAlterConfigsRequest,
@@ -27,9 +28,9 @@ import {
   repeatedResourceProblem,
   repeatedResources,
 } from './admin/alter-configs-preprocess.ts';
+import { configAccess, configDenial } from './admin/config-access.ts';
 import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
-import { perItem } from './pipeline/access.ts';
 import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number];
@@ -55,7 +56,7 @@ export function incrementalAlterConfigsHandler(
   return {
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
-    access: [perItem('ALTER_CONFIGS', 'CLUSTER'), perItem('ALTER_CONFIGS', 'TOPIC'), perItem('ALTER_CONFIGS', 'GROUP')],
+    access: configAccess('ALTER_CONFIGS'),
     async handle(request, context) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);
@@ -65,7 +66,7 @@ export function incrementalAlterConfigsHandler(
         const isLogger = resource.resourceType === configResourceType.BROKER_LOGGER;
         const problem = repeated.has(resource)
           ? repeatedResourceProblem
-          : resourceProblem(services, resource, validateOnly);
+          : resourceProblem(services, resource, validateOnly, context.permissions);
         if (problem !== null || isLogger) localResults.set(resource, problem);
       }
       const remaining = resources.filter((resource) => !localResults.has(resource));
@@ -84,22 +85,25 @@ function resourceProblem(
   { brokerConfig, loggers }: IncrementalAlterConfigsServices,
   resource: Resource,
   validateOnly: boolean,
+  permissions: Permissions,
 ): Problem | null {
   const { resourceType, resourceName, configs } = resource;
   const problem = configsProblem(configs, (config) => config.configOperation !== configOperation.DELETE);
   if (problem !== null) return problem;
+  const denial = (): Problem | null => configDenial(permissions, 'ALTER_CONFIGS', resource);
   switch (resourceType) {
     case configResourceType.BROKER_LOGGER:
-      return nodeIdProblem(brokerConfig, resourceName) ?? alterLoggerLevels(loggers, configs, validateOnly);
+      return denial() ?? nodeIdProblem(brokerConfig, resourceName) ?? alterLoggerLevels(loggers, configs, validateOnly);
     case configResourceType.BROKER:
-      return brokerNameProblem(brokerConfig, resourceName) ?? brokerChangesProblem(brokerConfig, resource);
+      // Validation may read files that the configs name, so the client is authorized first.
+      return brokerNameProblem(brokerConfig, resourceName) ?? denial() ?? brokerChangesProblem(brokerConfig, resource);
     default: {
       if (!isStoredResourceType(resourceType)) {
         return invalidRequest(`IncrementalAlterConfigs does not support resource type ${resourceType}.`);
       }
       const unknown = configs.find((config) => config.configOperation < 0 || config.configOperation > 3);
       return unknown === undefined
-        ? null
+        ? denial()
         : invalidRequest(`Operation ${unknown.configOperation} is not supported. Use SET, DELETE, APPEND or SUBTRACT.`);
     }
   }

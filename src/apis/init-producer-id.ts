@@ -11,6 +11,8 @@
  */
 
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
+import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../wire/schema/init-producer-id.ts';
 import type { Handler } from './handler.ts';
@@ -42,8 +44,10 @@ export function initProducerIdHandler(
     ],
     versions: { min: 0, max: 5 },
 
-    async handle(request, { apiVersion }) {
+    async handle(request, { apiVersion, permissions }) {
       const { transactionalId, transactionTimeoutMs, producerId, producerEpoch } = request;
+      if (transactionalId === null && !mayWriteIdempotently(permissions))
+        return refused('CLUSTER_AUTHORIZATION_FAILED');
       if ((producerId === noProducerId) !== (producerEpoch === noProducerEpoch)) return refused('INVALID_REQUEST');
       const result = await services.transactions.initProducerId({
         transactionalId,
@@ -58,4 +62,12 @@ export function initProducerIdHandler(
 
     failed: (_request, error) => refused(error),
   };
+}
+
+/** Write on any topic is enough, because producers are idempotent by default (KIP-679). */
+function mayWriteIdempotently(permissions: Permissions): boolean {
+  return (
+    permissions.allowsOnAny('WRITE', 'TOPIC') ||
+    permissions.allows('IDEMPOTENT_WRITE', 'CLUSTER', CLUSTER_RESOURCE_NAME)
+  );
 }

@@ -11,8 +11,9 @@
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { errorCode } from '../wire/errors.ts';
 import { joinGroupRequest, joinGroupResponse } from '../wire/schema/join-group.ts';
-import type { Handler, RequestContext } from './handler.ts';
+import type { Handler } from './handler.ts';
 import { onResource } from './pipeline/access.ts';
+import { groupClientOf } from './shared/group-client.ts';
 
 export interface JoinGroupServices {
   readonly groups: Pick<GroupCoordinator, 'joinGroup'>;
@@ -58,9 +59,4 @@ export function joinGroupHandler(
 
 function noProtocolName(apiVersion: number): string | null {
   return apiVersion >= firstVersionWithNullableProtocol ? null : '';
-}
-
-/** A missing client id counts as an empty one, as in Kafka. */
-function groupClientOf(context: RequestContext): { readonly clientId: string; readonly clientHost: string } {
-  return { clientId: context.clientId ?? '', clientHost: `/${context.connection.clientAddress}` };
 }

@@ -9,6 +9,7 @@ import { errorCode } from '../wire/errors.ts';
 import { listGroupsRequest, listGroupsResponse } from '../wire/schema/list-groups.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import { holdsOnCluster, visibleItems } from './shared/item-access.ts';
 
 export interface ListGroupsServices {
   readonly groups: Pick<GroupCoordinator, 'listGroups'>;
@@ -22,9 +23,12 @@ export function listGroupsHandler(
     response: listGroupsResponse,
     access: [perItem('DESCRIBE', 'CLUSTER'), perItem('DESCRIBE', 'GROUP')],
 
-    async handle(request) {
+    async handle(request, { permissions }) {
       const { error, groups } = await services.groups.listGroups(request.statesFilter, request.typesFilter);
-      return { errorCode: errorCode(error), groups };
+      const visible = holdsOnCluster(permissions, 'DESCRIBE')
+        ? groups
+        : visibleItems(permissions, 'GROUP', groups, ({ groupId }) => groupId);
+      return { errorCode: errorCode(error), groups: visible };
     },
 
     failed(_request, error) {

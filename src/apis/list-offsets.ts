@@ -23,7 +23,7 @@ import {
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type ListOffsetsRequest, listOffsetsRequest, listOffsetsResponse } from '../wire/schema/list-offsets.ts';
-import type { Handler } from './handler.ts';
+import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
 
 export interface ListOffsetsServices {
@@ -62,7 +62,7 @@ export function listOffsetsHandler(
     response: listOffsetsResponse,
     access: [perItem('DESCRIBE', 'TOPIC')],
 
-    handle(request, { apiVersion }) {
+    handle(request, { apiVersion, permissions }) {
       const { replicaId, isolationLevel } = request;
       if (isolationLevel !== readUncommitted && isolationLevel !== readCommitted) {
         throw new KafkaError(
@@ -87,7 +87,7 @@ export function listOffsetsHandler(
           leaderOnly: replicaId !== debuggingReplicaId,
         });
       };
-      return respond(respondInSteps(request, listed, apiVersion), services.timeBudget);
+      return respond(respondInSteps(request, listed, { apiVersion, permissions }), services.timeBudget);
     },
 
     failed(request, error, _message, { apiVersion }) {
@@ -136,15 +136,16 @@ async function respondLater(
 function* respondInSteps(
   request: ListOffsetsRequest,
   listed: (topic: string, partition: Partition | 'repeated') => ListedOffset | Promise<ListedOffset>,
-  apiVersion: number,
+  { apiVersion, permissions }: Pick<RequestContext, 'apiVersion' | 'permissions'>,
 ): ResponseSteps {
   const topics: { name: string; partitions: PartitionResponse[] }[] = [];
   let count = 0;
   for (const [name, requested] of requestedPartitions(request)) {
     const partitions: PartitionResponse[] = [];
     topics.push({ name, partitions });
+    const isAllowed = permissions.allows('DESCRIBE', 'TOPIC', name);
     for (const [index, partition] of requested) {
-      const offset = listed(name, partition);
+      const offset = isAllowed ? listed(name, partition) : unlistedOffset('TOPIC_AUTHORIZATION_FAILED');
       if (offset instanceof Promise) {
         yield offset.then((found) => void partitions.push(partitionResponse(index, found, apiVersion)));
       } else {

@@ -14,6 +14,7 @@ import { errorCode, KafkaError } from '../wire/errors.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../wire/schema/list-transactions.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import { visibleItems } from './shared/item-access.ts';
 
 export interface ListTransactionsServices {
   readonly transactions: Pick<TransactionCoordinator, 'listTransactions'>;
@@ -27,17 +28,18 @@ export function listTransactionsHandler(
     response: listTransactionsResponse,
     access: [perItem('DESCRIBE', 'TRANSACTIONAL_ID')],
 
-    async handle(request) {
+    async handle(request, { permissions }) {
       const { error, unknownStates, transactions } = await services.transactions.listTransactions({
         states: request.stateFilters,
         producerIds: request.producerIdFilters,
         durationMs: request.durationFilter,
         matches: matcherOf(request.transactionalIdPattern),
       });
+      const visible = visibleItems(permissions, 'TRANSACTIONAL_ID', transactions, (each) => each.transactionalId);
       return {
         errorCode: errorCode(error),
         unknownStateFilters: unknownStates,
-        transactionStates: transactions.map(({ transactionalId, producerId, state }) => ({
+        transactionStates: visible.map(({ transactionalId, producerId, state }) => ({
           transactionalId,
           producerId,
           transactionState: state,

@@ -13,13 +13,15 @@ import { CHEAP_ITEMS_PER_STEP, distinctInSteps, runTimeSliced, type SliceBudget,
 import { CLUSTER_METADATA_TOPIC, isInternalTopic, topicNameProblem } from '../base/topic-name.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import type { MetadataImage, TopicImage } from '../metadata/metadata-image.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type MetadataRequest, metadataRequest, metadataResponse } from '../wire/schema/metadata.ts';
 import type { InputOf } from '../wire/schema.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
-import { ALL_CLUSTER_OPERATIONS, ALL_TOPIC_OPERATIONS, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
+import { authorizedOperations, clusterOperations, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
+import { holdsOnCluster } from './shared/item-access.ts';
 import {
   aliveBrokers,
   aliveReplicas,
@@ -53,14 +55,16 @@ type Response = InputOf<typeof metadataResponse>;
 type ResponseTopic = NonNullable<Response['topics']>[number];
 type ResponsePartition = NonNullable<ResponseTopic['partitions']>[number];
 
+const DENIED = errorCode('TOPIC_AUTHORIZATION_FAILED');
+
 export function metadataHandler(services: MetadataServices): Handler<typeof metadataRequest, typeof metadataResponse> {
   const { metadata, autoTopicCreation, timeBudget } = services;
   const respond = (
     request: MetadataRequest,
     context: RequestContext,
-    { names }: RequestedTopics,
+    requested: RequestedTopics,
   ): Response | Promise<Response> =>
-    runTimeSliced(context.usage.charged(respondInSteps(request, names, context, metadata)), timeBudget);
+    runTimeSliced(context.usage.charged(respondInSteps(request, requested, context, metadata)), timeBudget);
   const createAndRespond = (request: MetadataRequest, context: RequestContext, requested: RequestedTopics) =>
     requested.creatable.length === 0
       ? respond(request, context, requested)
@@ -73,7 +77,10 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
     access: [perItem('DESCRIBE', 'TOPIC'), perItem('CREATE', 'CLUSTER'), perItem('CREATE', 'TOPIC')],
     handle(request, context) {
       checkTopics(request, context.apiVersion);
-      const requested = runTimeSliced(context.usage.charged(requestedTopicsInSteps(request, services)), timeBudget);
+      const requested = runTimeSliced(
+        context.usage.charged(requestedTopicsInSteps(request, context.permissions, services)),
+        timeBudget,
+      );
       return requested instanceof Promise
         ? requested.then((known) => createAndRespond(request, context, known))
         : createAndRespond(request, context, requested);
@@ -127,39 +134,53 @@ function requestsByTopicId(request: MetadataRequest): boolean {
 }
 
 interface RequestedTopics {
-  /** The distinct names, in request order. Empty if the request is for all topics or uses topic ids. */
+  /** The distinct names that are not denied, in request order. Empty if the request is for all topics or uses ids. */
   readonly names: readonly string[];
   /** The unknown topics to create before responding. */
   readonly creatable: readonly string[];
+  /** The responses for the names that the client may not create, followed by those that it may not describe. */
+  readonly denied: readonly ResponseTopic[];
 }
 
-function* requestedTopicsInSteps(request: MetadataRequest, services: MetadataServices): Steps<RequestedTopics> {
+function* requestedTopicsInSteps(
+  request: MetadataRequest,
+  permissions: Permissions,
+  services: MetadataServices,
+): Steps<RequestedTopics> {
+  const names: string[] = [];
   const creatable: string[] = [];
-  if (request.topics === null || requestsByTopicId(request)) return { names: [], creatable };
+  if (request.topics === null || requestsByTopicId(request)) return { names, creatable, denied: [] };
   // `checkTopics` has rejected null names.
-  const names = yield* distinctInSteps(request.topics.map(({ name }) => name!));
-  if (!request.allowAutoTopicCreation || !services.autoTopicCreation.enabled) return { names, creatable };
+  const distinct = yield* distinctInSteps(request.topics.map(({ name }) => name!));
+  const createsTopics = request.allowAutoTopicCreation && services.autoTopicCreation.enabled;
+  if (!createsTopics && !permissions.isEnforced) return { names: distinct, creatable, denied: [] };
   const { topicsByName } = services.metadata.image;
+  const uncreatable: ResponseTopic[] = [];
+  const hidden: ResponseTopic[] = [];
   let count = 0;
-  for (const name of names) {
-    if (!topicsByName.has(name) && topicNameProblem(name) === null && name !== CLUSTER_METADATA_TOPIC)
-      creatable.push(name);
+  for (const name of distinct) {
+    if (!permissions.allows('DESCRIBE', 'TOPIC', name)) hidden.push({ errorCode: DENIED, name });
+    else if (!createsTopics || topicsByName.has(name)) names.push(name);
+    else if (holdsOnCluster(permissions, 'CREATE') || permissions.allows('CREATE', 'TOPIC', name)) {
+      names.push(name);
+      if (topicNameProblem(name) === null && name !== CLUSTER_METADATA_TOPIC) creatable.push(name);
+    } else uncreatable.push({ errorCode: DENIED, name, isInternal: isInternalTopic(name) });
     if (++count % CHEAP_ITEMS_PER_STEP === 0) yield;
   }
-  return { names, creatable };
+  return { names, creatable, denied: uncreatable.concat(hidden) };
 }
 
 /** Builds the whole response from one metadata image, even if that takes several event-loop iterations. */
 function* respondInSteps(
   request: MetadataRequest,
-  names: readonly string[],
+  { names, denied }: RequestedTopics,
   context: RequestContext,
   view: MetadataView,
 ): Steps<Response> {
-  const { apiVersion, connection } = context;
+  const { apiVersion, connection, permissions } = context;
   const { image } = view;
-  const operations =
-    apiVersion >= 8 && request.includeTopicAuthorizedOperations ? ALL_TOPIC_OPERATIONS : OPERATIONS_OMITTED;
+  const operationsOf = (name: string): number =>
+    request.includeTopicAuthorizedOperations ? authorizedOperations(permissions, 'TOPIC', name) : OPERATIONS_OMITTED;
   const brokers = aliveBrokers(view, connection).map(({ broker, endpoint }) => ({
     nodeId: broker.brokerId,
     host: endpoint.host,
@@ -167,33 +188,38 @@ function* respondInSteps(
     rack: broker.rack,
   }));
   const controllerId = controllerIdForClients(view);
-  const viewpoint: Viewpoint = { image, connection, apiVersion, operations, partitionCount: 0 };
+  const viewpoint: Viewpoint = { image, connection, apiVersion, operationsOf, partitionCount: 0 };
 
   let topics: ResponseTopic[] = [];
   if (requestsAllTopics(request, apiVersion)) {
-    for (const topic of image.topicsByName.values()) topics.push(yield* describeTopic(topic, viewpoint));
+    let hiddenCount = 0;
+    for (const topic of image.topicsByName.values()) {
+      const isVisible = permissions.allowsSilently('DESCRIBE', 'TOPIC', topic.name);
+      if (isVisible) topics.push(yield* describeTopic(topic, viewpoint));
+      else if (++hiddenCount % CHEAP_ITEMS_PER_STEP === 0) yield;
+    }
   } else if (requestsByTopicId(request)) {
     // If any topic is requested by id, Kafka ignores all names.
     const known: ResponseTopic[] = [];
+    const hidden: ResponseTopic[] = [];
+    let count = 0;
     for (const topicId of yield* distinctInSteps((request.topics ?? []).map((topic) => topic.topicId))) {
       if (topicId === ZERO_UUID) continue;
       const topic = image.topicsById.get(topicId);
-      if (topic !== undefined) known.push(yield* describeTopic(topic, viewpoint));
-      else if (
-        topics.push({ errorCode: errorCode('UNKNOWN_TOPIC_ID'), name: null, topicId }) % CHEAP_ITEMS_PER_STEP ===
-        0
-      )
-        yield;
+      if (topic === undefined) topics.push({ errorCode: errorCode('UNKNOWN_TOPIC_ID'), name: null, topicId });
+      else if (permissions.allows('DESCRIBE', 'TOPIC', topic.name)) known.push(yield* describeTopic(topic, viewpoint));
+      else hidden.push({ errorCode: DENIED, name: null, topicId });
+      if (++count % CHEAP_ITEMS_PER_STEP === 0) yield;
     }
-    topics = topics.concat(known);
+    topics = topics.concat(known, hidden);
   } else {
     const missing: ResponseTopic[] = [];
     for (const name of names) {
       const topic = image.topicsByName.get(name);
       if (topic !== undefined) topics.push(yield* describeTopic(topic, viewpoint));
-      else if (missing.push(describeMissing(name, operations)) % CHEAP_ITEMS_PER_STEP === 0) yield;
+      else if (missing.push(describeMissing(name, operationsOf(name))) % CHEAP_ITEMS_PER_STEP === 0) yield;
     }
-    topics = topics.concat(missing);
+    topics = topics.concat(missing, denied);
   }
 
   // Yield before a large response is encoded, which also takes time.
@@ -203,9 +229,7 @@ function* respondInSteps(
     clusterId: view.clusterId,
     controllerId,
     topics,
-    clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
-      ? ALL_CLUSTER_OPERATIONS
-      : OPERATIONS_OMITTED,
+    clusterAuthorizedOperations: clusterOperations(permissions, request.includeClusterAuthorizedOperations),
   };
 }
 
@@ -222,7 +246,7 @@ interface Viewpoint {
   readonly image: MetadataImage;
   readonly connection: ConnectionContext;
   readonly apiVersion: number;
-  readonly operations: number;
+  readonly operationsOf: (topic: string) => number;
   /** The number of partitions described so far. */
   partitionCount: number;
 }
@@ -264,6 +288,6 @@ function* describeTopic(topic: TopicImage, viewpoint: Viewpoint): Steps<Response
     topicId: topic.topicId,
     isInternal: isInternalTopic(topic.name),
     partitions,
-    topicAuthorizedOperations: viewpoint.operations,
+    topicAuthorizedOperations: viewpoint.operationsOf(topic.name),
   };
 }

@@ -37,7 +37,7 @@ export function offsetCommitHandler(
     response: offsetCommitResponse,
     access: [onResource('READ', 'GROUP', (request) => request.groupId), perItem('READ', 'TOPIC')],
 
-    async handle(request, { apiVersion }) {
+    async handle(request, { apiVersion, permissions }) {
       const { image } = services.metadata;
       const useTopicIds = apiVersion >= firstVersionWithTopicIds;
       // Each topic appears once in the response, and its unknown partitions come first.
@@ -56,10 +56,14 @@ export function offsetCommitHandler(
       for (const topic of request.topics) {
         const known = useTopicIds ? image.topicsById.get(topic.topicId) : image.topicsByName.get(topic.name);
         const resolved = { name: known?.name ?? topic.name, topicId: known?.topicId ?? topic.topicId };
+        const isUnknownId = useTopicIds && known === undefined;
+        const isDenied = !isUnknownId && !permissions.allows('READ', 'TOPIC', resolved.name);
         const partitions: OffsetCommitInput['topics'][number]['partitions'][number][] = [];
         for (const partition of topic.partitions) {
           const { partitionIndex } = partition;
-          if (known === undefined) {
+          if (isDenied) {
+            addResult(resolved, partitionIndex, 'TOPIC_AUTHORIZATION_FAILED');
+          } else if (known === undefined) {
             addResult(resolved, partitionIndex, useTopicIds ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION');
           } else if (!known.partitions.has(partitionIndex)) {
             addResult(resolved, partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION');

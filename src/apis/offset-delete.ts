@@ -25,7 +25,7 @@ export function offsetDeleteHandler(
     response: offsetDeleteResponse,
     access: [onResource('DELETE', 'GROUP', (request) => request.groupId), perItem('READ', 'TOPIC')],
 
-    async handle(request) {
+    async handle(request, { permissions }) {
       const { image } = services.metadata;
       const results = new Map<string, { partitionIndex: number; errorCode: number }[]>();
       const addResult = (name: string, partitionIndex: number, error: ErrorName): void => {
@@ -37,9 +37,11 @@ export function offsetDeleteHandler(
       const topics: { name: string; partitions: number[] }[] = [];
       for (const { name, partitions } of request.topics) {
         const known = image.topicsByName.get(name);
+        const isAllowed = permissions.allows('READ', 'TOPIC', name);
         const existing: number[] = [];
         for (const { partitionIndex } of partitions) {
-          if (known?.partitions.has(partitionIndex)) existing.push(partitionIndex);
+          if (!isAllowed) addResult(name, partitionIndex, 'TOPIC_AUTHORIZATION_FAILED');
+          else if (known?.partitions.has(partitionIndex)) existing.push(partitionIndex);
           else addResult(name, partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION');
         }
         if (existing.length > 0) topics.push({ name, partitions: existing });

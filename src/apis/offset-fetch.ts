@@ -14,8 +14,9 @@ import type { GroupCoordinator, OffsetFetchResult } from '../coordinator/group/g
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetFetchRequest, offsetFetchRequest, offsetFetchResponse } from '../wire/schema/offset-fetch.ts';
-import type { Handler } from './handler.ts';
+import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import { visibleItems } from './shared/item-access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetFetchServices {
@@ -47,19 +48,17 @@ export function offsetFetchHandler(
     response: offsetFetchResponse,
     access: [perItem('DESCRIBE', 'GROUP'), perItem('DESCRIBE', 'TOPIC')],
 
-    async handle(request, { apiVersion, usage }) {
+    async handle(request, context) {
+      const { apiVersion, usage } = context;
       if (apiVersion < firstVersionWithGroups) {
-        return singleGroup(
-          await fetchGroup(services, onlyGroup(request), request.requireStable, apiVersion),
-          apiVersion,
-        );
+        return singleGroup(await fetchGroup(services, onlyGroup(request), request.requireStable, context), apiVersion);
       }
       const groups: ResponseGroup[] = [];
       for (let start = 0; start < request.groups.length; start += concurrentGroups) {
         const fetched: Promise<ResponseGroup>[] = [];
         for (const group of request.groups.slice(start, start + concurrentGroups)) {
           if (start + fetched.length > 0 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
-          const fetching = fetchGroup(services, group, request.requireStable, apiVersion);
+          const fetching = fetchGroup(services, group, request.requireStable, context);
           fetched.push(fetching);
           // `Promise.all` below reports any failure. The await lets a fetch of stable offsets run its microtask, so
           // that its time counts towards the budget.
@@ -87,18 +86,22 @@ async function fetchGroup(
   services: OffsetFetchServices,
   group: RequestGroup,
   requireStable: boolean,
-  apiVersion: number,
+  { apiVersion, permissions }: RequestContext,
 ): Promise<ResponseGroup> {
+  if (!permissions.allows('DESCRIBE', 'GROUP', group.groupId))
+    return failedGroup(group, 'GROUP_AUTHORIZATION_FAILED', apiVersion);
   const { image } = services.metadata;
   const useTopicIds = apiVersion >= firstVersionWithTopicIds;
-  const unknown: { topicId: Uuid; partitions: readonly number[] }[] = [];
+  const refused: ResponseTopics[number][] = [];
   const topics: { name: string; topicId: Uuid; partitions: readonly number[] }[] = [];
   for (const topic of group.topics ?? []) {
     const name = useTopicIds ? image.topicsById.get(topic.topicId)?.name : topic.name;
     // A name refers to the current topic, not to an earlier one that was deleted while the group had no coordinator.
     const topicId = useTopicIds ? topic.topicId : (image.topicsByName.get(topic.name)?.topicId ?? ZERO_UUID);
-    if (name === undefined) unknown.push({ topicId, partitions: topic.partitionIndexes });
-    else topics.push({ name, topicId, partitions: topic.partitionIndexes });
+    if (name === undefined) refused.push(failedTopic(topic, 'UNKNOWN_TOPIC_ID'));
+    else if (permissions.allows('DESCRIBE', 'TOPIC', name))
+      topics.push({ name, topicId, partitions: topic.partitionIndexes });
+    else refused.push(failedTopic(topic, 'TOPIC_AUTHORIZATION_FAILED'));
   }
   const result = await services.groups.fetchOffsets({
     groupId: group.groupId,
@@ -109,19 +112,15 @@ async function fetchGroup(
   });
   if (result.error !== 'NONE') return failedGroup(group, result.error, apiVersion);
   const topicResults: ResponseTopics[number][] = [];
-  for (const topic of result.topics) {
+  const visible =
+    group.topics === null ? visibleItems(permissions, 'TOPIC', result.topics, ({ name }) => name) : result.topics;
+  for (const topic of visible) {
     const topicId = useTopicIds ? image.topicsByName.get(topic.name)?.topicId : ZERO_UUID;
     // A request for all topics may find offsets of a deleted topic. It has no id to report, so it is omitted.
     if (topicId !== undefined)
       topicResults.push(topicResultOf(topic, useTopicIds ? { name: '', topicId } : { name: topic.name, topicId }));
   }
-  for (const { topicId, partitions } of unknown) {
-    topicResults.push({
-      topicId,
-      partitions: partitions.map((partition) => failedPartition(partition, 'UNKNOWN_TOPIC_ID')),
-    });
-  }
-  return { groupId: group.groupId, topics: topicResults, errorCode: errorCode('NONE') };
+  return { groupId: group.groupId, topics: topicResults.concat(refused), errorCode: errorCode('NONE') };
 }
 
 function topicResultOf(
@@ -140,8 +139,12 @@ function topicResultOf(
   };
 }
 
-function failedPartition(partitionIndex: number, error: ErrorName) {
-  return { partitionIndex, committedOffset: -1, committedLeaderEpoch: -1, metadata: '', errorCode: errorCode(error) };
+function failedTopic(
+  { name, topicId, partitionIndexes }: NonNullable<RequestGroup['topics']>[number],
+  error: ErrorName,
+): ResponseTopics[number] {
+  const failure = { committedOffset: -1, committedLeaderEpoch: -1, metadata: '', errorCode: errorCode(error) };
+  return { name, topicId, partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, ...failure })) };
 }
 
 /** Version 1 has no group-level error field, so the error is set on each partition. */
@@ -149,10 +152,7 @@ function failedGroup(group: RequestGroup, error: ErrorName, apiVersion: number):
   if (apiVersion >= firstVersionWithGroupError) return { groupId: group.groupId, errorCode: errorCode(error) };
   return {
     groupId: group.groupId,
-    topics: (group.topics ?? []).map(({ name, partitionIndexes }) => ({
-      name,
-      partitions: partitionIndexes.map((partition) => failedPartition(partition, error)),
-    })),
+    topics: (group.topics ?? []).map((topic) => failedTopic(topic, error)),
   };
 }
 

@@ -7,10 +7,15 @@
  */
 
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
-import { errorCode } from '../wire/errors.ts';
-import { offsetForLeaderEpochRequest, offsetForLeaderEpochResponse } from '../wire/schema/offset-for-leader-epoch.ts';
+import { type ErrorName, errorCode } from '../wire/errors.ts';
+import {
+  type OffsetForLeaderEpochRequest,
+  offsetForLeaderEpochRequest,
+  offsetForLeaderEpochResponse,
+} from '../wire/schema/offset-for-leader-epoch.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import { holdsOnCluster, splitByAccess } from './shared/item-access.ts';
 
 export interface OffsetForLeaderEpochServices {
   readonly partitions: Pick<HostedPartitions, 'endOfLeaderEpoch'>;
@@ -24,30 +29,33 @@ export function offsetForLeaderEpochHandler(
     response: offsetForLeaderEpochResponse,
     access: [perItem('CLUSTER_ACTION', 'CLUSTER'), perItem('DESCRIBE', 'TOPIC')],
 
-    handle(request) {
-      return {
-        topics: request.topics.map(({ topic, partitions }) => ({
-          topic,
-          partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
-            const end = services.partitions.endOfLeaderEpoch({ topic, partition, currentLeaderEpoch, leaderEpoch });
-            return {
-              errorCode: errorCode(end.error),
-              partition,
-              leaderEpoch: end.leaderEpoch,
-              endOffset: end.endOffset,
-            };
-          }),
-        })),
-      };
+    handle(request, { permissions }) {
+      // Followers have ClusterAction, and consumers have Describe on their topics.
+      const { allowed, denied } = holdsOnCluster(permissions, 'CLUSTER_ACTION')
+        ? { allowed: request.topics, denied: [] }
+        : splitByAccess(permissions, 'DESCRIBE', 'TOPIC', request.topics, ({ topic }) => topic);
+      const found = allowed.map(({ topic, partitions }) => ({
+        topic,
+        partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
+          const end = services.partitions.endOfLeaderEpoch({ topic, partition, currentLeaderEpoch, leaderEpoch });
+          return {
+            errorCode: errorCode(end.error),
+            partition,
+            leaderEpoch: end.leaderEpoch,
+            endOffset: end.endOffset,
+          };
+        }),
+      }));
+      return { topics: [...found, ...failedTopics(denied, 'TOPIC_AUTHORIZATION_FAILED')] };
     },
 
-    failed(request, error) {
-      return {
-        topics: request.topics.map(({ topic, partitions }) => ({
-          topic,
-          partitions: partitions.map(({ partition }) => ({ errorCode: errorCode(error), partition })),
-        })),
-      };
-    },
+    failed: (request, error) => ({ topics: failedTopics(request.topics, error) }),
   };
+}
+
+function failedTopics(topics: OffsetForLeaderEpochRequest['topics'], error: ErrorName) {
+  return topics.map(({ topic, partitions }) => ({
+    topic,
+    partitions: partitions.map(({ partition }) => ({ errorCode: errorCode(error), partition })),
+  }));
 }

@@ -18,7 +18,6 @@
  */
 
 import { runTimeSliced, type SliceBudget, slicesInSteps } from '../base/steps.ts';
-import type { Uuid } from '../base/uuid.ts';
 import { type AppendEntry, type EntryResult, failedEntry } from '../replication/append-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { InputOf } from '../wire/codec.ts';
@@ -27,7 +26,7 @@ import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { ATTRIBUTES_POSITION, attributes, isTransactional, MAGIC_POSITION } from '../wire/records/record-batch.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../wire/schema/produce.ts';
 import type { Handler, RequestContext } from './handler.ts';
-import { perItem } from './pipeline/access.ts';
+import { onResource, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
@@ -55,6 +54,9 @@ export interface ProduceServices {
   readonly timeBudget: SliceBudget;
 }
 
+type Topic = ProduceRequest['topicData'][number];
+/** The topics of a request whose batches never reach a partition. */
+type RefusedTopics = ReadonlyMap<Topic, 'UNKNOWN_TOPIC_ID' | 'TOPIC_AUTHORIZATION_FAILED'>;
 type Response = InputOf<typeof produceResponse>;
 type PartitionResponse = NonNullable<NonNullable<Response['responses']>[number]['partitionResponses']>[number];
 
@@ -83,7 +85,12 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
   return {
     request: produceRequest,
     response: produceResponse,
-    access: [perItem('WRITE', 'TRANSACTIONAL_ID'), perItem('WRITE', 'TOPIC')],
+    access: [
+      onResource('WRITE', 'TRANSACTIONAL_ID', (request) =>
+        request.transactionalId !== null && hasTransactionalBatch(request) ? request.transactionalId : null,
+      ),
+      perItem('WRITE', 'TOPIC'),
+    ],
     advertised: { min: 0, max: 13 },
 
     handle(received, context) {
@@ -92,9 +99,9 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
       }
       const { connection } = context;
       const request = withoutRepeats(received, context.apiVersion);
-      const entries = entriesOf(request, context.apiVersion, services.metadata);
-      if (entries.unknownTopicIds !== null) {
-        for (const entry of unknownEntriesOf(request, entries.unknownTopicIds)) {
+      const entries = entriesOf(request, context, services.metadata);
+      if (entries.refused !== null) {
+        for (const entry of unknownEntriesOf(entries.refused)) {
           firstBatches.rejected(connection, entry, 'UNKNOWN_TOPIC_ID');
         }
       }
@@ -111,7 +118,7 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
             const result = known[i]!;
             if (result.error !== 'NONE') services.onBatchRejected?.({ ...entries.known[i]!, result }, context);
           }
-          return respond(services, request, context, entries.unknownTopicIds, known);
+          return respond(services, request, context, entries.refused, known);
         };
         return results instanceof Promise ? results.then(finish) : finish(results);
       };
@@ -191,7 +198,6 @@ function hasTransactionalBatch(request: ProduceRequest): boolean {
 
 /** Merges duplicate topics and partitions. For a duplicate partition, the last records win. */
 function withoutRepeats(request: ProduceRequest, version: number): ProduceRequest {
-  type Topic = ProduceRequest['topicData'][number];
   type Partition = Topic['partitionData'][number];
   const { topicData } = request;
   // This fast path covers most requests.
@@ -213,20 +219,21 @@ function withoutRepeats(request: ProduceRequest, version: number): ProduceReques
   };
 }
 
-/** Returns the entries whose topic name is known, in request order, and the topic ids that are unknown. */
+/** Returns the entries of the known topics that the client may write to, in request order, and the other topics. */
 function entriesOf(
   request: ProduceRequest,
-  version: number,
+  { apiVersion, permissions }: RequestContext,
   metadata: MetadataView,
-): { readonly known: readonly AppendEntry[]; readonly unknownTopicIds: ReadonlySet<Uuid> | null } {
-  const byId = version >= firstVersionWithTopicIds;
+): { readonly known: readonly AppendEntry[]; readonly refused: RefusedTopics | null } {
+  const byId = apiVersion >= firstVersionWithTopicIds;
   let known: AppendEntry[] | null = null;
-  let unknownTopicIds: Set<Uuid> | null = null;
-  for (const { name, topicId, partitionData } of request.topicData) {
+  let refused: Map<Topic, 'UNKNOWN_TOPIC_ID' | 'TOPIC_AUTHORIZATION_FAILED'> | null = null;
+  for (const requested of request.topicData) {
+    const { name, topicId, partitionData } = requested;
     const topic = byId ? metadata.image.topicsById.get(topicId)?.name : name;
-    if (topic === undefined) {
-      unknownTopicIds ??= new Set();
-      unknownTopicIds.add(topicId);
+    if (topic === undefined || (permissions.isEnforced && !permissions.allows('WRITE', 'TOPIC', topic))) {
+      refused ??= new Map();
+      refused.set(requested, topic === undefined ? 'UNKNOWN_TOPIC_ID' : 'TOPIC_AUTHORIZATION_FAILED');
       continue;
     }
     for (const { index, records } of partitionData) {
@@ -234,13 +241,13 @@ function entriesOf(
       known.push({ topic, topicId: byId ? topicId : null, partition: index, records });
     }
   }
-  return { known: known ?? noEntries, unknownTopicIds };
+  return { known: known ?? noEntries, refused };
 }
 
-function unknownEntriesOf(request: ProduceRequest, unknownTopicIds: ReadonlySet<Uuid>): AppendEntry[] {
-  return request.topicData
-    .filter(({ topicId }) => unknownTopicIds.has(topicId))
-    .flatMap(({ topicId, partitionData }) =>
+function unknownEntriesOf(refused: RefusedTopics): AppendEntry[] {
+  return [...refused]
+    .filter(([, error]) => error === 'UNKNOWN_TOPIC_ID')
+    .flatMap(([{ topicId, partitionData }]) =>
       partitionData.map(({ index, records }) => ({ topic: '', topicId, partition: index, records })),
     );
 }
@@ -249,28 +256,29 @@ function respond(
   services: ProduceServices,
   request: ProduceRequest,
   context: RequestContext,
-  unknownTopicIds: ReadonlySet<Uuid> | null,
+  refused: RefusedTopics | null,
   known: readonly EntryResult[],
 ): Response | null {
   context.usage.throttleTimeMs = services.quotas.chargeProduced(context, context.usage.requestSize);
   if (request.acks === 0) {
     const error: ErrorName | undefined =
-      unknownTopicIds !== null ? 'UNKNOWN_TOPIC_ID' : known.find((result) => result.error !== 'NONE')?.error;
+      refused?.values().next().value ?? known.find((result) => result.error !== 'NONE')?.error;
     if (error !== undefined) throw new KafkaError(error, `acks=0 produce request failed with ${error}`);
     return null;
   }
   const withLeaders = context.apiVersion >= firstVersionWithCurrentLeader;
   let leaders: CurrentLeaders | null = null;
   let index = 0;
-  const responses = request.topicData.map(({ name, topicId, partitionData }) => ({
-    name,
-    topicId,
-    partitionResponses: partitionData.map((partition): PartitionResponse => {
-      if (unknownTopicIds?.has(topicId)) return partitionResponse(partition.index, failedEntry('UNKNOWN_TOPIC_ID'));
+  const responses = request.topicData.map((requested) => ({
+    name: requested.name,
+    topicId: requested.topicId,
+    partitionResponses: requested.partitionData.map((partition): PartitionResponse => {
+      const refusal = refused?.get(requested);
+      if (refusal !== undefined) return partitionResponse(partition.index, failedEntry(refusal));
       const result = known[index++]!;
       if (!withLeaders || result.error !== 'NOT_LEADER_OR_FOLLOWER') return partitionResponse(partition.index, result);
       leaders ??= new CurrentLeaders(services.metadata, context.connection);
-      const topic = services.metadata.image.topicsById.get(topicId)?.name ?? name;
+      const topic = services.metadata.image.topicsById.get(requested.topicId)?.name ?? requested.name;
       return { ...partitionResponse(partition.index, result), currentLeader: leaders.find(topic, partition.index) };
     }),
   }));

@@ -55,7 +55,7 @@ export function txnOffsetCommitHandler(
       perItem('READ', 'TOPIC'),
     ],
 
-    async handle(request, { apiVersion }) {
+    async handle(request, { apiVersion, permissions }) {
       const { image } = services.metadata;
       const results = new Map<string, { partitionIndex: number; errorCode: number }[]>();
       const addResult = (name: string, partitionIndex: number, error: ErrorName): void => {
@@ -67,9 +67,12 @@ export function txnOffsetCommitHandler(
       const topics: Topic[] = [];
       for (const { name, partitions } of request.topics) {
         const known = image.topicsByName.get(name);
+        const isAllowed = permissions.allows('READ', 'TOPIC', name);
         const existing: Topic['partitions'][number][] = [];
         for (const { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata } of partitions) {
-          if (known?.partitions.has(partitionIndex)) {
+          if (!isAllowed) {
+            addResult(name, partitionIndex, 'TOPIC_AUTHORIZATION_FAILED');
+          } else if (known?.partitions.has(partitionIndex)) {
             existing.push({
               partition: partitionIndex,
               committedOffset,

@@ -8,12 +8,14 @@
  * TRANSACTION_COORDINATOR_FENCED, KAFKA_STORAGE_ERROR.
  */
 
+import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { isSaturated } from '../wire/int64.ts';
 import { NO_PRODUCER_ID } from '../wire/records/record-batch.ts';
 import { writeTxnMarkersRequest, writeTxnMarkersResponse } from '../wire/schema/write-txn-markers.ts';
 import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import { holdsOnCluster } from './shared/item-access.ts';
 
 export interface WriteTxnMarkersServices {
   readonly markers: {
@@ -40,7 +42,14 @@ export function writeTxnMarkersHandler(
     response: writeTxnMarkersResponse,
     access: [perItem('ALTER', 'CLUSTER'), perItem('CLUSTER_ACTION', 'CLUSTER')],
 
-    async handle(request) {
+    async handle(request, { permissions }) {
+      // An operator who aborts a transaction has Alter, and a transaction coordinator has ClusterAction.
+      if (
+        !holdsOnCluster(permissions, 'ALTER') &&
+        !permissions.allows('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME)
+      ) {
+        throw new KafkaError('CLUSTER_AUTHORIZATION_FAILED');
+      }
       // Such a marker would end no transaction, and would add an invalid entry to the partition's producer state.
       if (request.markers.some(({ producerId, producerEpoch }) => producerId === NO_PRODUCER_ID || producerEpoch < 0)) {
         throw new KafkaError('INVALID_REQUEST', 'A transaction marker needs a producer id and a producer epoch');

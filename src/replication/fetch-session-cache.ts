@@ -29,6 +29,8 @@ export interface FetchSessionCacheOptions {
 export interface SessionRequest {
   readonly sessionId: number;
   readonly sessionEpoch: number;
+  /** The client's principal, if the broker has an authorizer. A session is invisible to other principals. */
+  readonly owner?: string | undefined;
   readonly fromFollower: boolean;
   readonly usesTopicIds: boolean;
   readonly partitions: readonly RequestedPartition[];
@@ -52,11 +54,12 @@ export class FetchSessionCache {
   /** Creates, updates or closes the request's session, and returns the context for its response. */
   begin(request: SessionRequest): FetchContext {
     const { sessionId, sessionEpoch } = request;
+    const found = this.#sessions.get(sessionId);
+    const session = found?.owner === request.owner ? found : undefined;
     if (sessionEpoch === initialSessionEpoch || sessionEpoch === finalSessionEpoch) {
-      if (sessionId !== noSessionId) this.#sessions.delete(sessionId);
+      if (session !== undefined) this.#sessions.delete(sessionId);
       return sessionEpoch === finalSessionEpoch ? withoutSession(request.partitions) : this.#fullContext(request);
     }
-    const session = this.#sessions.get(sessionId);
     if (session === undefined) return failedContext('FETCH_SESSION_ID_NOT_FOUND');
     if (session.sessionEpoch !== sessionEpoch) return failedContext('INVALID_FETCH_SESSION_EPOCH');
     if (session.usesTopicIds !== request.usesTopicIds) return failedContext('FETCH_SESSION_TOPIC_ID_ERROR');
@@ -97,6 +100,7 @@ export class FetchSessionCache {
     while (this.#sessions.has(sessionId));
     const session = new FetchSession({
       sessionId,
+      owner: request.owner,
       privileged: request.fromFollower,
       usesTopicIds: request.usesTopicIds,
       nowMs,

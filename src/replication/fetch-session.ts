@@ -86,6 +86,8 @@ export class SessionPartition implements RequestedPartition {
 
 export class FetchSession {
   readonly sessionId: number;
+  /** The principal that created the session, if the broker has an authorizer. */
+  readonly owner: string | undefined;
   /** True for a follower's session, which may evict a consumer's session from the cache. */
   readonly privileged: boolean;
   readonly usesTopicIds: boolean;
@@ -100,8 +102,15 @@ export class FetchSession {
   readonly #partitions = new Map<string, SessionPartition>();
   #ordered: SessionPartition[] | null = null;
 
-  constructor(options: { sessionId: number; privileged: boolean; usesTopicIds: boolean; nowMs: number }) {
+  constructor(options: {
+    sessionId: number;
+    owner?: string | undefined;
+    privileged: boolean;
+    usesTopicIds: boolean;
+    nowMs: number;
+  }) {
     this.sessionId = options.sessionId;
+    this.owner = options.owner;
     this.privileged = options.privileged;
     this.usesTopicIds = options.usesTopicIds;
     this.createdMs = options.nowMs;

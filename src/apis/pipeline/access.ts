@@ -29,6 +29,16 @@ const DENIALS = {
   USER: 'DELEGATION_TOKEN_AUTHORIZATION_FAILED',
 } as const satisfies Record<ResourceType, ErrorName>;
 
+/** Returns the error and the message for a denied operation. Neither reveals whether the resource exists. */
+export function denialOf(
+  operation: Operation,
+  type: ResourceType,
+): { readonly error: (typeof DENIALS)[ResourceType]; readonly message: string } {
+  const permission = operation.replace(/_?([A-Z])([A-Z]*)/g, (_, first, rest) => first + rest.toLowerCase());
+  const resource = type.toLowerCase().replace('_', ' ');
+  return { error: DENIALS[type], message: `The client needs the ${permission} permission on the ${resource}.` };
+}
+
 /** The whole request fails without this operation on the cluster. */
 export function onCluster(operation: Operation): Requirement<unknown> {
   return { operation, type: 'CLUSTER', resourceOf: () => CLUSTER_RESOURCE_NAME };
@@ -65,6 +75,8 @@ export function enforceAccess<Request>(
   if (!permissions.isEnforced || access === 'anyone') return;
   for (const { operation, type, resourceOf } of access) {
     const name = resourceOf?.(request, apiVersion) ?? null;
-    if (name !== null && !permissions.allows(operation, type, name)) throw new KafkaError(DENIALS[type]);
+    if (name === null || permissions.allows(operation, type, name)) continue;
+    const { error, message } = denialOf(operation, type);
+    throw new KafkaError(error, message);
   }
 }

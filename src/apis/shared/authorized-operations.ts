@@ -2,27 +2,38 @@
  * The bit fields of authorized operations (KIP-430), in which the bit index is the code of an ACL operation. Without an
  * authorizer, every operation that applies to the resource is allowed.
  */
-import { KafkaError } from '../../wire/errors.ts';
 
-const READ = 1 << 3;
-const WRITE = 1 << 4;
-const CREATE = 1 << 5;
-const DELETE = 1 << 6;
-const ALTER = 1 << 7;
-const DESCRIBE = 1 << 8;
-const CLUSTER_ACTION = 1 << 9;
-const DESCRIBE_CONFIGS = 1 << 10;
-const ALTER_CONFIGS = 1 << 11;
-const IDEMPOTENT_WRITE = 1 << 12;
+import { CLUSTER_RESOURCE_NAME, OPERATION_CODES, type Operation } from '../../security/authorization/acl-types.ts';
+import type { Permissions } from '../../security/authorization/permissions.ts';
+import { KafkaError } from '../../wire/errors.ts';
 
 /** The value of the field if the client did not request the authorized operations. */
 export const OPERATIONS_OMITTED = -2147483648;
 
-export const ALL_TOPIC_OPERATIONS =
-  READ | WRITE | CREATE | DELETE | ALTER | DESCRIBE | DESCRIBE_CONFIGS | ALTER_CONFIGS;
-export const ALL_GROUP_OPERATIONS = READ | DELETE | DESCRIBE | DESCRIBE_CONFIGS | ALTER_CONFIGS;
-export const ALL_CLUSTER_OPERATIONS =
-  CREATE | ALTER | DESCRIBE | CLUSTER_ACTION | DESCRIBE_CONFIGS | ALTER_CONFIGS | IDEMPOTENT_WRITE;
+const OPERATIONS_BY_TYPE = {
+  TOPIC: ['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
+  GROUP: ['READ', 'DELETE', 'DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
+  CLUSTER: ['CREATE', 'ALTER', 'DESCRIBE', 'CLUSTER_ACTION', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'IDEMPOTENT_WRITE'],
+} as const satisfies Record<string, readonly Operation[]>;
+
+export function authorizedOperations(
+  permissions: Permissions,
+  type: keyof typeof OPERATIONS_BY_TYPE,
+  name: string,
+): number {
+  let bits = 0;
+  for (const operation of OPERATIONS_BY_TYPE[type]) {
+    if (permissions.allowsSilently(operation, type, name)) bits |= 1 << OPERATION_CODES[operation];
+  }
+  return bits;
+}
+
+/** A client that may not describe the cluster gets an empty set, whatever else it may do. */
+export function clusterOperations(permissions: Permissions, isRequested: boolean): number {
+  if (!isRequested) return OPERATIONS_OMITTED;
+  if (!permissions.allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return 0;
+  return authorizedOperations(permissions, 'CLUSTER', CLUSTER_RESOURCE_NAME);
+}
 
 /** Returns a `handle` function that fails every ACL request with SECURITY_DISABLED. */
 export function withoutAuthorizer(message: string): () => never {

@@ -137,7 +137,7 @@ export type GroupCommand =
       readonly memberId: string;
       readonly memberEpoch: number;
     }
-  | { readonly kind: 'resolveConsumerRegexes'; readonly groupId: string }
+  | ({ readonly kind: 'resolveConsumerRegexes'; readonly groupId: string } & Pick<GroupClient, 'mayDescribe'>)
   | { readonly kind: 'memberExpired'; readonly groupId: string; readonly memberId: string }
   | {
       readonly kind: 'initialDelayPassed';

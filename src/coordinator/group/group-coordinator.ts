@@ -16,6 +16,8 @@ export const GROUP_METADATA_TOPIC = '__consumer_offsets';
 export interface GroupClient {
   readonly clientId: string;
   readonly clientHost: string;
+  /** Whether the client may describe a topic. It is absent if the broker has no authorizer. */
+  readonly mayDescribe?: (topic: string) => boolean;
 }
 
 export interface JoinGroupInput {

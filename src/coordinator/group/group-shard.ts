@@ -81,7 +81,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         this.#consumer.rebalanceExpired(command.groupId, command.memberId, command.memberEpoch, decision);
         return decision.build(null);
       case 'resolveConsumerRegexes':
-        this.#consumer.resolveRegexes(command.groupId, decision);
+        this.#consumer.resolveRegexes(command.groupId, command.mayDescribe, decision);
         return decision.build(null);
       case 'joinGroup':
       case 'syncGroup':

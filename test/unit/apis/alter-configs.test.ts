@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { alterConfigsHandler } from '../../../src/apis/alter-configs.ts';
-import type { RequestContext } from '../../../src/apis/handler.ts';
 import { incrementalAlterConfigsHandler } from '../../../src/apis/incremental-alter-configs.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
@@ -11,8 +10,9 @@ import {
   incrementalAlterConfigsResponse,
 } from '../../../src/wire/schema/incremental-alter-configs.ts';
 import { testBrokerConfig } from '../config/fixture.ts';
+import { contextOf } from './api-fakes.ts';
 
-const context = {} as RequestContext; // the handlers read nothing of it
+const context = contextOf(1);
 
 const [TOPIC, BROKER, BROKER_LOGGER] = [2, 4, 8] as const;
 const [SET, DELETE, APPEND] = [0, 1, 2] as const;

@@ -98,7 +98,10 @@ export class ConsumerClassicMembers {
       },
     };
     const replacedByClassic = existing ?? null;
-    const after = this.#groups.advance({ group, before, updated, replacedId, owned, replacedByClassic }, decision);
+    const after = this.#groups.advance(
+      { group, client, before, updated, replacedId, owned, replacedByClassic },
+      decision,
+    );
     decision.settled = (error) => ({
       kind: 'classicMemberWritten',
       groupId,

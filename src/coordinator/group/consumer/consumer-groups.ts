@@ -84,6 +84,7 @@ export interface Replacement {
 /** The state of one member while a request is being handled. */
 export interface Step {
   readonly group: ConsumerGroup;
+  readonly client: GroupClient;
   /** The member before the request. For a new member, this has default values. */
   readonly before: ConsumerMember;
   /** The member with the request's changes applied. */
@@ -144,7 +145,7 @@ export class ConsumerGroups {
         ? { before: dynamicMember(group, memberId, input), replacedId: null }
         : this.#staticMember(group, memberId, input.instanceId, input, decision);
     const updated = withSubscription(before, input, client);
-    const step = { group, before, updated, replacedId, owned: input.topicPartitions, replacedByClassic: null };
+    const step = { group, client, before, updated, replacedId, owned: input.topicPartitions, replacedByClassic: null };
     const after = this.advance(step, decision);
     this.scheduleSession(groupId, memberId, decision);
     if (this.get(groupId) !== group) this.#upgraded(group, decision);
@@ -186,7 +187,7 @@ export class ConsumerGroups {
       decision.records.push(newMemberRecord(groupId, updated));
       namesChanged = !sameNames(before.subscribedTopicNames, updated.subscribedTopicNames);
     }
-    const regex = this.#regexes.update(group, before, updated, decision);
+    const regex = this.#regexes.update(step, decision);
     const regexes = group.regexes();
     const mustAssign = namesChanged || regex === 'resolved' || this.#changesAssignor(step);
     const groupEpoch = this.#groupEpoch(step, mustAssign, regexes, decision);
@@ -468,10 +469,10 @@ export class ConsumerGroups {
     this.removeMembers(group, [member], { cause: 'rebalance-timeout', timeoutMs: member.rebalanceTimeoutMs }, decision);
   }
 
-  resolveRegexes(groupId: string, decision: DecisionBuilder): void {
+  resolveRegexes(groupId: string, mayDescribe: GroupClient['mayDescribe'], decision: DecisionBuilder): void {
     const group = this.get(groupId);
     if (group === undefined) return;
-    const epoch = this.#regexes.resolve(group, decision);
+    const epoch = this.#regexes.resolve(group, mayDescribe, decision);
     if (epoch === null) return;
     this.#refreshed.set(groupId, epoch);
     decision.events.push(rebalanceStarted(groupId, { cause: 'regex-resolved' }));

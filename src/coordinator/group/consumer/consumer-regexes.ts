@@ -4,12 +4,15 @@
  *
  * Expressions are resolved again when a member subscribes with a new one, when topics are created, and after
  * `group.consumer.regex.refresh.interval.ms`. This happens at most every ten seconds, because it scans all topics.
+ *
+ * As in Kafka, expressions match only the topics that the client whose request caused the resolution may describe.
  */
 
 import { errorMessage } from '../../../base/error-text.ts';
 import { PackageLoadError } from '../../../base/packages.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { DecisionBuilder } from '../commands.ts';
+import type { GroupClient } from '../group-coordinator.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { groupMetadataHash } from './metadata-hash.ts';
@@ -22,6 +25,13 @@ const REFRESH_INTERVAL_MS_MIN = 10_000;
  * 'updated' means that it changed but is not resolved yet.
  */
 export type RegexUpdate = 'unchanged' | 'updated' | 'resolved';
+
+interface MemberChange {
+  readonly group: ConsumerGroup;
+  readonly client: GroupClient;
+  readonly before: ConsumerMember;
+  readonly updated: ConsumerMember;
+}
 
 const regexKey = (groupId: string) => `consumer regex ${groupId}`;
 
@@ -38,12 +48,7 @@ export class ConsumerRegexes {
     this.#newestTopicsVersion = version;
   }
 
-  update(
-    group: ConsumerGroup,
-    before: ConsumerMember,
-    updated: ConsumerMember,
-    decision: DecisionBuilder,
-  ): RegexUpdate {
+  update({ group, client, before, updated }: MemberChange, decision: DecisionBuilder): RegexUpdate {
     const { groupId } = group;
     const oldRegex = before.subscribedTopicRegex;
     const newRegex = updated.subscribedTopicRegex;
@@ -78,7 +83,9 @@ export class ConsumerRegexes {
       version < this.#newestTopicsVersion ||
       decision.nowMs > resolvedAtMs + this.#config.regexRefreshIntervalMs;
     if (required && subscribed.size > 0) {
-      decision.schedule(regexKey(groupId), 0, { kind: 'resolveConsumerRegexes', groupId });
+      const { mayDescribe } = client;
+      const command = { kind: 'resolveConsumerRegexes', groupId } as const;
+      decision.schedule(regexKey(groupId), 0, mayDescribe === undefined ? command : { ...command, mayDescribe });
     }
     return status;
   }
@@ -86,7 +93,7 @@ export class ConsumerRegexes {
   /**
    * Writes the topics that each expression matches. Returns the new group epoch if they changed, and otherwise null.
    */
-  resolve(group: ConsumerGroup, decision: DecisionBuilder): number | null {
+  resolve(group: ConsumerGroup, mayDescribe: GroupClient['mayDescribe'], decision: DecisionBuilder): number | null {
     const { groupId } = group;
     const image = this.#config.image();
     const regexes = new Map(group.regexes());
@@ -103,6 +110,7 @@ export class ConsumerRegexes {
         if (error instanceof PackageLoadError)
           topics = [...(before ?? [])].filter((name) => image.topicsByName.has(name));
       }
+      if (mayDescribe !== undefined) topics = topics.filter(mayDescribe);
       // A new expression that matches nothing needs a new epoch only if its subscribers have partitions to revoke.
       if (before === undefined && topics.length === 0) changed ||= isAnythingAssignedTo(group, regularExpression);
       else if (before?.size !== topics.length || topics.some((topic) => !before.has(topic))) changed = true;

@@ -1,0 +1,42 @@
+/** Checks that several handlers share for their `perItem` requirements. */
+import { CLUSTER_RESOURCE_NAME, type Operation, type ResourceType } from '../../security/authorization/acl-types.ts';
+import type { Permissions } from '../../security/authorization/permissions.ts';
+
+export interface Split<T> {
+  readonly allowed: readonly T[];
+  readonly denied: readonly T[];
+}
+
+/** Separates the items that a request names by whether the client may perform the operation on them. */
+export function splitByAccess<T>(
+  permissions: Permissions,
+  operation: Operation,
+  type: ResourceType,
+  items: readonly T[],
+  nameOf: (item: T) => string,
+): Split<T> {
+  if (!permissions.isEnforced) return { allowed: items, denied: [] };
+  const allowed: T[] = [];
+  const denied: T[] = [];
+  for (const item of items) (permissions.allows(operation, type, nameOf(item)) ? allowed : denied).push(item);
+  return { allowed, denied };
+}
+
+/** Filters a listing down to the resources that the client may describe. An omission is not logged as a denial. */
+export function visibleItems<T>(
+  permissions: Permissions,
+  type: ResourceType,
+  items: readonly T[],
+  nameOf: (item: T) => string,
+): readonly T[] {
+  if (!permissions.isEnforced) return items;
+  return items.filter((item) => permissions.allowsSilently('DESCRIBE', type, nameOf(item)));
+}
+
+/**
+ * Whether an ACL on the cluster makes the checks of single resources unnecessary. Its absence is not logged as a
+ * denial, because those checks may still succeed.
+ */
+export function holdsOnCluster(permissions: Permissions, operation: Operation): boolean {
+  return permissions.allowsSilently(operation, 'CLUSTER', CLUSTER_RESOURCE_NAME);
+}
