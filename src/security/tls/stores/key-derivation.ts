@@ -81,9 +81,10 @@ export async function pkcs12Kdf(
 
 async function hashRepeatedly({ name }: Digest, input: Buffer, iterations: number): Promise<Buffer> {
   const { hash, subtle } = process.getBuiltinModule('node:crypto');
-  let value = input;
-  for (let done = 1; done <= iterations; done++) {
-    value = hash(name, value, 'buffer');
+  const value = hash(name, input, 'buffer');
+  for (let done = 1; done < iterations; done++) {
+    // A store from Java 8 needs 350,000 hashes, and allocating a buffer for each would more than double the time.
+    value.write(hash(name, value, 'binary'), 'binary');
     // A round trip through the thread pool yields to the event loop without a timer, which a user's test may have faked.
     if (done % HASHES_PER_SLICE === 0) await subtle.digest('SHA-256', value);
   }
