@@ -122,6 +122,9 @@ export class Node {
     this.#logConfigNotes();
     started.push({ name: 'package failure log', stop: logPackageFailures(logger.child('node')) });
     await context.tls.start();
+    started.push({ name: 'SASL', stop: () => context.sasl.stop() });
+    await context.sasl.start();
+    monitoring.addSources(context.sasl.collect);
     // The monitoring port opens first and closes last, so that it can report startup and shutdown.
     await monitoring.start();
     started.push({ name: 'monitoring port', stop: () => monitoring.stop() });
@@ -184,6 +187,7 @@ export class Node {
     const quorum = await openQuorum(this.#context, this.#storage, identified, policies);
     this.#quorum = quorum;
     this.#context.authorization.follow(quorum);
+    this.#context.sasl.follow(quorum);
     observer?.quorumOpened(quorum);
     this.#context.started.push({ name: 'quorum', stop: () => quorum.stop(), kill: () => quorum.abandon() });
     return quorum;

@@ -11,9 +11,11 @@ export const saslAuthenticateHandler: Handler<typeof saslAuthenticateRequest, ty
   request: saslAuthenticateRequest,
   response: saslAuthenticateResponse,
   access: 'anyone',
-  handle: () => ({
+  handle: (_request, { connection: { securityProtocol } }) => ({
     errorCode: errorCode('ILLEGAL_SASL_STATE'),
-    errorMessage: "This listener does not use SASL. Set the client's security.protocol to PLAINTEXT.",
+    errorMessage: securityProtocol.startsWith('SASL_')
+      ? 'This connection is already authenticated.'
+      : `This listener does not use SASL. Set the client's security.protocol to ${securityProtocol}.`,
   }),
   failed: (_request, error, message) => ({ errorCode: errorCode(error), errorMessage: message }),
 };

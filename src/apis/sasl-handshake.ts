@@ -1,9 +1,9 @@
 /**
  * SaslHandshake, key 17, versions 0-1.
  *
- * Errors: always ILLEGAL_SASL_STATE, as on Apache Kafka's PLAINTEXT listeners, because no listener supports SASL yet. A
- * client that is configured for SASL then fails with a clear error. Without a response it would retry until it timed
- * out.
+ * The connection's SaslSession (security/sasl/sasl-session.ts) handles the requests of a login. A request arrives here
+ * only on a listener without SASL, or from a client that is logged in and may not re-authenticate.
+ * Errors: always ILLEGAL_SASL_STATE, with which the client fails at once instead of retrying until it times out.
  */
 import { errorCode } from '../wire/errors.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../wire/schema/sasl-handshake.ts';

@@ -46,6 +46,7 @@ export class DynamicBrokerConfig {
   #written: DynamicConfigs = { broker: none, clusterDefault: none };
   #resolved: ResolvedScopes = { broker: noneResolved, clusterDefault: noneResolved };
   readonly #references = { broker: new DynamicReferences(), clusterDefault: new DynamicReferences() };
+  readonly #checks: ((next: BrokerSettings) => void)[] = [];
   #current: BrokerSettings;
 
   constructor(node: NodeConfig) {
@@ -96,7 +97,13 @@ export class DynamicBrokerConfig {
     return this.#checked({ ...this.#resolved, [scope]: requested }, (next) => {
       assertSettingsConsistent(next);
       assertReconfigurable(this.#current, next);
+      for (const check of this.#checks) check(next);
     });
+  }
+
+  /** Adds a check to `validate`. It throws ConfigError if a component could not apply the settings. */
+  addCheck(check: (next: BrokerSettings) => void): void {
+    this.#checks.push(check);
   }
 
   /** Layers the dynamic values over the static ones, and runs `check` on the result. Throws ConfigError. */
@@ -168,7 +175,10 @@ function findDynamicKey(name: string): ConfigKey | undefined {
 }
 
 function isReadOnly(name: string): boolean {
-  return findKey(brokerConfigs, name)?.updateMode === 'read-only';
+  // Kafka stores these with a listener's prefix but does not apply them, which would hide a failed change.
+  const base = baseName(name);
+  const isAuthentication = /^(sasl\.|connections\.max\.reauth\.ms$|connection\.failed\.authentication\.)/.test(base);
+  return findKey(brokerConfigs, isAuthentication ? base : name)?.updateMode === 'read-only';
 }
 
 function isPerBroker(name: string): boolean {

@@ -7,12 +7,37 @@ import { ConfigError } from './config-key.ts';
 const principalBuilder = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
 const oauth = 'org.apache.kafka.common.security.oauthbearer';
 
+/** The values of `sasl.server.callback.handler.class`. Kafka 3.1 to 3.9 also had the class in the package `secured`. */
+export const saslServerHandlers = {
+  plain: 'org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler',
+  scram: 'org.apache.kafka.common.security.scram.internals.ScramServerCallbackHandler',
+  signedTokens: [
+    `${oauth}.OAuthBearerValidatorCallbackHandler`,
+    `${oauth}.secured.OAuthBearerValidatorCallbackHandler`,
+  ],
+  unsecuredTokens: `${oauth}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
+} as const;
+
 /** The accepted classes by setting. Some of these settings hold class names although their type is not CLASS. */
 const knownClasses: Readonly<Record<string, readonly string[]>> = {
   'principal.builder.class': [principalBuilder],
   'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
-  'sasl.oauthbearer.jwt.retriever.class': [`${oauth}.DefaultJwtRetriever`],
-  'sasl.oauthbearer.jwt.validator.class': [`${oauth}.DefaultJwtValidator`],
+  'sasl.oauthbearer.jwt.retriever.class': [`${oauth}.DefaultJwtRetriever`, `${oauth}.ClientCredentialsJwtRetriever`],
+  'sasl.oauthbearer.jwt.validator.class': [`${oauth}.DefaultJwtValidator`, `${oauth}.BrokerJwtValidator`],
+  'sasl.server.callback.handler.class': Object.values(saslServerHandlers).flat(),
+  'sasl.client.callback.handler.class': [
+    'org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler',
+    `${oauth}.internals.OAuthBearerSaslClientCallbackHandler`,
+  ],
+  'sasl.login.callback.handler.class': [
+    `${oauth}.OAuthBearerLoginCallbackHandler`,
+    `${oauth}.secured.OAuthBearerLoginCallbackHandler`,
+    `${oauth}.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler`,
+  ],
+  'sasl.login.class': [
+    'org.apache.kafka.common.security.authenticator.DefaultLogin',
+    `${oauth}.internals.OAuthBearerRefreshingLogin`,
+  ],
   'metric.reporters': ['org.apache.kafka.common.metrics.JmxReporter'],
   'kafka.metrics.reporters': [],
   'replica.selector.class': ['org.apache.kafka.common.replica.RackAwareReplicaSelector'],

@@ -34,6 +34,10 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'Port for /metrics, /healthz and /readyz; 0 picks a free port. They are disabled if it is not set.',
   }),
+  'ottla.sasl.jaas.file': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Path of a JAAS file with a KafkaServer section. -Djava.security.auth.login.config in KAFKA_OPTS also sets it.',
+  }),
 } satisfies ConfigTable;
 
 export type OttlaConfigName = keyof typeof ottlaConfigs;

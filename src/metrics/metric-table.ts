@@ -98,6 +98,23 @@ export const metricTable = {
     'Connections that were accepted.',
   ),
   kafka_server_socket_server_metrics_connection_close_total: counter(['listener'], 'Connections that were closed.'),
+  kafka_server_socket_server_metrics_successful_authentication_total: counter(
+    ['listener'],
+    'SASL logins that succeeded.',
+  ),
+  kafka_server_socket_server_metrics_failed_authentication_total: counter(['listener'], 'SASL logins that failed.'),
+  kafka_server_socket_server_metrics_successful_reauthentication_total: counter(
+    ['listener'],
+    'SASL re-authentications that succeeded.',
+  ),
+  kafka_server_socket_server_metrics_failed_reauthentication_total: counter(
+    ['listener'],
+    'SASL re-authentications that failed.',
+  ),
+  kafka_server_socket_server_metrics_expired_connections_killed_total: counter(
+    ['listener'],
+    'Connections that were closed because their SASL session had expired.',
+  ),
 
   // Authorization. These metrics exist only on a node that has an authorizer.
   ottla_authorizer_denials_total: counter(

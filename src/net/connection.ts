@@ -15,12 +15,16 @@
  * - The memory of all connections together is limited (server-memory.ts). A request that does not fit stays in the
  *   kernel.
  * - A throttled client gets its response immediately, and its next request waits for the throttle time (KIP-219).
+ * - On a SASL listener, every frame passes through the SaslSession. Until the client is authenticated, the next frame is
+ *   not examined before the previous one has its reply, frames are small and take no request memory, nothing is
+ *   coalesced, and the first login has a deadline.
  * - An invalid frame or request closes the connection with one log line, and does not affect other connections.
  */
 import { type BufferPool, POOLED_SIZE_MIN } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { TimeBudget } from '../base/time-budget.ts';
+import { type SaslListener, SaslSession } from '../security/sasl/sasl-session.ts';
 import type { ConnectionContext, Reply, SocketTimes } from '../wire/connection-context.ts';
 import { produceRequest } from '../wire/schema/produce.ts';
 import { FrameDecoder, FrameError, LENGTH_BYTES } from './frame-decoder.ts';
@@ -43,6 +47,7 @@ const SLICE_REQUESTS_MAX = 32;
 const SLICE_MS = 2;
 const PIPELINED_REQUESTS_MAX = 256;
 const PIPELINED_BYTES_MAX = 32 * 1024 * 1024;
+const LOGIN_TIMEOUT_MS = 30_000;
 
 interface Pending {
   readonly frameBytes: number;
@@ -60,6 +65,8 @@ export interface ConnectionOptions {
   readonly frameSizeMax: number;
   readonly dispatch: Dispatch;
   readonly coalesce?: Coalesce | undefined;
+  /** Required if the peer's security protocol uses SASL. */
+  readonly sasl?: SaslListener | undefined;
   readonly clock: Clock;
   readonly timer: Timer;
   /** The time budget that all connections share. */
@@ -79,6 +86,7 @@ export class Connection implements SlowReader {
   readonly #decoder: FrameDecoder;
   readonly #dispatch: Dispatch;
   readonly #coalesce: Coalesce | undefined;
+  readonly #sasl: SaslSession | null;
   readonly #clock: Clock;
   readonly #timer: Timer;
   readonly #timeBudget: TimeBudget;
@@ -111,12 +119,16 @@ export class Connection implements SlowReader {
   /** Not null while the client is throttled. */
   #throttle: TimerHandle | null = null;
   #throttledUntilMs = 0;
+  #loginDeadline: TimerHandle | null = null;
 
   constructor(options: ConnectionOptions) {
     this.peer = options.peer;
     this.#socket = options.socket;
     this.#decoder = new FrameDecoder(options.frameSizeMax);
-    this.#dispatch = options.dispatch;
+    const sasl = options.sasl === undefined ? null : new SaslSession(options.sasl, options.peer, options.dispatch);
+    this.#sasl = sasl;
+    if (sasl !== null) this.#dispatch = (frame) => sasl.handle(frame);
+    else this.#dispatch = options.peer.securityProtocol.startsWith('SASL_') ? refuseWithoutSasl : options.dispatch;
     this.#coalesce = options.coalesce;
     this.#clock = options.clock;
     this.#timer = options.timer;
@@ -140,7 +152,8 @@ export class Connection implements SlowReader {
       this.#logger.debug('connection error', { ...this.#logFields(), cause: error.message }),
     );
     socket.on('close', () => this.#onSocketClosed());
-    if (!this.#open) socket.pause();
+    if (this.#open) this.#startLoginDeadline();
+    else socket.pause();
   }
 
   /**
@@ -156,6 +169,7 @@ export class Connection implements SlowReader {
   /** Begins to serve a connection that was accepted while the broker was starting. */
   open(): void {
     this.#open = true;
+    this.#startLoginDeadline();
     this.#pump();
   }
 
@@ -195,6 +209,23 @@ export class Connection implements SlowReader {
     return { listener: this.peer.listenerName, client: `${this.peer.clientAddress}:${this.peer.clientPort}` };
   }
 
+  get #isLoggingIn(): boolean {
+    return this.#sasl !== null && !this.#sasl.isAuthenticated;
+  }
+
+  #startLoginDeadline(): void {
+    const sasl = this.#sasl;
+    if (sasl === null || this.#loginDeadline !== null || this.#socketGone) return;
+    this.#loginDeadline = this.#timer.schedule(LOGIN_TIMEOUT_MS, () => {
+      if (sasl.hasLoggedIn) return;
+      // Health checks connect and send nothing, which is not worth a warning.
+      if (!sasl.isUntouched || !this.#decoder.betweenFrames) {
+        this.#refuse(`SASL authentication did not finish within ${LOGIN_TIMEOUT_MS} ms`);
+      }
+      this.destroy();
+    });
+  }
+
   #onData(chunk: Buffer): void {
     if (this.#closed || this.#draining) return;
     this.#lastActiveMs = this.#clock.monotonicMs();
@@ -202,7 +233,8 @@ export class Connection implements SlowReader {
     this.#decoder.push(chunk);
     if (this.#yielding) return;
     // Only the first chunk is delayed for coalescing. Another chunk or the end of the stream is processed immediately.
-    if (beginsProduce && this.#coalesce !== undefined) this.#coalesce(chunk.length, () => this.#pump());
+    if (beginsProduce && this.#coalesce !== undefined && !this.#isLoggingIn)
+      this.#coalesce(chunk.length, () => this.#pump());
     else this.#pump();
   }
 
@@ -219,6 +251,9 @@ export class Connection implements SlowReader {
     this.#socketGone = true;
     this.#inputEnded = true;
     this.#endThrottle();
+    this.#loginDeadline?.cancel();
+    const loginFailure = this.#sasl?.disconnected() ?? null;
+    if (loginFailure !== null) this.#logger.warn(`a client closed its connection: ${loginFailure}`, this.#logFields());
     this.#countUnsent();
     this.#onClosed(this);
     // Complete frames are still handled, but their responses are dropped.
@@ -240,8 +275,10 @@ export class Connection implements SlowReader {
     const sliceEndMs = this.#clock.monotonicMs() + SLICE_MS;
     try {
       while (!this.#draining && !this.#closed && !this.#yielding) {
+        const isLoggingIn = this.#isLoggingIn;
+        if (isLoggingIn && this.#pending.length > 0) break;
         if (this.#waiting === null) {
-          this.#waiting = this.#decoder.next();
+          this.#waiting = this.#decoder.next(isLoggingIn ? this.#sasl?.frameSizeMax : undefined);
           this.#waitingSinceMs = this.#lastActiveMs;
         }
         if (!this.#reserveMemory() || this.#waiting === null || !this.#mayDispatch(this.#waiting)) break;
@@ -281,7 +318,7 @@ export class Connection implements SlowReader {
    * Reserves request memory for the frame that is being read or is waiting. Returns false if it must wait for memory.
    */
   #reserveMemory(): boolean {
-    if (!this.#memory.limitsRequests || this.#reservedBytes > 0) return true;
+    if (!this.#memory.limitsRequests || this.#reservedBytes > 0 || this.#isLoggingIn) return true;
     if (this.#starved) return false;
     const bytes = this.#waiting?.length ?? this.#decoder.frameSize;
     if (bytes <= 0) return true;
@@ -326,16 +363,18 @@ export class Connection implements SlowReader {
     }
     const times = this.peer.requestTimes ?? null;
     times?.received(this.#waitingSinceMs);
+    // A bare SASL message may start with the same two bytes as a Produce request.
+    const mayPipeline = isProduce(frame) && !this.#isLoggingIn;
     if (!(reply instanceof Promise)) {
       if (reservedBytes > 0) this.#memory.releaseRequest(reservedBytes);
       if (this.#pending.length === 0) this.#send(reply, times);
-      else this.#pending.push({ frameBytes: 0, reservedBytes: 0, isProduce: isProduce(frame), times, reply });
+      else this.#pending.push({ frameBytes: 0, reservedBytes: 0, isProduce: mayPipeline, times, reply });
       return;
     }
     const pending: Pending = {
       frameBytes: frame.length,
       reservedBytes,
-      isProduce: isProduce(frame),
+      isProduce: mayPipeline,
       times,
       reply: undefined,
     };
@@ -372,7 +411,9 @@ export class Connection implements SlowReader {
     times?.written();
     if (reply === null || 'close' in reply || this.#socketGone) {
       times?.finished();
-      if (reply !== null && 'close' in reply) this.#refuse(reply.close);
+      if (reply === null || !('close' in reply)) return;
+      if (reply.lastResponse) this.#send(reply.lastResponse, null);
+      this.#refuse(reply.close);
       return;
     }
     this.#lastActiveMs = this.#clock.monotonicMs();
@@ -449,6 +490,7 @@ export class Connection implements SlowReader {
   #refuse(cause: string): void {
     if (this.#closed) return;
     this.#logger.warn(`closing a client's connection: ${cause}`, this.#logFields());
+    this.#sasl?.abandon();
     // Flush the responses that were already written to the socket, but process no more input.
     this.#close();
     if (this.#socketGone) return;
@@ -487,6 +529,10 @@ export class Connection implements SlowReader {
     if (this.#inputEnded && this.#socket.writableLength === 0) this.#socket.destroy();
     else this.#socket.end(() => this.#socket.destroy());
   }
+}
+
+function refuseWithoutSasl(): Reply {
+  return { close: 'the listener has no SASL settings' };
 }
 
 /**

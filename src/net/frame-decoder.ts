@@ -64,9 +64,12 @@ export class FrameDecoder {
     this.#unreadBytes += chunk.length;
   }
 
-  /** The next whole frame without its length, or null when more bytes are needed. Throws FrameError. */
-  next(): Buffer | null {
-    if (this.#frameSize === -1 && !this.#readLength()) return null;
+  /**
+   * The next whole frame without its length, or null when more bytes are needed. `saslSizeMax` is a further limit while
+   * the client is not authenticated. Throws FrameError.
+   */
+  next(saslSizeMax?: number): Buffer | null {
+    if (this.#frameSize === -1 && !this.#readLength(saslSizeMax)) return null;
     const size = this.#frameSize;
     if (this.#assembled === null) {
       const chunk = this.#chunks[0];
@@ -95,7 +98,7 @@ export class FrameDecoder {
     );
   }
 
-  #readLength(): boolean {
+  #readLength(saslSizeMax: number | undefined): boolean {
     const chunk = this.#chunks[0];
     if (chunk === undefined) return false;
     let length: number;
@@ -120,6 +123,11 @@ export class FrameDecoder {
       this.#atStart = false;
     }
     if (length < 0) throw new FrameError(`frame with a negative length (${length})`);
+    if (saslSizeMax !== undefined && length > saslSizeMax) {
+      throw new FrameError(
+        `frame of ${length} bytes before authentication is longer than sasl.server.max.receive.size (${saslSizeMax})`,
+      );
+    }
     if (length > this.#frameSizeMax) {
       throw new FrameError(`frame of ${length} bytes is longer than socket.request.max.bytes (${this.#frameSizeMax})`);
     }

@@ -17,6 +17,7 @@ import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { TimeBudget } from '../base/time-budget.ts';
+import type { SaslListener } from '../security/sasl/sasl-session.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
 import { AcceptQueue, discard } from './accept-queue.ts';
 import { type Coalesce, Connection, type Dispatch } from './connection.ts';
@@ -61,6 +62,8 @@ export interface SocketServerOptions {
   readonly coalesce?: Coalesce | undefined;
   /** Returns the current TLS state of an SSL or SASL_SSL listener. Without it, such a listener serves nobody. */
   readonly tls?: (listenerName: string) => ServerTls;
+  /** Returns the SASL state of a listener that uses SASL. Without it, such a listener serves nobody. */
+  readonly sasl?: (listenerName: string) => SaslListener | undefined;
   /** Defaults to TCP. */
   readonly listen?: Listen;
   /** The pool to which response buffers are returned once they have been written to the kernel. */
@@ -367,6 +370,7 @@ export class SocketServer {
       frameSizeMax: this.#options.frameSizeMax,
       dispatch: this.#options.dispatch,
       coalesce: this.#options.coalesce,
+      sasl: this.#options.sasl?.(peer.listenerName),
       clock: this.#options.clock,
       timer: this.#options.timer,
       timeBudget: this.#options.timeBudget,

@@ -16,6 +16,7 @@ import { NodeAddresses } from './node-addresses.ts';
 import { NodeSockets } from './node-sockets.ts';
 import { type Platform, systemPlatform } from './platform.ts';
 import { type EmbeddedAuthorizer, NodeAuthorization } from './security/authorization.ts';
+import { NodeSasl } from './security/sasl.ts';
 import { NodeTls } from './security/tls.ts';
 import { newClientQuotas } from './settings/quota-settings.ts';
 import { StartedParts } from './started-parts.ts';
@@ -45,6 +46,7 @@ export class NodeContext {
   readonly started: StartedParts;
   readonly addresses: NodeAddresses;
   readonly tls: NodeTls;
+  readonly sasl: NodeSasl;
   readonly sockets: NodeSockets;
   readonly backgroundBudget: TimeBudget;
   readonly monitoring: Monitoring;
@@ -79,8 +81,10 @@ export class NodeContext {
       clock,
       logger: this.logger.child('net'),
     });
+    this.sasl = new NodeSasl({ brokerConfig: this.brokerConfig, platform, logger: this.logger.child('net') });
     this.sockets = new NodeSockets({
       tls: this.tls,
+      sasl: this.sasl,
       config,
       brokerConfig: this.brokerConfig,
       platform,

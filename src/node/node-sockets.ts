@@ -9,6 +9,7 @@ import { RequestCoalescing } from '../net/request-coalescing.ts';
 import { ServerMemory } from '../net/server-memory.ts';
 import { SocketServer } from '../net/socket-server.ts';
 import type { Platform } from './platform.ts';
+import type { NodeSasl } from './security/sasl.ts';
 import type { NodeTls } from './security/tls.ts';
 import { ConnectionSettings } from './settings/connection-settings.ts';
 
@@ -17,6 +18,7 @@ export interface NodeSocketsOptions {
   readonly brokerConfig: DynamicBrokerConfig;
   readonly platform: Platform;
   readonly tls: NodeTls;
+  readonly sasl: NodeSasl;
   readonly onDisconnected: (connectionId: string) => void;
   readonly logger: Logger;
 }
@@ -73,6 +75,7 @@ export class NodeSockets {
       memory: this.#memory,
       timeBudget: this.timeBudget,
       tls: (listenerName) => this.#options.tls.serverOptions(listenerName),
+      sasl: (listenerName) => this.#options.sasl.listener(listenerName),
       listen: platform.listen,
       buffers: platform.readBuffers,
       dispatch: this.#coalescing === null ? dispatch : this.#coalescing.before(dispatch),
@@ -89,11 +92,12 @@ export class NodeSockets {
     return server;
   }
 
-  /** Applies the current connection limits, quotas and TLS settings. */
+  /** Applies the current connection limits, quotas, and TLS and SASL settings. */
   update(image: MetadataImage): void {
-    const { config, tls } = this.#options;
+    const { config, tls, sasl } = this.#options;
     this.#settings.update(image);
     tls.update(image.configs.broker(config.nodeId));
+    sasl.update();
   }
 
   responseSizeLimit(bytesMin: number, bytesMax: number): number {

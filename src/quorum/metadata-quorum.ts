@@ -167,6 +167,11 @@ export class MetadataQuorum {
     return this.#loader.image;
   }
 
+  /** Reads the records that `format` left for the first controller. */
+  bootstrapRecords(): readonly Buffer[] {
+    return readBootstrapRecords(this.#options.fileSystem, this.#options.directory);
+  }
+
   get raft(): RaftDriver {
     return this.#driver;
   }

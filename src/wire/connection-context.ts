@@ -13,6 +13,11 @@ export interface ConnectionContext {
   isTokenAuthenticated?: boolean;
   /** Set for a request in an Envelope. The listener and the protocol are then those of the forwarding broker. */
   readonly isForwarded?: boolean;
+  /**
+   * Set until a SASL login has succeeded: `handshake` before the client has chosen a mechanism, and `exchange` after.
+   * `principal` means nothing meanwhile.
+   */
+  loginPhase?: 'handshake' | 'exchange' | undefined;
   /** The client's IP address. A group member's `clientHost` is this address with a leading `/`. */
   readonly clientAddress: string;
   readonly clientPort: number;
@@ -43,11 +48,12 @@ export interface SocketTimes {
  * The outcome of dispatching a request:
  * - an array holds the chunks of one complete response frame;
  * - null means that the client expects no response;
- * - `close` gives the reason to close the connection, with `error` set if a handler failed;
+ * - `close` gives the reason to close the connection, with `error` set if a handler failed, and `lastResponse` is
+ *   sent first;
  * - `throttled` is a response, or none, after which the connection is muted for `throttleTimeMs` (KIP-219).
  */
 export type Reply =
   | readonly Buffer[]
   | null
-  | { readonly close: string; readonly error?: ErrorName }
+  | { readonly close: string; readonly error?: ErrorName; readonly lastResponse?: readonly Buffer[] | null }
   | { readonly throttled: readonly Buffer[] | null; readonly throttleTimeMs: number };

@@ -289,6 +289,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     dependencies.monitor?.decoded({ apiKey, name }, body, context);
     let result: InputOf<Res> | null | Promise<InputOf<Res> | null>;
     try {
+      if (context.connection.loginPhase !== undefined) enforceLogin(apiKey, context.connection);
       enforceAccess(handler.access, body, context);
       result = handler.handle(body, context);
     } catch (error) {
@@ -348,6 +349,12 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
       );
     },
   };
+}
+
+/** Before a SASL login has succeeded, only the ApiVersions request that precedes the handshake is served. */
+function enforceLogin(apiKey: number, { loginPhase }: ConnectionContext): void {
+  if (loginPhase === 'handshake' && apiKey === apiVersionsRequest.apiKey) return;
+  throw new KafkaError('ILLEGAL_SASL_STATE', 'Finish the SASL authentication before sending other requests.');
 }
 
 /** Encodes a complete frame: int32 size, header and body. Record batches are referenced, not copied. */

@@ -127,7 +127,10 @@ export function rejectionObservers({ events, limitOf }: RejectionServices): (rea
       events.report(rejectionEvent({ message, error, subject: { transactionalId } }, client));
     }),
     observerOf(saslHandshakeRequest, saslHandshakeResponse, ({ mechanism }, _response, client) => {
-      const message = 'a client asked for SASL, but the listener is PLAINTEXT; set its security.protocol to PLAINTEXT';
+      const protocol = client.connection.securityProtocol;
+      const message = protocol.startsWith('SASL_')
+        ? 'a client repeated the SASL handshake, but its session has no lifetime or was renewed within the last second'
+        : `a client asked for SASL, but the listener is ${protocol}; set its security.protocol to ${protocol}`;
       events.report(rejectionEvent({ message, error: 'ILLEGAL_SASL_STATE', subject: { mechanism } }, client));
     }),
     observerOf(alterConfigsRequest, alterConfigsResponse, configsAltered),

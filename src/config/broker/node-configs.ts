@@ -31,7 +31,11 @@ export const nodeConfigs = {
     acts: true,
     doc: 'Aliases of the providers that resolve references in other settings from files, directories or environment variables.',
   }),
-  'connection.failed.authentication.delay.ms': key('INT', '100', 'LOW', 'read-only', { valid: '[0,...]' }),
+  'connection.failed.authentication.delay.ms': key('INT', '100', 'LOW', 'read-only', {
+    valid: '[0,...]',
+    acts: true,
+    doc: 'How long a client waits for the response to a failed SASL login.',
+  }),
   'connections.max.idle.ms': key('LONG', '600000', 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'A connection without a request for this long is closed.',

@@ -7,7 +7,10 @@ export const securityConfigs = {
     acts: true,
     doc: 'The authorizer class. Ottla has none and does not start if this is set, so every client has full access.',
   }),
-  'connections.max.reauth.ms': key('LONG', '0', 'MEDIUM', 'read-only'),
+  'connections.max.reauth.ms': key('LONG', '0', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'If positive, the time after which a SASL client must authenticate again on its open connection.',
+  }),
   'delegation.token.expiry.check.interval.ms': key('LONG', '3600000', 'LOW', 'read-only', {
     valid: '[1,...]',
     acts: true,
@@ -34,8 +37,14 @@ export const securityConfigs = {
     'per-broker',
   ),
   'sasl.client.callback.handler.class': key('CLASS', null, 'MEDIUM', 'read-only'),
-  'sasl.enabled.mechanisms': key('LIST', 'GSSAPI', 'MEDIUM', 'per-broker'),
-  'sasl.jaas.config': key('PASSWORD', null, 'MEDIUM', 'per-broker'),
+  'sasl.enabled.mechanisms': key('LIST', 'GSSAPI', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The mechanisms of SASL listeners: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER. GSSAPI, the default, is not supported.',
+  }),
+  'sasl.jaas.config': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The login module of one mechanism. It applies only with the prefix listener.name.<listener>.<mechanism>.',
+  }),
   'sasl.kerberos.kinit.cmd': key('STRING', '/usr/bin/kinit', 'MEDIUM', 'per-broker'),
   'sasl.kerberos.min.time.before.relogin': key('LONG', '60000', 'MEDIUM', 'per-broker'),
   'sasl.kerberos.principal.to.local.rules': key('LIST', 'DEFAULT', 'MEDIUM', 'per-broker'),
@@ -69,13 +78,34 @@ export const securityConfigs = {
   'sasl.oauthbearer.assertion.template.file': key('STRING', null, 'MEDIUM', 'read-only'),
   'sasl.oauthbearer.client.credentials.client.id': key('STRING', null, 'MEDIUM', 'read-only'),
   'sasl.oauthbearer.client.credentials.client.secret': key('PASSWORD', null, 'MEDIUM', 'read-only'),
-  'sasl.oauthbearer.clock.skew.seconds': key('INT', '30', 'LOW', 'read-only'),
-  'sasl.oauthbearer.expected.audience': key('LIST', '', 'HIGH', 'read-only'),
-  'sasl.oauthbearer.expected.issuer': key('STRING', null, 'HIGH', 'read-only'),
-  'sasl.oauthbearer.jwks.endpoint.refresh.ms': key('LONG', '3600000', 'LOW', 'read-only'),
-  'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': key('LONG', '10000', 'LOW', 'read-only'),
-  'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': key('LONG', '100', 'LOW', 'read-only'),
-  'sasl.oauthbearer.jwks.endpoint.url': key('STRING', null, 'MEDIUM', 'read-only'),
+  'sasl.oauthbearer.clock.skew.seconds': key('INT', '30', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'The tolerance for the exp and nbf claims of a signed token.',
+  }),
+  'sasl.oauthbearer.expected.audience': key('LIST', '', 'HIGH', 'read-only', {
+    acts: true,
+    doc: 'A signed token must name one of these audiences. If the list is empty, it must name none.',
+  }),
+  'sasl.oauthbearer.expected.issuer': key('STRING', null, 'HIGH', 'read-only', {
+    acts: true,
+    doc: 'If set, a signed token must name this issuer.',
+  }),
+  'sasl.oauthbearer.jwks.endpoint.refresh.ms': key('LONG', '3600000', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'The age at which the keys for signed tokens are loaded again.',
+  }),
+  'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': key('LONG', '10000', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'How long the start keeps trying to download the keys for signed tokens.',
+  }),
+  'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': key('LONG', '100', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'The first pause between those attempts. It doubles after each one.',
+  }),
+  'sasl.oauthbearer.jwks.endpoint.url': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'The https:, http: or file: URL of the JSON Web Key Set against which signed tokens are checked.',
+  }),
   'sasl.oauthbearer.jwt.retriever.class': key(
     'CLASS',
     'org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever',
@@ -89,11 +119,23 @@ export const securityConfigs = {
     'read-only',
   ),
   'sasl.oauthbearer.scope': key('STRING', null, 'MEDIUM', 'read-only'),
-  'sasl.oauthbearer.scope.claim.name': key('STRING', 'scope', 'LOW', 'read-only'),
-  'sasl.oauthbearer.sub.claim.name': key('STRING', 'sub', 'LOW', 'read-only'),
+  'sasl.oauthbearer.scope.claim.name': key('STRING', 'scope', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'The claim that holds the scopes of a signed token.',
+  }),
+  'sasl.oauthbearer.sub.claim.name': key('STRING', 'sub', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'The claim that holds the user name in a signed token.',
+  }),
   'sasl.oauthbearer.token.endpoint.url': key('STRING', null, 'MEDIUM', 'read-only'),
-  'sasl.server.callback.handler.class': key('CLASS', null, 'MEDIUM', 'read-only'),
-  'sasl.server.max.receive.size': key('INT', '524288', 'MEDIUM', 'read-only'),
+  'sasl.server.callback.handler.class': key('CLASS', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Only the handlers that Kafka ships are accepted. OAuthBearerValidatorCallbackHandler selects signed tokens.',
+  }),
+  'sasl.server.max.receive.size': key('INT', '524288', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'The maximum size in bytes of a request before SASL authentication.',
+  }),
   'security.inter.broker.protocol': key('STRING', 'PLAINTEXT', 'MEDIUM', 'read-only', {
     valid: '[PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL]',
     acts: true,

@@ -1,4 +1,29 @@
-/** A SASL exchange failed. The message never contains a secret or a part of a SASL message. */
+import { printable } from '../../base/printable.ts';
+
+const NAME_LENGTH_MAX = 200;
+
+/** A SASL exchange failed. The message is for the log, and never contains a secret or a whole SASL message. */
 export class SaslError extends Error {
   override name = 'SaslError';
+  /** What the client is told, which may be less than the log says. */
+  readonly clientMessage: string;
+
+  constructor(message: string, clientMessage = `Authentication failed: ${message}.`) {
+    super(message);
+    this.clientMessage = clientMessage;
+  }
+}
+
+/** The client gets the same text for every cause, so that the text does not reveal which users exist. */
+export function invalidCredentials(cause: string): SaslError {
+  return new SaslError(cause, 'Authentication failed: the user name or the password is wrong.');
+}
+
+export function foreignAuthorizationId(userName: string): SaslError {
+  return new SaslError(`the authorization id differs from the user name ${quoted(userName)}`);
+}
+
+/** Quotes a name that a client chose, for a log line. */
+export function quoted(name: string): string {
+  return printable(JSON.stringify(name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX)}…` : name));
 }

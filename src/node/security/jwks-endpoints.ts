@@ -1,0 +1,88 @@
+/** The key sets that a node's OAUTHBEARER listeners use. Listeners with the same settings share one. */
+import { fileURLToPath } from 'node:url';
+import type { Logger } from '../../base/logger.ts';
+import { BrokerSettings } from '../../config/broker-settings.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import { ListenerSettings } from '../../config/listener-settings.ts';
+import { httpGet } from '../../net/http-get.ts';
+import type { LoginModule } from '../../security/sasl/jaas.ts';
+import { JsonWebKeys } from '../../security/sasl/json-web-keys.ts';
+import { loadKeyMaterial } from '../../security/tls/key-material.ts';
+import type { Platform } from '../platform.ts';
+
+const URL_SETTING = 'sasl.oauthbearer.jwks.endpoint.url';
+
+export class JwksEndpoints {
+  readonly #platform: Platform;
+  readonly #logger: Logger;
+  readonly #keySets = new Map<string, JsonWebKeys>();
+  #downloads: AbortController | null = null;
+
+  constructor(platform: Platform, logger: Logger) {
+    this.#platform = platform;
+    this.#logger = logger;
+  }
+
+  /** Reads nothing yet. Throws ConfigError if the URL is invalid. */
+  keysOf(settings: ListenerSettings, module: LoginModule): JsonWebKeys {
+    const { clock, timer, fileSystem } = this.#platform;
+    const settingName = settings.nameAsSet(URL_SETTING);
+    const location = locationOf(settings.text(URL_SETTING), settingName);
+    const refreshMs = settings.number('sasl.oauthbearer.jwks.endpoint.refresh.ms');
+    // As in Kafka, the stores for this connection are options of the login module, and not those of the listener.
+    const tlsOptions = [...module.options].filter(([name]) => name.startsWith('ssl.'));
+    const id = JSON.stringify([location, refreshMs, tlsOptions]);
+    const known = this.#keySets.get(id);
+    if (known !== undefined) return known;
+    const isFile = typeof location === 'string';
+    const keys = new JsonWebKeys({
+      settingName,
+      read: async () => (isFile ? fileSystem.readFile(location) : await this.#download(location, settings, tlsOptions)),
+      refreshMs,
+      backoff: isFile
+        ? null
+        : {
+            firstMs: settings.number('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
+            maxMs: settings.number('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
+          },
+      clock,
+      timer,
+      logger: this.#logger,
+    });
+    this.#keySets.set(id, keys);
+    return keys;
+  }
+
+  /** Loads every key set that has been asked for. Rejects with ConfigError. */
+  async load(): Promise<void> {
+    for (const keys of this.#keySets.values()) await keys.load();
+  }
+
+  stop(): void {
+    this.#downloads?.abort();
+  }
+
+  async #download(url: URL, listener: ListenerSettings, tlsOptions: readonly [string, string][]): Promise<Buffer> {
+    this.#downloads ??= new AbortController();
+    const others = [...listener.settings].filter(([name]) => !/^(ssl|listener\.name)\./.test(name));
+    const settings = new ListenerSettings(
+      new BrokerSettings(new Map([...others, ...tlsOptions])),
+      listener.listenerName,
+    );
+    const material = await loadKeyMaterial(settings, (path) => this.#platform.fileSystem.readFile(path));
+    return await httpGet(url, material, this.#downloads.signal);
+  }
+}
+
+/** Returns the path of a `file:` URL, or an HTTP URL. */
+function locationOf(text: string, settingName: string): string | URL {
+  const url = URL.canParse(text) ? new URL(text) : null;
+  if (url?.protocol === 'https:' || url?.protocol === 'http:') return url;
+  // Java reads `file:keys.json` relative to the working directory.
+  if (/^file:[^/\\]/i.test(text)) return text.slice('file:'.length);
+  try {
+    return fileURLToPath(text);
+  } catch {
+    throw new ConfigError(`${settingName} must be a URL such as https://host/keys or file:///path/keys.json.`);
+  }
+}

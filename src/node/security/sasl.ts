@@ -1,0 +1,191 @@
+/**
+ * The server side of SASL on a node's listeners. The mechanisms are built at startup, and again when the dynamic
+ * configuration changes `sasl.enabled.mechanisms` or a `sasl.jaas.config`. Open sessions are not affected by that.
+ */
+import { errorMessage } from '../../base/error-text.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { BrokerSettings } from '../../config/broker-settings.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
+import { ListenerSettings } from '../../config/listener-settings.ts';
+import type { MetricSource } from '../../metrics/metric-family.ts';
+import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
+import { type JaasFile, jaasSettingName, parseJaasFile } from '../../security/sasl/jaas.ts';
+import { listenerMechanisms } from '../../security/sasl/listener-mechanisms.ts';
+import type { ServerMechanism } from '../../security/sasl/mechanism.ts';
+import { SaslCounters, type SaslListener } from '../../security/sasl/sasl-session.ts';
+import { decodeMetadataRecord } from '../../wire/record-framing.ts';
+import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
+import type { Platform } from '../platform.ts';
+import { JwksEndpoints } from './jwks-endpoints.ts';
+import { newDelegationTokens } from './tokens.ts';
+
+export interface NodeSaslOptions {
+  readonly brokerConfig: DynamicBrokerConfig;
+  readonly platform: Platform;
+  readonly logger: Logger;
+}
+
+type Mechanisms = ReadonlyMap<string, ServerMechanism>;
+type Metadata = Pick<MetadataQuorum, 'image' | 'bootstrapRecords'>;
+
+const JAAS_FILE = 'ottla.sasl.jaas.file';
+
+export class NodeSasl {
+  readonly #options: NodeSaslOptions;
+  readonly #listenerNames: readonly string[];
+  readonly #listeners = new Map<string, SaslListener>();
+  readonly #mechanisms = new Map<string, Mechanisms>();
+  readonly #jwks: JwksEndpoints;
+  /** The settings that were applied last. */
+  #settings: BrokerSettings;
+  #jaasFile: JaasFile | null | undefined;
+  #metadata: Metadata | null = null;
+  #bootstrapCredentials: readonly UserScramCredentialRecord[] | null = null;
+
+  constructor(options: NodeSaslOptions) {
+    const { brokerConfig, platform, logger } = options;
+    this.#options = options;
+    this.#settings = brokerConfig.current;
+    this.#jwks = new JwksEndpoints(platform, logger);
+    this.#listenerNames = brokerConfig.node.listeners
+      .filter(({ securityProtocol }) => securityProtocol.startsWith('SASL_'))
+      .map(({ name }) => name);
+  }
+
+  /** The JAAS file, which is read once, or null if none is named. Throws ConfigError. */
+  get jaasFile(): JaasFile | null {
+    if (this.#jaasFile === undefined) this.#jaasFile = this.#readJaasFile();
+    return this.#jaasFile;
+  }
+
+  /** Checks the static configuration and loads the JWKS. Rejects with ConfigError. */
+  async start(): Promise<void> {
+    const { brokerConfig, platform, logger } = this.#options;
+    const settings = this.#settings;
+    for (const name of this.#listenerNames) {
+      const mechanisms = this.#build(settings, name, (message) => logger.warn(message));
+      const own = new ListenerSettings(settings, name);
+      this.#mechanisms.set(name, mechanisms);
+      this.#listeners.set(name, {
+        mechanisms: () => this.#mechanisms.get(name)!,
+        frameSizeMax: own.number('sasl.server.max.receive.size'),
+        failureDelayMs: own.number('connection.failed.authentication.delay.ms'),
+        counters: new SaslCounters(),
+        clock: platform.clock,
+        timer: platform.timer,
+      });
+    }
+    if (this.#listenerNames.length === 0) return;
+    brokerConfig.addCheck((next) => this.#check(next));
+    for (const name of unprefixedJaasNames(settings)) logger.warn(unprefixedProblem(name));
+    await this.#jwks.load();
+  }
+
+  stop(): void {
+    this.#jwks.stop();
+  }
+
+  /** Takes SCRAM credentials from this quorum. No listener is opened before that. */
+  follow(metadata: Metadata): void {
+    this.#metadata = metadata;
+  }
+
+  /** Returns undefined if the listener does not use SASL. */
+  listener(name: string): SaslListener | undefined {
+    return this.#listeners.get(name);
+  }
+
+  /** Throws ConfigError unless every listener can use `settings`. */
+  #check(settings: BrokerSettings): void {
+    const current = this.#settings.settings;
+    const added = unprefixedJaasNames(settings).find((name) => settings.settings.get(name) !== current.get(name));
+    if (added !== undefined) throw new ConfigError(`${unprefixedProblem(added)}.`);
+    for (const name of this.#changedListeners(settings)) this.#build(settings, name, () => {});
+  }
+
+  /** Applies the current settings. */
+  update(): void {
+    const { brokerConfig, logger } = this.#options;
+    const settings = brokerConfig.current;
+    for (const listener of this.#changedListeners(settings)) {
+      try {
+        const mechanisms = this.#build(settings, listener, (message) => logger.warn(message));
+        this.#mechanisms.set(listener, mechanisms);
+        logger.info('applied the dynamic SASL settings', { listener, mechanisms: [...mechanisms.keys()] });
+      } catch (error) {
+        const problem = `cannot apply the dynamic SASL settings, so the previous ones stay in use: ${errorMessage(error)}`;
+        logger.error(problem, { listener });
+      }
+    }
+    this.#settings = settings;
+  }
+
+  readonly collect: MetricSource = (samples) => {
+    const prefix = 'kafka_server_socket_server_metrics';
+    for (const [listener, { counters }] of this.#listeners) {
+      samples.add(`${prefix}_successful_authentication_total`, counters.successfulAuthentications, { listener });
+      samples.add(`${prefix}_failed_authentication_total`, counters.failedAuthentications, { listener });
+      samples.add(`${prefix}_successful_reauthentication_total`, counters.successfulReauthentications, { listener });
+      samples.add(`${prefix}_failed_reauthentication_total`, counters.failedReauthentications, { listener });
+      samples.add(`${prefix}_expired_connections_killed_total`, counters.expiredSessions, { listener });
+    }
+  };
+
+  #changedListeners(next: BrokerSettings): string[] {
+    return this.#listenerNames.filter((name) => saslText(next, name) !== saslText(this.#settings, name));
+  }
+
+  #build(settings: BrokerSettings, listenerName: string, warn: (message: string) => void): Mechanisms {
+    const { clock, random } = this.#options.platform;
+    const tokens = newDelegationTokens(settings);
+    return listenerMechanisms(settings, listenerName, {
+      jaasFile: this.jaasFile,
+      image: () => this.#metadata!.image,
+      bootstrapCredentials: () => this.#readBootstrapCredentials(),
+      tokens: (tokenId) => tokens.loginOf(this.#metadata!.image.delegationTokens.get(tokenId)),
+      keysOf: (listener, module) => this.#jwks.keysOf(listener, module).resolve,
+      warn,
+      clock,
+      random,
+    });
+  }
+
+  #readBootstrapCredentials(): readonly UserScramCredentialRecord[] {
+    this.#bootstrapCredentials ??= this.#metadata!.bootstrapRecords()
+      .map(decodeMetadataRecord)
+      .flatMap((record) => (record.type === 'UserScramCredentialRecord' ? [record.value] : []));
+    return this.#bootstrapCredentials;
+  }
+
+  #readJaasFile(): JaasFile | null {
+    const { brokerConfig, platform } = this.#options;
+    const path = brokerConfig.node.settings.get(JAAS_FILE)?.trim();
+    if (!path) return null;
+    let bytes: Buffer;
+    try {
+      bytes = platform.fileSystem.readFile(path);
+    } catch (error) {
+      throw new ConfigError(
+        `Cannot read the JAAS file ${path}: ${errorMessage(error)}. Correct its path in KAFKA_OPTS or ${JAAS_FILE}.`,
+      );
+    }
+    return parseJaasFile(bytes, path);
+  }
+}
+
+/** The SASL settings that can affect a listener, in a form that can be compared. */
+function saslText({ settings }: BrokerSettings, listenerName: string): string {
+  const prefix = `listener.name.${listenerName.toLowerCase()}.`;
+  const affects = (name: string): boolean =>
+    name.startsWith('sasl.') || (name.startsWith(prefix) && name.includes('.sasl.'));
+  return JSON.stringify([...settings].filter(([name]) => affects(name)).sort());
+}
+
+function unprefixedJaasNames({ settings }: BrokerSettings): string[] {
+  return [...settings.keys()].filter((name) => /^(listener\.name\.[^.]+\.)?sasl\.jaas\.config$/.test(name));
+}
+
+function unprefixedProblem(name: string): string {
+  return `${name} has no effect on a broker; name it ${jaasSettingName('<listener>', '<mechanism>')}`;
+}

@@ -1,0 +1,106 @@
+/**
+ * An identity provider's public keys (a JWKS), from a file or a URL. They are reloaded by the first login after the
+ * refresh interval, and when a token names an unknown key. Clients cannot cause more than one reload in
+ * RELOAD_INTERVAL_MS. If a reload fails, the previous keys stay in use.
+ */
+import type { JWTVerifyGetKey } from 'jose';
+import type { Clock, Timer } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-text.ts';
+import type { Logger } from '../../base/logger.ts';
+import { sleep } from '../../base/sleep.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import { jose } from './jose.ts';
+
+export interface JsonWebKeysOptions {
+  /** The setting that holds the URL, for messages. The URL itself may contain a secret. */
+  readonly settingName: string;
+  readonly read: () => Promise<Buffer>;
+  readonly refreshMs: number;
+  /** The first and the longest pause between the attempts of `load`, or null for a single attempt. */
+  readonly backoff: { readonly firstMs: number; readonly maxMs: number } | null;
+  readonly clock: Clock;
+  readonly timer: Timer;
+  readonly logger: Logger;
+}
+
+const RELOAD_INTERVAL_MS = 10_000;
+
+export class JsonWebKeys {
+  readonly #options: JsonWebKeysOptions;
+  #keys: JWTVerifyGetKey | null = null;
+  #loadedMs = Number.NEGATIVE_INFINITY;
+  #reloadedMs = Number.NEGATIVE_INFINITY;
+  #reloading: Promise<void> | null = null;
+  #isFailing = false;
+
+  constructor(options: JsonWebKeysOptions) {
+    this.#options = options;
+  }
+
+  /** Loads the keys at startup, with exponential backoff for at most `maxMs` in total. Rejects with ConfigError. */
+  async load(): Promise<void> {
+    const { settingName, backoff, clock, timer } = this.#options;
+    jose();
+    const endMs = clock.monotonicMs() + (backoff?.maxMs ?? 0);
+    for (let pauseMs = Math.max(1, backoff?.firstMs ?? 0); ; pauseMs *= 2) {
+      try {
+        return await this.#read();
+      } catch (error) {
+        const leftMs = endMs - clock.monotonicMs();
+        if (leftMs <= 0) throw new ConfigError(`Cannot load the keys from ${settingName}: ${errorMessage(error)}.`);
+        await sleep(timer, Math.min(pauseMs, leftMs));
+      }
+    }
+  }
+
+  /** Finds the key for a token's header. */
+  readonly resolve: JWTVerifyGetKey = async (header, token) => {
+    const { refreshMs, clock } = this.#options;
+    if (clock.monotonicMs() - this.#loadedMs >= refreshMs) {
+      const reloading = this.#reload(Math.min(refreshMs, RELOAD_INTERVAL_MS));
+      // While the provider is down, logins with known keys do not wait for it.
+      if (!this.#isFailing || this.#keys === null) await reloading;
+    }
+    const { JWKSNoMatchingKey } = jose().errors;
+    const find = async (): Promise<Awaited<ReturnType<JWTVerifyGetKey>>> => {
+      if (this.#keys === null) throw new JWKSNoMatchingKey();
+      return await this.#keys(header, token);
+    };
+    try {
+      return await find();
+    } catch (error) {
+      if (!(error instanceof JWKSNoMatchingKey)) throw error;
+      await this.#reload(RELOAD_INTERVAL_MS);
+      return await find();
+    }
+  };
+
+  async #reload(intervalMs: number): Promise<void> {
+    const { settingName, clock, logger } = this.#options;
+    if (this.#reloading === null && clock.monotonicMs() - this.#reloadedMs >= intervalMs) {
+      this.#reloading = this.#read()
+        .catch((error: unknown) => {
+          this.#isFailing = true;
+          logger.warn(`cannot reload the keys from ${settingName}; keeping the previous ones`, {
+            cause: errorMessage(error),
+          });
+        })
+        .finally(() => {
+          this.#reloadedMs = clock.monotonicMs();
+          this.#reloading = null;
+        });
+    }
+    await this.#reloading;
+  }
+
+  async #read(): Promise<void> {
+    const text = (await this.#options.read()).toString().replace(/^\ufeff/, '');
+    try {
+      this.#keys = jose().createLocalJWKSet(JSON.parse(text));
+    } catch {
+      throw new Error('the content is not a JSON Web Key Set, such as {"keys":[…]}');
+    }
+    this.#loadedMs = this.#options.clock.monotonicMs();
+    this.#isFailing = false;
+  }
+}

@@ -1,0 +1,143 @@
+/** Builds the server mechanisms of a SASL listener from its settings. Every problem is a ConfigError. */
+import type { JWTVerifyGetKey } from 'jose';
+import type { BrokerSettings } from '../../config/broker-settings.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import { saslServerHandlers } from '../../config/known-classes.ts';
+import { ListenerSettings } from '../../config/listener-settings.ts';
+import { scramMechanisms } from '../../metadata/scram-credential.ts';
+import {
+  findLoginModules,
+  isSaslMechanism,
+  type JaasFile,
+  type LoginModule,
+  SASL_MECHANISMS,
+  type SaslMechanismName,
+} from './jaas.ts';
+import type { SaslExchange, ServerMechanism } from './mechanism.ts';
+import { oauthBearerExchange, type TokenValidator } from './oauthbearer-server.ts';
+import { plainExchange } from './plain-server.ts';
+import { ScramAccounts, type ScramSources } from './scram-accounts.ts';
+import { scramExchange } from './scram-server.ts';
+import { signedTokenValidator } from './signed-tokens.ts';
+import { unsecuredTokenValidator } from './unsecured-tokens.ts';
+
+export interface MechanismSources extends ScramSources {
+  readonly jaasFile: JaasFile | null;
+  /** Returns the keys at the listener's JWKS URL. The login module may hold the TLS settings for that URL. */
+  readonly keysOf: (settings: ListenerSettings, module: LoginModule) => JWTVerifyGetKey;
+  readonly warn: (message: string) => void;
+}
+
+const USER_PREFIX = 'user_';
+const HANDLER = 'sasl.server.callback.handler.class';
+const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
+const SIGNED_TOKEN_SETTINGS = [
+  JWKS_URL,
+  'sasl.oauthbearer.expected.issuer',
+  'sasl.oauthbearer.expected.audience',
+] as const;
+
+export function listenerMechanisms(
+  broker: BrokerSettings,
+  listenerName: string,
+  sources: MechanismSources,
+): ReadonlyMap<string, ServerMechanism> {
+  const mechanisms = new Map<string, ServerMechanism>();
+  for (const name of enabledMechanisms(new ListenerSettings(broker, listenerName))) {
+    const settings = new ListenerSettings(broker, listenerName, name);
+    assertHandlerFits(settings, name);
+    mechanisms.set(name, {
+      begin: exchangeFactory(settings, name, sources),
+      reauthenticationMs: settings.number('connections.max.reauth.ms'),
+    });
+  }
+  return mechanisms;
+}
+
+function enabledMechanisms(settings: ListenerSettings): SaslMechanismName[] {
+  const name = settings.nameAsSet('sasl.enabled.mechanisms');
+  const enabled = settings.list('sasl.enabled.mechanisms');
+  const unsupported = enabled.find((mechanism) => !isSaslMechanism(mechanism));
+  if (enabled.length > 0 && unsupported === undefined) return enabled.filter(isSaslMechanism);
+  let problem = `${name} has ${unsupported}, which Ottla does not support`;
+  if (!settings.isSet('sasl.enabled.mechanisms')) {
+    problem = `${name} is not set, and Ottla does not support its default, GSSAPI (Kerberos)`;
+  } else if (unsupported === undefined) problem = `${name} is empty`;
+  else if (unsupported === 'GSSAPI') problem = `${name} has GSSAPI (Kerberos), which Ottla does not support`;
+  else if (isSaslMechanism(unsupported.toUpperCase())) problem = `${name} has ${unsupported}, which is not upper case`;
+  throw new ConfigError(
+    `Listener ${settings.listenerName} uses SASL, but ${problem}. Set it to one or more of ${SASL_MECHANISMS.join(', ')}.`,
+  );
+}
+
+/** A handler that is set without the prefix of a mechanism applies only to the mechanism that it is made for. */
+function assertHandlerFits(settings: ListenerSettings, mechanism: SaslMechanismName): void {
+  const handler = settings.textOrNull(HANDLER);
+  const name = settings.nameAsSet(HANDLER);
+  if (handler === null || !name.endsWith(`.${mechanism.toLowerCase()}.${HANDLER}`)) return;
+  const { plain, scram, signedTokens, unsecuredTokens } = saslServerHandlers;
+  const fitting: readonly string[] =
+    mechanism === 'PLAIN' ? [plain] : mechanism === 'OAUTHBEARER' ? [...signedTokens, unsecuredTokens] : [scram];
+  if (!fitting.includes(handler)) throw ConfigError.invalid(name, handler, `${mechanism} needs ${fitting[0]}.`);
+}
+
+function exchangeFactory(
+  settings: ListenerSettings,
+  name: SaslMechanismName,
+  sources: MechanismSources,
+): () => SaslExchange {
+  const modules = findLoginModules(settings, name, sources.jaasFile);
+  if (name === 'OAUTHBEARER') {
+    const validate = tokenValidator(settings, modules, sources);
+    return () => oauthBearerExchange(validate);
+  }
+  const passwords = passwordsOf(modules);
+  const scram = scramMechanisms.find((mechanism) => mechanism.name === name);
+  if (scram !== undefined) {
+    const accounts = new ScramAccounts(scram, passwords, sources);
+    return () => scramExchange(scram, accounts, sources.random);
+  }
+  if (passwords.size === 0) {
+    sources.warn(
+      `${modules[0]!.source} has no ${USER_PREFIX}<name>="password" option, so nobody can log in with PLAIN`,
+    );
+  }
+  return () => plainExchange(passwords);
+}
+
+/** The first module that names a user decides. An empty password allows no login. */
+function passwordsOf(modules: readonly LoginModule[]): Map<string, string> {
+  const options = new Map(modules.toReversed().flatMap((module) => [...module.options]));
+  const users = [...options].filter(([key, password]) => key.startsWith(USER_PREFIX) && password !== '');
+  return new Map(users.map(([key, password]) => [key.slice(USER_PREFIX.length), password]));
+}
+
+function tokenValidator(
+  settings: ListenerSettings,
+  modules: readonly LoginModule[],
+  { keysOf, clock, warn }: MechanismSources,
+): TokenValidator {
+  const module = modules[0]!;
+  if (modules.length > 1) throw new ConfigError(`${module.source} has several OAUTHBEARER login modules. Keep one.`);
+  const { signedTokens, unsecuredTokens } = saslServerHandlers;
+  const handler = settings.textOrNull(HANDLER);
+  if (signedTokens.some((className) => className === handler)) {
+    if (!settings.textOrNull(JWKS_URL)) {
+      throw new ConfigError(
+        `${settings.nameAsSet(HANDLER)} checks signed tokens, so set ${JWKS_URL} to the file: or https: URL of the keys.`,
+      );
+    }
+    return signedTokenValidator(settings, keysOf(settings, module), clock);
+  }
+  // Kafka would ignore these settings and let anyone in.
+  const unused = SIGNED_TOKEN_SETTINGS.find((name) => settings.settings.get(name)?.trim());
+  if (unused !== undefined && handler !== unsecuredTokens) {
+    throw new ConfigError(
+      `${settings.nameAsSet(unused)} is set, but listener ${settings.listenerName} would accept unsigned tokens. Set ` +
+        `listener.name.${settings.listenerName.toLowerCase()}.oauthbearer.${HANDLER} to ${signedTokens[0]}, or to ` +
+        `${unsecuredTokens} if that is intended.`,
+    );
+  }
+  warn(`listener ${settings.listenerName} accepts unsigned OAUTHBEARER tokens, so a client can log in as any user`);
+  return unsecuredTokenValidator(module, clock);
+}

@@ -1,0 +1,20 @@
+/** The server side of PLAIN (RFC 4616). The only message is `authorization id NUL user name NUL password`. */
+import { NO_CHALLENGE, type SaslExchange } from './mechanism.ts';
+import { foreignAuthorizationId, invalidCredentials, quoted, SaslError } from './sasl-error.ts';
+import { isSameSecret } from './scram-keys.ts';
+
+export function plainExchange(passwords: ReadonlyMap<string, string>): SaslExchange {
+  return (message) => {
+    const parts = message.toString().split('\0', 4);
+    if (parts.length !== 3) throw new SaslError('the PLAIN message is malformed');
+    const [authorizationId = '', userName = '', password = ''] = parts;
+    if (userName === '' || password === '') throw new SaslError('the user name or the password is empty');
+    const expected = passwords.get(userName);
+    // The comparison also runs for an unknown user, so that both failures take the same time.
+    const isMatch = isSameSecret(password, expected ?? '');
+    if (expected === undefined) throw invalidCredentials(`unknown user ${quoted(userName)}`);
+    if (!isMatch) throw invalidCredentials(`wrong password for user ${quoted(userName)}`);
+    if (authorizationId !== '' && authorizationId !== userName) throw foreignAuthorizationId(userName);
+    return { challenge: NO_CHALLENGE, identity: { principal: `User:${userName}` } };
+  };
+}

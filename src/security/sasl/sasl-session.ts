@@ -1,0 +1,281 @@
+/**
+ * The SASL state of one connection. Every frame passes through it on its way to the API dispatch.
+ *
+ *     versions      ApiVersions                          -> handshake (it stays if the request fails)
+ *     versions,
+ *     handshake     SaslHandshake                        -> exchange
+ *     exchange      SaslAuthenticate, or a bare message
+ *                   after SaslHandshake v0               -> exchange or authenticated
+ *     authenticated SaslHandshake, if the session has a
+ *                   lifetime (KIP-368)                   -> exchange
+ *     any state     anything else, or an expired session -> ended
+ *
+ * Invariants:
+ * - During a login `peer.loginPhase` is set, and dispatch runs no handler but the ApiVersions before the handshake.
+ * - Unless the state is `authenticated`, the connection passes on one frame at a time.
+ * - A failure is reported to the client only after `connection.failed.authentication.delay.ms`.
+ */
+import type { Clock, Timer } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-text.ts';
+import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
+import { errorCode } from '../../wire/errors.ts';
+import { apiVersionsRequest } from '../../wire/schema/api-versions.ts';
+import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../wire/schema/sasl-authenticate.ts';
+import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
+import type { Identity, SaslExchange, SaslStep, ServerMechanism } from './mechanism.ts';
+import { quoted, SaslError } from './sasl-error.ts';
+import { apiKeyOf, frameOf, isApiVersionsSuccess, readRequest } from './sasl-frames.ts';
+
+export class SaslCounters {
+  successfulAuthentications = 0;
+  failedAuthentications = 0;
+  successfulReauthentications = 0;
+  failedReauthentications = 0;
+  expiredSessions = 0;
+}
+
+/** What the sessions of one listener share. */
+export interface SaslListener {
+  /** The mechanisms that are enabled at present, by name. */
+  mechanisms(): ReadonlyMap<string, ServerMechanism>;
+  /** `sasl.server.max.receive.size` */
+  readonly frameSizeMax: number;
+  /** `connection.failed.authentication.delay.ms` */
+  readonly failureDelayMs: number;
+  readonly counters: SaslCounters;
+  readonly clock: Clock;
+  readonly timer: Timer;
+}
+
+type Dispatch = (frame: Buffer, peer: ConnectionContext) => Reply | Promise<Reply>;
+
+interface Attempt {
+  readonly mechanismName: string;
+  readonly reauthenticationMs: number;
+  readonly exchange: SaslExchange;
+  /** After SaslHandshake v0, messages are sent as frames without a request header. */
+  readonly isBare: boolean;
+}
+
+interface Login {
+  readonly mechanismName: string;
+  readonly identity: Identity;
+  /** The end of the session on the monotonic clock, or null if it has none. */
+  readonly endMs: number | null;
+}
+
+type State =
+  | { readonly kind: 'versions' | 'handshake' | 'ended' }
+  | { readonly kind: 'exchange'; readonly attempt: Attempt }
+  | { readonly kind: 'authenticated'; readonly login: Login };
+
+/** As in Kafka, a client can re-authenticate at most once in this time. */
+const REAUTHENTICATION_INTERVAL_MS = 1000;
+/** A century. The Java client converts the lifetime to nanoseconds, which overflows at 292 years. */
+const LIFETIME_MS_MAX = 100 * 365 * 86_400_000;
+
+export class SaslSession {
+  readonly frameSizeMax: number;
+  readonly #listener: SaslListener;
+  readonly #peer: ConnectionContext;
+  readonly #dispatch: Dispatch;
+  #state: State = { kind: 'versions' };
+  /** The most recent successful login. */
+  #login: Login | null = null;
+  #reauthenticatedMs = Number.NEGATIVE_INFINITY;
+  /** The error that the last challenge reported, with which the login is going to fail. */
+  #announcedFailure: SaslError | null = null;
+  #isDisconnected = false;
+  #endDelay: (() => void) | null = null;
+
+  constructor(listener: SaslListener, peer: ConnectionContext, dispatch: Dispatch) {
+    this.frameSizeMax = listener.frameSizeMax;
+    this.#listener = listener;
+    this.#peer = peer;
+    this.#dispatch = dispatch;
+    peer.loginPhase = 'handshake';
+  }
+
+  get isAuthenticated(): boolean {
+    return this.#state.kind === 'authenticated';
+  }
+
+  get hasLoggedIn(): boolean {
+    return this.#login !== null;
+  }
+
+  /** Whether the client has not sent a successful request yet. */
+  get isUntouched(): boolean {
+    return this.#state.kind === 'versions';
+  }
+
+  handle(frame: Buffer): Reply | Promise<Reply> {
+    const state = this.#state;
+    this.#peer.requestTimes = null;
+    switch (state.kind) {
+      case 'authenticated':
+        return this.#serve(frame, state.login);
+      case 'versions':
+      case 'handshake':
+        return this.#beforeHandshake(frame);
+      case 'exchange':
+        return this.#exchange(frame, state.attempt);
+      case 'ended':
+        return { close: 'the SASL session has ended' };
+    }
+  }
+
+  /** Counts a failure that the connection found, such as a frame that is too long. */
+  abandon(): void {
+    if (this.#state.kind === 'authenticated' || this.#state.kind === 'ended') return;
+    this.#state = { kind: 'ended' };
+    if (this.#login === null) this.#listener.counters.failedAuthentications++;
+    else this.#listener.counters.failedReauthentications++;
+  }
+
+  /** Leaves no timer behind. Returns the cause to log if the client left without acknowledging an error. */
+  disconnected(): string | null {
+    this.#isDisconnected = true;
+    this.#endDelay?.();
+    if (this.#announcedFailure === null || this.#state.kind === 'ended') return null;
+    this.abandon();
+    return `SASL authentication failed: ${this.#announcedFailure.message}`;
+  }
+
+  #serve(frame: Buffer, { identity, endMs }: Login): Reply | Promise<Reply> {
+    if (identity.isRevoked?.() === true) {
+      this.#state = { kind: 'ended' };
+      return { close: `the credential from --add-scram of ${quoted(identity.principal)} has been changed or deleted` };
+    }
+    if (endMs === null) return this.#dispatch(frame, this.#peer);
+    const nowMs = this.#listener.clock.monotonicMs();
+    const isHandshake = apiKeyOf(frame) === saslHandshakeRequest.apiKey;
+    if (isHandshake && nowMs - this.#reauthenticatedMs >= REAUTHENTICATION_INTERVAL_MS) {
+      this.#reauthenticatedMs = nowMs;
+      this.#state = { kind: 'handshake' };
+      return this.#handshake(frame);
+    }
+    if (nowMs < endMs) return this.#dispatch(frame, this.#peer);
+    this.#state = { kind: 'ended' };
+    this.#listener.counters.expiredSessions++;
+    return { close: `the SASL session of ${quoted(identity.principal)} has expired without re-authentication` };
+  }
+
+  #beforeHandshake(frame: Buffer): Reply | Promise<Reply> {
+    const apiKey = apiKeyOf(frame);
+    if (apiKey === saslHandshakeRequest.apiKey) return this.#handshake(frame);
+    if (apiKey !== apiVersionsRequest.apiKey || this.#state.kind !== 'versions') {
+      const protocol = this.#peer.securityProtocol;
+      return this.#fail(
+        `API key ${apiKey} came before SaslHandshake; set the client's security.protocol to ${protocol}`,
+      );
+    }
+    const reply = this.#dispatch(frame, this.#peer);
+    const response = reply instanceof Promise ? null : responseOf(reply);
+    // A client that asked for an unsupported version tries again with an older one.
+    if (response === null || isApiVersionsSuccess(response)) this.#state = { kind: 'handshake' };
+    return reply;
+  }
+
+  #handshake(frame: Buffer): Reply | Promise<Reply> {
+    const request = readRequest(saslHandshakeRequest, saslHandshakeResponse, frame);
+    if (request === null) return this.#fail('the SaslHandshake request cannot be decoded');
+    const enabled = this.#listener.mechanisms();
+    const mechanisms = [...enabled.keys()];
+    const mechanismName = request.body.mechanism;
+    const mechanism = enabled.get(mechanismName);
+    if (mechanism === undefined) {
+      return this.#fail(
+        `the mechanism ${quoted(mechanismName)} is not enabled; sasl.enabled.mechanisms has ${mechanisms.join(', ')}`,
+        request.respond({ errorCode: errorCode('UNSUPPORTED_SASL_MECHANISM'), mechanisms }),
+      );
+    }
+    const { reauthenticationMs } = mechanism;
+    const attempt = { mechanismName, reauthenticationMs, exchange: mechanism.begin(), isBare: request.version === 0 };
+    this.#state = { kind: 'exchange', attempt };
+    this.#peer.loginPhase = 'exchange';
+    return request.respond({ mechanisms });
+  }
+
+  async #exchange(frame: Buffer, attempt: Attempt): Promise<Reply> {
+    const { mechanismName, exchange, isBare } = attempt;
+    if (this.#login !== null && this.#login.mechanismName !== mechanismName) {
+      return this.#fail(`the client changed its mechanism from ${this.#login.mechanismName} to ${mechanismName}`);
+    }
+    const apiKey = apiKeyOf(frame);
+    if (!isBare && apiKey !== saslAuthenticateRequest.apiKey) {
+      // In this phase, dispatch returns ILLEGAL_SASL_STATE in the request's own response type.
+      const refusal = responseOf(await this.#dispatch(frame, this.#peer));
+      return this.#fail(`API key ${apiKey} came instead of SaslAuthenticate`, refusal);
+    }
+    const request = isBare ? undefined : readRequest(saslAuthenticateRequest, saslAuthenticateResponse, frame);
+    if (request === null) return this.#fail('the SaslAuthenticate request cannot be decoded');
+    let step: SaslStep;
+    let sessionLifetimeMs = 0;
+    try {
+      if (this.#announcedFailure !== null) throw this.#announcedFailure;
+      step = await exchange(request?.body.authBytes ?? frame);
+      if (step.identity !== undefined) sessionLifetimeMs = this.#logIn(step.identity, attempt);
+    } catch (error) {
+      const clientMessage =
+        error instanceof SaslError ? error.clientMessage : "Authentication failed. See the broker's log for the cause.";
+      return this.#fail(
+        `${errorMessage(error)} (${mechanismName})`,
+        request?.respond({ errorCode: errorCode('SASL_AUTHENTICATION_FAILED'), errorMessage: clientMessage }),
+      );
+    }
+    const response = request?.respond({ authBytes: step.challenge, sessionLifetimeMs }) ?? frameOf(step.challenge);
+    if (step.failure === undefined) return response;
+    this.#announcedFailure = step.failure;
+    await this.#delayFailure();
+    return response;
+  }
+
+  /** Returns the lifetime of the session, or 0 if it has none or is already over. Throws SaslError. */
+  #logIn(identity: Identity, { mechanismName, reauthenticationMs }: Attempt): number {
+    const { clock, counters } = this.#listener;
+    if (this.#state.kind !== 'exchange') throw new SaslError('the session has ended');
+    const previous = this.#login?.identity.principal;
+    if (previous !== undefined && previous !== identity.principal) {
+      throw new SaslError(`the principal cannot change from ${quoted(previous)} to ${quoted(identity.principal)}`);
+    }
+    if (previous === undefined) counters.successfulAuthentications++;
+    else counters.successfulReauthentications++;
+    const limitsMs = [
+      ...(reauthenticationMs > 0 ? [reauthenticationMs] : []),
+      ...(identity.expiresAtMs === undefined ? [] : [identity.expiresAtMs - clock.nowMs()]),
+    ];
+    const lifetimeMs = Math.max(0, Math.floor(Math.min(...limitsMs, LIFETIME_MS_MAX)));
+    const hasEnd = limitsMs.length > 0;
+    this.#login = { mechanismName, identity, endMs: hasEnd ? clock.monotonicMs() + lifetimeMs : null };
+    this.#state = { kind: 'authenticated', login: this.#login };
+    this.#peer.principal = identity.principal;
+    this.#peer.isTokenAuthenticated = identity.isToken === true;
+    this.#peer.loginPhase = undefined;
+    return hasEnd ? lifetimeMs : 0;
+  }
+
+  async #fail(cause: string, lastResponse: readonly Buffer[] | null = null): Promise<Reply> {
+    const what = this.#login === null ? 'authentication' : 're-authentication';
+    this.abandon();
+    if (this.#announcedFailure === null) await this.#delayFailure();
+    return { close: `SASL ${what} failed: ${cause}`, lastResponse };
+  }
+
+  async #delayFailure(): Promise<void> {
+    const { failureDelayMs, timer } = this.#listener;
+    if (failureDelayMs === 0 || this.#isDisconnected) return;
+    await new Promise<void>((resolve) => {
+      const delay = timer.schedule(failureDelayMs, resolve);
+      this.#endDelay = () => {
+        delay.cancel();
+        resolve();
+      };
+    });
+  }
+}
+
+function responseOf(reply: Reply): readonly Buffer[] | null {
+  if (reply === null || 'close' in reply) return null;
+  return 'throttled' in reply ? reply.throttled : reply;
+}

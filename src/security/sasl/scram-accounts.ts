@@ -1,0 +1,100 @@
+/**
+ * Finds the SCRAM credential of a user or a delegation token. A user is looked up in this order:
+ *
+ * 1. the metadata image;
+ * 2. the `user_<name>` options of the login module;
+ * 3. the credentials from `format --add-scram`, but only until the node has committed metadata. Controllers need them to
+ *    log in to each other before they can commit anything. The user may have been changed or deleted in records that
+ *    are not replayed yet, so such a session ends as soon as the image disagrees.
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
+import { METADATA_VERSION } from '../../metadata/features.ts';
+import { type MetadataImage, scramKey } from '../../metadata/metadata-image.ts';
+import type { ScramMechanism } from '../../metadata/scram-credential.ts';
+import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
+import type { Identity } from './mechanism.ts';
+import { invalidCredentials, quoted } from './sasl-error.ts';
+import { deriveScramKeys } from './scram-keys.ts';
+import type { TokenLookup } from './token-lookup.ts';
+
+export type ScramCredential = Pick<UserScramCredentialRecord, 'salt' | 'iterations' | 'storedKey' | 'serverKey'>;
+
+export interface ScramAccount {
+  readonly credential: ScramCredential;
+  readonly identity: Identity;
+}
+
+export interface ScramSources {
+  readonly image: () => Pick<MetadataImage, 'features' | 'scramCredentials'>;
+  readonly bootstrapCredentials: () => readonly UserScramCredentialRecord[];
+  readonly tokens: TokenLookup;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+const SALT_BYTES = 20;
+const DERIVED_CREDENTIALS_MAX = 10_000;
+
+export class ScramAccounts {
+  readonly #mechanism: ScramMechanism;
+  readonly #passwords: ReadonlyMap<string, string>;
+  readonly #sources: ScramSources;
+  /** Keys are derived at the first login and then kept, so that a client cannot cause the work repeatedly. */
+  readonly #derived = new Map<string, { readonly password: string; readonly credential: Promise<ScramCredential> }>();
+
+  constructor(mechanism: ScramMechanism, passwords: ReadonlyMap<string, string>, sources: ScramSources) {
+    this.#mechanism = mechanism;
+    this.#passwords = passwords;
+    this.#sources = sources;
+  }
+
+  /** Rejects with SaslError if there is no such user. */
+  async user(name: string): Promise<ScramAccount> {
+    const identity = { principal: `User:${name}` };
+    const stored = this.#stored(name);
+    if (stored !== undefined) return { credential: stored, identity };
+    const password = this.#passwords.get(name);
+    if (password !== undefined) return { credential: await this.#derive(`user ${name}`, password), identity };
+    const bootstrap = this.#hasMetadata() ? [] : this.#sources.bootstrapCredentials();
+    const credential = bootstrap.findLast((each) => each.name === name && each.mechanism === this.#mechanism.type);
+    if (credential === undefined) throw invalidCredentials(`unknown user ${quoted(name)}`);
+    const isRevoked = (): boolean =>
+      this.#hasMetadata() && this.#stored(name)?.storedKey.equals(credential.storedKey) !== true;
+    return { credential, identity: { ...identity, isRevoked } };
+  }
+
+  /** Rejects with SaslError if there is no such token, or if it has expired. */
+  async token(tokenId: string): Promise<ScramAccount> {
+    const token = this.#sources.tokens(tokenId);
+    if (token === null) throw invalidCredentials(`unknown delegation token ${quoted(tokenId)}`);
+    const { owner, password, expiresAtMs } = token;
+    if (expiresAtMs < this.#sources.clock.nowMs()) {
+      throw invalidCredentials(`the delegation token ${quoted(tokenId)} has expired`);
+    }
+    const credential = await this.#derive(`token ${tokenId}`, password);
+    return { credential, identity: { principal: owner, isToken: true, expiresAtMs } };
+  }
+
+  #stored(name: string): ScramCredential | undefined {
+    return this.#sources.image().scramCredentials.get(scramKey(this.#mechanism.type, name));
+  }
+
+  #hasMetadata(): boolean {
+    return this.#sources.image().features.has(METADATA_VERSION);
+  }
+
+  #derive(key: string, password: string): Promise<ScramCredential> {
+    const known = this.#derived.get(key);
+    if (known?.password === password) return known.credential;
+    if (this.#derived.size >= DERIVED_CREDENTIALS_MAX) this.#derived.delete(this.#derived.keys().next().value!);
+    const parameters = { salt: this.#sources.random.bytes(SALT_BYTES), iterations: this.#mechanism.iterationsMin };
+    const credential = deriveScramKeys(this.#mechanism, password, parameters).then(({ storedKey, serverKey }) => ({
+      ...parameters,
+      storedKey,
+      serverKey,
+    }));
+    this.#derived.set(key, { password, credential });
+    return credential;
+  }
+}

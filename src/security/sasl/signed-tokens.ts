@@ -1,0 +1,72 @@
+/** Validates signed JWTs against a JWKS (KIP-768). Only asymmetric algorithms are accepted. */
+import type { JWTPayload, JWTVerifyGetKey, JWTVerifyOptions } from 'jose';
+import type { Clock } from '../../base/clock.ts';
+import type { ListenerSettings } from '../../config/listener-settings.ts';
+import { jose } from './jose.ts';
+import { scopesOf, subjectOf, TokenError, type TokenValidator } from './oauthbearer-server.ts';
+
+const ALGORITHMS = ['RS', 'PS', 'ES'].flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`));
+
+export function signedTokenValidator(settings: ListenerSettings, keys: JWTVerifyGetKey, clock: Clock): TokenValidator {
+  const issuer = settings.textOrNull('sasl.oauthbearer.expected.issuer');
+  const audience = [...settings.list('sasl.oauthbearer.expected.audience')];
+  const subjectClaim = settings.text('sasl.oauthbearer.sub.claim.name');
+  const scopeClaim = settings.text('sasl.oauthbearer.scope.claim.name');
+  const options: JWTVerifyOptions = {
+    algorithms: [...ALGORITHMS, 'EdDSA'],
+    requiredClaims: ['exp', 'iat'],
+    clockTolerance: settings.number('sasl.oauthbearer.clock.skew.seconds'),
+    ...(issuer === null ? {} : { issuer: [issuer] }),
+    ...(audience.length === 0 ? {} : { audience }),
+  };
+
+  return async (token) => {
+    let claims: JWTPayload;
+    try {
+      claims = await verify(token, keys, { ...options, currentDate: new Date(clock.nowMs()) });
+    } catch (error) {
+      throw new TokenError(causeOf(error));
+    }
+    // A token for some audience must not be accepted by a recipient that does not know its own (RFC 7519).
+    if (audience.length === 0 && claims.aud !== undefined) {
+      throw new TokenError('it has an "aud" claim, but sasl.oauthbearer.expected.audience is not set');
+    }
+    scopesOf(claims, scopeClaim);
+    return { subject: subjectOf(claims, subjectClaim).trim(), expiresAtMs: (claims.exp ?? 0) * 1000 };
+  };
+}
+
+/** A token without a key id may match several keys, each of which is tried. */
+async function verify(token: string, keys: JWTVerifyGetKey, options: JWTVerifyOptions): Promise<JWTPayload> {
+  const { jwtVerify, errors } = jose();
+  try {
+    return (await jwtVerify(token, keys, options)).payload;
+  } catch (error) {
+    if (!(error instanceof errors.JWKSMultipleMatchingKeys)) throw error;
+    for await (const key of error) {
+      try {
+        return (await jwtVerify(token, key, options)).payload;
+      } catch (keyError) {
+        if (!(keyError instanceof errors.JWSSignatureVerificationFailed)) throw keyError;
+      }
+    }
+    throw new errors.JWSSignatureVerificationFailed();
+  }
+}
+
+/** Some of the library's messages quote the token's header, so none of them is passed on. */
+function causeOf(error: unknown): string {
+  const { errors } = jose();
+  if (error instanceof errors.JWTExpired) return 'it has expired';
+  if (error instanceof errors.JWKSNoMatchingKey) return 'the JWKS has no key with its key id and algorithm';
+  if (error instanceof errors.JWSSignatureVerificationFailed) return 'its signature is wrong';
+  if (error instanceof errors.JOSEAlgNotAllowed) return 'it is not signed with an RSA, ECDSA or EdDSA key';
+  if (error instanceof errors.JWTClaimValidationFailed) {
+    if (error.reason === 'missing') return `it has no "${error.claim}" claim`;
+    if (error.claim === 'iss') return 'its issuer is not sasl.oauthbearer.expected.issuer';
+    if (error.claim === 'aud') return 'its audience is not in sasl.oauthbearer.expected.audience';
+    return error.claim === 'nbf' ? 'it is not valid yet' : `its "${error.claim}" claim is invalid`;
+  }
+  if (error instanceof errors.JWSInvalid || error instanceof errors.JWTInvalid) return 'it is not a signed JWT';
+  return 'it uses an unsupported header or key, such as an RSA key of fewer than 2048 bits';
+}
