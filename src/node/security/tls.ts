@@ -124,8 +124,15 @@ export class NodeTls {
     return names.some((set) => set.startsWith(prefix)) || !hasSameSettings(this.#current(name), settings);
   }
 
-  #load(listener: TlsListener, settings: BrokerSettings): Promise<ListenerTls> {
-    return loadListenerTls(listener, settings, this.#options.readFile);
+  async #load(listener: TlsListener, settings: BrokerSettings): Promise<ListenerTls> {
+    try {
+      return await loadListenerTls(listener, settings, this.#options.readFile);
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      const { provided } = settings;
+      const isStatic = settings === this.#options.brokerConfig.node;
+      throw new ConfigError(isStatic ? provided.conceal(error.message) : provided.concealFromClient(error.message));
+    }
   }
 
   #use({ name }: TlsListener, loaded: ListenerTls): void {
