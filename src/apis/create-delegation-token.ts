@@ -1,5 +1,5 @@
 /**
- * CreateDelegationToken, key 38, versions 1 to 3 (KIP-48). From version 3, a client may name another owner (KIP-373).
+ * CreateDelegationToken, key 38, versions 1-3 (KIP-48). From version 3, a client may name another owner (KIP-373).
  *
  * Errors: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED (an anonymous client or a token's holder),
  * DELEGATION_TOKEN_AUTHORIZATION_FAILED (another owner without CreateTokens on that user), INVALID_PRINCIPAL_TYPE,

@@ -1,5 +1,5 @@
 /**
- * DescribeDelegationToken, key 41, versions 1 to 3 (KIP-48). It is answered from this node's metadata. A null list of
+ * DescribeDelegationToken, key 41, versions 1-3 (KIP-48). It is answered from this node's metadata. A null list of
  * owners selects every token that the client may see, and an empty list selects none.
  *
  * Errors: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED.

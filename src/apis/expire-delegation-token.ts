@@ -1,5 +1,5 @@
 /**
- * ExpireDelegationToken, key 40, versions 1 and 2 (KIP-48). A negative period removes the token. Any other sets its
+ * ExpireDelegationToken, key 40, versions 1-2 (KIP-48). A negative period removes the token. Any other sets its
  * expiry time, which may be later than before but not later than its maximum.
  *
  * Errors: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION,

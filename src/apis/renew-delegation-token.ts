@@ -1,5 +1,5 @@
 /**
- * RenewDelegationToken, key 39, versions 1 and 2 (KIP-48). A period that is too long is shortened, not refused.
+ * RenewDelegationToken, key 39, versions 1-2 (KIP-48). A period that is too long is shortened, not refused.
  *
  * Errors: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION,
  * DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_EXPIRED, DELEGATION_TOKEN_OWNER_MISMATCH.

@@ -1,6 +1,7 @@
 /**
  * Parses the `--add-scram` argument of `ottla format`, such as `SCRAM-SHA-256=[name=alice,password=secret]`. The keys
  * `salt` and `iterations` are optional, and `saltedpassword` can replace `password`. Binary values are in Base64.
+ * Errors quote no part of the argument that may belong to a password.
  */
 import type { Random } from '../base/random.ts';
 import {
@@ -20,13 +21,12 @@ const EXAMPLE = 'SCRAM-SHA-256=[name=alice,password=secret]';
 export function parseScramArgument(argument: string, random: Random): UserScramCredentialRecord {
   const text = argument.trim();
   const equals = text.indexOf('=');
-  if (equals < 0) throw new FormatError(`--add-scram "${text}" has no "=". Write it like ${EXAMPLE}.`);
+  if (equals < 0) throw new FormatError(`--add-scram has no "=". Write it like ${EXAMPLE}.`);
   const [mechanismName, list] = [text.slice(0, equals), text.slice(equals + 1)];
   const mechanism = scramMechanisms.find(({ name }) => name === mechanismName);
   if (mechanism === undefined) {
-    throw new FormatError(
-      `--add-scram has the unknown mechanism "${mechanismName}". Use SCRAM-SHA-256 or SCRAM-SHA-512.`,
-    );
+    const what = /^SCRAM[\w-]*$/i.test(mechanismName) ? `the unknown mechanism "${mechanismName}"` : 'no mechanism';
+    throw new FormatError(`--add-scram has ${what}. Use SCRAM-SHA-256 or SCRAM-SHA-512.`);
   }
   if (!list.startsWith('[')) throw new FormatError(`--add-scram lacks the opening "[". Write it like ${EXAMPLE}.`);
   if (!list.endsWith(']')) throw new FormatError(`--add-scram lacks the closing "]". Write it like ${EXAMPLE}.`);
@@ -41,7 +41,7 @@ export function parseScramArgument(argument: string, random: Random): UserScramC
   const secret = secretOf(mechanism, take, random);
   if (components.size > 0) {
     throw new FormatError(
-      `--add-scram has unknown keys: ${[...components.keys()].sort().join(', ')}. ` +
+      '--add-scram has an unknown key, or a password with a comma. ' +
         'The keys are name, password, saltedpassword, salt and iterations.',
     );
   }
@@ -79,16 +79,19 @@ function secretOf(
   };
 }
 
-function parseComponent(component: string): [string, string] {
+function parseComponent(component: string, index: number): [string, string] {
   const equals = component.indexOf('=');
-  if (equals < 0) throw new FormatError(`--add-scram has "${component}", which is not of the form key=value.`);
+  if (equals < 0)
+    throw new FormatError(
+      `Part ${index + 1} of --add-scram is not of the form key=value. Values cannot contain commas.`,
+    );
   return [component.slice(0, equals), component.slice(equals + 1).replace(/^"(.*)"$/s, '$1')];
 }
 
 /** Validates as strictly as Java's decoder does, because `Buffer.from` skips invalid characters. */
 function fromBase64(text: string, what: string): Buffer {
   if (!/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/.test(text)) {
-    throw new FormatError(`--add-scram needs Base64 for ${what}, not "${text}".`);
+    throw new FormatError(`--add-scram needs Base64 for ${what}.`);
   }
   return Buffer.from(text, 'base64');
 }

@@ -13,7 +13,8 @@
  * 7. client id
  * 8. default client id (client id)
  *
- * Clients without a quota are not measured. Each kind of quota has its own table.
+ * The user is the name of the authenticated principal: the owner for a delegation token, and the original client for a
+ * forwarded request. Clients without a quota are not measured. Each kind of quota has its own table.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { MutationQuota } from '../../controller/mutation-quota.ts';
@@ -162,11 +163,12 @@ interface Quota<Usage> {
   readonly limit: number;
 }
 
-/** Usage is keyed by a client id prefix of this length, because an id may be 32 KB long. */
-const CLIENT_ID_LENGTH_MAX = 1000;
+/** Usage is keyed by name prefixes of this length, because a client id or a user name may be many kilobytes long. */
+const NAME_LENGTH_MAX = 1000;
 const ABSENT = '';
-const DEFAULT = '\u0000';
-const SEPARATOR = '\u0001';
+/** `sanitized` keeps these two characters out of names. */
+const DEFAULT = '<';
+const SEPARATOR = '|';
 
 /** The quotas of one kind by entity, and the usage of the clients that they apply to. */
 class QuotaTable<Usage extends { readonly lastEventMs: number }> {
@@ -196,22 +198,26 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
     if (this.#limits.size === 0) return null;
     const user = principal.slice(principal.indexOf(':') + 1);
     // A missing client id counts as an empty one.
-    return this.#find(user, clientId ?? '', nowMs);
+    return this.#find(sanitized(user), sanitized(clientId ?? ''), nowMs);
   }
 
   #find(user: string, client: string, nowMs: number): Quota<Usage> | null {
     return (
-      (client === ABSENT
+      (user === ABSENT
         ? null
-        : (this.#quota(user, client, user, client, nowMs) ?? this.#quota(user, DEFAULT, user, client, nowMs))) ??
-      this.#quota(user, ABSENT, user, ABSENT, nowMs) ??
-      (client === ABSENT
-        ? null
-        : (this.#quota(DEFAULT, client, user, client, nowMs) ?? this.#quota(DEFAULT, DEFAULT, user, client, nowMs))) ??
-      this.#quota(DEFAULT, ABSENT, user, ABSENT, nowMs) ??
-      (client === ABSENT
-        ? null
-        : (this.#quota(ABSENT, client, ABSENT, client, nowMs) ?? this.#quota(ABSENT, DEFAULT, ABSENT, client, nowMs)))
+        : (this.#ofUser(user, user, client, nowMs) ?? this.#ofUser(DEFAULT, user, client, nowMs))) ??
+      this.#ofClient(ABSENT, ABSENT, client, nowMs)
+    );
+  }
+
+  #ofUser(entityUser: string, user: string, client: string, nowMs: number): Quota<Usage> | null {
+    return this.#ofClient(entityUser, user, client, nowMs) ?? this.#quota(entityUser, ABSENT, user, ABSENT, nowMs);
+  }
+
+  #ofClient(entityUser: string, user: string, client: string, nowMs: number): Quota<Usage> | null {
+    if (client === ABSENT) return null;
+    return (
+      this.#quota(entityUser, client, user, client, nowMs) ?? this.#quota(entityUser, DEFAULT, user, client, nowMs)
     );
   }
 
@@ -219,14 +225,21 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
   #quota(entityUser: string, entityClient: string, user: string, client: string, nowMs: number): Quota<Usage> | null {
     const limit = this.#limits.get(entityKey(entityUser, entityClient));
     if (limit === undefined) return null;
-    return { usage: this.#usages.of(entityKey(user, client.slice(0, CLIENT_ID_LENGTH_MAX)), nowMs), limit };
+    const key = entityKey(user.slice(0, NAME_LENGTH_MAX), client.slice(0, NAME_LENGTH_MAX));
+    return { usage: this.#usages.of(key, nowMs), limit };
   }
 }
 
 /** Returns the entity's name for this entity type, or '' if it has no part of that type. */
 function nameOf(entity: readonly QuotaEntityPart[], entityType: string): string {
   const part = entity.find((each) => each.entityType === entityType);
-  return part === undefined ? ABSENT : (part.entityName ?? DEFAULT);
+  if (part === undefined) return ABSENT;
+  return part.entityName === null ? DEFAULT : sanitized(part.entityName);
+}
+
+/** Escapes a name, as Kafka does, so that no client can pose as a default entity or as a client of another user. */
+function sanitized(name: string): string {
+  return name.replace(/[%<|]/g, encodeURIComponent);
 }
 
 function entityKey(user: string, client: string): string {

@@ -1,5 +1,6 @@
 /**
- * Prepares messages for the log. Bytes are replaced by their size, long lists are truncated, and secrets are hidden.
+ * Prepares messages for the log. Long lists are truncated, and secret configs are hidden. Bytes are never shown, which
+ * covers records, SASL messages, salted passwords, token HMACs and the contents of an Envelope.
  */
 import { findKey, isSensitive } from '../../config/config-key.ts';
 import { configResourceType } from '../../config/config-resource.ts';
@@ -10,12 +11,25 @@ const TEXT_LENGTH_MAX = 1000;
 /** The placeholder that Kafka shows for a secret value. */
 const HIDDEN = '[hidden]';
 
-type Loggable = string | number | boolean | null | readonly Loggable[] | { readonly [name: string]: Loggable };
+type Loggable = string | number | boolean | null | readonly Loggable[] | LoggableObject;
+type LoggableObject = { readonly [name: string]: Loggable };
 
 /** Converts a request or a response to plain JSON. */
 export function loggableMessage(apiName: string, message: unknown): Loggable {
   const shown = loggable(message);
-  return apiName === 'AlterConfigs' || apiName === 'IncrementalAlterConfigs' ? withoutSecrets(shown) : shown;
+  if (!isObject(shown)) return shown;
+  switch (apiName) {
+    case 'AlterConfigs':
+    case 'IncrementalAlterConfigs':
+      return withoutSecretConfigs(shown, 'resources');
+    case 'CreateTopics':
+      return withoutSecretConfigs(shown, 'topics');
+    case 'SaslAuthenticate':
+      // The size of a PLAIN message would reveal the length of the password.
+      return { ...shown, authBytes: HIDDEN };
+    default:
+      return shown;
+  }
 }
 
 function loggable(value: unknown): Loggable {
@@ -37,13 +51,14 @@ function loggable(value: unknown): Loggable {
 }
 
 /** Hides the values of password configs, and of unknown configs, which may be passwords. */
-function withoutSecrets(message: Loggable): Loggable {
-  if (!isObject(message) || !Array.isArray(message['resources'])) return message;
+function withoutSecretConfigs(message: LoggableObject, field: 'resources' | 'topics'): Loggable {
+  const resources = message[field];
+  if (!Array.isArray(resources)) return message;
   return {
     ...message,
-    resources: message['resources'].map((resource: Loggable) => {
+    [field]: resources.map((resource: Loggable) => {
       if (!isObject(resource) || !Array.isArray(resource['configs'])) return resource;
-      const type = resource['resourceType'];
+      const type = field === 'topics' ? configResourceType.TOPIC : resource['resourceType'];
       return {
         ...resource,
         configs: resource['configs'].map((config: Loggable) =>
@@ -69,6 +84,6 @@ function isSecret(resourceType: Loggable | undefined, name: Loggable | undefined
   }
 }
 
-function isObject(value: Loggable): value is { readonly [name: string]: Loggable } {
+function isObject(value: Loggable): value is LoggableObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

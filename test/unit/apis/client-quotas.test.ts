@@ -86,6 +86,24 @@ describe('the quota of a client', () => {
     expect(fixture.quotas.chargeFetched(fixture.context('own', 'a'), 5000)).toBe(5000);
   });
 
+  test('is not confused with that of a similar name', () => {
+    const names = ['a', 'a|b', 'a%7Cb', 'a\u0001b', '<', '<default>', '\u0000', '*', 'CN=a,O=b:c', 'ключ'];
+    const fixture = new Fixture();
+    fixture.set(fetched(null, undefined, 100), ...names.map((name, index) => fetched(name, undefined, index + 1)));
+    const limits = [...names, 'other'].map((name) => fixture.quotas.fetchBytesMax(fixture.context(name, 'b|')));
+    expect(limits).toEqual([...names.map((_, index) => (index + 1) * 10), 1000]);
+
+    fixture.set(fetched(null, null, 1000));
+    expect(fixture.quotas.chargeFetched(fixture.context('a', 'b|c'), 10_000)).toBe(0);
+    expect(fixture.quotas.chargeFetched(fixture.context('a|b', 'c'), 10_000)).toBe(0);
+  });
+
+  test('with an empty user name is that of its client id', () => {
+    const fixture = new Fixture();
+    fixture.set(fetched(null, undefined, 1), fetched(undefined, null, 2));
+    expect(fixture.quotas.fetchBytesMax(fixture.context('', 'c'))).toBe(20);
+  });
+
   test('counts what was used before it was changed', () => {
     const fixture = new Fixture();
     fixture.set(fetched('u', undefined, 1e9));

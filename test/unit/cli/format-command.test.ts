@@ -160,15 +160,16 @@ test('users are among the bootstrap records, behind the features; each salt is n
 const example = 'Write it like SCRAM-SHA-256=[name=alice,password=secret].';
 
 test.each([
-  ['nothing', `--add-scram "nothing" has no "=". ${example}`],
+  ['nothing', `--add-scram has no "=". ${example}`],
   ['SCRAM-MD5=[name=a]', '--add-scram has the unknown mechanism "SCRAM-MD5". Use SCRAM-SHA-256 or SCRAM-SHA-512.'],
+  ['alice:pass=word', '--add-scram has no mechanism. Use SCRAM-SHA-256 or SCRAM-SHA-512.'],
   ['SCRAM-SHA-256=name=a', `--add-scram lacks the opening "[". ${example}`],
   ['SCRAM-SHA-256=[name=a', `--add-scram lacks the closing "]". ${example}`],
   ['SCRAM-SHA-256=[password=a]', `--add-scram needs a name. ${example}`],
   ['SCRAM-SHA-256=[name=a]', '--add-scram needs a password or a saltedpassword.'],
   ['SCRAM-SHA-256=[name=a,saltedpassword=YCE=]', '--add-scram needs the salt that saltedpassword was computed with.'],
-  ['SCRAM-SHA-256=[name=a,salt=!!,password=b]', '--add-scram needs Base64 for salt, not "!!".'],
-  ['SCRAM-SHA-256=[name=a,salt=N3E=,saltedpassword=!!]', '--add-scram needs Base64 for saltedpassword, not "!!".'],
+  ['SCRAM-SHA-256=[name=a,salt=!!,password=b]', '--add-scram needs Base64 for salt.'],
+  ['SCRAM-SHA-256=[name=a,salt=N3E=,saltedpassword=!!]', '--add-scram needs Base64 for saltedpassword.'],
   ['SCRAM-SHA-256=[name=a,password=b,iterations=x]', '--add-scram needs an integer for iterations, not "x".'],
   ['SCRAM-SHA-256=[name=a,password=b,iterations=100]', '--add-scram needs at least 4096 iterations for SCRAM-SHA-256.'],
   [
@@ -177,10 +178,13 @@ test.each([
   ],
   [
     'SCRAM-SHA-256=[name=a,password=b,color=red,bike=1]',
-    '--add-scram has unknown keys: bike, color. The keys are name, password, saltedpassword, salt and iterations.',
+    '--add-scram has an unknown key, or a password with a comma. The keys are name, password, saltedpassword, salt and iterations.',
   ],
-  ['SCRAM-SHA-256=[name=a,password]', '--add-scram has "password", which is not of the form key=value.'],
-  ['SCRAM-SHA-256=[]', '--add-scram has "", which is not of the form key=value.'],
+  [
+    'SCRAM-SHA-256=[name=a,password]',
+    'Part 2 of --add-scram is not of the form key=value. Values cannot contain commas.',
+  ],
+  ['SCRAM-SHA-256=[]', 'Part 1 of --add-scram is not of the form key=value. Values cannot contain commas.'],
 ])('the user %j is refused', (argument, message) => {
   expect(() => format({ standalone: true, scram: [argument] })).toThrow(new FormatError(message));
 });
