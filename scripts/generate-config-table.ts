@@ -25,11 +25,7 @@ const PAGE = 'docs/configuration.md';
 const MARKER = '<!-- The rest of this page is generated from src/config by `npm run docs`. -->';
 
 /** These settings request a feature that Ottla lacks, so enabling one is a configuration error. */
-const STOPS_THE_START = new Set([
-  'authorizer.class.name',
-  'client.quota.callback.class',
-  'remote.log.storage.system.enable',
-]);
+const STOPS_THE_START = new Set(['client.quota.callback.class', 'remote.log.storage.system.enable']);
 /** These settings have Kafka's dynamic update mode, but `dynamic-broker-config.ts` rejects any change to them. */
 const FIXED_AT_RUN_TIME = new Set(['listeners', 'listener.security.protocol.map']);
 

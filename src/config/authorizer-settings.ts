@@ -44,7 +44,7 @@ export function checkAuthorizerSettings(settings: ReadonlyMap<string, string>, f
   const className = settings.get(CLASS_NAME)!.trim();
   if (!AUTHORIZER_CLASSES.includes(className)) {
     findings.problem(
-      `${CLASS_NAME} is ${className}, but Ottla runs no Java classes and cannot enforce access rules with it. ` +
+      `${CLASS_NAME} is ${className}, but Ottla cannot enforce access rules with a Java class of your own. ` +
         `Use ${STANDARD_AUTHORIZER}, or the authorizer option of Broker.start.`,
       [CLASS_NAME],
     );

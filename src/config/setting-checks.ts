@@ -1,4 +1,5 @@
 /** Checks settings one by one, so that one bad value does not hide the next. */
+import { checkAuthorizerSettings } from './authorizer-settings.ts';
 import { brokerConfigs } from './broker-configs.ts';
 import type { ComposedSettings } from './compose-settings.ts';
 import { ConfigError, findKey } from './config-key.ts';
@@ -86,12 +87,7 @@ function checkListener(name: string, entry: string): void {
 /** Rejects settings that Ottla cannot enforce, because ignoring them could leave data unprotected. */
 export function refuseUnenforced(settings: ReadonlyMap<string, string>, findings: ConfigFindings): void {
   const text = (name: string): string => settings.get(name)?.trim() ?? '';
-  if (text('authorizer.class.name') !== '') {
-    findings.problem(
-      `authorizer.class.name is set to ${text('authorizer.class.name')}, but Ottla cannot enforce access rules yet and will ` +
-        'not start unprotected. Remove the setting to give every client full access.',
-    );
-  }
+  checkAuthorizerSettings(settings, findings);
   if (text('remote.log.storage.system.enable').toLowerCase() === 'true') {
     findings.problem('remote.log.storage.system.enable is true, but Ottla has no tiered storage.');
   }

@@ -1,5 +1,6 @@
 /** Recognizes setting names, and suggests the intended setting for an unknown name. */
 import { closestName } from '../base/closest-name.ts';
+import { AUTHORIZER_SETTING_NAMES } from './authorizer-settings.ts';
 import { brokerConfigs } from './broker-configs.ts';
 import { findKey } from './config-key.ts';
 import { ottlaConfigs } from './ottla-configs.ts';
@@ -28,7 +29,11 @@ export function isProviderSetting(name: string): boolean {
 
 /** Whether Kafka's brokers have the setting. */
 export function isKnown(name: string): boolean {
-  return findKey(brokerConfigs, baseName(name)) !== undefined || isProviderSetting(name);
+  return (
+    findKey(brokerConfigs, baseName(name)) !== undefined ||
+    AUTHORIZER_SETTING_NAMES.includes(name) ||
+    isProviderSetting(name)
+  );
 }
 
 /** The names that are settings of neither Kafka nor Ottla. */
@@ -39,5 +44,8 @@ export function unknownNames(names: Iterable<string>): string[] {
 /** Returns the broker setting that corresponds to a topic config of this name, or else one with a similar spelling. */
 export function likelySetting(name: string): string | null {
   const ofTopic = Object.entries(topicConfigSynonyms).find(([topicName]) => topicName === name)?.[1][0]?.name;
-  return ofTopic ?? closestName(name, [...Object.keys(brokerConfigs), ...Object.keys(ottlaConfigs)]);
+  return (
+    ofTopic ??
+    closestName(name, [...Object.keys(brokerConfigs), ...Object.keys(ottlaConfigs), ...AUTHORIZER_SETTING_NAMES])
+  );
 }

@@ -6,6 +6,7 @@ import type { CreateAclsResponse } from '../../src/wire/schema/create-acls.ts';
 import type { DeleteAclsResponse } from '../../src/wire/schema/delete-acls.ts';
 import type { DescribeAclsResponse } from '../../src/wire/schema/describe-acls.ts';
 import type { Ask } from './jbod-node.ts';
+import { type Body, RawConnection } from './raw-client.ts';
 
 export const [TOPIC, GROUP, CLUSTER] = [2, 3, 4];
 export const [ANY, MATCH, LITERAL, PREFIXED] = [1, 2, 3, 4];
@@ -55,4 +56,16 @@ export async function describeAcls(ask: Ask, filter = aclFilter(), version = 3):
 export function sortedAcls(acls: readonly AclBinding[]): AclBinding[] {
   const keyed = acls.map((each) => ({ each, key: JSON.stringify(acl(each)) }));
   return keyed.sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ each }) => each);
+}
+
+/** Connects to `host:port`. Disposing of the function closes the connection. */
+export async function askAt(address: string): Promise<Ask & Disposable> {
+  const [host = '', port] = address.split(':');
+  const connection = await RawConnection.open({ host, port: Number(port) });
+  const ask: Ask = async <T>(api: string, version: number, body: object) => {
+    const answer = await connection.send({ api, version, body: body as Body });
+    if (answer.kind !== 'answer') throw new Error(`${api}: ${answer.kind}`);
+    return answer.body as T;
+  };
+  return Object.assign(ask, { [Symbol.dispose]: () => connection.close() });
 }

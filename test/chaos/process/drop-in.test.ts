@@ -129,7 +129,7 @@ describe("the images' variables", () => {
     const project = new UserProject();
     const output = await project.refusal(['--port', '0'], {
       KAFKA_CFG_LISTENERS: `SASL_PLAINTEXT://127.0.0.1:${await freePort()}`,
-      KAFKA_CFG_AUTHORIZER_CLASS_NAME: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      KAFKA_CFG_AUTHORIZER_CLASS_NAME: 'com.example.Authorizer',
     });
     expect(output).toMatch(/KAFKA_CFG_LISTENERS: .*without SASL/);
     expect(output).toMatch(/KAFKA_CFG_AUTHORIZER_CLASS_NAME: .*access rules/);

@@ -219,10 +219,8 @@ describe('a setting that promises security and cannot be kept stops the start', 
     expect(refusal(extra)).toContain(`is configured for ${protocol}, which Ottla cannot enforce yet`);
   });
 
-  test('an authorizer', () => {
-    expect(refusal('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer')).toContain(
-      'Ottla cannot enforce access rules yet',
-    );
+  test('an authorizer that is not built in', () => {
+    expect(refusal('authorizer.class.name=com.example.Authorizer')).toContain('cannot enforce access rules');
   });
 
   test('a security protocol that is only named in the map is no promise', () => {
