@@ -39,6 +39,7 @@ import { providerAccess } from './io/regular-file.ts';
 import { checkOptions, invalidOption, type OptionType } from './local/checked-options.ts';
 import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { LocalCluster } from './local/local-cluster.ts';
+import { LocalSecurity, placeOfNode, type SecurityOptions, securityOptionsProblem } from './local/local-security.ts';
 import { Node } from './node.ts';
 
 export type { LogSink } from './base/logger.ts';
@@ -64,6 +65,14 @@ export interface BrokerTopic {
   readonly configs?: Settings;
 }
 
+/** A user who can log in with SASL. It has the same fields as the `sasl` option of kafkajs. */
+export interface BrokerUser {
+  /** It consists of letters, digits and the characters `_ . @ + -`. */
+  readonly username: string;
+  /** It may contain any character except NUL. */
+  readonly password: string;
+}
+
 /** The options of {@link Broker.start} for a single broker. Unknown options are rejected. */
 export interface BrokerOptions {
   /** The port to listen on. Pass 0 to pick a free port, and read it from `bootstrapServers`. Defaults to 9092. */
@@ -85,6 +94,18 @@ export interface BrokerOptions {
    * makes `Broker.start` reject with a `ConfigError`.
    */
   readonly config?: Settings;
+  /**
+   * Encrypts all connections with TLS. Clients must trust {@link Broker.caCertificate}, which is generated on first use
+   * and kept in `dataDir`. Defaults to `false`.
+   */
+  readonly tls?: boolean;
+  /** Requires every client to log in as one of these users, with SASL PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. */
+  readonly users?: readonly BrokerUser[];
+  /**
+   * Enforces ACLs. The first of `users` is a super user, and the others can do nothing until an ACL allows it. Defaults
+   * to `false`.
+   */
+  readonly acl?: boolean;
   /** Topics to create before `Broker.start` resolves. */
   readonly topics?: readonly BrokerTopic[];
   /**
@@ -127,6 +148,9 @@ const OPTION_TYPES = {
   ephemeral: 'boolean',
   dataDir: 'string',
   config: 'object',
+  tls: 'boolean',
+  users: 'object',
+  acl: 'boolean',
   topics: 'object',
   policies: 'object',
   metricsPort: 'number',
@@ -157,9 +181,11 @@ let startCluster: (options: ClusterOptions) => Promise<Cluster>;
  */
 export class Broker implements AsyncDisposable {
   readonly #node: Node;
+  readonly #caCertificate: string | null;
 
-  private constructor(node: Node) {
+  private constructor(node: Node, caCertificate: string | null) {
     this.#node = node;
+    this.#caCertificate = caCertificate;
   }
 
   /**
@@ -183,6 +209,8 @@ export class Broker implements AsyncDisposable {
    */
   static start(options?: BrokerOptions): Promise<Broker>;
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
+    // This comes first, because the general check quotes a value of the wrong type.
+    checkUsers(options?.users);
     checkOptions('Broker.start', options, OPTION_TYPES);
     if (options.ephemeral === true && options.dataDir !== undefined) {
       throw invalidOption('ephemeral and dataDir cannot be combined, because an ephemeral broker writes no files');
@@ -201,21 +229,26 @@ export class Broker implements AsyncDisposable {
     ]);
     if (options.dataDir !== undefined) flags.set('log.dirs', options.dataDir);
     if (options.metricsPort !== undefined) flags.set('ottla.metrics.port', String(options.metricsPort));
-    const config = loadNodeConfig({
+    const { ephemeral = false } = options;
+    const sources = {
       flags,
       overrides: settingsOf(options),
       providerAccess,
-      isFormatted: options.ephemeral === true ? undefined : isFormatted,
-    });
+      isFormatted: ephemeral ? undefined : isFormatted,
+    };
+    const security = await LocalSecurity.prepare(securityOf(options), () => placeOfNode(sources, ephemeral));
+    const config = loadNodeConfig({ ...sources, securityFlags: security.flags });
+    const logger = loggerTo(options.logger ?? ERRORS_AS_WARNINGS);
     const node = await Node.start({
       config,
-      ephemeral: options.ephemeral ?? false,
+      ephemeral,
       format: true,
       topics: topicsOf(options),
-      logger: loggerTo(options.logger ?? ERRORS_AS_WARNINGS),
+      logger,
+      ...(ephemeral ? {} : { onDirectoriesLocked: () => security.save(config.metadataLogDir, logger) }),
       ...(options.policies === undefined ? {} : { policies: options.policies }),
     });
-    return new Broker(node);
+    return new Broker(node, security.caCertificate);
   }
 
   /**
@@ -223,6 +256,11 @@ export class Broker implements AsyncDisposable {
    */
   get bootstrapServers(): string {
     return this.#node.bootstrapServers;
+  }
+
+  /** The certificate that TLS clients must trust, in PEM format, or `null` without the `tls` option. */
+  get caCertificate(): string | null {
+    return this.#caCertificate;
   }
 
   /** The broker's `node.id`, which is 1 unless `config` sets it. */
@@ -273,11 +311,13 @@ export class Cluster implements AsyncDisposable {
   static {
     startCluster = async (options) => {
       const { brokers, port = 9092, host = '127.0.0.1', ephemeral, dataDir = './data', policies } = options;
+      const directory = ephemeral === true ? null : dataDir;
       const cluster = await LocalCluster.start({
         brokers,
         port,
         host,
-        dataDir: ephemeral === true ? null : dataDir,
+        dataDir: directory,
+        security: await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] })),
         settings: settingsOf(options),
         topics: topicsOf(options),
         policies,
@@ -293,6 +333,11 @@ export class Cluster implements AsyncDisposable {
    */
   get bootstrapServers(): string {
     return this.#cluster.bootstrapServers;
+  }
+
+  /** The certificate that TLS clients must trust, in PEM format, or `null` without the `tls` option. */
+  get caCertificate(): string | null {
+    return this.#cluster.caCertificate;
   }
 
   /** The node IDs of all brokers in ascending order, such as `[1, 2, 3]`. */
@@ -364,6 +409,21 @@ export class Cluster implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
+}
+
+function checkUsers(users: unknown): void {
+  const isUser = (user: Partial<BrokerUser> | null): boolean =>
+    typeof user?.username === 'string' && typeof user.password === 'string';
+  if (users === undefined || (Array.isArray(users) && users.every(isUser))) return;
+  throw invalidOption("'users' must be an array, such as [{ username: 'alice', password: '…' }]");
+}
+
+function securityOf({ tls = false, users = [], acl = false }: BrokerOptions): SecurityOptions {
+  const logins = users.map(({ username, password }) => ({ username, password }));
+  const security = { tls, users: logins, acl, names: { tls: "'tls'", sasl: "'users'", acl: "'acl'" } };
+  const problem = securityOptionsProblem(security);
+  if (problem !== null) throw invalidOption(problem);
+  return security;
 }
 
 function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {

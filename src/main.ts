@@ -13,8 +13,9 @@ import { formatNode } from './cli/format-command.ts';
 import { createLogger, openOutput, STDERR, STDOUT } from './cli/logger.ts';
 import { ownMachine } from './cli/machine.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
-import { firstAddress, InstanceRecord } from './cli/running-brokers.ts';
-import { loadFormatConfig, loadStartConfig, startTopics } from './cli/start-config.ts';
+import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
+import { hidePasswords, saveEphemeralClientFiles } from './cli/security-arguments.ts';
+import { bootstrapProtocol, loadFormatConfig, loadStartConfig, startTopics } from './cli/start-config.ts';
 import { onStopSignals } from './cli/stop-signals.ts';
 import { ConfigError } from './config/config-key.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
@@ -35,6 +36,7 @@ const STARTING_GRACE_MS = 2000;
 const DEFERRED_INIT_DELAY_MS = 50;
 
 async function start(command: StartCommand): Promise<void> {
+  hidePasswords(command.security);
   try {
     await (command.brokers > 1 ? startCluster(command) : startBroker(command));
   } catch (error) {
@@ -84,9 +86,13 @@ async function startBroker(command: StartCommand): Promise<void> {
     },
     forceExit: () => process.exit(1),
   });
-  const config = loadStartConfig(command);
+  const { config, security } = await loadStartConfig(command);
   const { ephemeral, format } = command;
-  record = new InstanceRecord({ listening: config.listeners, dataDirectories: ephemeral ? [] : config.logDirs });
+  record = new InstanceRecord({
+    listening: config.listeners,
+    securityProtocol: bootstrapProtocol(config),
+    dataDirectories: ephemeral ? [] : config.logDirs,
+  });
   node = await Node.start({
     config,
     ephemeral,
@@ -95,6 +101,8 @@ async function startBroker(command: StartCommand): Promise<void> {
     topics: startTopics(command, config),
     logger,
     platform: { ...systemPlatform, machine: ownMachine() },
+    onDirectoriesLocked: () =>
+      ephemeral ? saveEphemeralClientFiles(security, logger) : security.save(config.metadataLogDir, logger),
     onFatal: () => process.exit(1),
   });
   if (stopping) return stop();
@@ -106,7 +114,7 @@ async function startBroker(command: StartCommand): Promise<void> {
     clusterId: node.clusterId,
     brokers: [{ nodeId, pid: process.pid, bootstrapServers }],
   });
-  openOutput(STDERR).write(`${banner(record, { isBroker: config.isBroker })}\n`);
+  openOutput(STDERR).write(`${banner(record, { isBroker: config.isBroker, client: security.client })}\n`);
   systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {
     prepareForLoad();
     void warnOfUnknownHosts(advertised, logger);
@@ -143,7 +151,11 @@ function format(command: FormatCommand): void {
 
 async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
   try {
-    await waitUntilServing({ host, port, timeoutMs, clock: systemClock, timer: systemTimer });
+    // Plaintext on a TLS port would put a warning into the broker's log.
+    const triesTlsFirst = runningInstances().some(
+      (each) => expectsTls(each) && isSelected(each, { kind: 'address', host, port }),
+    );
+    await waitUntilServing({ host, port, triesTlsFirst, timeoutMs, clock: systemClock, timer: systemTimer });
   } catch (error) {
     const reason = errorMessage(error);
     console.error(`ottla: no broker responded at ${host}:${port} within ${timeoutMs / 1000} s: ${reason}`);

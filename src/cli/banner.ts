@@ -2,20 +2,30 @@
 import { printable } from '../base/printable.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
 import { formatEndpoint, isLoopback } from '../config/listeners.ts';
-import { invocation } from './invocation.ts';
+import type { ClientSettings } from '../local/local-security.ts';
+import { invocation, shellWord } from './invocation.ts';
 import { firstAddress, type InstanceRecord } from './running-brokers.ts';
 
-/** `isBroker` is false for a node that is only a controller, and so serves no clients. */
-export function banner({ facts, isPublished }: InstanceRecord, { isBroker }: { readonly isBroker: boolean }): string {
-  const { brokers, listening, advertised } = facts;
+export interface BannerOptions {
+  /** False for a node that is only a controller, and so serves no clients. */
+  readonly isBroker: boolean;
+  /** Null unless `--tls` or `--user` secured the broker. */
+  readonly client: ClientSettings | null;
+}
+
+export function banner({ facts, isPublished }: InstanceRecord, { isBroker, client }: BannerOptions): string {
+  const { brokers, listening, advertised, securityProtocol = 'PLAINTEXT' } = facts;
+  const isPlaintext = securityProtocol === 'PLAINTEXT';
   const [command, pid] = [invocation(), process.pid];
   const bootstrapServers = brokers.map((broker) => broker.bootstrapServers).join(',');
   const first = firstAddress(bootstrapServers);
   const isCluster = brokers.length > 1;
   const status = isPublished ? `${command} status --port ${first.port}` : null;
-  const next = isBroker ? `kcat -b ${formatEndpoint(first)} -L` : null;
+  const next = isBroker && isPlaintext ? `kcat -b ${formatEndpoint(first)} -L` : null;
   const lines = table([
     ['bootstrap', bootstrapServers],
+    ['security', isPlaintext || client !== null ? null : securityProtocol],
+    ...(client === null ? [] : clientRows(client)),
     ['listens on', listening.map(formatEndpoint).join(', ')],
     ['advertised', isBroker ? advertisedText(advertised) : null],
     ...(isBroker && !listening.every(({ host }) => isLoopback(host)) ? portMappingAdvice(advertised) : []).map(
@@ -28,9 +38,29 @@ export function banner({ facts, isPublished }: InstanceRecord, { isBroker }: { r
     ['data', dataText(facts.dataDirectories)],
     ['process id', isCluster ? `${pid} (supervisor)` : String(pid)],
     ['try', [status, next].filter((text) => text !== null).join('   or   ') || null],
+    [status === null ? 'try' : '', client === null ? null : listTopicsCommand(formatEndpoint(first), client)],
     ['stop', `Ctrl-C   or   ${isPublished ? `${command} stop --port ${first.port}` : `kill ${pid}`}`],
   ]);
   return ['', `  Ottla ${version}, speaking Apache Kafka ${KAFKA_RELEASE}`, '', ...lines, ''].join('\n');
+}
+
+/** The settings have librdkafka's names, since Java clients and Kafka's tools can use the file. */
+function clientRows(client: ClientSettings): (readonly [string, string])[] {
+  const settings = [
+    ['security.protocol', client.securityProtocol],
+    ['ssl.ca.location', client.caFile],
+    ['sasl.mechanism', client.saslMechanism],
+    ['sasl.username', client.username],
+    ['sasl.password', client.username === null ? null : '(as given with --user)'],
+  ].filter(([, value]) => value !== null);
+  return [
+    ...settings.map(([name, value], index) => [index === 0 ? 'clients' : '', `${name}=${value}`] as const),
+    ['Java tools', client.propertiesFile],
+  ];
+}
+
+function listTopicsCommand(address: string, { propertiesFile }: ClientSettings): string {
+  return `kafka-topics.sh --bootstrap-server ${address} --command-config ${shellWord(propertiesFile)} --list`;
 }
 
 /** The Kafka protocol does not carry the address that a client connected to, so a port mapping cannot be detected. */

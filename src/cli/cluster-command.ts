@@ -15,7 +15,8 @@ import { banner } from './banner.ts';
 import type { StartCommand } from './command-line.ts';
 import { createLogger } from './logger.ts';
 import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from './running-brokers.ts';
-import { loadStartConfig, startTopics } from './start-config.ts';
+import { saveEphemeralClientFiles } from './security-arguments.ts';
+import { bootstrapProtocol, loadStartConfig, startTopics } from './start-config.ts';
 import { onStopSignals } from './stop-signals.ts';
 import { Supervisor } from './supervisor.ts';
 
@@ -32,7 +33,7 @@ const ORPHAN_POLL_MS = 50;
 export async function startCluster(command: StartCommand): Promise<void> {
   const { brokers, port, host, metricsPort, overrides, ephemeral, advertise } = command;
   refuseOptions(command);
-  const config = loadStartConfig(command);
+  const { config, security } = await loadStartConfig(command);
   const topics = startTopics(command, config);
   const advertised =
     advertise === null ? null : brokerPorts(advertise.port, brokers).map((each) => ({ ...advertise, port: each }));
@@ -58,7 +59,11 @@ export async function startCluster(command: StartCommand): Promise<void> {
   await waitForOrphanedBrokers(directory, logger);
   const { clusterId } = directory.layout;
   const listening = ports.map((each) => ({ host: host ?? DEFAULT_HOST, port: each }));
-  const record = new InstanceRecord({ listening, dataDirectories: ephemeral ? [] : [path] });
+  const record = new InstanceRecord({
+    listening,
+    securityProtocol: bootstrapProtocol(config),
+    dataDirectories: ephemeral ? [] : [path],
+  });
   record.update({ clusterId, advertised: advertised?.map(formatEndpoint) ?? [] });
   const supervisor = new Supervisor({
     directory,
@@ -68,6 +73,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     logLevel: config.logLevel.toLowerCase(),
     metricsPorts,
     overrides,
+    security: security.flags,
     ephemeral,
     pretty,
     script: process.argv[1]!,
@@ -97,6 +103,8 @@ export async function startCluster(command: StartCommand): Promise<void> {
     forceExit: () => void supervisor.kill().finally(() => process.exit(1)),
   });
   try {
+    if (ephemeral) saveEphemeralClientFiles(security, logger);
+    else security.save(path, logger);
     await supervisor.start();
     await createTopicsAt(firstAddress(supervisor.bootstrapServers), topics);
   } catch (error) {
@@ -107,7 +115,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
   }
   record.update({ state: 'serving' });
   logger.info('the cluster serves', { bootstrapServers: supervisor.bootstrapServers, clusterId });
-  console.error(banner(record, { isBroker: true }));
+  console.error(banner(record, { isBroker: true, client: security.client }));
 }
 
 /**

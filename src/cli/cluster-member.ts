@@ -7,6 +7,7 @@
  */
 import { systemTimer } from '../base/system.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
+import type { SecurityFlags } from '../config/security-flags.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
@@ -32,6 +33,8 @@ export interface MemberStart {
   /** `flags` holds the settings that make the node a cluster member, and `overrides` holds the user's settings. */
   readonly flags: readonly (readonly [string, string])[];
   readonly overrides: readonly (readonly [string, string])[];
+  /** Keys and passwords travel in this message, because other users can read a process's arguments. */
+  readonly security: SecurityFlags | undefined;
   readonly ephemeral: boolean;
   /** True for human-readable log lines, false for JSON lines that include the node ID. */
   readonly pretty: boolean;
@@ -116,6 +119,7 @@ async function start(member: MemberStart): Promise<Node> {
       environment: process.env,
       flags: new Map(flags),
       overrides: new Map(overrides),
+      securityFlags: member.security,
       providerAccess,
       clusterSize,
     }),

@@ -4,10 +4,12 @@ import { errorMessage } from '../base/error-text.ts';
 import { type Endpoint, isEveryAddress, parseEndpoint } from '../config/listeners.ts';
 import { parseTopicSpec, type TopicSpec } from '../config/topic-spec.ts';
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
+import type { SecurityOptions } from '../local/local-security.ts';
 import type { StatusCommand, StopCommand } from './control-commands.ts';
 import type { FormatArguments } from './format-command.ts';
 import { configureHelp } from './help-text.ts';
 import type { Selector } from './running-brokers.ts';
+import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
 import { adviceForArgument, COMMAND_NAMES, type Flag, flagsSwallowedByNpm, withAdvice } from './usage-hints.ts';
 
 export interface StartCommand {
@@ -29,6 +31,7 @@ export interface StartCommand {
   readonly topics: readonly TopicSpec[];
   /** With 1, a single broker runs in this process, without a supervisor. */
   readonly brokers: number;
+  readonly security: SecurityOptions;
 }
 
 export interface WaitCommand {
@@ -59,7 +62,7 @@ export type CommandLine =
   | MemberCommandLine
   | { readonly kind: 'exit'; readonly code: number };
 
-interface StartFlags {
+interface StartFlags extends SecurityArguments {
   override?: Map<string, string>;
   port?: number;
   host?: string;
@@ -138,7 +141,16 @@ export function parseCommandLine(
       'create this topic if it does not exist; repeatable',
       collectTopic,
     )
+    .option('--tls', 'encrypt all connections, with certificates from a generated CA')
+    .option(
+      '--user <name:password>',
+      'require a SASL login (PLAIN or SCRAM), and add this user; repeatable',
+      collectText,
+    )
+    .option('--acl', 'enforce ACLs, with the first --user as a super user')
     .action((propertiesFile: string | undefined, flags: StartFlags) => {
+      const security = parseSecurityArguments(flags);
+      if (typeof security === 'string') return program.error(`error: ${security}`);
       if (propertiesFile !== undefined && args[0] !== 'start') refuseMistypedArgument(propertiesFile);
       command = {
         kind: 'start',
@@ -154,6 +166,7 @@ export function parseCommandLine(
         format: flags.format,
         topics: flags.topic ?? [],
         brokers: flags.brokers,
+        security,
       };
     });
   const refuseMistypedArgument = (word: string): void => {
@@ -297,7 +310,7 @@ function collectTopic(text: string, topics: TopicSpec[] = []): TopicSpec[] {
   }
 }
 
-function collectText(text: string, texts: string[]): string[] {
+function collectText(text: string, texts: string[] = []): string[] {
   return [...texts, text];
 }
 

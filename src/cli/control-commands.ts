@@ -14,6 +14,7 @@ import { invocation, shellWord } from './invocation.ts';
 import {
   type Address,
   DEFAULT_DATA_DIR,
+  expectsTls,
   firstAddress,
   type Instance,
   isSelected,
@@ -131,8 +132,8 @@ async function occupantOf(selector: Selector): Promise<string | null> {
 }
 
 /** Sends one ApiVersions request. */
-function responds(address: Address): Promise<boolean> {
-  return waitUntilServing({ ...address, timeoutMs: 0, clock: systemClock, timer: systemTimer }).then(
+function responds(address: Address, triesTlsFirst = false): Promise<boolean> {
+  return waitUntilServing({ ...address, triesTlsFirst, timeoutMs: 0, clock: systemClock, timer: systemTimer }).then(
     () => true,
     () => false,
   );
@@ -153,7 +154,8 @@ async function stateOf(instance: Instance): Promise<State> {
   if (instance.state !== 'serving' || !sharesNetwork(instance)) return instance.state;
   const responses = await Promise.all(
     instance.brokers.map(
-      ({ bootstrapServers }) => bootstrapServers !== null && responds(firstAddress(bootstrapServers)),
+      ({ bootstrapServers }) =>
+        bootstrapServers !== null && responds(firstAddress(bootstrapServers), expectsTls(instance)),
     ),
   );
   return responses.every(Boolean) ? 'serving' : 'unresponsive';
@@ -196,6 +198,7 @@ interface Described
   > {
   readonly state: State;
   readonly bootstrapServers: string | null;
+  readonly securityProtocol: string;
   readonly ephemeral: boolean;
 }
 
@@ -207,6 +210,7 @@ function describe(instance: Instance, state: State): Described {
     pid,
     version,
     bootstrapServers,
+    securityProtocol: instance.securityProtocol ?? 'PLAINTEXT',
     advertised,
     clusterId,
     ephemeral,
@@ -226,6 +230,7 @@ function rowsOf(instance: Described): (readonly [string, string | null])[] {
   return [
     ['state', instance.state],
     ['bootstrap', bootstrapServers],
+    ['security', instance.securityProtocol === 'PLAINTEXT' ? null : instance.securityProtocol],
     ['advertised', bootstrapServers === null ? null : advertisedText(instance.advertised)],
     ['brokers', brokers.length > 1 ? members.join(', ') : null],
     ['cluster id', instance.clusterId],

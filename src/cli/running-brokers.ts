@@ -2,6 +2,7 @@
 import { readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { version } from '../base/version.ts';
+import { usesTls } from '../config/listener-protocols.ts';
 import { findRecords, type OwnRecord, publishRecord } from '../io/process-records.ts';
 
 export const DEFAULT_DATA_DIR = './data';
@@ -27,6 +28,8 @@ export interface InstanceFacts {
   readonly listening: readonly Address[];
   /** Empty if clients are sent to the address that they connected to. */
   readonly advertised: readonly string[];
+  /** The protocol of the bootstrap address. The records of earlier releases lack it. */
+  readonly securityProtocol?: string;
   readonly clusterId: string | null;
   /** Empty for an ephemeral broker. */
   readonly dataDirectories: readonly string[];
@@ -53,7 +56,7 @@ export class InstanceRecord {
   readonly #record: OwnRecord | null;
   #published: Published;
 
-  constructor(facts: Pick<InstanceFacts, 'listening' | 'dataDirectories'>) {
+  constructor(facts: Pick<InstanceFacts, 'listening' | 'dataDirectories'> & { readonly securityProtocol: string }) {
     this.#published = {
       format: RECORD_FORMAT,
       version,
@@ -62,6 +65,7 @@ export class InstanceRecord {
       state: 'starting',
       listening: facts.listening.map(({ host, port }) => ({ host, port })),
       advertised: [],
+      securityProtocol: facts.securityProtocol,
       clusterId: null,
       dataDirectories: facts.dataDirectories.map(realPath),
       brokers: [],
@@ -112,6 +116,10 @@ export function isSelected(instance: Instance, selector: Selector): boolean {
         instance.listening.some(({ host, port }) => port === selector.port && accepts(host, selector.host))
       );
   }
+}
+
+export function expectsTls({ securityProtocol = 'PLAINTEXT' }: InstanceFacts): boolean {
+  return usesTls(securityProtocol);
 }
 
 export function sharesNetwork(instance: Instance): boolean {

@@ -1,10 +1,11 @@
 /** Builds a node's configuration from the command line, the environment and the properties file. */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { ConfigError } from '../config/config-key.ts';
-import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
+import { loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../config/node-config.ts';
 import type { PropertiesFile } from '../config/properties-file.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
 import { providerAccess } from '../io/regular-file.ts';
+import { LocalSecurity, placeOfNode } from '../local/local-security.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
 import { CLUSTER_FILE } from '../quorum/directory-contents.ts';
 import type { StartCommand } from './command-line.ts';
@@ -15,14 +16,26 @@ export function isFormatted(path: string): boolean {
   return existsSync(`${path}/${META_PROPERTIES}`) || existsSync(`${path}/${CLUSTER_FILE}`);
 }
 
-/** For a cluster, this is what all its brokers have in common. Throws ConfigError. */
-export function loadStartConfig(command: StartCommand): NodeConfig {
+/** For a cluster, `config` is what all its brokers have in common. Rejects with ConfigError or StartError. */
+export async function loadStartConfig(command: StartCommand): Promise<{ config: NodeConfig; security: LocalSecurity }> {
+  const sources = sourcesOf(command);
+  const security = await LocalSecurity.prepare(command.security, () => placeOfNode(sources, command.ephemeral));
+  return { config: loadNodeConfig({ ...sources, securityFlags: security.flags }), security };
+}
+
+/** Returns the protocol of the listener that the banner and `ottla status` show. */
+export function bootstrapProtocol({ brokerListeners, controllerListeners, clientListenerName }: NodeConfig): string {
+  const client = brokerListeners.find(({ name }) => name === clientListenerName);
+  return (client ?? brokerListeners[0] ?? controllerListeners[0]!).securityProtocol;
+}
+
+function sourcesOf(command: StartCommand): NodeConfigSources {
   const { host, port, advertise, brokers } = command;
   const flags = new Map<string, string>();
   if (command.dataDir !== null) flags.set('log.dirs', command.dataDir);
   if (command.metricsPort !== null) flags.set('ottla.metrics.port', String(command.metricsPort));
   if (command.logLevel !== null) flags.set('ottla.log.level', command.logLevel);
-  return loadNodeConfig({
+  return {
     file: command.propertiesFile === null ? null : readPropertiesFile(command.propertiesFile),
     environment: process.env,
     flags,
@@ -31,7 +44,7 @@ export function loadStartConfig(command: StartCommand): NodeConfig {
     providerAccess,
     isFormatted: command.ephemeral ? undefined : isFormatted,
     ...(brokers > 1 ? { clusterSize: brokers } : {}),
-  });
+  };
 }
 
 /** Loads the configuration for `ottla format`. Like `kafka-storage.sh`, it ignores environment variables. */

@@ -9,6 +9,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Endpoint } from '../config/listeners.ts';
+import type { SecurityFlags } from '../config/security-flags.ts';
 import {
   type ClusterDirectory,
   ClusterError,
@@ -32,6 +33,7 @@ export interface SupervisorOptions {
   /** Each broker's metrics port, or null if metrics are not served. */
   readonly metricsPorts: readonly number[] | null;
   readonly overrides: ReadonlyMap<string, string>;
+  readonly security: SecurityFlags | undefined;
   readonly ephemeral: boolean;
   readonly pretty: boolean;
   /** The script that this process runs. */
@@ -196,6 +198,7 @@ export class Supervisor {
       quorum: memberQuorum(layout, nodeId, isFormed),
       flags: [...flags],
       overrides: [...overrides],
+      security: this.#options.security,
       ephemeral,
       pretty,
     });

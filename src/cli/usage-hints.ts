@@ -27,6 +27,10 @@ export interface Flag {
  * null if it is a file or looks like a file name, in which case reading the file reports any problem.
  */
 export function adviceForArgument(word: string, flags: readonly Flag[]): string | null {
+  // A second user without its own --user.
+  if (/^[\w.@+-]{2,}:(?!\d+$)/.test(word) && kindOfPath(word) === 'missing') {
+    return 'an argument of the form name:value needs an option before it, such as --user or --topic.';
+  }
   const shown = printable(word);
   if (COMMAND_NAMES.includes(word)) {
     return `the command must come before its options: ottla ${word} [options]. To read a file of that name, use: ottla start ${word}`;
@@ -62,6 +66,8 @@ function intentionOf(word: string, flags: readonly Flag[]): string | null {
 const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
   ['-p', '--port'],
   ['-V', '--version'],
+  ['--ssl', '--tls'],
+  ...['-u', '--sasl', '--users', '--username', '--password'].map((flag) => [flag, '--user name:password'] as const),
   ...['-b', '--bootstrap-server', '--bootstrap-servers'].map(
     (flag) => [flag, '--bootstrap (with wait, status or stop)'] as const,
   ),
@@ -75,7 +81,9 @@ const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
 
 /** Adds advice to an error message of the option parser, and makes it safe for a terminal. */
 export function withAdvice(message: string, args: readonly string[]): string {
-  const [first = '', ...rest] = message.trimEnd().split('\n');
+  // The value of a misspelled option may be a password.
+  const withoutValue = message.replace(/^(error: unknown option '[^'=]*)=.*'/s, "$1'");
+  const [first = '', ...rest] = withoutValue.trimEnd().split('\n');
   const unknownFlag = /^error: unknown option '([^'=]*)/.exec(first)?.[1];
   let meant = FOREIGN_FLAGS.get(unknownFlag ?? '');
   const [command = '', operand] = args;
@@ -126,6 +134,7 @@ export function flagsSwallowedByNpm(
     const value = environment[`npm_config_${name.replace(/^no-/, '').replaceAll('-', '_')}`];
     if (value === undefined || isNegation !== (value === '' || value === 'false')) return [];
     if (args.some((argument) => argument === `--${name}` || argument.startsWith(`--${name}=`))) return [];
+    if (name === 'user') return [{ name, value: 'name:password' }];
     return [{ name, value: takesValue && value === 'true' ? null : takesValue ? shellWord(value) : '' }];
   });
   if (swallowed.length === 0) return null;

@@ -10,6 +10,7 @@ import { bitnamiSettings, developerSettings, type Profile, withDefaults } from '
 import { checkDirectories, type IsFormatted, warnOfDataLeftBehind } from './directory-settings.ts';
 import { type Environment, givenInEnvironment, isBitnami } from './environment.ts';
 import { ConfigFindings, type GivenSettings } from './given-settings.ts';
+import { applyImageSecurity, checkPlaintextAllowed } from './image-security.ts';
 import { readImageVariables, type StartTopic } from './image-variables.ts';
 import { dropObsolete, dropZooKeeper, fitToOneBroker, translateAddresses } from './legacy-settings.ts';
 import { applyListenerFlags, type ListenerFlags } from './listener-flags.ts';
@@ -17,6 +18,7 @@ import { checkEncoding, givenInFile, type PropertiesFile, refuseVariablesInFile 
 import { type ConfigProviders, resolveGiven } from './providers/config-providers.ts';
 import type { ProvidedValues } from './providers/provided-values.ts';
 import type { ProviderAccess } from './providers/provider.ts';
+import { applySecurityFlags, type SecurityFlags, securedName } from './security-flags.ts';
 import { isKnown } from './setting-names.ts';
 
 export interface NodeConfigSources {
@@ -26,6 +28,7 @@ export interface NodeConfigSources {
   /** The settings that correspond to dedicated command-line flags, such as `--data-dir`. */
   readonly flags?: ReadonlyMap<string, string>;
   readonly listenerFlags?: ListenerFlags;
+  readonly securityFlags?: SecurityFlags | undefined;
   /** `--override name=value`, and the settings of the embedded API. */
   readonly overrides?: ReadonlyMap<string, string>;
   /**
@@ -34,7 +37,7 @@ export interface NodeConfigSources {
   readonly clusterSize?: number;
   /** Omit this to skip the directory checks, as for an ephemeral broker. */
   readonly isFormatted?: IsFormatted | undefined;
-  /** What `config.providers` read from. Without it, they find no file and no variable. */
+  /** What `config.providers` and the images' variables read from. Without it, they find no file and no variable. */
   readonly providerAccess?: ProviderAccess;
 }
 
@@ -93,7 +96,15 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
       : new Map<string, string>();
   if (image.logLevel !== null) defaults.set('ottla.log.level', image.logLevel);
   const settings = withDefaults(defaults, new Map([...given].map(([name, { text }]) => [name, text])));
-  const chosen = applyListenerFlags({ given, settings, profile, findings }, sources.listenerFlags ?? {});
+  const { securityFlags, providerAccess: access } = sources;
+  const context = { given, settings, profile, findings, environment, access, isBitnami: isBitnami(variables) };
+  let chosen = applyListenerFlags(context, sources.listenerFlags ?? {});
+  applyImageSecurity(context);
+  if (securityFlags !== undefined) {
+    applySecurityFlags(context, securityFlags);
+    chosen &&= securedName(chosen, securityFlags);
+  }
+  checkPlaintextAllowed(context);
   // The first listener of a local cluster's member is its client listener.
   const clientListenerName = sources.clusterSize === undefined ? chosen : null;
   const hasHostFlag = (sources.listenerFlags?.host ?? null) !== null;

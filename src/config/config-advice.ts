@@ -4,6 +4,7 @@ import type { BrokerSettings } from './broker-settings.ts';
 import { findKey } from './config-key.ts';
 import { DIRECTORY_SETTINGS } from './directory-settings.ts';
 import { type ConfigFindings, type GivenSettings, spelledLike } from './given-settings.ts';
+import { formatListener, isLoopback, type Listener } from './listeners.ts';
 import { syntaxAdvice } from './setting-checks.ts';
 import { baseName, likelySetting, unknownNames } from './setting-names.ts';
 
@@ -42,6 +43,24 @@ export function adviseOnValues(given: GivenSettings, findings: ConfigFindings): 
     if (advice === null || DIRECTORY_SETTINGS.includes(name) || findKey(brokerConfigs, name)?.acts !== true) continue;
     findings.warn(`${typed} is taken literally. ${advice}`);
   }
+}
+
+/** Warns about listeners that other machines can reach without a password or a client certificate. */
+export function adviseOnExposure(
+  { listeners, settings }: BrokerSettings & { readonly listeners: readonly Listener[] },
+  findings: ConfigFindings,
+): void {
+  const isAuthenticated = ({ name, securityProtocol }: Listener): boolean => {
+    if (securityProtocol !== 'SSL') return securityProtocol !== 'PLAINTEXT';
+    const own = settings.get(`listener.name.${name.toLowerCase()}.ssl.client.auth`);
+    return (own ?? settings.get('ssl.client.auth'))?.trim().toLowerCase() === 'required';
+  };
+  const exposed = listeners.filter((listener) => !isLoopback(listener.host) && !isAuthenticated(listener));
+  if (exposed.length === 0) return;
+  findings.warn(
+    'listening beyond loopback without authentication; to require a login, use --user name:password or a SASL listener',
+    { listeners: exposed.map(formatListener) },
+  );
 }
 
 /** Warns about replication factors above the broker count. Call it only if that count is known. */

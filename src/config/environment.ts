@@ -25,7 +25,9 @@ export function givenInEnvironment(environment: Environment): GivenSettings {
 export function settingName(variable: string): string {
   const rest = variable.slice((variable.startsWith(BITNAMI_PREFIX) ? BITNAMI_PREFIX : PREFIX).length);
   // The replacements are in the same order as in the official image, which matters for four or more underscores.
-  return rest.toLowerCase().replaceAll('_', '.').replaceAll('...', '-').replaceAll('..', '_');
+  const name = rest.toLowerCase().replaceAll('_', '.').replaceAll('...', '-').replaceAll('..', '_');
+  // Bitnami's image keeps the underscore in these two listener names.
+  return variable.startsWith(BITNAMI_PREFIX) ? name.replace(/sasl\.(ssl|plaintext)/g, 'sasl_$1') : name;
 }
 
 export function isBitnami(given: GivenSettings): boolean {

@@ -1,5 +1,6 @@
 /** Variables that control the launch scripts of the apache/kafka, Confluent, Bitnami and wurstmeister images. */
 import type { ConfigFindings } from './given-settings.ts';
+import { isSecurityVariable } from './image-security.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -18,19 +19,13 @@ export interface ImageOptions {
   readonly logLevel: string | null;
 }
 
-/** These variables configure the JVM, Log4j or the image itself. They are ignored without a warning. */
+/** These variables configure the JVM, Log4j or the image itself. They are not settings, and cause no warning. */
 const JVM_VARIABLES =
-  /^KAFKA_(VERSION|DEBUG|OPTS|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+|ENABLE_KRAFT|SKIP_KRAFT_STORAGE_INIT|CLIENT_LISTENER_NAME)$/;
+  /^KAFKA_(VERSION|DEBUG|OPTS|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+|ENABLE_KRAFT|SKIP_KRAFT_STORAGE_INIT|CLIENT_(LISTENER_NAME|SASL_MECHANISM)|MOUNTED_CONF_DIR)$/;
 /** Kubernetes defines these for a service named `kafka`. */
 const KUBERNETES_VARIABLES = /^KAFKA_(\w+_)?(SERVICE_(HOST|PORT\w*)|PORT_\d+_TCP\w*)$/;
 const CLUSTER_ID_VARIABLES = ['CLUSTER_ID', 'KAFKA_CLUSTER_ID', 'KAFKA_KRAFT_CLUSTER_ID'];
 const READ_HERE = new Set([...CLUSTER_ID_VARIABLES, 'KAFKA_CREATE_TOPICS', 'KAFKA_CREATE_TOPICS_SEPARATOR']);
-
-const SECURITY_VARIABLES: readonly (readonly [RegExp, string])[] = [
-  [/^KAFKA_(CLIENT_(USERS?|PASSWORDS?)|(INTER_BROKER|BROKER|CONTROLLER)_(USER|PASSWORD))$/, 'SASL authentication'],
-  [/^KAFKA_(CERTIFICATE_PASSWORD|TLS_(TYPE|TRUSTSTORE_FILE|(\w+_)?CLIENT_AUTH))$/, 'TLS'],
-  [/^KAFKA_SSL_(KEY|KEYSTORE|TRUSTSTORE)_(FILENAME|CREDENTIALS)$/, 'TLS'],
-];
 
 const LOG_LEVELS: ReadonlyMap<string, string> = new Map([
   ...['trace', 'debug', 'info', 'warn', 'error'].map((level) => [level, level] as const),
@@ -44,39 +39,16 @@ export function isImageVariable(variable: string): boolean {
     JVM_VARIABLES.test(variable) ||
     KUBERNETES_VARIABLES.test(variable) ||
     READ_HERE.has(variable) ||
-    SECURITY_VARIABLES.some(([pattern]) => pattern.test(variable))
+    isSecurityVariable(variable)
   );
 }
 
 export function readImageVariables(environment: Environment, findings: ConfigFindings): ImageOptions {
-  refuseSecurity(environment, findings);
   return {
     clusterId: clusterIdOf(environment, findings),
     topics: topicsOf(environment, findings),
     logLevel: logLevelOf(environment, findings),
   };
-}
-
-function refuseSecurity(environment: Environment, findings: ConfigFindings): void {
-  const refuse = (variables: readonly string[], what: string): void =>
-    findings.problem(
-      `${what} is requested by ${variables.join(', ')}, but Ottla cannot enforce it yet and will not start unprotected. ` +
-        'To run without it, remove that from the environment.',
-      [],
-    );
-  const variablesByFeature = new Map<string, string[]>();
-  for (const [variable, text] of Object.entries(environment)) {
-    const what = SECURITY_VARIABLES.find(([pattern]) => pattern.test(variable))?.[1];
-    if (what !== undefined && text && text !== 'none')
-      variablesByFeature.set(what, [...(variablesByFeature.get(what) ?? []), variable]);
-  }
-  for (const [what, variables] of variablesByFeature) refuse(variables, what);
-  const allowsPlaintext = environment['ALLOW_PLAINTEXT_LISTENER'] ?? '';
-  if (/^(no|false)$/i.test(allowsPlaintext)) refuse([`ALLOW_PLAINTEXT_LISTENER=${allowsPlaintext}`], 'TLS or SASL');
-  // Kafka's client tools read this variable too, and a broker uses the file only for SASL listeners, which are refused.
-  if (environment['KAFKA_OPTS']?.includes('java.security.auth.login.config') === true) {
-    findings.warn('KAFKA_OPTS names a JAAS file, which is not used: no listener is configured for SASL');
-  }
 }
 
 function clusterIdOf(environment: Environment, findings: ConfigFindings): string | undefined {

@@ -31,6 +31,7 @@ import {
   refuseMemberSettings,
 } from './cluster-layout.ts';
 import { createTopicsAt } from './cluster-topics.ts';
+import type { LocalSecurity } from './local-security.ts';
 
 export interface LocalClusterOptions {
   readonly brokers: number;
@@ -40,6 +41,7 @@ export interface LocalClusterOptions {
   /** Null keeps all data in memory. */
   readonly dataDir: string | null;
   readonly settings: ReadonlyMap<string, string>;
+  readonly security: LocalSecurity;
   readonly topics: readonly TopicSpec[];
   readonly policies?: Policies | undefined;
   /** Each line carries the node's id as `node`. */
@@ -112,6 +114,7 @@ export class LocalCluster {
     });
     const cluster = new LocalCluster(options, { directory, freePorts, ports });
     try {
+      if (dataDir !== null) options.security.save(dataDir, options.logger.child('cluster'));
       await cluster.#startAll();
       directory.formed();
       await createTopicsAt({ host: options.host, port: ports[0]! }, topics);
@@ -125,6 +128,10 @@ export class LocalCluster {
 
   get clusterId(): string {
     return this.#directory.layout.clusterId;
+  }
+
+  get caCertificate(): string | null {
+    return this.#options.security.caCertificate;
   }
 
   get nodeIds(): readonly number[] {
@@ -244,7 +251,13 @@ export class LocalCluster {
     member.isIsolated = false;
     member.network.mend();
     member.node = await Node.start({
-      config: loadNodeConfig({ flags, overrides: settings, clusterSize: brokers, providerAccess }),
+      config: loadNodeConfig({
+        flags,
+        overrides: settings,
+        securityFlags: this.#options.security.flags,
+        clusterSize: brokers,
+        providerAccess,
+      }),
       ephemeral: dataDir === null,
       format: true,
       clusterId: layout.clusterId,

@@ -1,5 +1,5 @@
 // Polls a broker until it is serving. This implements `ottla wait`.
-import { connect } from 'node:net';
+import { connect, isIP, type Socket } from 'node:net';
 import type { Clock, Timer } from '../base/clock.ts';
 import { sleep } from '../base/sleep.ts';
 import { decodeFrom, encodeInto } from '../wire/codec.ts';
@@ -15,6 +15,11 @@ const ATTEMPT_MS = 2000;
 /** Every Kafka broker since 0.10 supports ApiVersions v0. */
 const API_VERSIONS_VERSION = 0;
 const RESPONSE_SIZE_MAX = 1 << 20;
+/** The TLS alerts with which a running broker refuses a client that has no certificate. */
+const CERTIFICATE_REQUIRED = /^ERR_SSL_.*ALERT_(CERTIFICATE_REQUIRED|BAD_CERTIFICATE|HANDSHAKE_FAILURE)$/;
+
+/** The port accepted the connection and then rejected the request, as one does that expects the other transport. */
+class RejectedError extends Error {}
 
 export interface WaitOptions {
   readonly host: string;
@@ -22,6 +27,8 @@ export interface WaitOptions {
   readonly timeoutMs: number;
   /** Pause between attempts; 50 when absent. */
   readonly retryMs?: number;
+  /** Both plaintext and TLS are tried. The default is to start with plaintext. */
+  readonly triesTlsFirst?: boolean;
   readonly clock: Clock;
   readonly timer: Timer;
 }
@@ -32,7 +39,11 @@ export async function waitUntilServing(options: WaitOptions): Promise<void> {
   const deadline = options.clock.monotonicMs() + options.timeoutMs;
   for (;;) {
     try {
-      await requestApiVersions(options);
+      const isTls = options.triesTlsFirst ?? false;
+      await requestApiVersions(options, isTls).catch((error: unknown) => {
+        if (!(error instanceof RejectedError)) throw error;
+        return requestApiVersions(options, !isTls).catch(() => Promise.reject(error));
+      });
       return;
     } catch (error) {
       if (options.clock.monotonicMs() + retryMs >= deadline) throw error;
@@ -41,9 +52,16 @@ export async function waitUntilServing(options: WaitOptions): Promise<void> {
   }
 }
 
-function requestApiVersions({ host, port, timer }: WaitOptions): Promise<void> {
+/** The certificate is not verified, because the request contains no secret and the response is not used. */
+function connectTls(host: string, port: number): Socket {
+  const serverName = isIP(host) === 0 ? { servername: host } : {};
+  return process.getBuiltinModule('node:tls').connect({ host, port, rejectUnauthorized: false, ...serverName });
+}
+
+function requestApiVersions({ host, port, timer }: WaitOptions, isTls: boolean): Promise<void> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port });
+    const socket = isTls ? connectTls(host, port) : connect({ host, port });
+    let isConnected = false;
     const received: Buffer[] = [];
     const finish = (error: Error | null) => {
       timeout.cancel();
@@ -52,15 +70,22 @@ function requestApiVersions({ host, port, timer }: WaitOptions): Promise<void> {
       else reject(error);
     };
     const timeout = timer.schedule(ATTEMPT_MS, () => finish(new Error(`no response from ${host}:${port}`)));
-    socket.on('error', finish);
-    socket.on('close', () => finish(new Error(`${host}:${port} closed the connection`)));
-    socket.on('connect', () => socket.write(apiVersionsFrame()));
-    socket.on('data', (chunk) => {
+    socket.on('error', (error: NodeJS.ErrnoException) => {
+      if (CERTIFICATE_REQUIRED.test(error.code ?? '')) finish(null);
+      else finish(isConnected ? new RejectedError(error.message) : error);
+    });
+    socket.on('close', () => finish(new RejectedError(`${host}:${port} closed the connection`)));
+    socket.on('connect', () => {
+      isConnected = true;
+      socket.write(apiVersionsFrame());
+    });
+    socket.on('data', (chunk: Buffer) => {
       received.push(chunk);
       const bytes = Buffer.concat(received);
       if (bytes.length < 4) return;
       const size = bytes.readInt32BE(0);
-      if (size < 0 || size > RESPONSE_SIZE_MAX) finish(new Error(`${host}:${port} does not speak the Kafka protocol`));
+      if (size < 0 || size > RESPONSE_SIZE_MAX)
+        finish(new RejectedError(`${host}:${port} does not speak the Kafka protocol`));
       else if (bytes.length >= 4 + size) finish(errorOf(bytes.subarray(4, 4 + size)));
     });
   });

@@ -49,6 +49,8 @@ export interface NodeOptions {
   readonly platform?: Platform;
   /** Receives the node's components as soon as they are created, before startup has finished. */
   readonly observer?: NodeObserver;
+  /** Called once the data directories are locked and formatted. An error that it throws fails the start. */
+  readonly onDirectoriesLocked?: () => void;
   /** Aborts when nodes that were started together with this one have failed, so that it stops waiting for a quorum. */
   readonly othersFailed?: AbortSignal;
   /** Called after a fatal error has stopped the node. */

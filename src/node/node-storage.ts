@@ -31,7 +31,7 @@ const WORKING_BYTES = 192 * 1024 * 1024;
 const DEFAULT_LIMIT_BYTES_MIN = 16 * 1024 * 1024;
 
 export interface NodeStorageOptions
-  extends Pick<NodeOptions, 'ephemeral' | 'fileSystem' | 'format' | 'clusterId' | 'quorum'> {
+  extends Pick<NodeOptions, 'ephemeral' | 'fileSystem' | 'format' | 'clusterId' | 'quorum' | 'onDirectoriesLocked'> {
   /** Returns the epoch to write into the clean-shutdown marker. */
   readonly brokerEpoch: () => number;
 }
@@ -128,6 +128,7 @@ export class NodeStorage {
     if (identified.isNew && !ephemeral) {
       logger.info('formatted the data directory', { path: metadataPath, clusterId: identified.clusterId });
     }
+    this.#options.onDirectoriesLocked?.();
     return identified;
   }
 

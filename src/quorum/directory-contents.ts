@@ -18,7 +18,17 @@ import { BOOTSTRAP_CHECKPOINT } from './format.ts';
 /** Marks the directory of a local cluster, as `meta.properties` marks that of one broker. */
 export const CLUSTER_FILE = 'cluster.json';
 
+/** The files of `--tls` and `--user`. The second name for the client settings is used if the first is taken. */
+export const CA_CERTIFICATE_FILE = 'ottla-ca.pem';
+export const CA_KEY_FILE = 'ottla-ca.key';
+export const BROKER_KEY_STORE_FILE = 'ottla-broker.pem';
+export const CLIENT_PROPERTIES_FILES = ['client.properties', 'ottla-client.properties'] as const;
+
 const BROKER_FILES: ReadonlySet<string> = new Set([
+  CA_CERTIFICATE_FILE,
+  CA_KEY_FILE,
+  BROKER_KEY_STORE_FILE,
+  ...CLIENT_PROPERTIES_FILES,
   META_PROPERTIES,
   CLUSTER_FILE,
   BOOTSTRAP_CHECKPOINT,

@@ -1,7 +1,10 @@
 // Broker configurations of public projects, retyped as settings. Ports are substituted, and so are directories and the addresses of other
 // machines. The brokers cannot resolve any container's name.
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { freePortRow } from '../../support/processes.ts';
+import { ottlaMainPath } from '../../support/brokers.ts';
+import { freePortRow, runOrThrow } from '../../support/processes.ts';
+import { type ClientSecurity, sendOne, topicsSeenBy } from '../../support/secured-client.ts';
 import { expectRoundTrip, UserProject, type Variables, withAdmin } from '../../support/user-project.ts';
 
 /** Clients dial `client`. */
@@ -188,7 +191,33 @@ function bitnami({ client, controller }: Ports): Variables {
   };
 }
 
-const REFUSED: Readonly<Record<string, Configuration & { readonly reason: RegExp }>> = {
+interface Secured extends Configuration {
+  /** The files that the container would mount. */
+  readonly mounted: Readonly<Record<string, string | Buffer>>;
+  readonly port?: keyof Ports;
+  readonly accepted: ClientSecurity;
+  readonly refused: ClientSecurity;
+}
+
+const fixture = (name: string): Buffer =>
+  readFileSync(new URL(`../../unit/security/stores/fixtures/${name}`, import.meta.url));
+const ca = String(fixture('root.crt'));
+const user = { username: 'test', password: 'testtest' };
+const SECRETS = {
+  'secrets/keystore.jks': fixture('keystore.jks'),
+  'secrets/truststore.jks': fixture('truststore.jks'),
+  'secrets/credentials': 'store-secret\n',
+};
+const STORES = {
+  OTTLA_SECRETS_DIR: 'secrets',
+  KAFKA_SSL_KEYSTORE_FILENAME: 'keystore.jks',
+  KAFKA_SSL_KEYSTORE_CREDENTIALS: 'credentials',
+  KAFKA_SSL_KEY_CREDENTIALS: 'credentials',
+  KAFKA_SSL_TRUSTSTORE_FILENAME: 'truststore.jks',
+  KAFKA_SSL_TRUSTSTORE_CREDENTIALS: 'credentials',
+};
+
+const SECURED: Readonly<Record<string, Secured>> = {
   // apache/kafka
   'the apache/kafka image with TLS': {
     variables: ({ client, internal, controller }) => ({
@@ -200,16 +229,14 @@ const REFUSED: Readonly<Record<string, Configuration & { readonly reason: RegExp
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'SSL:SSL,CONTROLLER:PLAINTEXT,SSL-INTERNAL:SSL',
       KAFKA_INTER_BROKER_LISTENER_NAME: 'SSL-INTERNAL',
       KAFKA_CONTROLLER_QUORUM_VOTERS: `1@broker:${controller}`,
-      KAFKA_SSL_KEYSTORE_FILENAME: 'keystore.jks',
-      KAFKA_SSL_KEYSTORE_CREDENTIALS: 'credentials',
-      KAFKA_SSL_KEY_CREDENTIALS: 'credentials',
-      KAFKA_SSL_TRUSTSTORE_FILENAME: 'truststore.jks',
-      KAFKA_SSL_TRUSTSTORE_CREDENTIALS: 'credentials',
+      ...STORES,
       KAFKA_SSL_CLIENT_AUTH: 'required',
       KAFKA_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM: '',
       KAFKA_LOG_DIRS: 'logs',
     }),
-    reason: /TLS/,
+    mounted: SECRETS,
+    accepted: { ca, identity: { key: fixture('ec.key'), cert: fixture('ec.crt') } },
+    refused: { ca },
   },
   // tulios/kafkajs
   "Confluent's image with SASL beside a PLAINTEXT listener": {
@@ -221,8 +248,46 @@ const REFUSED: Readonly<Record<string, Configuration & { readonly reason: RegExp
       KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512',
       KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL: 'PLAIN',
       KAFKA_OPTS: '-Djava.security.auth.login.config=jaas.conf',
+      ...STORES,
     }),
-    reason: /SASL and TLS/,
+    mounted: {
+      ...SECRETS,
+      'jaas.conf': `KafkaServer {
+        org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="x" user_test="testtest";
+        org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="x";
+      };`,
+    },
+    port: 'controller',
+    accepted: { ca, user },
+    refused: { ca, user: { ...user, password: 'wrong' } },
+  },
+  // bitnami/containers
+  "Bitnami's image with SASL_SSL and a controller that requires a login": {
+    variables: (ports) => ({
+      ...bitnami(ports),
+      KAFKA_CFG_LISTENERS: `SASL_SSL://:${ports.client},CONTROLLER://:${ports.controller}`,
+      KAFKA_CFG_ADVERTISED_LISTENERS: `SASL_SSL://localhost:${ports.client}`,
+      KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:SASL_PLAINTEXT,SASL_SSL:SASL_SSL',
+      KAFKA_CFG_INTER_BROKER_LISTENER_NAME: 'SASL_SSL',
+      KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL: 'PLAIN',
+      KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL: 'PLAIN',
+      KAFKA_CLIENT_USERS: user.username,
+      KAFKA_CLIENT_PASSWORDS: user.password,
+      KAFKA_CLIENT_LISTENER_NAME: 'SASL_SSL',
+      KAFKA_CONTROLLER_USER: 'controller_user',
+      KAFKA_CONTROLLER_PASSWORD: 'controller_password',
+      KAFKA_INTER_BROKER_USER: 'inter_broker_user',
+      KAFKA_INTER_BROKER_PASSWORD: 'inter_broker_password',
+      KAFKA_TLS_TYPE: 'JKS',
+      KAFKA_CERTIFICATE_PASSWORD: 'store-secret',
+      KAFKA_MOUNTED_CONF_DIR: 'config',
+    }),
+    mounted: {
+      'config/certs/kafka.keystore.jks': fixture('keystore.jks'),
+      'config/certs/kafka.truststore.jks': fixture('truststore.jks'),
+    },
+    accepted: { ca, user, mechanism: 'scram-sha-256' },
+    refused: { ca, user: { username: 'controller_user', password: 'controller_password' } },
   },
 };
 
@@ -242,12 +307,17 @@ test.each(Object.entries(SERVED))('%s serves', async (_name, configuration) => {
   expect(broker.output()).not.toMatch(/"level":"error"|ENOTFOUND/);
 });
 
-test.each(Object.entries(REFUSED))('%s is refused for that alone', async (_name, configuration) => {
-  const { project, args, variables } = await prepare(configuration);
-  const lines = (await project.refusal(args, variables)).split('\n');
-  const problems = lines.filter((line) => line !== '' && !/has \d+ problems/.test(line));
-  expect(problems).not.toEqual([]);
-  for (const problem of problems) expect(problem).toMatch(configuration.reason);
+test.each(Object.entries(SECURED))('%s serves only authenticated clients', async (_name, configuration) => {
+  const { mounted, port = 'client', accepted, refused } = configuration;
+  const { project, ports, args, variables } = await prepare(configuration);
+  for (const [name, content] of Object.entries(mounted)) project.write(name, content);
+  const broker = await project.start(args, variables);
+  const address = `localhost:${ports[port]}`;
+  expect(await sendOne(address, accepted, 'events')).toBe(0);
+  await expect(topicsSeenBy(address, { ...refused, retries: 0 })).rejects.toThrow();
+  // `wait` has no credentials, but recognizes a broker that asks for them.
+  await runOrThrow(process.execPath, [ottlaMainPath(), 'wait', '--bootstrap', address, '--timeout', '20']);
+  expect(broker.output()).not.toMatch(/"level":"error"|ENOTFOUND|store-secret|testtest/);
 });
 
 describe("a container's name", () => {

@@ -78,7 +78,9 @@ async function startContainer({ name, args = [], environment = {}, mapping }: Co
       expect(readFileSync(`/proc/${pid}/status`, 'utf8')).toMatch(/^NSpid:.*\t1$/m);
       process.kill(pid, 'SIGTERM');
       expect(await container.exited, container.output()).toBe(0);
-      expect(container.output()).not.toMatch(/"level":"(warn|error)"/);
+      // The image listens on every address, which deserves this one warning.
+      const complaints = container.output().match(/^.*"level":"(warn|error)".*$/gm);
+      expect(complaints).toEqual([expect.stringContaining('beyond loopback without authentication')]);
     },
   };
 }

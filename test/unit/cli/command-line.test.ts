@@ -20,6 +20,7 @@ describe('the command line', () => {
       format: true,
       topics: [],
       brokers: 1,
+      security: expect.objectContaining({ tls: false, users: [], acl: false }),
     });
   });
 

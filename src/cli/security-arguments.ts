@@ -1,0 +1,49 @@
+/** `--tls`, `--user` and `--acl` on the command line. No message here contains a password. */
+import { errorMessage } from '../base/error-text.ts';
+import type { Logger } from '../base/logger.ts';
+import { privateTemporaryDirectory } from '../io/private-files.ts';
+import { type LocalSecurity, type SecurityOptions, securityOptionsProblem } from '../local/local-security.ts';
+
+export interface SecurityArguments {
+  tls?: boolean;
+  /** Each is `name:password`. The option parser must not validate them, because its errors quote the argument. */
+  user?: string[];
+  acl?: boolean;
+}
+
+const NAMES = { tls: '--tls', sasl: '--user', acl: '--acl' };
+
+/** Returns the options, or else what is wrong with the arguments. */
+export function parseSecurityArguments(given: SecurityArguments): SecurityOptions | string {
+  const { tls = false, user = [], acl = false } = given;
+  if (user.some((text) => !text.includes(':'))) return '--user takes name:password, such as --user alice:secret.';
+  const users = user.map((text) => {
+    const colon = text.indexOf(':');
+    return { username: text.slice(0, colon), password: text.slice(colon + 1) };
+  });
+  const options = { tls, users, acl, names: NAMES };
+  return securityOptionsProblem(options) ?? options;
+}
+
+/** Overwrites the arguments that `ps` shows to every user of the machine. */
+export function hidePasswords({ users }: SecurityOptions): void {
+  if (users.length === 0) return;
+  const args = process.argv.slice(2).map((argument, index, all) => {
+    const isUser = argument.startsWith('--user=') || all[index - 1] === '--user';
+    return isUser ? argument.replace(/:.*/s, ':*') : argument;
+  });
+  process.title = ['ottla', ...args].join(' ');
+}
+
+/** An ephemeral broker has no data directory, so the files for its clients last only as long as the process. */
+export function saveEphemeralClientFiles(security: LocalSecurity, logger: Logger): void {
+  if (security.flags === undefined) return;
+  try {
+    security.saveForClients(privateTemporaryDirectory());
+  } catch (error) {
+    logger.warn('cannot write client.properties; set TMPDIR to a writable directory', {
+      error: errorMessage(error),
+      caCertificate: security.caCertificate,
+    });
+  }
+}

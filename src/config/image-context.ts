@@ -1,0 +1,51 @@
+/** What the translations of the images' security variables share. */
+import type { ListenerContext } from './listener-flags.ts';
+import type { ProviderAccess } from './providers/provider.ts';
+import { readFailure } from './read-failure.ts';
+
+export const JAAS_FILE_SETTING = 'ottla.sasl.jaas.file';
+const FILE_BYTES_MAX = 4 * 1024 * 1024;
+
+export interface ImageContext extends ListenerContext {
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly access: Pick<ProviderAccess, 'readFile'> | undefined;
+  /** Whether the settings come from `KAFKA_CFG_…` variables. */
+  readonly isBitnami: boolean;
+}
+
+/** Returns null if there is no such file, and throws if it cannot be read. */
+export function readText({ access }: ImageContext, path: string): string | null {
+  try {
+    return access?.readFile(path, FILE_BYTES_MAX).toString('utf8') ?? null;
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return null;
+    throw error;
+  }
+}
+
+/** Reads a file as the shell's `$(cat file)` does, without its final line breaks. Null means a problem was recorded. */
+export function readSecret(
+  context: ImageContext,
+  { variable, path }: { readonly variable: string; readonly path: string },
+  advice = 'Correct the path.',
+): string | null {
+  const { findings } = context;
+  try {
+    const text = readText(context, path);
+    if (text !== null) return text.replace(/(?<![\r\n])[\r\n]+$/, '');
+    findings.problem(`${variable} names the file ${path}, which does not exist. ${advice}`, []);
+  } catch (error) {
+    findings.problem(`${variable} names the file ${path}. ${readFailure(error)}`, []);
+  }
+  return null;
+}
+
+/** Sets a setting such that an error about it names the variable. */
+export function setFromVariable(
+  { given, settings }: ImageContext,
+  { name, variable }: { readonly name: string; readonly variable: string },
+  text: string,
+): void {
+  given.set(name, { text, source: 'environment', typed: variable, place: variable });
+  settings.set(name, text);
+}

@@ -1,0 +1,53 @@
+/** The `client.properties` with which Kafka's tools and Java clients connect to a broker that the flags secured. */
+import { join } from 'node:path';
+import { loginModuleText } from '../config/login-module-text.ts';
+import { protocolOf, type SecurityFlags } from '../config/security-flags.ts';
+import { OWNER_ONLY, readTextIfPresent, replaceFileWithMode } from '../io/private-files.ts';
+import { removeFile } from '../io/remove-file.ts';
+import { CLIENT_PROPERTIES_FILES } from '../quorum/directory-contents.ts';
+
+export const CLIENT_MECHANISM = 'SCRAM-SHA-256';
+/** Distinguishes this file from one of the same name that the user wrote. */
+const HEADING = '# Written by Ottla at every start. Copy this file before you change it.\n';
+
+/** The certificate is inline, so that the file still works after it is copied into a container. */
+function clientProperties(flags: SecurityFlags): string {
+  const settings = new Map<string, string>([['security.protocol', protocolOf(flags)]]);
+  if (flags.sasl !== null) {
+    settings.set('sasl.mechanism', CLIENT_MECHANISM);
+    settings.set('sasl.jaas.config', loginModuleText(CLIENT_MECHANISM, { own: flags.sasl.users[0] }));
+  }
+  if (flags.tls !== null) {
+    settings.set('ssl.truststore.type', 'PEM');
+    settings.set('ssl.truststore.certificates', flags.tls.caPem.trim());
+  }
+  return HEADING + [...settings].map(([name, value]) => `${name}=${escaped(value)}\n`).join('');
+}
+
+/** Java reads a properties file as Latin-1, so everything but printable ASCII is escaped. */
+function escaped(value: string): string {
+  return value
+    .replaceAll('\\', '\\\\')
+    .replace(/[^ -~\n]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+    .replaceAll('\n', '\\n\\\n  ');
+}
+
+/** Returns the file's path. If the user has a `client.properties` there, the file gets its second name. */
+export function writeClientProperties(directory: string, flags: SecurityFlags): string {
+  const [usual, second] = CLIENT_PROPERTIES_FILES;
+  removeClientProperties(directory);
+  const path = join(directory, readTextIfPresent(join(directory, usual)) === null ? usual : second);
+  replaceFileWithMode(path, clientProperties(flags), OWNER_ONLY);
+  return path;
+}
+
+/** Removes the file of an earlier start, which has outdated settings and a password. */
+export function removeClientProperties(directory: string): void {
+  for (const path of CLIENT_PROPERTIES_FILES.map((name) => join(directory, name))) {
+    try {
+      if (readTextIfPresent(path)?.startsWith(HEADING) === true) removeFile(path);
+    } catch {
+      // A file that this user cannot read or delete belongs to someone else.
+    }
+  }
+}
