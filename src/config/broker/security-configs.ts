@@ -149,20 +149,50 @@ export const securityConfigs = {
   'ssl.enabled.protocols': key('LIST', 'TLSv1.2,TLSv1.3', 'MEDIUM', 'per-broker'),
   'ssl.endpoint.identification.algorithm': key('STRING', 'https', 'LOW', 'per-broker'),
   'ssl.engine.factory.class': key('CLASS', null, 'LOW', 'per-broker'),
-  'ssl.key.password': key('PASSWORD', null, 'MEDIUM', 'per-broker'),
+  'ssl.key.password': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The password of the private key, if the key is encrypted PEM or has a password other than that of its store.',
+  }),
   'ssl.keymanager.algorithm': key('STRING', 'SunX509', 'MEDIUM', 'per-broker'),
-  'ssl.keystore.certificate.chain': key('PASSWORD', null, 'MEDIUM', 'per-broker'),
-  'ssl.keystore.key': key('PASSWORD', null, 'MEDIUM', 'per-broker'),
-  'ssl.keystore.location': key('STRING', null, 'MEDIUM', 'per-broker'),
-  'ssl.keystore.password': key('PASSWORD', null, 'MEDIUM', 'per-broker'),
-  'ssl.keystore.type': key('STRING', 'JKS', 'MEDIUM', 'per-broker'),
+  'ssl.keystore.certificate.chain': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The certificate of ssl.keystore.key and its issuers, as PEM text.',
+  }),
+  'ssl.keystore.key': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The private key as PEM text, in place of a key store file.',
+  }),
+  'ssl.keystore.location': key('STRING', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The key store file. A PEM file holds both the key and its certificates.',
+  }),
+  'ssl.keystore.password': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The password of a JKS or PKCS12 key store.',
+  }),
+  'ssl.keystore.type': key('STRING', 'JKS', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The format of the key store: JKS, PKCS12 or PEM.',
+  }),
   'ssl.principal.mapping.rules': key('STRING', 'DEFAULT', 'LOW', 'read-only'),
   'ssl.protocol': key('STRING', 'TLSv1.3', 'MEDIUM', 'per-broker'),
   'ssl.provider': key('STRING', null, 'MEDIUM', 'per-broker'),
   'ssl.secure.random.implementation': key('STRING', null, 'LOW', 'per-broker'),
   'ssl.trustmanager.algorithm': key('STRING', 'PKIX', 'MEDIUM', 'per-broker'),
-  'ssl.truststore.certificates': key('PASSWORD', null, 'MEDIUM', 'per-broker'),
-  'ssl.truststore.location': key('STRING', null, 'MEDIUM', 'per-broker'),
-  'ssl.truststore.password': key('PASSWORD', null, 'MEDIUM', 'per-broker'),
-  'ssl.truststore.type': key('STRING', 'JKS', 'MEDIUM', 'per-broker'),
+  'ssl.truststore.certificates': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The trusted certificates as PEM text, in place of a trust store file.',
+  }),
+  'ssl.truststore.location': key('STRING', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The trust store file. Without a trust store, the root certificates of Node.js are trusted.',
+  }),
+  'ssl.truststore.password': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The password of the trust store. A JKS store loads without it, but is then not checked for integrity.',
+  }),
+  'ssl.truststore.type': key('STRING', 'JKS', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The format of the trust store: JKS, PKCS12 or PEM.',
+  }),
 } satisfies ConfigTable;
