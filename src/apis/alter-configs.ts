@@ -56,7 +56,7 @@ export function alterConfigsHandler(
       for (const resource of resources) {
         const problem = repeated.has(resource)
           ? repeatedResourceProblem
-          : resourceProblem(services, resource, context.permissions);
+          : await resourceProblem(services, resource, context.permissions);
         if (problem !== null) refused.set(resource, problem);
       }
       const remaining = resources.filter((resource) => !refused.has(resource));

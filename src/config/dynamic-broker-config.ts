@@ -35,6 +35,12 @@ export interface ChangedConfigs {
   readonly ignored: readonly { readonly name: string; readonly reason: string }[];
 }
 
+/**
+ * Checks settings that refer to something outside, such as a key store. `names` are the ones that a request changes.
+ * Rejects with ConfigError.
+ */
+export type ResourceCheck = (next: BrokerSettings, names: readonly string[]) => Promise<void>;
+
 type Scope = keyof DynamicConfigs;
 type ResolvedScopes = Readonly<Record<Scope, ResolvedConfigs>>;
 
@@ -47,6 +53,7 @@ export class DynamicBrokerConfig {
   #resolved: ResolvedScopes = { broker: noneResolved, clusterDefault: noneResolved };
   readonly #references = { broker: new DynamicReferences(), clusterDefault: new DynamicReferences() };
   readonly #checks: ((next: BrokerSettings) => void)[] = [];
+  readonly #resourceChecks: ResourceCheck[] = [];
   #current: BrokerSettings;
 
   constructor(node: NodeConfig) {
@@ -104,6 +111,19 @@ export class DynamicBrokerConfig {
   /** Adds a check to `validate`. It throws ConfigError if a component could not apply the settings. */
   addCheck(check: (next: BrokerSettings) => void): void {
     this.#checks.push(check);
+  }
+
+  addResourceCheck(check: ResourceCheck): void {
+    this.#resourceChecks.push(check);
+  }
+
+  /** Runs the added checks on the result of `validate`. Rejects with ConfigError. */
+  async checkResources(next: BrokerSettings, names: readonly string[]): Promise<void> {
+    try {
+      for (const check of this.#resourceChecks) await check(next, names);
+    } catch (error) {
+      throw error instanceof ConfigError ? new ConfigError(next.provided.concealFromClient(error.message)) : error;
+    }
   }
 
   /** Layers the dynamic values over the static ones, and runs `check` on the result. Throws ConfigError. */

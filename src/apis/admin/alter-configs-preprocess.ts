@@ -79,13 +79,18 @@ export function nodeIdProblem(brokerConfig: DynamicBrokerConfig, name: string): 
   return invalidRequest(`This is node ${brokerConfig.node.nodeId}. Send requests about node ${name} to that node.`);
 }
 
-export function brokerConfigsProblem(
+/** `configs` is the complete set of dynamic values that the resource would have after its changes. */
+export async function brokerConfigsProblem(
   brokerConfig: DynamicBrokerConfig,
-  name: string,
+  resource: ResourceName & { readonly configs: readonly NamedValue[] },
   configs: ReadonlyMap<string, string>,
-): Problem | null {
+): Promise<Problem | null> {
   try {
-    brokerConfig.validate(configs, name === '' ? 'clusterDefault' : 'broker');
+    const next = brokerConfig.validate(configs, resource.resourceName === '' ? 'clusterDefault' : 'broker');
+    await brokerConfig.checkResources(
+      next,
+      resource.configs.map(({ name }) => name),
+    );
     return null;
   } catch (error) {
     // INVALID_CONFIG would fit better, but Kafka has returned INVALID_REQUEST here since KIP-226 (KAFKA-13609).
