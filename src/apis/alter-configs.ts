@@ -68,11 +68,11 @@ export function alterConfigsHandler(
   };
 }
 
-function resourceProblem(
+async function resourceProblem(
   { brokerConfig }: AlterConfigsServices,
   resource: Resource,
   permissions: Permissions,
-): Problem | null {
+): Promise<Problem | null> {
   const problem = configsProblem(resource.configs, () => true);
   if (problem !== null) return problem;
   if (isStoredResourceType(resource.resourceType)) return configDenial(permissions, 'ALTER_CONFIGS', resource);
@@ -84,6 +84,6 @@ function resourceProblem(
     brokerNameProblem(brokerConfig, resource.resourceName) ??
     // Validation may read files that the configs name, so the client is authorized first.
     configDenial(permissions, 'ALTER_CONFIGS', resource) ??
-    brokerConfigsProblem(brokerConfig, resource.resourceName, configs)
+    brokerConfigsProblem(brokerConfig, resource, configs)
   );
 }

@@ -66,7 +66,7 @@ export function incrementalAlterConfigsHandler(
         const isLogger = resource.resourceType === configResourceType.BROKER_LOGGER;
         const problem = repeated.has(resource)
           ? repeatedResourceProblem
-          : resourceProblem(services, resource, validateOnly, context.permissions);
+          : await resourceProblem(services, resource, validateOnly, context.permissions);
         if (problem !== null || isLogger) localResults.set(resource, problem);
       }
       const remaining = resources.filter((resource) => !localResults.has(resource));
@@ -81,12 +81,12 @@ export function incrementalAlterConfigsHandler(
 }
 
 /** Validates one resource. If it is a logger resource, this also applies the change. */
-function resourceProblem(
+async function resourceProblem(
   { brokerConfig, loggers }: IncrementalAlterConfigsServices,
   resource: Resource,
   validateOnly: boolean,
   permissions: Permissions,
-): Problem | null {
+): Promise<Problem | null> {
   const { resourceType, resourceName, configs } = resource;
   const problem = configsProblem(configs, (config) => config.configOperation !== configOperation.DELETE);
   if (problem !== null) return problem;
@@ -109,7 +109,7 @@ function resourceProblem(
   }
 }
 
-function brokerChangesProblem(brokerConfig: DynamicBrokerConfig, resource: Resource): Problem | null {
+async function brokerChangesProblem(brokerConfig: DynamicBrokerConfig, resource: Resource): Promise<Problem | null> {
   const { dynamic } = brokerConfig;
   const present = resource.resourceName === '' ? dynamic.clusterDefault : dynamic.broker;
   const result = applyBrokerChanges(
@@ -117,5 +117,5 @@ function brokerChangesProblem(brokerConfig: DynamicBrokerConfig, resource: Resou
     resource.configs.map(({ name, configOperation: operation, value }) => ({ name, operation, value })),
   );
   if (result.kind === 'refused') return result;
-  return brokerConfigsProblem(brokerConfig, resource.resourceName, result.configs);
+  return brokerConfigsProblem(brokerConfig, resource, result.configs);
 }

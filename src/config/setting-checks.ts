@@ -103,8 +103,8 @@ export function refuseSecureListeners(config: ListenerView, findings: ConfigFind
   const names = ['listeners', 'listener.security.protocol.map'];
   for (const listener of config.listeners) {
     const { securityProtocol } = listener;
-    if (securityProtocol === 'PLAINTEXT') continue;
-    const what = { SSL: 'TLS', SASL_PLAINTEXT: 'SASL', SASL_SSL: 'SASL and TLS' }[securityProtocol];
+    if (securityProtocol === 'PLAINTEXT' || securityProtocol === 'SSL') continue;
+    const what = { SASL_PLAINTEXT: 'SASL', SASL_SSL: 'SASL and TLS' }[securityProtocol];
     findings.problem(
       `Listener ${formatListener(listener)} is configured for ${securityProtocol}, which Ottla cannot enforce yet. It will not ` +
         `start without ${what}; use a PLAINTEXT listener on a trusted network.`,
@@ -113,7 +113,7 @@ export function refuseSecureListeners(config: ListenerView, findings: ConfigFind
   }
   for (const name of config.controllerListenerNames) {
     const securityProtocol = config.securityProtocols.get(name) ?? 'PLAINTEXT';
-    if (securityProtocol === 'PLAINTEXT' || config.listeners.some((listener) => listener.name === name)) continue;
+    if (!securityProtocol.startsWith('SASL_') || config.listeners.some((listener) => listener.name === name)) continue;
     findings.problem(
       `Controller listener ${name} is configured for ${securityProtocol}, which Ottla does not support yet.`,
       names,

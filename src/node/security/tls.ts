@@ -55,6 +55,10 @@ export class NodeTls {
       this.#use(listener, loaded);
       for (const warning of loaded.warnings) logger.warn(warning, { listener: listener.name });
     }
+    if (this.#listeners.length > 0) brokerConfig.addResourceCheck((next, names) => this.#check(next, names));
+    else if (brokerConfig.node.isSet('ssl.keystore.location') || brokerConfig.node.isSet('ssl.keystore.key')) {
+      logger.warn('a key store is configured, but no listener uses SSL or SASL_SSL, so nothing is encrypted');
+    }
   }
 
   /** Returns what a new incoming connection needs. The listener must use TLS. */
@@ -104,16 +108,19 @@ export class NodeTls {
       this.#use(listener, next);
       logger.info('reloaded the TLS settings and stores', { listener: listener.name });
     } catch (error) {
-      logger.error(`cannot apply the dynamic TLS settings, so the previous ones stay in use: ${errorMessage(error)}`, {
+      const cause = settings.provided.conceal(errorMessage(error));
+      logger.error(`cannot apply the dynamic TLS settings, so the previous ones stay in use: ${cause}`, {
         listener: listener.name,
       });
     }
   }
 
   /** Rejects with ConfigError unless every listener can use `settings`, in which a request has set `names`. */
-  async check(settings: BrokerSettings, names: readonly string[]): Promise<void> {
+  async #check(settings: BrokerSettings, names: readonly string[]): Promise<void> {
+    // A store that has become unreadable must not block unrelated changes.
+    if (!names.some((name) => name.includes('ssl.'))) return;
     for (const listener of this.#listeners) {
-      if (!names.some((name) => name.includes('ssl.')) || !this.#isAffected(listener, settings, names)) continue;
+      if (!this.#isAffected(listener, settings, names)) continue;
       const next = await this.#load(listener, settings);
       await assertCanReplace(listener, { current: this.#current(listener.name), next });
     }

@@ -182,7 +182,6 @@ describe("the images' variables", () => {
 
   test.each([
     [{ KAFKA_CFG_LISTENERS: 'SASL_PLAINTEXT://127.0.0.1:9092' }, /KAFKA_CFG_LISTENERS: .*without SASL/],
-    [{ KAFKA_ADVERTISED_LISTENERS: 'SSL://localhost:9093' }, /without TLS/],
     [{ KAFKA_CFG_AUTHORIZER_CLASS_NAME: 'x.Y' }, /KAFKA_CFG_AUTHORIZER_CLASS_NAME: .*access rules/],
     [
       { KAFKA_CLIENT_USERS: 'me', KAFKA_CLIENT_PASSWORDS: 'secret' },
@@ -192,6 +191,11 @@ describe("the images' variables", () => {
     [{ ALLOW_PLAINTEXT_LISTENER: 'no' }, /ALLOW_PLAINTEXT_LISTENER=no/],
   ])('that ask for security stop the start, also with --port: %j', (environment, message) => {
     expect(() => fromEnvironment(environment, { listenerFlags: { port: 0 } })).toThrow(message);
+  });
+
+  test('that ask for TLS keep it, also with --port', () => {
+    const config = fromEnvironment({ KAFKA_ADVERTISED_LISTENERS: 'SSL://localhost:9093' }, { listenerFlags: { port: 0 } });
+    expect(config.brokerListeners.map(({ securityProtocol }) => securityProtocol)).toEqual(['SSL']);
   });
 
   test('give topics, the cluster id and the log level', () => {

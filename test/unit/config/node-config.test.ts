@@ -209,12 +209,11 @@ describe('listeners', () => {
 
 describe('a setting that promises security and cannot be kept stops the start', () => {
   test.each([
-    ['listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT\ninter.broker.listener.name=PLAINTEXT', 'SSL'],
     [
       'listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT\ninter.broker.listener.name=PLAINTEXT',
       'SASL_PLAINTEXT',
     ],
-    ['listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL', 'SSL'],
+    ['listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL', 'SASL_SSL'],
   ])('%s', (extra, protocol) => {
     expect(refusal(extra)).toContain(`is configured for ${protocol}, which Ottla cannot enforce yet`);
   });
