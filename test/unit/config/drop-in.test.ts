@@ -194,7 +194,10 @@ describe("the images' variables", () => {
   });
 
   test('that ask for TLS keep it, also with --port', () => {
-    const config = fromEnvironment({ KAFKA_ADVERTISED_LISTENERS: 'SSL://localhost:9093' }, { listenerFlags: { port: 0 } });
+    const config = fromEnvironment(
+      { KAFKA_ADVERTISED_LISTENERS: 'SSL://localhost:9093' },
+      { listenerFlags: { port: 0 } },
+    );
     expect(config.brokerListeners.map(({ securityProtocol }) => securityProtocol)).toEqual(['SSL']);
   });
 
