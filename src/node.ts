@@ -62,7 +62,7 @@ export class Node {
       // If a fatal error had already stopped the node, startup may have added more components since then.
       await node.#context.started.end('stop');
       node.#storage.undoFirstStart({ isKnownToOthers: node.#quorum?.hasOtherNodes === true });
-      throw startError(node.#failure ?? error);
+      throw startError(node.#context.peers.explained(node.#failure ?? error));
     }
     return node;
   }
@@ -125,6 +125,7 @@ export class Node {
     started.push({ name: 'SASL', stop: () => context.sasl.stop() });
     await context.sasl.start();
     monitoring.addSources(context.sasl.collect);
+    await context.peers.start();
     // The monitoring port opens first and closes last, so that it can report startup and shutdown.
     await monitoring.start();
     started.push({ name: 'monitoring port', stop: () => monitoring.stop() });

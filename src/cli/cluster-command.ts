@@ -106,7 +106,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     if (ephemeral) saveEphemeralClientFiles(security, logger);
     else security.save(path, logger);
     await supervisor.start();
-    await createTopicsAt(firstAddress(supervisor.bootstrapServers), topics);
+    await createTopicsAt(firstAddress(supervisor.bootstrapServers), topics, config);
   } catch (error) {
     await supervisor.stop();
     directory.close();

@@ -6,6 +6,9 @@
  * - `heartbeat`: a BrokerHeartbeat request has arrived on it. Every broker, including an Apache Kafka broker, has one
  *   to the active controller.
  * - `presence`: an Ottla broker keeps one to every voter (peers/broker-presence.ts), and names itself in the client id.
+ *
+ * Any client can send these requests, so a connection counts only if its client may act as a broker. That is checked
+ * whenever the connection matters, because a presence connection may be older than this controller's ACLs.
  */
 
 import { decodeFrom } from '../wire/codec.ts';
@@ -19,6 +22,11 @@ export interface BrokerConnection extends BrokerOfEpoch {
   readonly kind: 'heartbeat' | 'presence';
 }
 
+interface OpenConnection {
+  readonly connection: BrokerConnection;
+  readonly isBroker: () => boolean;
+}
+
 const PRESENCE_CLIENT_ID = /^broker-presence-(\d+)-(\d+)$/;
 
 export function presenceClientId({ brokerId, brokerEpoch }: BrokerOfEpoch): string {
@@ -27,23 +35,24 @@ export function presenceClientId({ brokerId, brokerEpoch }: BrokerOfEpoch): stri
 
 export class BrokerConnections {
   /** The open connections, keyed by the object that identifies each. */
-  readonly #open = new Map<object, BrokerConnection>();
+  readonly #open = new Map<object, OpenConnection>();
   /** Closed connections are remembered because complete requests are still dispatched after the close. */
   readonly #closed = new WeakSet<object>();
   readonly #closeListeners: ((connection: BrokerConnection) => void)[] = [];
 
   /** Called with every request frame of the controller listener. */
-  received(frame: Buffer, peer: object): void {
+  received<Peer extends object>(frame: Buffer, peer: Peer, mayActAsBroker: (peer: Peer) => boolean): void {
     const connection = identify(frame);
-    if (connection !== null && !this.#closed.has(peer)) this.#open.set(peer, connection);
+    if (connection === null || this.#closed.has(peer)) return;
+    this.#open.set(peer, { connection, isBroker: () => mayActAsBroker(peer) });
   }
 
   closed(peer: object): void {
     this.#closed.add(peer);
-    const connection = this.#open.get(peer);
-    if (connection === undefined) return;
+    const open = this.#open.get(peer);
     this.#open.delete(peer);
-    for (const listener of this.#closeListeners) listener(connection);
+    if (open === undefined || !open.isBroker()) return;
+    for (const listener of this.#closeListeners) listener(open.connection);
   }
 
   onClosed(listener: (connection: BrokerConnection) => void): void {
@@ -51,8 +60,8 @@ export class BrokerConnections {
   }
 
   isConnected({ brokerId, brokerEpoch }: BrokerOfEpoch): boolean {
-    for (const open of this.#open.values()) {
-      if (open.brokerId === brokerId && open.brokerEpoch === brokerEpoch) return true;
+    for (const { connection, isBroker } of this.#open.values()) {
+      if (connection.brokerId === brokerId && connection.brokerEpoch === brokerEpoch && isBroker()) return true;
     }
     return false;
   }

@@ -1,31 +1,42 @@
-/** Creates a local cluster's initial topics with CreateTopics requests, as any client would. */
+/** Creates a local cluster's initial topics with CreateTopics requests, as any client would. It logs in as the nodes do. */
 
 import { silentLogger } from '../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
+import { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
+import type { NodeConfig } from '../config/node-config.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
 import { nodeClients } from '../net/node-clients.ts';
-import { openNodeSocket } from '../net/node-socket.ts';
+import type { NodeSocketFactory } from '../net/node-socket.ts';
+import { systemPlatform } from '../node/platform.ts';
+import { NodePeers } from '../node/security/peers.ts';
+import { NodeSasl } from '../node/security/sasl.ts';
+import { NodeTls } from '../node/security/tls.ts';
 import { createWantedTopics } from '../node/wanted-topics.ts';
 import type { NodeAddress } from '../peers/controller-channel.ts';
 import { KafkaError } from '../wire/errors.ts';
 import { createTopicsRequest, createTopicsResponse } from '../wire/schema/create-topics.ts';
 
+const CLIENT_ID = 'ottla';
 const TIMEOUT_MS = 30_000;
 const RECONNECT_BACKOFF_MS = 50;
 
-/** Creates the topics that do not exist yet. Rejects with WantedTopicError. */
-export async function createTopicsAt({ host, port }: NodeAddress, topics: readonly TopicSpec[]): Promise<void> {
+/** Creates the topics that do not exist yet. `config` is that of any of the brokers. Rejects with WantedTopicError. */
+export async function createTopicsAt(
+  { host, port }: NodeAddress,
+  topics: readonly TopicSpec[],
+  config: NodeConfig,
+): Promise<void> {
   if (topics.length === 0) return;
   const client = nodeClients(
     {
-      openSocket: openNodeSocket,
+      openSocket: await socketsOf(config),
       clock: systemClock,
       timer: systemTimer,
       random: systemRandom,
       logger: silentLogger,
     },
     {
-      clientId: 'ottla',
+      clientId: CLIENT_ID,
       requestTimeoutMs: TIMEOUT_MS,
       reconnectBackoffMs: RECONNECT_BACKOFF_MS,
       reconnectBackoffMaxMs: RECONNECT_BACKOFF_MS,
@@ -50,4 +61,24 @@ export async function createTopicsAt({ host, port }: NodeAddress, topics: readon
   } finally {
     client.close();
   }
+}
+
+/** The brokers have already logged the warnings about these settings. */
+async function socketsOf(config: NodeConfig): Promise<NodeSocketFactory> {
+  const readFile = (path: string): Buffer => systemPlatform.fileSystem.readFile(path);
+  const logger = silentLogger;
+  const brokerConfig = new DynamicBrokerConfig(config);
+  const sasl = new NodeSasl({ brokerConfig, platform: systemPlatform, logger });
+  const tls = new NodeTls({ brokerConfig, readFile, clock: systemClock, logger });
+  await tls.start();
+  const peers = new NodePeers({
+    config,
+    tls,
+    jaasFile: () => sasl.jaasFile,
+    readFile,
+    platform: systemPlatform,
+    logger,
+  });
+  await peers.loadLogin('interBroker');
+  return peers.sockets('interBroker', CLIENT_ID);
 }

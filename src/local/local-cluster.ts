@@ -7,7 +7,7 @@
  */
 import type { Logger } from '../base/logger.ts';
 import { systemRandom } from '../base/system.ts';
-import { loadNodeConfig } from '../config/node-config.ts';
+import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
 import type { Policies } from '../controller/policies.ts';
 import type { FileSystem } from '../io/file-system.ts';
@@ -117,7 +117,8 @@ export class LocalCluster {
       if (dataDir !== null) options.security.save(dataDir, options.logger.child('cluster'));
       await cluster.#startAll();
       directory.formed();
-      await createTopicsAt({ host: options.host, port: ports[0]! }, topics);
+      const first = cluster.#members.get(1)!;
+      await createTopicsAt({ host: options.host, port: first.port }, topics, cluster.#configOf(first));
     } catch (error) {
       await cluster.stop();
       directory.undoFirstStart();
@@ -243,21 +244,27 @@ export class LocalCluster {
     if (failure.signal.aborted) throw failure.signal.reason;
   }
 
+  #configOf({ nodeId, port }: Member): NodeConfig {
+    const { brokers, host, settings, security } = this.#options;
+    const dataDir = this.#directory.memberPath(nodeId);
+    const flags = memberSettings(this.#directory.layout, { nodeId, host, port, dataDir });
+    return loadNodeConfig({
+      flags,
+      overrides: settings,
+      securityFlags: security.flags,
+      clusterSize: brokers,
+      providerAccess,
+    });
+  }
+
   async #start(member: Member, othersFailed?: AbortSignal): Promise<void> {
-    const { brokers, host, dataDir, settings, policies, logger } = this.#options;
-    const { nodeId, port, fileSystem } = member;
+    const { dataDir, policies, logger } = this.#options;
+    const { nodeId, fileSystem } = member;
     const { layout } = this.#directory;
-    const flags = memberSettings(layout, { nodeId, host, port, dataDir: this.#directory.memberPath(nodeId) });
     member.isIsolated = false;
     member.network.mend();
     member.node = await Node.start({
-      config: loadNodeConfig({
-        flags,
-        overrides: settings,
-        securityFlags: this.#options.security.flags,
-        clusterSize: brokers,
-        providerAccess,
-      }),
+      config: this.#configOf(member),
       ephemeral: dataDir === null,
       format: true,
       clusterId: layout.clusterId,

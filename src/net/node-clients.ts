@@ -4,11 +4,11 @@ import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { version } from '../base/version.ts';
 import type { NodeClients } from '../wire/node-client.ts';
-import { NodeConnection } from './node-connection.ts';
+import { NodeConnection, type NodeConnectionOptions } from './node-connection.ts';
 import type { NodeSocketFactory } from './node-socket.ts';
 
 /** The injected dependencies of a connection, which a simulation replaces. */
-export interface NodeClientEnvironment {
+export interface NodeClientEnvironment extends Pick<NodeConnectionOptions, 'onDenied'> {
   readonly openSocket: NodeSocketFactory;
   readonly clock: Clock;
   readonly timer: Timer;

@@ -10,6 +10,8 @@
  * - At most `requestsInFlightMax` requests are in flight, and at most `requestsWaitingMax` are queued.
  * - A timeout of a request in flight closes the connection, because later requests would be blocked behind it.
  * - A request waits for at most one connection attempt. The caller decides whether to retry.
+ * - No request is written to a connection whose SASL session is about to end. The connection is replaced as soon as
+ *   nothing is in flight, and the queued requests move to the new one.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { asError, errorMessage } from '../base/error-text.ts';
@@ -33,6 +35,7 @@ import { responseHeader } from '../wire/schema/response-header.ts';
 import type { MessageSchema, ValueOf } from '../wire/schema.ts';
 import { includesVersion, parseVersions, type VersionRange } from '../wire/versions.ts';
 import { Writer } from '../wire/writer.ts';
+import { isDenial } from './denied-responses.ts';
 import { FrameDecoder } from './frame-decoder.ts';
 import type { NodeSocket, NodeSocketFactory } from './node-socket.ts';
 
@@ -52,6 +55,10 @@ export interface NodeConnectionOptions {
   readonly timer: Timer;
   readonly random: Random;
   readonly logger: Logger;
+  /** Called if the other node's authorizer denies a request, which for a node means that it lacks ClusterAction. */
+  readonly onDenied?:
+    | ((address: { readonly host: string; readonly port: number }, apiName: string) => void)
+    | undefined;
 }
 
 interface Request {
@@ -83,6 +90,10 @@ export class NodeConnection implements NodeClient {
   #decoder = new FrameDecoder(FRAME_SIZE_MAX);
   /** Null until the ApiVersions response has arrived. */
   #versions: NodeVersions | null = null;
+  /** When the SASL session stops being usable, on the monotonic clock. It is null if the session does not end. */
+  #usableUntilMs: number | null = null;
+  /** A new connection carries at least one request, however short its session is. */
+  #isNew = false;
   #waiting: Request[] = [];
   #inFlight: InFlightRequest[] = [];
   #versionWaiters: { readonly resolve: (versions: NodeVersions) => void; readonly reject: (error: Error) => void }[] =
@@ -152,8 +163,21 @@ export class NodeConnection implements NodeClient {
       this.#waiting.length > 0 &&
       this.#inFlight.length < this.#options.requestsInFlightMax
     ) {
+      if (!this.#isNew && this.#usableUntilMs !== null && this.#options.clock.monotonicMs() >= this.#usableUntilMs) {
+        if (this.#inFlight.length === 0) this.#reconnect();
+        return;
+      }
+      this.#isNew = false;
       this.#write(this.#waiting.shift()!, this.#versions);
     }
+    if (this.#versions !== null) this.#isNew = false;
+  }
+
+  /** Unlike re-authentication (KIP-368), a new connection has no rate limit and also presents a renewed certificate. */
+  #reconnect(): void {
+    this.#socket?.destroy();
+    this.#versions = null;
+    this.#connect();
   }
 
   #connectWhenDue(): void {
@@ -178,8 +202,10 @@ export class NodeConnection implements NodeClient {
     const socket = openSocket(
       { host, port },
       {
-        connected: () => {
-          if (current) this.#requestVersions(NEWEST_API_VERSIONS);
+        connected: (usableUntilMs) => {
+          if (!current) return;
+          this.#usableUntilMs = usableUntilMs ?? null;
+          this.#requestVersions(NEWEST_API_VERSIONS);
         },
         data: (chunk) => {
           if (current) this.#onData(chunk);
@@ -225,6 +251,7 @@ export class NodeConnection implements NodeClient {
     this.#setup = null;
     this.#failedAttempts = 0;
     this.#versions = versions;
+    this.#isNew = true;
     for (const { resolve } of this.#versionWaiters.splice(0)) resolve(versions);
   }
 
@@ -235,6 +262,8 @@ export class NodeConnection implements NodeClient {
       const body = typeof options.body === 'function' ? options.body(apiVersion) : options.body;
       this.#writeFrame(exchange.request, apiVersion, body, request, (reader) => {
         const response = { apiVersion, body: decodeFrom(exchange.response, apiVersion, reader) };
+        if (isDenial(response.body))
+          this.#options.onDenied?.(this.#options, exchange.request.name.replace(/Request$/, ''));
         if (settle(request)) request.resolve(response);
       });
     } catch (error) {

@@ -3,14 +3,18 @@ import { connect, isIP, type Socket } from 'node:net';
 import { type ClientTls, tlsErrorText, verificationOptions } from './tls-context.ts';
 
 export interface SocketEvents {
-  /** With TLS, this is called once the server has been verified. */
-  connected(): void;
+  /**
+   * With TLS, this is called once the server has been verified, and with SASL after the login. If the SASL session
+   * ends, requests may be sent until `usableUntilMs` on the monotonic clock.
+   */
+  connected(usableUntilMs?: number): void;
   data(chunk: Buffer): void;
   /**
    * Called once, as the last event. `reason` is text for a log line. `isRefused` means that the host is reachable but
-   * no process listens on the port; a slow or paused process does not refuse connections.
+   * no process listens on the port; a slow or paused process does not refuse connections. `error` is the socket's own
+   * error, if it had one.
    */
-  closed(reason: string, isRefused: boolean): void;
+  closed(reason: string, isRefused: boolean, error?: NodeJS.ErrnoException): void;
 }
 
 export interface NodeSocket {
@@ -45,7 +49,7 @@ export const openNodeSocket: NodeSocketFactory = ({ host, port, tls }, events) =
     if (over) return;
     over = true;
     if (failure === null) events.closed('the connection was closed', false);
-    else events.closed(tlsErrorText(failure), isRefusal(failure));
+    else events.closed(tlsErrorText(failure), isRefusal(failure), failure);
   });
   return {
     write: (chunks) => {

@@ -52,9 +52,9 @@ export class SeverableNetwork {
     const socket = this.#openSocket(address, {
       connected: () => events.connected(),
       data: (chunk) => events.data(chunk),
-      closed: (reason, isRefused) => {
+      closed: (...how) => {
         this.#outgoing.delete(sever);
-        events.closed(reason, isRefused);
+        events.closed(...how);
       },
     });
     const sever = (): void => {

@@ -27,6 +27,7 @@ import type { NodeContext } from './node-context.ts';
 import type { NodeOptions } from './node-options.ts';
 import type { NodeStorage } from './node-storage.ts';
 import { hasThreads } from './platform.ts';
+import type { PeerListener } from './security/peers.ts';
 import { createWantedTopics } from './wanted-topics.ts';
 
 export const NO_BROKER_EPOCH = -1;
@@ -195,8 +196,8 @@ export class BrokerRole {
       channel,
       clientChannel: this.#newControllerChannel(),
       quorum: quorumReplica(this.#quorum),
-      replicaClients: this.#clients('replica'),
-      peerClients: this.#clients('broker'),
+      replicaClients: this.#clients('interBroker', 'replica'),
+      peerClients: this.#clients('interBroker', 'broker'),
       brokerEpoch: () => lifecycle.brokerEpoch,
       logDirectories,
       directoryPath: (directory) => storage.resolve(directory),
@@ -229,7 +230,7 @@ export class BrokerRole {
       nodeId: config.nodeId,
       voters: () => this.#quorum.raft.voters.voters,
       listenerName: this.#quorum.controllerListenerName,
-      clients: this.#node.clients({ clientId, requestTimeoutMs }, logger.child('net')),
+      clients: this.#node.clients('controller', { clientId, requestTimeoutMs }, logger.child('net')),
       timer: platform.timer,
     });
     started.push({ name: 'presence connections', stop: () => presence.close() });
@@ -240,17 +241,17 @@ export class BrokerRole {
     const channel = new ControllerChannel({
       controller: quorum.controller,
       activeController: () => quorum.activeController,
-      clients: this.#clients('controller-channel'),
+      clients: this.#clients('controller', 'controller-channel'),
     });
     quorum.onLeaderChange(() => channel.controllerChanged());
     this.#node.started.push({ name: 'controller channel', stop: () => channel.close() });
     return channel;
   }
 
-  #clients(purpose: string): NodeClients {
+  #clients(listener: PeerListener, purpose: string): NodeClients {
     const { config, logger } = this.#node;
     const clientId = `${purpose}-${config.nodeId}`;
     const requestTimeoutMs = config.number('replica.socket.timeout.ms');
-    return this.#node.clients({ clientId, requestTimeoutMs }, logger.child('net'));
+    return this.#node.clients(listener, { clientId, requestTimeoutMs }, logger.child('net'));
   }
 }

@@ -10,6 +10,8 @@ import { supportedFeatureRanges } from '../metadata/features.ts';
 import type { Dispatch } from '../net/connection.ts';
 import { addressOf } from '../net/host-lookup.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
+import type { ConnectionContext } from '../wire/connection-context.ts';
 import type { NodeContext } from './node-context.ts';
 import { newDelegationTokens } from './security/tokens.ts';
 
@@ -90,8 +92,13 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
   // Only for clients of this listener: a forwarded request is reported by the broker that received it.
   const observers = new Map(topicObservers({ events, image: () => quorum.image }));
   const dispatch = createDispatch({ ...dispatchOptions, table, observers });
+  const mayActAsBroker = (peer: ConnectionContext): boolean =>
+    node.authorizer
+      .permissionsOf(peer, 'BrokerHeartbeat')
+      .allowsSilently('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME);
   return (frame, peer) => {
-    quorum.brokerConnections.received(frame, peer);
+    // A SASL listener passes on one ApiVersions request before the login.
+    if (peer.loginPhase === undefined) quorum.brokerConnections.received(frame, peer, mayActAsBroker);
     return dispatch(frame, peer);
   };
 }

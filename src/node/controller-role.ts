@@ -32,7 +32,7 @@ export async function openQuorum(
     directory: metadata.path,
     metadataLog: await metadata.openMetadataLog(metadataLogSettings(config)),
     controllerListeners: config.isController ? node.addresses.controllerListeners.map(listenerImage) : [],
-    clients: node.clients({ clientId, requestTimeoutMs }, logger.child('raft')),
+    clients: node.clients('controller', { clientId, requestTimeoutMs }, logger.child('raft')),
     policies,
     clock: platform.clock,
     timer: platform.timer,
@@ -45,18 +45,21 @@ export async function openQuorum(
 
 /** Starts the controller's periodic tasks and its detection of dead brokers, and returns the latter. */
 export function startControllerTasks(node: NodeContext, quorum: MetadataQuorum): BrokerWatch {
-  const { config, platform, started } = node;
-  const { clock, timer, openSocket } = platform;
+  const { config, platform, started, peers } = node;
+  const { clock, timer } = platform;
   const { controller } = quorum;
   const logger = node.logger.child('controller');
   const tasks = new ControllerTasks({ ...periodicTaskSettings(config), controller, clock, timer, logger });
   tasks.start();
   started.push({ name: 'periodic tasks', stop: () => tasks.stop() });
 
+  const clientId = `broker-watch-${config.nodeId}`;
   const watch = new BrokerWatch({
     nodeId: config.nodeId,
     listenerName: config.interBrokerListenerName,
-    openSocket,
+    openSocket: config.isBroker ? peers.sockets('interBroker', clientId) : platform.openSocket,
+    isAuthenticating: config.isBroker,
+    openVoterSocket: peers.sockets('controller', clientId),
     connections: quorum.brokerConnections,
     voterAddress: (nodeId) => {
       const voter = quorum.raft.voters.voters.find(({ voterId }) => voterId === nodeId);

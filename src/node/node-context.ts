@@ -16,6 +16,7 @@ import { NodeAddresses } from './node-addresses.ts';
 import { NodeSockets } from './node-sockets.ts';
 import { type Platform, systemPlatform } from './platform.ts';
 import { type EmbeddedAuthorizer, NodeAuthorization } from './security/authorization.ts';
+import { NodePeers, type PeerListener } from './security/peers.ts';
 import { NodeSasl } from './security/sasl.ts';
 import { NodeTls } from './security/tls.ts';
 import { newClientQuotas } from './settings/quota-settings.ts';
@@ -47,6 +48,7 @@ export class NodeContext {
   readonly addresses: NodeAddresses;
   readonly tls: NodeTls;
   readonly sasl: NodeSasl;
+  readonly peers: NodePeers;
   readonly sockets: NodeSockets;
   readonly backgroundBudget: TimeBudget;
   readonly monitoring: Monitoring;
@@ -82,6 +84,14 @@ export class NodeContext {
       logger: this.logger.child('net'),
     });
     this.sasl = new NodeSasl({ brokerConfig: this.brokerConfig, platform, logger: this.logger.child('net') });
+    this.peers = new NodePeers({
+      config,
+      tls: this.tls,
+      jaasFile: () => this.sasl.jaasFile,
+      readFile: (path) => platform.fileSystem.readFile(path),
+      platform,
+      logger: this.logger.child('net'),
+    });
     this.sockets = new NodeSockets({
       tls: this.tls,
       sasl: this.sasl,
@@ -118,11 +128,16 @@ export class NodeContext {
     });
   }
 
-  /** Returns a factory for connections to other nodes. */
-  clients(settings: Pick<NodeClientSettings, 'clientId' | 'requestTimeoutMs'>, logger: Logger): NodeClients {
-    const { openSocket, clock, timer, random } = this.platform;
+  /** Returns a factory for connections to this listener of other nodes. */
+  clients(
+    listener: PeerListener,
+    settings: Pick<NodeClientSettings, 'clientId' | 'requestTimeoutMs'>,
+    logger: Logger,
+  ): NodeClients {
+    const { clock, timer, random } = this.platform;
+    const openSocket = this.peers.sockets(listener, settings.clientId);
     return nodeClients(
-      { openSocket, clock, timer, random, logger },
+      { openSocket, clock, timer, random, logger, onDenied: this.peers.onDenied },
       {
         ...settings,
         reconnectBackoffMs: RECONNECT_BACKOFF_MS,

@@ -10,11 +10,14 @@
  * Either sign alone has harmless causes: a proxy in front of the port restarts, or a connection is reset. A broker that
  * is slow, paused or partitioned, or whose machine lost power, shows neither sign, and is fenced only when its session
  * expires.
+ *
+ * A secured listener closes connections that do not authenticate. A combined node logs in as its broker. A
+ * controller-only node has no identity on that listener, so it sends nothing and renews the connection in time.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerConnection, BrokerConnections } from '../controller/broker-connections.ts';
 import type { BrokerOfEpoch } from '../controller/commands.ts';
-import type { MetadataImage } from '../metadata/metadata-image.ts';
+import type { ListenerImage, MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeSocket, NodeSocketFactory } from '../net/node-socket.ts';
 import { PRESENCE_CHECK_MS } from './broker-presence.ts';
 import type { NodeAddress } from './controller-channel.ts';
@@ -24,7 +27,12 @@ export interface BrokerWatchOptions {
   readonly nodeId: number;
   /** The name of the inter-broker listener. */
   readonly listenerName: string;
+  /** Opens a connection to the inter-broker listener. */
   readonly openSocket: NodeSocketFactory;
+  /** Whether the connections of `openSocket` authenticate if the listener requires it. */
+  readonly isAuthenticating: boolean;
+  /** Opens a connection to the controller listener. */
+  readonly openVoterSocket: NodeSocketFactory;
   readonly connections: Pick<BrokerConnections, 'isConnected' | 'onClosed'>;
   /** Returns the address of a node's controller listener, or null if the node is not a voter. */
   readonly voterAddress: (nodeId: number) => NodeAddress | null;
@@ -37,6 +45,9 @@ const RETRY_MS = 20;
 const RETRY_MAX_MS = 1000;
 /** Enough for a live Ottla broker to reopen its presence connection. */
 const RECONNECT_GRACE_MS = 2 * PRESENCE_CHECK_MS;
+/** This is well below the time that a listener allows for authentication. */
+const UNAUTHENTICATED_MS = 3000;
+const PLAINTEXT_PROTOCOL_ID = 0;
 
 export class BrokerWatch {
   readonly #options: BrokerWatchOptions;
@@ -89,6 +100,7 @@ class WatchedBroker {
   isRefusing = false;
   readonly #address: NodeAddress;
   readonly #options: BrokerWatchOptions;
+  readonly #needsRenewal: boolean;
   #wasUp = false;
   #lostHeartbeats = false;
   #lostPresence = false;
@@ -97,12 +109,14 @@ class WatchedBroker {
   #probe: TimerHandle | null = null;
   #retryMs = RETRY_MS;
   #socket: NodeSocket | null = null;
+  /** The pending retry or renewal of the connection. */
   #retry: TimerHandle | null = null;
 
-  constructor(broker: BrokerOfEpoch, { host, port }: NodeAddress, options: BrokerWatchOptions) {
+  constructor(broker: BrokerOfEpoch, { host, port, securityProtocol }: ListenerImage, options: BrokerWatchOptions) {
     this.broker = broker;
     this.#address = { host, port };
     this.#options = options;
+    this.#needsRenewal = securityProtocol !== PLAINTEXT_PROTOCOL_ID && !options.isAuthenticating;
     this.#connect();
   }
 
@@ -147,11 +161,11 @@ class WatchedBroker {
 
   /** A node can die before it has connected to a controller that has just started or joined the quorum. */
   #probeControllerPort(): void {
-    const { voterAddress, openSocket, timer, isDown } = this.#options;
+    const { voterAddress, openVoterSocket, timer, isDown } = this.#options;
     const address = voterAddress(this.broker.brokerId);
     if (address === null || this.#probe !== null) return;
     this.#probe = timer.schedule(RECONNECT_GRACE_MS, () => {
-      const socket = openSocket(address, {
+      const socket = openVoterSocket(address, {
         connected: () => {
           this.#probe = null;
           socket.destroy();
@@ -174,12 +188,18 @@ class WatchedBroker {
         upMs = clock.monotonicMs();
         this.#wasUp = true;
         this.isRefusing = false;
+        if (!this.#needsRenewal) return;
+        this.#retry = timer.schedule(UNAUTHENTICATED_MS, () => {
+          this.#socket?.destroy();
+          this.#connect();
+        });
       },
       data: () => undefined,
       closed: (_reason, isRefused) => {
         // Back off exponentially if connections to this port fail or are closed quickly.
         this.#retryMs =
           clock.monotonicMs() - upMs >= RETRY_MAX_MS ? RETRY_MS : Math.min(RETRY_MAX_MS, 2 * this.#retryMs);
+        this.#retry?.cancel();
         this.#retry = timer.schedule(this.#retryMs, () => this.#connect());
         if (!isRefused || !this.#wasUp || this.isRefusing) return;
         this.isRefusing = true;

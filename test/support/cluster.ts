@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { silentLogger } from '../../src/base/logger.ts';
+import { type Logger, silentLogger } from '../../src/base/logger.ts';
 import { loadNodeConfig } from '../../src/config/node-config.ts';
 import { Node } from '../../src/node.ts';
 import { freePort } from './processes.ts';
@@ -14,18 +14,24 @@ const NODE_IDS = [1, 2, 3];
 export class TestCluster {
   readonly #directory = mkdtempSync(join(tmpdir(), 'ottla-cluster-'));
   readonly #settings: string;
+  readonly #logger: Logger;
   readonly #controllerPorts: ReadonlyMap<number, number>;
   readonly #brokerPorts: ReadonlyMap<number, number>;
   readonly #nodes = new Map<number, Node>();
 
-  private constructor(ports: readonly number[], settings: string) {
+  private constructor(ports: readonly number[], settings: string, logger: Logger) {
     this.#controllerPorts = new Map(NODE_IDS.map((id, index) => [id, ports[index]!]));
     this.#brokerPorts = new Map(NODE_IDS.map((id, index) => [id, ports[NODE_IDS.length + index]!]));
     this.#settings = settings;
+    this.#logger = logger;
   }
 
-  static async start(settings = ''): Promise<TestCluster> {
-    const cluster = new TestCluster(await Promise.all(Array.from({ length: 2 * NODE_IDS.length }, freePort)), settings);
+  static async start(settings = '', logger: Logger = silentLogger): Promise<TestCluster> {
+    const cluster = new TestCluster(
+      await Promise.all(Array.from({ length: 2 * NODE_IDS.length }, freePort)),
+      settings,
+      logger,
+    );
     try {
       await Promise.all(NODE_IDS.map((id) => cluster.startNode(id)));
     } catch (error) {
@@ -76,7 +82,7 @@ export class TestCluster {
       format: true,
       clusterId: CLUSTER_ID,
       topics: [],
-      logger: silentLogger,
+      logger: this.#logger,
     });
     this.#nodes.set(nodeId, node);
   }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { BrokerConnections, presenceClientId } from '../../../src/controller/broker-connections.ts';
 import type { BrokerImage } from '../../../src/metadata/metadata-image.ts';
-import type { SocketEvents } from '../../../src/net/node-socket.ts';
+import type { NodeSocketFactory, SocketEvents } from '../../../src/net/node-socket.ts';
 import { BrokerWatch } from '../../../src/peers/broker-watch.ts';
 import { encodeInto } from '../../../src/wire/codec.ts';
 import { brokerHeartbeatRequest } from '../../../src/wire/schema/broker-heartbeat.ts';
@@ -41,13 +41,16 @@ class World {
   /** By port. */
   readonly open = new Map<number, SocketEvents>();
   readonly down: number[] = [];
+  readonly #openSocket: NodeSocketFactory = ({ port }, events) => {
+    this.open.set(port, events);
+    return { write: () => undefined, destroy: () => this.open.delete(port) };
+  };
   readonly watch = new BrokerWatch({
     nodeId: 1,
     listenerName: 'INSIDE',
-    openSocket: ({ port }, events) => {
-      this.open.set(port, events);
-      return { write: () => undefined, destroy: () => this.open.delete(port) };
-    },
+    openSocket: this.#openSocket,
+    isAuthenticating: false,
+    openVoterSocket: this.#openSocket,
     connections: this.connections,
     voterAddress: (nodeId) => (nodeId === 3 ? { host: 'broker', port: 9103 } : null),
     isDown: ({ brokerEpoch }) => this.down.push(brokerEpoch),
@@ -66,9 +69,9 @@ class World {
   }
 
   /** A connection to the controller on which `frame` arrives. Returns the function that closes it. */
-  inbound(frame: Buffer): () => void {
+  inbound(frame: Buffer, mayActAsBroker = true): () => void {
     const peer = {};
-    this.connections.received(frame, peer);
+    this.connections.received(frame, peer, () => mayActAsBroker);
     return () => this.connections.closed(peer);
   }
 
@@ -181,7 +184,7 @@ describe("a broker with only a heartbeat connection, like Apache Kafka's,", () =
     for (const length of [1, 9, 20]) world.inbound(heartbeatFrame(12).subarray(0, length));
     const peer = {};
     world.connections.closed(peer);
-    world.connections.received(heartbeatFrame(12), peer);
+    world.connections.received(heartbeatFrame(12), peer, () => true);
     refuse();
     expect(world.down).toEqual([12]);
   });
@@ -202,4 +205,33 @@ test.each([
   expect(world.down).toEqual(row.down);
   world.watch.close();
   expect([world.open.size, world.time.scheduled]).toEqual([0, 0]);
+});
+
+test('a client that may not act as a broker can neither have one fenced nor keep one from being fenced', () => {
+  const world = new World();
+  world.update(broker(2));
+  world.open.get(9002)!.connected();
+  world.inbound(presenceFrame(12), false)();
+  world.inbound(heartbeatFrame(12), false)();
+  world.close(9002, true);
+  expect(world.down).toEqual([]);
+
+  world.inbound(presenceFrame(12), false);
+  world.inbound(presenceFrame(12))();
+  world.time.advance(1000);
+  expect(world.down).toEqual([12]);
+});
+
+test('a connection that cannot log in to a secured listener is renewed before the listener closes it', () => {
+  const world = new World();
+  world.update(broker(2, { listeners: [{ name: 'INSIDE', host: 'broker', port: 9002, securityProtocol: 3 }] }));
+  const first = world.open.get(9002)!;
+  first.connected();
+  world.inbound(presenceFrame(12))();
+  world.time.advance(3000);
+  expect(world.open.get(9002)).not.toBe(first);
+  world.close(9002, true);
+  expect(world.down).toEqual([12]);
+  world.watch.close();
+  expect(world.time.scheduled).toBe(0);
 });

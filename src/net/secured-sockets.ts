@@ -1,0 +1,78 @@
+/** Adds a security protocol to outgoing sockets: TLS, SASL, both or neither. */
+import type { Clock } from '../base/clock.ts';
+import type { SaslLogin } from '../security/sasl/client/sasl-login.ts';
+import type { NodeSocketFactory, SocketAddress } from './node-socket.ts';
+import { saslSockets } from './sasl-sockets.ts';
+import type { ClientTls } from './tls-context.ts';
+
+export interface ClientSecurity {
+  /** Called for each connection, because the stores can be replaced. */
+  readonly tls: (() => ClientTls) | null;
+  readonly login: SaslLogin | null;
+}
+
+/** A failure that a retry cannot fix unless one side's settings change. */
+export interface SecurityFailure {
+  readonly layer: 'tls' | 'sasl';
+  readonly address: SocketAddress;
+  readonly reason: string;
+}
+
+export interface SecuredSocketOptions extends ClientSecurity {
+  readonly openSocket: NodeSocketFactory;
+  readonly clientId: string;
+  readonly clock: Clock;
+  readonly onFailure: (failure: SecurityFailure) => void;
+}
+
+/** A process that dies also resets a handshake, but then refuses the next connection. */
+const RESETS_OF_A_PLAINTEXT_LISTENER = 3;
+
+export function securedSockets(options: SecuredSocketOptions): NodeSocketFactory {
+  const { tls, login, clientId, clock, onFailure } = options;
+  const openSocket = tls === null ? options.openSocket : tlsSockets(tls, options);
+  if (login === null) return openSocket;
+  return saslSockets({
+    openSocket,
+    login,
+    clientId,
+    clock,
+    onFailure: (address, reason) => onFailure({ layer: 'sasl', address, reason }),
+  });
+}
+
+function tlsSockets(tls: () => ClientTls, { openSocket, onFailure }: SecuredSocketOptions): NodeSocketFactory {
+  /** The number of consecutive handshakes that were reset, by address. */
+  const resetCounts = new Map<string, number>();
+  return ({ host, port }, events) => {
+    const key = `${host}:${port}`;
+    const fail = (reason: string): void => onFailure({ layer: 'tls', address: { host, port }, reason });
+    let isConnected = false;
+    return openSocket(
+      { host, port, tls: tls() },
+      {
+        connected: () => {
+          isConnected = true;
+          resetCounts.delete(key);
+          events.connected();
+        },
+        data: (chunk) => events.data(chunk),
+        closed: (reason, isRefused, error) => {
+          const resetCount = !isConnected && error?.code === 'ECONNRESET' ? (resetCounts.get(key) ?? 0) + 1 : 0;
+          if (resetCount === 0) resetCounts.delete(key);
+          else resetCounts.set(key, resetCount);
+          if (resetCount >= RESETS_OF_A_PLAINTEXT_LISTENER) fail('it closes every TLS handshake, and may not use TLS');
+          // In TLS 1.3, the server's verdict on a client certificate arrives after the handshake.
+          else if (error !== undefined && isTlsError(error)) fail(`TLS failed: ${reason}`);
+          events.closed(reason, isRefused, error);
+        },
+      },
+    );
+  };
+}
+
+/** Tells OpenSSL's errors and failed certificate checks from the errors of the network. */
+function isTlsError(error: NodeJS.ErrnoException): boolean {
+  if (error.code === 'EPROTO') return true;
+  return error.syscall === undefined && error.code !== 'ECONNRESET' && !(error instanceof AggregateError);
+}

@@ -1,0 +1,155 @@
+/**
+ * The security of the connections that a node opens. As in Kafka, a connection uses the protocol, the stores and the
+ * login module of the listener that it dials, whether or not this node binds that listener.
+ */
+import type { Logger } from '../../base/logger.ts';
+import { BrokerSettings } from '../../config/broker-settings.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import { ListenerSettings } from '../../config/listener-settings.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import { RegistrationError } from '../../controller/registration-error.ts';
+import { httpPoster } from '../../net/http-post.ts';
+import type { NodeSocketFactory } from '../../net/node-socket.ts';
+import { type SecurityFailure, securedSockets } from '../../net/secured-sockets.ts';
+import type { ClientTls } from '../../net/tls-context.ts';
+import type { NodeAddress } from '../../peers/controller-channel.ts';
+import { PeerRejections } from '../../peers/peer-rejections.ts';
+import { configuredLogin } from '../../security/sasl/client/configured-login.ts';
+import type { SaslLogin } from '../../security/sasl/client/sasl-login.ts';
+import {
+  findLoginModules,
+  isSaslMechanism,
+  type JaasFile,
+  type LoginModule,
+  SASL_MECHANISMS,
+} from '../../security/sasl/jaas.ts';
+import { loadKeyMaterial } from '../../security/tls/key-material.ts';
+import type { Platform } from '../platform.ts';
+
+export type PeerListener = 'controller' | 'interBroker';
+
+export interface NodePeersOptions {
+  readonly config: NodeConfig;
+  readonly tls: { clientOptions(listenerName: string): ClientTls | undefined };
+  readonly jaasFile: () => JaasFile | null;
+  readonly readFile: (path: string) => Buffer;
+  readonly platform: Pick<Platform, 'openSocket' | 'clock' | 'random'>;
+  readonly logger: Logger;
+}
+
+const MECHANISM_SETTINGS = {
+  controller: 'sasl.mechanism.controller.protocol',
+  interBroker: 'sasl.mechanism.inter.broker.protocol',
+} as const;
+const DEFAULT_TOKEN_TIMEOUT_MS = 5000;
+const DENIAL_ADVICE =
+  "Add this node's principal, which the other node logs, to super.users on every node, or allow it ClusterAction and " +
+  'Create on the cluster.';
+
+export class NodePeers {
+  readonly #options: NodePeersOptions;
+  readonly #rejections: PeerRejections;
+  readonly #logins = new Map<PeerListener, { readonly login: SaslLogin; readonly source: string }>();
+
+  constructor(options: NodePeersOptions) {
+    this.#options = options;
+    this.#rejections = new PeerRejections({ clock: options.platform.clock, logger: options.logger });
+  }
+
+  /** Loads the node's credentials. Rejects with ConfigError if one is missing. */
+  async start(): Promise<void> {
+    const { isBroker, isController, controllerListeners } = this.#options.config;
+    // No other node can join a controller that has no listener, so this one never opens a connection.
+    if (isController && controllerListeners.length === 0) return;
+    await this.loadLogin('controller');
+    if (isBroker) await this.loadLogin('interBroker');
+  }
+
+  /** Returns a factory for sockets to this listener of other nodes. */
+  sockets(listener: PeerListener, clientId: string): NodeSocketFactory {
+    const { tls, platform } = this.#options;
+    const { name, securityProtocol } = this.#listener(listener);
+    return securedSockets({
+      openSocket: platform.openSocket,
+      tls: securityProtocol.endsWith('SSL') ? () => tls.clientOptions(name)! : null,
+      login: this.#logins.get(listener)?.login ?? null,
+      clientId,
+      clock: platform.clock,
+      onFailure: (failure) => this.#rejections.report({ ...failure, advice: this.#advice(listener, failure) }),
+    });
+  }
+
+  readonly onDenied = (address: NodeAddress, apiName: string): void => {
+    this.#rejections.report({ address, reason: `its authorizer denies this node ${apiName}`, advice: DENIAL_ADVICE });
+  };
+
+  /** Adds the likely cause to the error of a broker that could not join its cluster. */
+  explained(error: unknown): unknown {
+    const { latest } = this.#rejections;
+    if (latest === null || !(error instanceof RegistrationError)) return error;
+    return new RegistrationError(`${error.message.replace(/\.$/, '')}. ${latest}`);
+  }
+
+  #listener(listener: PeerListener): { readonly name: string; readonly securityProtocol: string } {
+    const { controllerListenerNames, interBrokerListenerName, securityProtocols } = this.#options.config;
+    const name = listener === 'controller' ? (controllerListenerNames[0] ?? '') : interBrokerListenerName;
+    return { name, securityProtocol: securityProtocols.get(name) ?? 'PLAINTEXT' };
+  }
+
+  /** Rejects with ConfigError. */
+  async loadLogin(listener: PeerListener): Promise<void> {
+    const { config, jaasFile, platform } = this.#options;
+    const { name, securityProtocol } = this.#listener(listener);
+    if (!securityProtocol.startsWith('SASL')) return;
+    const setting = MECHANISM_SETTINGS[listener];
+    const mechanism = config.text(setting);
+    if (!isSaslMechanism(mechanism)) {
+      const value = config.isSet(setting) ? `is ${mechanism}` : `is not set, and its default is ${mechanism}`;
+      throw new ConfigError(
+        `This node logs in to other nodes on listener ${name}, but ${setting} ${value}, which Ottla does not support. ` +
+          `Set it to one of ${SASL_MECHANISMS.join(', ')}.`,
+      );
+    }
+    const settings = new ListenerSettings(config, name, mechanism);
+    const enabled = settings.list('sasl.enabled.mechanisms');
+    if (config.listeners.some((bound) => bound.name === name) && !enabled.includes(mechanism)) {
+      throw new ConfigError(
+        `${setting} is ${mechanism}, which listener ${name} does not enable. Add it to ` +
+          `${settings.nameAsSet('sasl.enabled.mechanisms')}, or choose one of ${enabled.join(', ')}.`,
+      );
+    }
+    try {
+      const module = findLoginModules(settings, mechanism, jaasFile())[0]!;
+      const postTo = (url: URL) => this.#tokenPoster(url, module, settings);
+      const login = await configuredLogin({ mechanism, module, settings, postTo, ...platform });
+      this.#logins.set(listener, { login, source: module.source });
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      throw new ConfigError(`This node logs in to other nodes with ${mechanism} (${setting}). ${error.message}`);
+    }
+  }
+
+  /** As in Kafka, the stores for an HTTPS endpoint are `ssl.*` options of the login module, and not the listener's. */
+  async #tokenPoster(url: URL, { options }: LoginModule, settings: ListenerSettings) {
+    const { config, readFile } = this.#options;
+    const withoutStores = [...config.settings].filter(([name]) => !/(^|\.)ssl\./.test(name));
+    const stores = [...options].filter(([name]) => name.startsWith('ssl.'));
+    const storeSettings = new ListenerSettings(new BrokerSettings(new Map([...withoutStores, ...stores])), '');
+    const timeoutOf = (name: 'sasl.login.connect.timeout.ms' | 'sasl.login.read.timeout.ms'): number =>
+      settings.numberOrNull(name) ?? DEFAULT_TOKEN_TIMEOUT_MS;
+    return httpPoster({
+      url,
+      stores: await loadKeyMaterial(storeSettings, readFile),
+      timeoutMs: timeoutOf('sasl.login.connect.timeout.ms') + timeoutOf('sasl.login.read.timeout.ms'),
+    });
+  }
+
+  #advice(listener: PeerListener, { layer }: SecurityFailure): string {
+    const { name } = this.#listener(listener);
+    const protocol = `that listener ${name} has the same security protocol on both nodes`;
+    if (layer === 'sasl') {
+      return `Check the credential in ${this.#logins.get(listener)?.source}, ${MECHANISM_SETTINGS[listener]}, and ${protocol}.`;
+    }
+    return `Check that each node's trust store accepts the other's certificate, that the certificate names the host, and ${protocol}.`;
+  }
+}

@@ -1,0 +1,16 @@
+/** The client side of a SASL mechanism, independent of the connection that carries its messages. */
+
+/** Sends one message to the server and resolves with its challenge. Rejects if the server fails the exchange. */
+export type SendSaslMessage = (message: Buffer) => Promise<Buffer>;
+
+/** One identity. All connections with that identity share the object, and with it the cached keys and tokens. */
+export interface SaslLogin {
+  readonly mechanism: string;
+  /** Runs one exchange. Rejects with SaslError if the server's messages are invalid or no credential is available. */
+  authenticate(send: SendSaslMessage): Promise<void>;
+}
+
+export interface PasswordCredential {
+  readonly userName: string;
+  readonly password: string;
+}
