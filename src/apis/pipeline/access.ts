@@ -3,9 +3,15 @@
  * Dispatch enforces the requirements on the request as a whole before the handler runs. Requirements that fail or hide single
  * items of a request are declared here too, and the handler checks them through `context.permissions`.
  */
-import { CLUSTER_RESOURCE_NAME, type Operation, type ResourceType } from '../../security/authorization/acl-types.ts';
+import {
+  AUTHORIZATION_ERRORS,
+  CLUSTER_RESOURCE_NAME,
+  displayName,
+  type Operation,
+  type ResourceType,
+} from '../../security/authorization/acl-types.ts';
 import type { Permissions } from '../../security/authorization/permissions.ts';
-import { type ErrorName, KafkaError } from '../../wire/errors.ts';
+import { KafkaError } from '../../wire/errors.ts';
 
 export interface Requirement<Request> {
   readonly operation: Operation;
@@ -20,23 +26,17 @@ export interface Requirement<Request> {
 /** The requirements are checked in order. The list cannot be empty, so an open API has to say `'anyone'`. */
 export type Access<Request> = 'anyone' | readonly [Requirement<Request>, ...Requirement<Request>[]];
 
-const DENIALS = {
-  TOPIC: 'TOPIC_AUTHORIZATION_FAILED',
-  GROUP: 'GROUP_AUTHORIZATION_FAILED',
-  CLUSTER: 'CLUSTER_AUTHORIZATION_FAILED',
-  TRANSACTIONAL_ID: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
-  DELEGATION_TOKEN: 'DELEGATION_TOKEN_AUTHORIZATION_FAILED',
-  USER: 'DELEGATION_TOKEN_AUTHORIZATION_FAILED',
-} as const satisfies Record<ResourceType, ErrorName>;
-
 /** Returns the error and the message for a denied operation. Neither reveals whether the resource exists. */
 export function denialOf(
   operation: Operation,
   type: ResourceType,
-): { readonly error: (typeof DENIALS)[ResourceType]; readonly message: string } {
-  const permission = operation.replace(/_?([A-Z])([A-Z]*)/g, (_, first, rest) => first + rest.toLowerCase());
+): { readonly error: (typeof AUTHORIZATION_ERRORS)[ResourceType]; readonly message: string } {
+  const permission = displayName(operation);
   const resource = type.toLowerCase().replace('_', ' ');
-  return { error: DENIALS[type], message: `The client needs the ${permission} permission on the ${resource}.` };
+  return {
+    error: AUTHORIZATION_ERRORS[type],
+    message: `The client needs the ${permission} permission on the ${resource}.`,
+  };
 }
 
 /** The whole request fails without this operation on the cluster. */

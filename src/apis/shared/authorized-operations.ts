@@ -5,7 +5,6 @@
 
 import { CLUSTER_RESOURCE_NAME, OPERATION_CODES, type Operation } from '../../security/authorization/acl-types.ts';
 import type { Permissions } from '../../security/authorization/permissions.ts';
-import { KafkaError } from '../../wire/errors.ts';
 
 /** The value of the field if the client did not request the authorized operations. */
 export const OPERATIONS_OMITTED = -2147483648;
@@ -33,11 +32,4 @@ export function clusterOperations(permissions: Permissions, isRequested: boolean
   if (!isRequested) return OPERATIONS_OMITTED;
   if (!permissions.allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return 0;
   return authorizedOperations(permissions, 'CLUSTER', CLUSTER_RESOURCE_NAME);
-}
-
-/** Returns a `handle` function that fails every ACL request with SECURITY_DISABLED. */
-export function withoutAuthorizer(message: string): () => never {
-  return () => {
-    throw new KafkaError('SECURITY_DISABLED', message);
-  };
 }
