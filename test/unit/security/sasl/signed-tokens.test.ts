@@ -1,0 +1,128 @@
+/** OAUTHBEARER with signed JWTs: the checks of a token, and the loading of the keys. */
+import { generateKeyPairSync } from 'node:crypto';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { SignJWT } from 'jose';
+import { expect, onTestFinished, test } from 'vitest';
+import { BrokerSettings } from '../../../../src/config/broker-settings.ts';
+import { ListenerSettings } from '../../../../src/config/listener-settings.ts';
+import { JsonWebKeys } from '../../../../src/security/sasl/json-web-keys.ts';
+import { signedTokenValidator } from '../../../../src/security/sasl/signed-tokens.ts';
+import { sharedCertificates, trustSettings } from '../../../support/secured.ts';
+import { CollectingLogger, ManualTime } from '../../net/fakes.ts';
+import { moduleSetting, type Settings, startSaslBroker, unsecuredToken } from './sasl-client.ts';
+
+function newKey(kid: string) {
+  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  return { kid, privateKey, jwk: { ...publicKey.export({ format: 'jwk' }), kid } };
+}
+
+const [one, two] = [newKey('one'), newKey('two')];
+const CLAIMS = { sub: 'alice', iss: 'idp', aud: 'kafka', iat: 900, exp: 1e6 };
+const EXPECTED = { 'sasl.oauthbearer.expected.issuer': 'idp', 'sasl.oauthbearer.expected.audience': 'other,kafka' };
+
+const sign = (claims: object = {}, key = one, header: object = { kid: key.kid }): Promise<string> =>
+  new SignJWT({ ...CLAIMS, ...claims }).setProtectedHeader({ alg: 'ES256', ...header }).sign(key.privateKey);
+
+/** The clock starts at second 1000. */
+async function start(settings: Settings = EXPECTED, keys = [one.jwk]) {
+  const time = new ManualTime();
+  const logger = new CollectingLogger();
+  const provider = { keys, readCount: 0, isDown: false };
+  const read = async (): Promise<Buffer> => {
+    provider.readCount++;
+    if (provider.isDown) throw new Error('down');
+    return Buffer.from(JSON.stringify({ keys: provider.keys }));
+  };
+  const options = { settingName: 'url', read, refreshMs: 60_000, backoff: null, clock: time, timer: time, logger };
+  const keySet = new JsonWebKeys(options);
+  await keySet.load();
+  const broker = new BrokerSettings(
+    new Map(
+      Object.entries({ 'process.roles': 'broker', 'node.id': '1', 'controller.listener.names': 'C', ...settings }),
+    ),
+  );
+  const validate = signedTokenValidator(new ListenerSettings(broker, 'A'), keySet.resolve, time);
+  return { time, logger, provider, validate };
+}
+
+test('a token is checked for its signature, issuer, audience and times', async () => {
+  const { validate } = await start();
+  expect(await validate(await sign({ exp: 990 }))).toEqual({ subject: 'alice', expiresAtMs: 990_000 });
+  const secret = Buffer.from(JSON.stringify(one.jwk));
+  const refusals: [string, string][] = [
+    [await sign({ exp: 970 }), 'has expired'],
+    [await sign({ nbf: 1031 }), 'not valid yet'],
+    [await sign({ exp: undefined }), 'no "exp"'],
+    [await sign({ iat: undefined }), 'no "iat"'],
+    [await sign({ sub: 7 }), 'no "sub"'],
+    [await sign({ iss: 'evil' }), 'expected.issuer'],
+    [await sign({ aud: ['web'] }), 'expected.audience'],
+    [await sign({ aud: undefined }), 'no "aud"'],
+    [await sign({}, two, { kid: 'one' }), 'signature is wrong'],
+    [await sign({}, two, { jwk: two.jwk }), 'signature is wrong'],
+    [await new SignJWT(CLAIMS).setProtectedHeader({ alg: 'HS256', kid: 'one' }).sign(secret), 'not signed with'],
+    [unsecuredToken(CLAIMS), 'not signed with'],
+    ['a.b.c', 'not a signed JWT'],
+  ];
+  for (const [token, cause] of refusals) await expect(validate(token)).rejects.toThrow(cause);
+});
+
+test('without an expected audience a token must have none, and the subject may be another claim', async () => {
+  const { validate } = await start({ 'sasl.oauthbearer.sub.claim.name': 'email' }, [one.jwk, two.jwk]);
+  await expect(validate(await sign({ email: 'a@b' }))).rejects.toThrow('expected.audience is not set');
+  expect(await validate(await sign({ email: 'a@b', aud: undefined }, two, {}))).toMatchObject({ subject: 'a@b' });
+});
+
+test('unknown key ids cause at most one reload in ten seconds', async () => {
+  const { time, provider, validate } = await start();
+  const token = await sign({}, two);
+  await Promise.allSettled([validate(token), validate(token), validate(token)]);
+  provider.keys = [one.jwk, two.jwk];
+  await expect(validate(token)).rejects.toThrow('no key with its key id');
+  expect(provider.readCount).toBe(2);
+  time.advance(10_000);
+  expect(await validate(token)).toMatchObject({ subject: 'alice' });
+});
+
+test('a withdrawn key stops working after the refresh interval, but a failed reload keeps the keys', async () => {
+  const { time, logger, provider, validate } = await start();
+  const token = await sign();
+  provider.isDown = true;
+  time.advance(60_000);
+  for (let count = 0; count < 3; count++) await validate(token);
+  expect(logger.lines).toEqual([expect.stringContaining('keeping the previous ones')]);
+  const healthy = await start();
+  healthy.provider.keys = [two.jwk];
+  healthy.time.advance(60_000);
+  await expect(healthy.validate(token)).rejects.toThrow('no key with its key id');
+});
+
+test("a broker downloads the keys with retries, trusting the login module's trust store", async () => {
+  const certificates = await sharedCertificates();
+  let requestCount = 0;
+  const server = createServer({ key: certificates.keyPem, cert: certificates.certificatePem }, (_request, response) => {
+    response.writeHead(++requestCount === 1 ? 503 : 200).end(JSON.stringify({ keys: [one.jwk] }));
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close());
+  const settings = {
+    ...EXPECTED,
+    'sasl.enabled.mechanisms': 'OAUTHBEARER',
+    'sasl.oauthbearer.jwks.endpoint.url': `https://127.0.0.1:${(server.address() as AddressInfo).port}/keys`,
+    'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': '1',
+    'listener.name.clients.oauthbearer.sasl.server.callback.handler.class':
+      'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler',
+  };
+  const untrusting = { ...moduleSetting('OAUTHBEARER'), 'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': '0' };
+  await expect(startSaslBroker({ ...settings, ...untrusting })).rejects.toThrow(/Cannot load the keys.*certificate/);
+
+  const trust = Object.entries(trustSettings(certificates)).map(([name, value]) => `${name}="${value}"`);
+  const { broker, connect } = await startSaslBroker({ ...settings, ...moduleSetting('OAUTHBEARER', trust.join(' ')) });
+  onTestFinished(() => broker.stop());
+  const [good, bad] = [await connect(), await connect()];
+  const exp = Date.now() / 1000 + 600;
+  await good.bearer(await sign({ exp }));
+  await bad.bearer(unsecuredToken({ ...CLAIMS, exp }));
+  expect([await good.isServed(), await bad.isServed()]).toEqual([true, false]);
+});
