@@ -23,7 +23,7 @@ import {
 import { checkSettings, checkTopology } from './node-consistency.ts';
 import { type OttlaConfigName, ottlaConfigs } from './ottla-configs.ts';
 import type { ConfigProviders } from './providers/config-providers.ts';
-import { completeRequired, refuseSecureListeners, refuseUnenforced, removeInvalid } from './setting-checks.ts';
+import { completeRequired, refuseUnenforced, removeInvalid } from './setting-checks.ts';
 import { baseName, unknownNames } from './setting-names.ts';
 
 export type { NodeConfigSources };
@@ -141,7 +141,6 @@ export class NodeConfig extends BrokerSettings {
     this.listeners = parseListeners(this.list('listeners'), this.securityProtocols, { distinctPorts: true }).map(
       (listener) => ({ ...listener, bindAddresses: bindAddresses(listener, profile) }),
     );
-    refuseSecureListeners(this, findings);
     findings.attempt(() => this.#assertListenerSettings());
     this.quorumVoters = parseVoters(this.list('controller.quorum.voters'));
     this.quorumBootstrapServers = parseBootstrapServers(this.list('controller.quorum.bootstrap.servers'));
