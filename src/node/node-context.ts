@@ -8,8 +8,10 @@ import type { Logger } from '../base/logger.ts';
 import { TimeBudget } from '../base/time-budget.ts';
 import { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { readRegularFile } from '../io/regular-file.ts';
 import { type NodeClientSettings, nodeClients } from '../net/node-clients.ts';
 import type { Authorizer } from '../security/authorization/permissions.ts';
+import { MAX_STORE_BYTES } from '../security/tls/key-material.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { Monitoring } from './monitoring.ts';
 import { NodeAddresses } from './node-addresses.ts';
@@ -79,7 +81,8 @@ export class NodeContext {
     this.backgroundBudget = new TimeBudget({ clock, nextIteration, limitMs: BACKGROUND_BUDGET_MS });
     this.tls = new NodeTls({
       brokerConfig: this.brokerConfig,
-      readFile: (path) => platform.fileSystem.readFile(path),
+      // A dynamic config can name any path, including a pipe or a device.
+      readFile: (path) => readRegularFile(path, MAX_STORE_BYTES),
       clock,
       logger: this.logger.child('net'),
     });
