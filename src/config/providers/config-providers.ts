@@ -4,8 +4,9 @@
  * Kafka keeps the text of a reference that its provider cannot resolve. Here that is an error, because the text would
  * otherwise become a password that anyone can guess.
  */
+import { brokerConfigs } from '../broker-configs.ts';
 import { ConfigError } from '../config-key.ts';
-import { elementsOf } from '../config-value.ts';
+import { elementsOf, resolve } from '../config-value.ts';
 import type { ConfigFindings, GivenSettings } from '../given-settings.ts';
 import { isProviderSetting } from '../setting-names.ts';
 import { type ProvidedValue, ProvidedValues } from './provided-values.ts';
@@ -36,7 +37,7 @@ export class ConfigProviders {
   constructor(settings: ReadonlyMap<string, string>, access?: ProviderAccess, staticProviders?: ConfigProviders) {
     this.#access = access;
     this.#staticProviders = staticProviders;
-    const aliases = elementsOf(settings.get('config.providers') ?? '').filter((alias) => alias !== '');
+    const aliases = elementsOf(resolve(brokerConfigs, 'config.providers', settings).text ?? '');
     if (aliases.length > MAX_PROVIDERS) throw new ConfigError(`config.providers can list at most ${MAX_PROVIDERS}.`);
     for (const alias of aliases) this.#providers.set(alias, createProvider(alias, settings, access ?? NO_ACCESS));
   }
