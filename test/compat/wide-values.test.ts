@@ -159,7 +159,7 @@ describe('Produce', () => {
     for (const timestamp of [2n * NANOS + 1n, -NANOS - 1n]) {
       const response = await client.produce('t', wideBatch(stamped(timestamp)));
       expect(errorOf(response)).toBe('INVALID_TIMESTAMP');
-      expect(first(response, 'recordErrors')['batchIndexErrorMessage']).toContain(`Timestamp ${timestamp} of`);
+      expect(first(response, 'recordErrors')['batchIndexErrorMessage']).toContain(`has timestamp ${timestamp},`);
     }
   });
 

@@ -12,8 +12,8 @@ const NOT_A_FACT = [
 /** The text of a StringIndexOutOfBoundsException, which Kafka passes on for some malformed settings. */
 const STRING_INDEXES = /begin \d+, end -?\d+, length \d+/;
 const EXCEPTION = /\b[\w.]+(?:Exception|Error)\b/g;
-/** The last alternative is how kafka-reassign-partitions prints the error of one partition. */
-const ERROR_LINE = /Exception|\berror\b|\bfailed\b|\bcould not\b|^[\w.-]+-\d+: [A-Z]/i;
+/** kafka-features begins an error with "Can not", and kafka-reassign-partitions with the partition. */
+const ERROR_LINE = /Exception|\berrors?\b|\bfailed\b|\b(can|could) not\b|^[\w.-]+-\d+: [A-Z]/i;
 
 export function factsOf(message: string): string[] {
   const facts = [...message.replace(STRING_INDEXES, '').matchAll(FACT)].map(

@@ -80,9 +80,7 @@ export interface Listed {
 }
 
 /** The scripts whose output is known and meant to differ. */
-export const listed: readonly Listed[] = [
-  { script: 'configs-broker-no-cleaner', documented: '`log.cleaner.threads=0`' },
-];
+export const listed: readonly Listed[] = [];
 
 export function step(args: string, more: Omit<Partial<ToolStep>, 'args'> = {}): ToolStep {
   return { args: splitArgs(args), ...more };

@@ -41,3 +41,19 @@ test.concurrent('brokers work after mock.timers.enable() of node:test', async ()
   const { exitCode, stdout, stderr } = await run(process.execPath, ['node-test.mjs'], options);
   expect({ exitCode, stdout }, stderr).toEqual({ exitCode: 0, stdout: 'done\n' });
 });
+
+test.concurrent("Ottla loads where the scheduler's functions are its own properties, as on Bun", async () => {
+  const library = JSON.stringify(pathToFileURL(join(repositoryPath, 'dist/bundle/index.js')).href);
+  write(
+    'own-scheduler.mjs',
+    `import { scheduler } from 'node:timers/promises';
+     Object.assign(scheduler, { wait: scheduler.wait, yield: scheduler.yield });
+     Object.setPrototypeOf(scheduler, Object.prototype);
+     process.getActiveResourcesInfo = () => [];
+     const broker = await (await import(${library})).Broker.start({ ephemeral: true, port: 0 });
+     await broker.stop();
+     console.log('done');`,
+  );
+  const { exitCode, stdout, stderr } = await run(process.execPath, ['own-scheduler.mjs'], options);
+  expect({ exitCode, stdout }, stderr).toEqual({ exitCode: 0, stdout: 'done\n' });
+});
