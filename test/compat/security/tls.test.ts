@@ -157,7 +157,7 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('TLS', java), () => {
 
   test('Java produces with TLS 1.3 and consumes with TLS 1.2', async () => {
     await tool('kafka-console-producer', asClient(), ['--topic', 'orders'], 'from java\n');
-    const older = { 'ssl.enabled.protocols': 'TLSv1.2', 'ssl.cipher.suites': 'TLS_DHE_RSA_WITH_AES_128_GCM_SHA256' };
+    const older = { 'ssl.enabled.protocols': 'TLSv1.2', 'ssl.cipher.suites': 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256' };
     const args = ['--topic', 'orders', '--from-beginning', '--max-messages', '1'];
     expect(await tool('kafka-console-consumer', { ...asClient(), ...older }, args)).toContain('from java\n');
   });
@@ -198,7 +198,8 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('TLS', java), () => {
       ]);
     const refused = await replace('mistaken');
     expect(refused).toMatch(/InvalidRequestException.*password/);
-    expect(refused).not.toContain('mistaken');
+    // The tool prints its own arguments before the broker's message.
+    expect(refused.slice(refused.indexOf('InvalidRequestException'))).not.toContain('mistaken');
     expect(await replace(PASSWORD)).toContain('Completed updating config');
     await expect
       .poll(() => tool('kafka-configs', { ...asClient(), ...trusting('renewed.jks') }, [...entity, '--describe']), {

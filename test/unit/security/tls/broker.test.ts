@@ -153,6 +153,7 @@ describe('a key store that is replaced at run time', () => {
     await using broker = await start();
     const replace = async (next: CertifiedKey) => set(broker, { [LOCATION]: store('bad.pem', next) });
     expect(await set(broker, { [LOCATION]: join(folder, 'absent.pem') })).toMatch(/^42 .*does not exist/);
+    expect(await set(broker, { [LOCATION]: folder })).toMatch(/^42 .*directory/);
     expect(await replace(await issue({ subject: 'other' }))).toMatch(/^42 .*ssl\.allow\.dn\.changes/);
     expect(await replace(await issue({ hosts: ['other'] }))).toMatch(/^42 .*DNS:localhost.*ssl\.allow\.san\.changes/);
     const foreign = await issue({}, await createAuthority({ commonName: 'Other CA', nowMs }));
@@ -172,3 +173,22 @@ describe('a key store that is replaced at run time', () => {
     await vi.waitFor(() => expectServed(broker, renamed));
   });
 });
+
+it('a cluster with TLS moves leadership from an isolated broker, and takes it back in after a kill', async () => {
+  await using cluster = await Broker.start({
+    brokers: 3,
+    port: 0,
+    ephemeral: true,
+    tls: true,
+    topics: [{ name: 't', replicas: 3 }],
+    config: { 'broker.session.timeout.ms': 1500, 'broker.heartbeat.interval.ms': 200 },
+  });
+  const leaderMoves = (from: number) =>
+    vi.waitFor(() => expect([null, from]).not.toContain(cluster.leaderOf('t')), { timeout: 30_000 });
+  const isolated = cluster.leaderOf('t')!;
+  await cluster.isolate(isolated);
+  await leaderMoves(isolated);
+  await cluster.heal(isolated);
+  await cluster.kill(isolated);
+  await cluster.restart(isolated);
+}, 90_000);
