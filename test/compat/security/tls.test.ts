@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { createAuthority, issueCertificate } from '../../../src/security/tls/certificate-authority.ts';
 import { encode, encodeOid, encodeSequence, readElement, Tag } from '../../../src/security/tls/der.ts';
@@ -158,7 +158,7 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('TLS', java), () => {
   test('Java produces with TLS 1.3 and consumes with TLS 1.2', async () => {
     await tool('kafka-console-producer', asClient(), ['--topic', 'orders'], 'from java\n');
     const older = { 'ssl.enabled.protocols': 'TLSv1.2', 'ssl.cipher.suites': 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256' };
-    const args = ['--topic', 'orders', '--from-beginning', '--max-messages', '1'];
+    const args = ['--topic', 'orders', '--partition', '0', '--offset', '0', '--max-messages', '1'];
     expect(await tool('kafka-console-consumer', { ...asClient(), ...older }, args)).toContain('from java\n');
   });
 
@@ -208,3 +208,22 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('TLS', java), () => {
       .toContain(`${prefix}.password=null sensitive=true`);
   });
 });
+
+test('a cluster with TLS moves leadership from an isolated broker, and takes it back in after a kill', async () => {
+  await using cluster = await Broker.start({
+    brokers: 3,
+    port: 0,
+    ephemeral: true,
+    tls: true,
+    topics: [{ name: 't', replicas: 3 }],
+    config: { 'broker.session.timeout.ms': 1500, 'broker.heartbeat.interval.ms': 200 },
+  });
+  const leaderMoves = (from: number) =>
+    vi.waitFor(() => expect([null, from]).not.toContain(cluster.leaderOf('t')), { timeout: 30_000 });
+  const isolated = cluster.leaderOf('t')!;
+  await cluster.isolate(isolated);
+  await leaderMoves(isolated);
+  await cluster.heal(isolated);
+  await cluster.kill(isolated);
+  await cluster.restart(isolated);
+}, 90_000);

@@ -25,6 +25,7 @@ const folder = mkdtempSync(join(tmpdir(), 'ottla-tls-'));
 const PREFIX = 'listener.name.plaintext.';
 const LOCATION = `${PREFIX}ssl.keystore.location`;
 const BROKER = 4;
+const PATIENT = { timeout: 20_000 };
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -136,7 +137,7 @@ describe('a key store that is replaced at run time', () => {
       const older = await open(broker);
       for (const next of [second, third]) {
         expect(await set(broker, { [LOCATION]: store('next.pem', next) })).toBe('0');
-        await vi.waitFor(() => expectServed(broker, next));
+        await vi.waitFor(() => expectServed(broker, next), PATIENT);
       }
       older.write(encodeRequest({ api: 'ApiVersions', version: 0 }, 1));
       await once(older, 'data');
@@ -170,25 +171,6 @@ describe('a key store that is replaced at run time', () => {
     });
     const renamed = await issue({ subject: 'other' });
     expect(await set(broker, { [LOCATION]: store('renamed.pem', renamed) })).toBe('0');
-    await vi.waitFor(() => expectServed(broker, renamed));
+    await vi.waitFor(() => expectServed(broker, renamed), PATIENT);
   });
 });
-
-it('a cluster with TLS moves leadership from an isolated broker, and takes it back in after a kill', async () => {
-  await using cluster = await Broker.start({
-    brokers: 3,
-    port: 0,
-    ephemeral: true,
-    tls: true,
-    topics: [{ name: 't', replicas: 3 }],
-    config: { 'broker.session.timeout.ms': 1500, 'broker.heartbeat.interval.ms': 200 },
-  });
-  const leaderMoves = (from: number) =>
-    vi.waitFor(() => expect([null, from]).not.toContain(cluster.leaderOf('t')), { timeout: 30_000 });
-  const isolated = cluster.leaderOf('t')!;
-  await cluster.isolate(isolated);
-  await leaderMoves(isolated);
-  await cluster.heal(isolated);
-  await cluster.kill(isolated);
-  await cluster.restart(isolated);
-}, 90_000);

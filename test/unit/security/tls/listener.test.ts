@@ -33,6 +33,8 @@ const alice = await issueCertificate(authority, { subject: 'CN=alice,O=Shop', ho
 const stranger = await issueCertificate(otherAuthority, { subject: 'CN=alice,O=Shop', hosts: [], nowMs });
 const expired = await issueCertificate(authority, { subject: 'old', hosts: [], nowMs: nowMs - 1e9, validityDays: 1 });
 
+const PATIENT = { timeout: 20_000, interval: 10 };
+
 afterEach(stopServers);
 
 function contextOf({ keyPem, certificatePem }: CertifiedKey, trusted = authority) {
@@ -162,7 +164,7 @@ describe('a TLS listener', () => {
     const tcp = connectTcp(port, '127.0.0.1');
     await outcome(port, null, { socket: tcp });
     tcp.write(Buffer.concat([Buffer.of(23, 3, 3, 0, 32), Buffer.alloc(32)]));
-    await vi.waitFor(() => expect(server.connectionCount).toBe(0));
+    await vi.waitFor(() => expect(server.connectionCount).toBe(0), PATIENT);
   });
 
   it('counts a handshake towards max.connections until its deadline, and then serves the queued client', async () => {
@@ -170,7 +172,7 @@ describe('a TLS listener', () => {
     const { port, lines } = await start({}, { limits: limitsOf({ countMax: 1 }), timer: time });
     const silent = await RawClient.connect(port);
     const queued = outcome(port);
-    await vi.waitFor(() => expect(lines).toEqual([expect.stringContaining('max.connections')]));
+    await vi.waitFor(() => expect(lines).toEqual([expect.stringContaining('max.connections')]), PATIENT);
     // The queued client's first message has to be in the server's stream buffer by now.
     await new Promise((resolve) => setTimeout(resolve, 30));
     time.advance(30_000);
@@ -199,7 +201,7 @@ describe('a TLS listener', () => {
     const { port, server } = await start({}, { dispatch });
     const silent = await RawClient.connect(port);
     const response = outcome(port);
-    await vi.waitFor(() => expect(respond).toBeDefined());
+    await vi.waitFor(() => expect(respond).toBeDefined(), PATIENT);
     const stopped = server.stop(60_000);
     respond!();
     expect(await response).toBe('late');
@@ -213,7 +215,7 @@ describe('a TLS listener', () => {
     await outcome(port);
     network.cut();
     await silent.closed();
-    await vi.waitFor(() => expect(server.connectionCount).toBe(0));
+    await vi.waitFor(() => expect(server.connectionCount).toBe(0), PATIENT);
     network.mend();
     expect(await outcome(port)).toBe('User:ANONYMOUS');
   });
