@@ -20,13 +20,22 @@ export function givenInFile(file: PropertiesFile | string): GivenSettings {
     return new Map(
       entries.map(({ name, value, line }) => {
         const place = typeof file === 'string' ? null : `${file.path} line ${line}`;
-        return [name, { text: value, source: 'file', typed: name, place }];
+        const typed = isBase64Line(name, value) ? (place ?? `line ${line}`) : name;
+        return [typed, { text: value, source: 'file', typed, place }];
       }),
     );
   } catch (error) {
     if (!(error instanceof ConfigError) || typeof file === 'string') throw error;
     throw new ConfigError(`cannot read ${file.path}: ${error.message}`);
   }
+}
+
+/**
+ * If an inline PEM key lacks the backslashes that continue it, each of its lines becomes the name of an unknown
+ * setting. Names are logged, so such a line is named after its place in the file.
+ */
+function isBase64Line(name: string, value: string): boolean {
+  return /^[A-Za-z0-9+/]+$/.test(name) && /[^a-z]/.test(name) && /^=?\s*$/.test(value);
 }
 
 /** Warns if Apache Kafka or an earlier Ottla release would decode a directory setting to a different path. */

@@ -3,6 +3,7 @@
 import { LONG_MAX } from '../../../src/base/long.ts';
 import { errorOf, first, isCoordinatorStarting, until } from '../../support/plain-client.ts';
 import type { Body } from '../../support/raw-client.ts';
+import { createToken, describeTokens, TOKEN_SETTINGS } from '../../support/token-clients.ts';
 import { type WideBatchOptions, wideBatch } from '../../support/wide-batches.ts';
 import { GROUP, type Scene, type Texts, TOPIC } from './scene.ts';
 
@@ -483,3 +484,14 @@ export const transactionalIdExpiration: Probe = {
     return scene.settled(async () => ((await transactionState(scene)) === 'Empty' ? 'kept' : 'expired'));
   },
 };
+
+export const tokenRemoval = (maxLifetimeMs: number): Probe => ({
+  broker: { ...TOKEN_SETTINGS, 'delegation.token.expiry.check.interval.ms': '5' },
+  isLockedOut: true,
+  async run(scene) {
+    await scene.client.send('SaslHandshake', 1, { mechanism: 'PLAIN' });
+    await scene.client.send('SaslAuthenticate', 2, { authBytes: Buffer.from('\0alice\0alice-secret') });
+    succeeded(await createToken(scene.client, { maxLifetimeMs }));
+    return scene.settled(async () => ((await describeTokens(scene.client)).length === 0 ? 'removed' : 'kept'));
+  },
+});
