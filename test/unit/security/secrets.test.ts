@@ -9,6 +9,7 @@ import { apiOf, apiTableOf } from '../../../src/apis/pipeline/dispatch.ts';
 import { type Logger, loggerTo } from '../../../src/base/logger.ts';
 import { systemClock } from '../../../src/base/system.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
+import { Broker } from '../../../src/index.ts';
 import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { errorOf, PlainClient, resourceTypes } from '../../support/plain-client.ts';
 import { type Body, encodeRequest, schemaOf } from '../../support/raw-client.ts';
@@ -211,4 +212,14 @@ test('the notes and errors about a properties file quote no secret', () => {
   }
   expect(output.leaks()).toEqual([]);
   expect(output.text).toContain('server.properties line 6');
+});
+
+test('the errors about the options of Broker.start quote no secret', async () => {
+  const output = new Output();
+  const password = output.secret('in-an-option');
+  for (const options of [{ users: `a:${password}` }, { users: [`a:${password}`] }, { config: `a=${password}` }]) {
+    output.add(await Broker.start({ ephemeral: true, port: 0, ...(options as object) }).catch((error) => error));
+  }
+  expect(output.text.match(/OTTLA_INVALID_OPTION/g)).toHaveLength(3);
+  expect(output.leaks()).toEqual([]);
 });
