@@ -8,10 +8,11 @@ import { noTimeQuota } from '../../../src/apis/pipeline/client-quotas.ts';
 import { apiOf, apiTableOf } from '../../../src/apis/pipeline/dispatch.ts';
 import { type Logger, loggerTo } from '../../../src/base/logger.ts';
 import { systemClock } from '../../../src/base/system.ts';
+import { configResourceType } from '../../../src/config/config-resource.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Broker } from '../../../src/index.ts';
 import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
-import { errorOf, PlainClient, resourceTypes } from '../../support/plain-client.ts';
+import { errorOf, first, PlainClient, resourceTypes } from '../../support/plain-client.ts';
 import { type Body, encodeRequest, schemaOf } from '../../support/raw-client.ts';
 import { jaasOf, passwordOf, sharedCertificates, tlsSettings, USERS } from '../../support/secured.ts';
 import {
@@ -64,8 +65,8 @@ class Output {
 }
 
 const PLAIN_JAAS = 'listener.name.plaintext.plain.sasl.jaas.config';
-const onBroker = (name: string, value: string, configOperation = 0): Body => ({
-  resources: [{ resourceType: resourceTypes.broker, resourceName: '2', configs: [{ name, value, configOperation }] }],
+const onBroker = (name: string, value: string, more: Body = {}): Body => ({
+  resources: [{ resourceType: resourceTypes.broker, resourceName: '2', configs: [{ name, value, ...more }] }],
 });
 const upsertion = (saltedPassword: Buffer, iterations = 4096): Body => ({
   upsertions: [{ name: 'erin', mechanism: 1, iterations, salt: Buffer.from('salt'), saltedPassword }],
@@ -92,6 +93,13 @@ test('a secured cluster shows no secret in its logs, metrics, error messages and
   const failure = (error: unknown): void => output.add(String(error));
 
   const admin = await logIn(address, 'admin');
+  const controller = await PlainClient.open(cluster.controllerAddress);
+  // The request log does not follow the root logger's level.
+  for (const [index, client] of [controller, admin].entries()) {
+    const configs = [{ name: 'request', value: 'TRACE' }];
+    const resources = [{ resourceType: configResourceType.BROKER_LOGGER, resourceName: `${index + 1}`, configs }];
+    expect(errorOf(first(await client.send('IncrementalAlterConfigs', 1, { resources }), 'responses'))).toBe('NONE');
+  }
   await logIn(address, 'alice', output.secret('wrong-password')).catch(failure);
   await logIn(address, 'nobody', output.secret('unknown-users')).catch(failure);
   await logIn(address, 'alice', `${output.secret('malformed-plain')}\0more`).catch(failure);
@@ -123,7 +131,6 @@ test('a secured cluster shows no secret in its logs, metrics, error messages and
     onBroker(PLAIN_JAAS, `broken required password="${output.secret('unterminated')}`),
     onBroker(PLAIN_JAAS, `a.Module required password=two ${output.secret('unquoted-words')};`),
     onBroker(PLAIN_JAAS, output.secret('not-even-jaas')),
-    onBroker(PLAIN_JAAS, output.secret('appended-to-it'), 2),
     onBroker('ssl.key.password', output.secret('needs-a-prefix')),
     onBroker('delegation.token.secret.key', output.secret('is-read-only')),
     onBroker('listener.name.other.ssl.keystore.password', output.secret('dynamic-prefixed')),
@@ -133,13 +140,14 @@ test('a secured cluster shows no secret in its logs, metrics, error messages and
   for (const api of ['AlterConfigs', 'IncrementalAlterConfigs']) {
     for (const body of changes) output.add(await admin.send(api, 1, body));
   }
+  const append = onBroker(PLAIN_JAAS, output.secret('appended-to-it'), { configOperation: 2 });
+  output.add(await admin.send('IncrementalAlterConfigs', 1, append));
   const configs = [{ name: 'sasl.jaas.config', value: output.secret('client-config') }];
   const topics = [{ name: 't', numPartitions: 1, replicationFactor: 1, configs }];
   output.add(await admin.send('CreateTopics', 7, { topics, timeoutMs: 20_000 }));
 
   // The broker has replayed the configs when it responds to this.
   expect(errorOf(await createToken(admin))).toBe('NONE');
-  const controller = await PlainClient.open(cluster.controllerAddress);
   for (const [client, resourceName] of [
     [admin, '2'],
     [admin, ''],
@@ -155,7 +163,7 @@ test('a secured cluster shows no secret in its logs, metrics, error messages and
 
   expect(output.leaks().map((line) => line.slice(0, 400))).toEqual([]);
   for (const api of ['SaslAuthenticate', 'Envelope', 'RenewDelegationToken', 'AlterUserScramCredentials']) {
-    expect(output.text).toContain(`requestApiKeyName: '${api}'`);
+    expect(output.text.includes(`requestApiKeyName: '${api}'`), api).toBe(true);
   }
   expect(output.text).toContain("name: 'listener.name.other.ssl.keystore.password', value: null");
   expect(output.text).toContain('kafka_network_');
