@@ -1,8 +1,9 @@
 import type { FileHandle, FileSystem } from './file-system.ts';
 
 /**
- * Replaces a small file so that a crash at any moment leaves the old or the new content, never a mixture:
- * temporary file, fsync, rename, fsync of the directory. The temporary name is Kafka's (`<name>.tmp`).
+ * Replaces a small file so that a crash at any moment leaves the old or the new content, never a mixture. It writes and
+ * fsyncs a temporary file, renames that file into place, and fsyncs the directory. The temporary file has the same name
+ * as in Kafka (`<name>.tmp`).
  */
 export function atomicWriteFile(fileSystem: FileSystem, path: string, data: Uint8Array | string): void {
   replaceFile(fileSystem, path, data, true);

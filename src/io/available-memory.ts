@@ -2,12 +2,15 @@
 import * as fs from 'node:fs';
 import { totalmem } from 'node:os';
 
-/** The least of the machine's memory, the cgroup's limit and what is left of `ulimit -d`. */
+/** Returns the minimum of the machine's memory, the cgroup's memory limit and the unused part of `ulimit -d`. */
 export function availableMemoryBytes(): number {
   return Math.min(totalmem(), process.constrainedMemory?.() || Number.POSITIVE_INFINITY, dataSegmentLeft());
 }
 
-/** Thread stacks and heaps count against this limit even while they are not resident. */
+/**
+ * Returns the unused part of the data segment limit (`ulimit -d`). Thread stacks and heaps count against this limit
+ * even while they are not resident.
+ */
 function dataSegmentLeft(): number {
   try {
     const limit = /^Max data size\s+(\d+)/m.exec(fs.readFileSync('/proc/self/limits', 'latin1'));

@@ -6,16 +6,25 @@
 import { openSync, readSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
 
-/** A slow disk writes this much in 10 ms. Fsyncs of single batches stay below this threshold. */
+/**
+ * The amount of data under writeback that counts as a backlog. A slow disk writes this much in 10 ms. Fsyncs of single
+ * batches stay below this threshold.
+ */
 const BACKLOG_KILOBYTES_MIN = 1024;
-/** The minimum poll interval. A poll takes up to 50 µs, and a write may wait for up to 30 MB queued between polls. */
+/**
+ * The minimum interval between two polls of /proc/meminfo. A shorter interval costs more CPU time, because a poll takes
+ * up to 50 µs. At this interval, up to 30 MB can be queued unnoticed between two polls, and a write may have to wait
+ * for that data.
+ */
 const POLL_INTERVAL_MS_MIN = 10;
 /**
- * The poll interval as a multiple of the fastest poll. Some containers emulate /proc in a process, which is far slower.
+ * The poll interval is at least this multiple of the duration of the fastest poll. Polls are therefore less frequent in
+ * containers that emulate /proc in a user-space process, where each poll is far slower.
  */
 const POLL_INTERVAL_FACTOR = 100;
 /**
- * How long a backlog is assumed to last. Heavy writers usually continue, and can refill the queue between two polls.
+ * How long a backlog is assumed to last after a poll has detected it. A process that writes heavily usually keeps
+ * writing, and can refill the writeback queue between two polls.
  */
 const BACKLOG_LINGER_MS = 250;
 /** Large enough to include the `Writeback` line. */

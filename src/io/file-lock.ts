@@ -2,9 +2,11 @@
  * An exclusive file lock that is released when its process exits. Node has no flock, so the file names its holder
  * (lock-holder.ts), and a socket beside it shows whether the holder is alive (lock-socket.ts).
  *
- * - The lock is taken by one `link` of a complete file, which fails if the name exists, so it is never half-written.
- * - A stale lock is moved away, and the move is checked, so that two processes that find it do not both win.
- * - A full disk has no space for a new file, so the stale lock's own file is rewritten under another name.
+ * - A process takes the lock by writing a complete draft file and hard-linking it to the lock's name. The link fails if
+ *   the name exists, and the lock file is never half-written.
+ * - A process removes a stale lock by renaming it and then checking that it renamed the expected file. If two processes
+ *   find the same stale lock, only one of them acquires the lock.
+ * - A full disk has no space for a draft file, so the stale lock file is renamed and reused as the draft.
  * - A process tracks its own locks by path, in a registry that all copies of this module share.
  */
 import * as fs from 'node:fs';
@@ -36,7 +38,7 @@ export function acquireFileLock(path: string): FileLock | LockRefusal {
   if (held.has(name)) return HELD_BY_THIS_PROCESS;
   // The process id alone is not unique: every container has a process 1.
   const draft = `${name}.${[process.pid, process.hrtime.bigint(), nonces++].map((n) => n.toString(36)).join('-')}`;
-  // The socket listens before the lock names it.
+  // Start listening first, so that the lock file never names a socket that is not listening yet.
   const socket = listenAt(`${draft}.sock`);
   try {
     const text = `${JSON.stringify(thisProcess(directory, socket === null ? null : basename(`${draft}.sock`)))}\n`;
@@ -70,13 +72,14 @@ export function acquireFileLock(path: string): FileLock | LockRefusal {
 
 /** Links the draft file to the lock's name. Returns a refusal if another process holds the lock. */
 function publish(draft: string, name: string): LockRefusal | null {
-  // A stale lock is removed at most a few times; a process that keeps losing has a live competitor.
+  // The number of attempts is limited. If every attempt fails, another running process is competing for the lock.
   for (let attempt = 0; attempt < 5; attempt++) {
     if (linkExclusively(draft, name)) return null;
     const found = readOrNull(name);
     if (found === null) continue;
     const refusal = refusalOf(name, found);
-    // A holder that has just released the lock has no socket any more, and would be reported as unknown.
+    // Read the lock file again before refusing. If the holder has just released the lock, its socket is gone, and
+    // `refusalOf` wrongly reports a holder that cannot be checked.
     if (refusal !== null && readOrNull(name) === found) return refusal;
     if (refusal === null && takeStale(name, found, `${draft}.stale`)) removeFile(`${draft}.stale`);
   }
@@ -117,7 +120,7 @@ function linkExclusively(draft: string, name: string): boolean {
   try {
     const text = fs.readFileSync(draft, 'utf8');
     fs.writeFileSync(name, text, { flag: 'wx' });
-    // While it was empty, a competitor may have taken it for a stale lock.
+    // While the new lock file was still empty, another process may have mistaken it for a stale lock and replaced it.
     return readOrNull(name) === text;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;

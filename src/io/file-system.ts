@@ -65,7 +65,7 @@ export interface FileLock {
 export interface LockRefusal {
   /** A noun phrase, such as "Ottla (process 4711)". */
   readonly holder: string;
-  /** False if the holder ran where this process cannot see it, and may have died since. */
+  /** False if this process cannot check whether the holder is still running, for example on another machine. */
   readonly isCertain: boolean;
 }
 
@@ -102,7 +102,8 @@ export interface FileHandle {
 }
 
 /**
- * When `rename` frees the space of the file that it replaces. The default is `now`, because callers on a full disk need
- * that space. With `later`, the rename does not wait for a busy disk.
+ * Determines when `rename` frees the disk space of the file that it replaces. The default is `now`, because callers on
+ * a full disk need that space. With `later`, the space is freed in the background, so the rename does not wait for a
+ * busy disk.
  */
 export type Freeing = 'now' | 'later';

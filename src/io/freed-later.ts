@@ -1,13 +1,14 @@
 /**
- * Frees the blocks of a replaced file in the background. Freeing can wait for all queued writes of a busy disk, which
- * takes seconds even for a tiny file if the file system discards blocks synchronously. The kernel frees a file when its
- * last link and last descriptor are gone, so this holds a descriptor during the rename and closes it on the thread
- * pool.
+ * Frees the blocks of a replaced file in the background. Freeing blocks may have to wait for all queued writes of a
+ * busy disk. That takes seconds even for a tiny file if the file system discards blocks synchronously. The kernel frees
+ * a file only when its last link and last descriptor are gone. This module therefore keeps the old file open during the
+ * rename, and closes it afterwards on the thread pool.
  */
 import * as fs from 'node:fs';
 
 /**
- * Beyond this many held files, freeing is synchronous. That saves descriptors and applies backpressure to the writer.
+ * The maximum number of replaced files that are kept open. Further files are freed synchronously, which saves file
+ * descriptors and applies backpressure to the writer.
  */
 const HELD_MAX = 64;
 
@@ -33,14 +34,14 @@ function hold(path: string): number | null {
     heldCount++;
     return descriptor;
   } catch {
-    // The file does not exist or no descriptor is available, so the rename proceeds without one.
+    // The file does not exist or no file descriptor is available, so the rename proceeds without keeping the file open.
     return null;
   }
 }
 
 function release(descriptor: number): Promise<void> {
   return new Promise((resolve) => {
-    // Nothing was written through it, so a failure loses nothing.
+    // The file was opened read-only, so an error from closing it can be ignored.
     fs.close(descriptor, () => {
       heldCount--;
       resolve();

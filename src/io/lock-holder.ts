@@ -1,9 +1,10 @@
 /**
- * The content of a lock file, and the rule that decides whether its holder is still alive. In order:
+ * The content of a lock file, and the rules that decide whether the lock's holder is still alive. The first rule that
+ * applies decides:
  *
  * 1. A POSIX lock on the file belongs to a running Apache Kafka.
- * 2. The holder's socket decides, if a process that listens on it would be visible to this kernel.
- * 3. The process id decides, if it is from this PID namespace. A lock from an earlier boot of this machine is stale.
+ * 2. The holder is alive if its socket is listening. A closed socket counts only if this kernel would see a listener.
+ * 3. The process id is checked if it is from this PID namespace. A lock from an earlier boot of this machine is stale.
  * 4. Otherwise the holder cannot be checked, and the lock stays until the user deletes it.
  */
 import * as fs from 'node:fs';
@@ -14,7 +15,8 @@ import { probe } from './lock-socket.ts';
 import { bootId, isRunning, pidNamespace, posixLockHolder, startTimeOf } from './process-identity.ts';
 
 /**
- * The first release wrote only `pid`, `startTime` and `nonce`, and reads the first two: their meaning must not change.
+ * The content of a lock file. The first release of Ottla wrote only `pid`, `startTime` and `nonce`. That release reads
+ * `pid` and `startTime`, so the meaning of these two fields must not change.
  */
 export interface LockHolder {
   readonly pid: number;
@@ -109,10 +111,11 @@ function stateOf(holder: LockHolder, path: string, here: Place): 'running' | 'go
   if (holder.socket !== null) {
     const socket = probe(join(dirname(path), holder.socket));
     if (socket === 'listening') return 'running';
-    // A socket refuses connections through any other mount of a network share, even while its owner runs.
+    // On a network share, a socket refuses connections that come through a different mount, even while its owner is
+    // running. A refused connection therefore proves that the holder is gone only on a local disk or the same mount.
     if (socket === 'closed' && (isOneMachine || (isSameKernel && there.device === here.device))) return 'gone';
-    // Archives omit sockets, so a missing socket and a different inode mean that this is a copy of the locked
-    // directory.
+    // Archive tools omit sockets. If the socket is missing and the directory has a different inode, this directory is a
+    // copy of the locked one, and the copied lock is stale.
     if (!fs.existsSync(join(dirname(path), holder.socket)) && isOneMachine && there.inode !== here.inode) return 'gone';
   }
   const isSameHost = there.host === here.host;

@@ -30,7 +30,7 @@ export function listenAt(path: string): LockSocket | null {
     withShortPath(path, (short) => server.listen({ path: short, exclusive: true, writableAll: true }));
     if (server.listening && fs.lstatSync(path).isSocket()) return { close };
   } catch {
-    // The caller falls back to the process id.
+    // Without a socket, other processes check the lock's holder by its process id.
   }
   close();
   return null;
@@ -53,7 +53,10 @@ export type SocketState = 'listening' | 'closed' | 'unknown';
 
 const PROBE_STATES: readonly SocketState[] = ['unknown', 'listening', 'closed'];
 
-/** EAGAIN means that the backlog is full, so a process is listening but suspended. */
+/**
+ * The script of the worker thread that connects to a socket. EAGAIN means that the listen backlog is full, so a process
+ * is listening but is suspended.
+ */
 const PROBE_SOURCE = `
   const { path, result } = require('node:worker_threads').workerData;
   const finish = (state) => {

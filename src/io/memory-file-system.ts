@@ -31,11 +31,11 @@ class MemoryDirectory {
 }
 
 export interface MemoryFileSystemOptions {
-  /** The clock for `modifiedMs`, which is always 0 without one. */
+  /** The clock that sets a file's `modifiedMs`. If this option is absent, `modifiedMs` is always 0. */
   readonly nowMs?: () => number;
   /** Spreads the freeing of large files over event-loop iterations; without it they are freed at once. */
   readonly nextIteration?: (action: () => void) => void;
-  /** Names that differ only in case are the same, as on macOS and Windows. */
+  /** If true, names that differ only in case refer to the same file, as on macOS and Windows. */
   readonly ignoresCase?: boolean;
 }
 

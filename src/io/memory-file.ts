@@ -2,9 +2,9 @@
 /**
  * The content of one file in memory, as a list of pages, so that appending never copies more than the first page.
  *
- * Small pages are ordinary buffers. Large ones are resizable, because shrinking such a buffer returns its memory to the
- * kernel at once, while an ordinary one stays resident until the next garbage collection, which an idle broker never
- * has.
+ * Small pages are ordinary buffers. Large pages are resizable buffers, because shrinking a resizable buffer returns its
+ * memory to the kernel immediately. An ordinary buffer stays resident until the next garbage collection, and an idle
+ * broker never runs a garbage collection.
  */
 const PAGE_SIZE = 1024 * 1024;
 const SMALL_PAGE_SIZE_MIN = 512;
@@ -58,7 +58,10 @@ export class PageAllocator {
     if (wasIdle) this.#shrink();
   }
 
-  /** Frees one page per event-loop iteration. V8 zeroes the memory first, which for a gigabyte would block clients. */
+  /**
+   * Frees one page per event-loop iteration. V8 zeroes memory before freeing it, so freeing a gigabyte at once would
+   * block client requests.
+   */
   #shrink(): void {
     do this.#released.pop()?.buffer.resize(0);
     while (this.#nextIteration === undefined && this.#released.length > 0);
@@ -71,9 +74,15 @@ export class MemoryFile {
   size = 0;
   modifiedMs = 0;
   readonly #allocator: PageAllocator;
-  /** Only the last page can be shorter than PAGE_SIZE. It doubles, so that ten thousand tiny files stay tiny. */
+  /**
+   * Only the last page can be shorter than PAGE_SIZE. That page starts small and doubles as the file grows, so that
+   * thousands of tiny files use little memory.
+   */
   readonly #pages: Page[] = [];
-  /** Counts the file's name and its open handles. As on a disk, a deleted file can be read until it is closed. */
+  /**
+   * The reference count: one for the file's name and one for each open handle. As on a disk, a deleted file can be read
+   * until it is closed.
+   */
   #references = 1;
 
   constructor(allocator: PageAllocator) {

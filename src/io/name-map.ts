@@ -1,4 +1,7 @@
-/** The entries of a directory in memory. If it ignores case it also preserves it, as APFS, NTFS and exFAT do. */
+/**
+ * The entries of a directory in memory. In case-insensitive mode, each name keeps its original case, as on APFS, NTFS
+ * and exFAT.
+ */
 export class NameMap<Entry> {
   readonly #entries = new Map<string, { readonly name: string; readonly entry: Entry }>();
   readonly ignoresCase: boolean;

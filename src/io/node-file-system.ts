@@ -15,7 +15,7 @@ import { freeLater } from './freed-later.ts';
 import { removeFile } from './remove-file.ts';
 import { volumeSizeOf } from './volume-size.ts';
 
-/** POSIX's IOV_MAX; libuv passes longer lists on and the kernel refuses them. */
+/** POSIX's IOV_MAX. libuv does not split a longer list of buffers, and the kernel rejects such a list. */
 const WRITEV_BUFFERS_MAX = 1024;
 
 const HELD_RETRIES = 50;
@@ -80,7 +80,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   remove(path: string): void {
-    // Most calls are precautionary and the file is absent. Checking first is ten times cheaper than a failed unlink.
+    // Most calls remove a file that does not exist. Checking first is ten times cheaper than a failed unlink.
     if (fs.existsSync(path)) removeFile(path);
   }
 

@@ -1,4 +1,7 @@
-/** Small files with keys or passwords. They bypass FileSystem, which has no permissions. */
+/**
+ * Reads and writes small files that hold keys or passwords. This module uses node:fs directly, because the FileSystem
+ * interface cannot set permissions.
+ */
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +20,10 @@ export function readTextIfPresent(path: string): string | null {
   }
 }
 
-/** Replaces a file atomically. The temporary file is new and has `mode` from the start, so nobody else has it open. */
+/**
+ * Replaces a file atomically. The temporary file is newly created with the permissions in `mode`, so no other user can
+ * have opened it under weaker permissions.
+ */
 export function replaceFileWithMode(path: string, text: string, mode: number): void {
   const temporary = `${path}.tmp`;
   removeFile(temporary);

@@ -1,7 +1,10 @@
 /** Reads enough about a process from the operating system to distinguish it from a later one with the same PID. */
 import * as fs from 'node:fs';
 
-/** A file's modification time may come from another machine's clock. */
+/**
+ * The tolerance for comparing a process's start time with a file's modification time, which may come from another
+ * machine's clock.
+ */
 const CLOCK_DIFFERENCE_MS = 60_000;
 
 /**
@@ -16,7 +19,7 @@ export function pidNamespace(): string | null {
   return attempt(() => fs.readlinkSync('/proc/self/ns/pid'));
 }
 
-/** The boot and the clock tick at which a process started; null without /proc. */
+/** Identifies when a process started, by the boot id and the clock tick since that boot. Returns null without /proc. */
 export function startTimeOf(pid: number): string | null {
   const status = statusOf(pid);
   const boot = bootId();
@@ -31,7 +34,7 @@ export interface RecordedProcess {
   readonly seenMs: number;
 }
 
-/** Whether a process of this PID namespace still runs. One that has exited but has not been reaped yet does not. */
+/** Whether a process in this PID namespace is still running. A zombie process does not count as running. */
 export function isRunning({ pid, startTime, seenMs }: RecordedProcess): boolean {
   if (!exists(pid)) return false;
   const status = statusOf(pid);
@@ -45,7 +48,8 @@ export function isRunning({ pid, startTime, seenMs }: RecordedProcess): boolean 
 }
 
 /**
- * The process that holds a POSIX lock on the file, as Apache Kafka does. Linux lists only those of this PID namespace.
+ * Returns the id of the process that holds a POSIX lock on the file, which is how Apache Kafka locks a directory. Linux
+ * lists only the locks of processes in this PID namespace.
  */
 export function posixLockHolder(path: string): number | null {
   return attempt(() => {

@@ -1,6 +1,7 @@
 /**
- * Lets a process describe itself to the other processes of its user, such that a description never outlives its
- * process. A process id from a record is therefore safe to signal, which that of an ordinary pid file is not.
+ * Lets a process publish a record about itself to other processes of the same user. A record never outlives its
+ * process. It is therefore safe to send a signal to the process id in a record, whereas the id in an ordinary pid file
+ * may have been reused.
  *
  * - With /proc, the record is a file that is deleted at once and kept open. Readers find it among the process's file
  *   descriptors, and the kernel frees it however the process exits.
@@ -17,7 +18,7 @@ import { removeFile } from './remove-file.ts';
 const RECORD_NAME = /^ottla-\d+-\w+\.process$/;
 const DELETED_SUFFIX = ' (deleted)';
 const RECORD_BYTES_MAX = 1 << 20;
-/** A read may overlap with an update. */
+/** A reader makes several attempts, because it may see a partly written record during an update. */
 const READ_ATTEMPTS = 3;
 
 export type RecordPlace = { readonly kind: 'proc' } | { readonly kind: 'directory'; readonly path: string };
@@ -43,7 +44,7 @@ export function publishRecord(content: unknown, place: RecordPlace = systemPlace
   const identity = { pid: process.pid, startTime: startTimeOf(process.pid), pidNamespace: pidNamespace() };
   const write = (next: unknown): boolean => {
     try {
-      // Readers take the first line only, so the rest of a longer record does no harm.
+      // Readers parse only the first line, so bytes left over from a longer previous record are ignored.
       fs.writeSync(file, `${JSON.stringify({ ...identity, content: next })}\n`, 0);
       return true;
     } catch {
@@ -94,7 +95,7 @@ function findInProc(): FoundRecord[] {
     listOrEmpty(`/proc/${pid}/fd`).flatMap((descriptor) => {
       const path = `/proc/${pid}/fd/${descriptor}`;
       const record = isRecordDescriptor(path) ? readRecord(path) : null;
-      // A process that is reading another one's record has it open, too.
+      // Check the process id, because a process that is reading another process's record also has that file open.
       return record?.pid === Number(pid) ? [record] : [];
     }),
   );

@@ -4,8 +4,9 @@ import fs from 'node:fs';
 const CHUNK_BYTES = 64 * 1024;
 
 /**
- * A dynamic config can name any path, and a pipe or a device would block the event loop forever. Throws an error with
- * the code EISDIR, EFTYPE (not a regular file) or EFBIG, or whatever opening the file throws.
+ * Reads a file only if it is a regular file. A dynamic config can name any path, and reading a pipe or a device would
+ * block the event loop forever. Throws an error with the code EISDIR, EFTYPE (not a regular file) or EFBIG, or whatever
+ * opening the file throws.
  */
 export function readRegularFile(path: string, maxBytes: number): Buffer {
   const fail = (code: string) => Object.assign(new Error(`${code}: cannot read ${path}`), { code });

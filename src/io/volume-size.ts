@@ -2,7 +2,7 @@
 import * as fs from 'node:fs';
 import { UNKNOWN_VOLUME_SIZE, type VolumeSize } from './file-system.ts';
 
-/** Up to this size, Linux file systems count their blocks in units of `bsize`. */
+/** If `bsize` is at most this value, a Linux file system can be assumed to count its blocks in units of `bsize`. */
 const PAGE_SIZE = 4096;
 
 /** Caches the block size by device. An entry is null if `stat` did not report one. */
@@ -18,8 +18,8 @@ export function volumeSizeOf(path: string): VolumeSize {
     return UNKNOWN_VOLUME_SIZE;
   }
   const { bsize, frsize, blocks, bavail, bfree } = stats;
-  // Linux counts blocks in units of `frsize`, which older Node versions omit. On Docker Desktop `bsize` is 256 times
-  // that.
+  // Linux counts blocks in units of `frsize`, which older Node versions do not report. `bsize` is not always a
+  // substitute: on Docker Desktop it is 256 times `frsize`.
   const unit = process.platform !== 'linux' ? bsize : frsize || (bsize <= PAGE_SIZE ? bsize : blockSizeOf(path, dev));
   if (unit === null) return UNKNOWN_VOLUME_SIZE;
   const isRoot = process.getuid?.() === 0;

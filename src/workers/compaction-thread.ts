@@ -10,7 +10,8 @@ import { workerOptions } from './worker-options.ts';
 export interface CompactionWorkerData {
   readonly job: CompactionJob;
   /**
-   * One float64 with the I/O limit in bytes per second. It is shared memory, because a busy thread reads no messages.
+   * Holds one float64, the I/O limit in bytes per second. The limit is passed in shared memory, because the thread does
+   * not process messages while it is compacting.
    */
   readonly limit: SharedArrayBuffer;
 }
@@ -34,7 +35,7 @@ export class CompactionThread implements CompactionRunner {
     const done = new Promise<CompactionResult | null>((resolve, reject) => {
       let result: CompactionResult | null = null;
       let failure: Error | null = null;
-      // The message type is safe to assume, because compaction-worker.ts sends nothing else.
+      // The message needs no validation, because compaction-worker.ts sends only CompactionMessage values.
       worker.on('message', (message: CompactionMessage) => {
         if (aborted) return;
         if (message.kind === 'cleaned') onGroup(message.group);
@@ -46,7 +47,7 @@ export class CompactionThread implements CompactionRunner {
         const { code, ...thrown } = thrownInThread(error);
         failure = errorOf({ ...thrown, syscall: null, code: code === NOT_STARTED ? 'EMFILE' : code });
       });
-      // Settle only on exit, when the thread can no longer write.
+      // Settle the promise only when the thread has exited, because until then the thread may still write files.
       worker.on('exit', () => {
         if (aborted) resolve(null);
         else if (failure !== null) reject(failure);

@@ -15,7 +15,7 @@ function post(message: CompactionMessage): void {
 
 function run({ job, limit }: CompactionWorkerData): void {
   const bytesPerSecond = new Float64Array(limit);
-  /** The time at which the I/O done so far is within the rate limit. */
+  /** The earliest time at which compaction may resume without exceeding the I/O rate limit. */
   let dueMs = systemClock.monotonicMs();
   const steps = compact(new NodeFileSystem(), job);
   for (let step = steps.next(); ; step = steps.next()) {
@@ -27,7 +27,8 @@ function run({ job, limit }: CompactionWorkerData): void {
       post(step.value);
       continue;
     }
-    // Cap the unused allowance, so that a period with a high limit or none does not permit a burst later.
+    // Limit the credit that builds up while compaction runs below the rate limit. Otherwise a period with a high limit,
+    // or with no limit, would permit a burst of I/O later.
     const beforeMs = Math.max(dueMs, systemClock.monotonicMs() - SLEEP_MS_MAX);
     for (;;) {
       // Recompute the deadline each time, because the limit may change during the wait.

@@ -1,6 +1,6 @@
 /**
- * Worker threads that recover logs. Each starts with its first job, runs one job at a time, and ends once its log
- * directory is open. A start with nothing to recover creates no thread.
+ * Worker threads that recover logs. Each thread starts when it gets its first job, runs one job at a time, and ends
+ * once its log directory is open. If the broker has nothing to recover at start-up, no thread is created.
  */
 
 import type { Worker } from 'node:worker_threads';
@@ -63,13 +63,13 @@ class WorkerRecovery implements RecoveryThread {
     this.#failure = null;
     const threads = process.getBuiltinModule('node:worker_threads');
     const worker = new threads.Worker(new URL('./recovery-worker.js', import.meta.url), workerOptions());
-    // The message type is safe to assume, because recovery-worker.ts sends nothing else.
+    // The message needs no validation, because recovery-worker.ts sends only RecoveryMessage values.
     worker.on('message', (message: RecoveryMessage) => this.#onMessage(message, worker));
     worker.on('error', (error: unknown) => {
       // This is a failure of the thread, not of the disk, so it must not take the directory offline.
       this.#failure = new Error(errorMessage(error));
     });
-    // Reject only on exit, when the thread can no longer write.
+    // Reject the job only when the thread has exited, because until then the thread may still write files.
     worker.on('exit', () => {
       this.#worker = null;
       this.#takePendingJob()?.reject(this.#failure ?? new Error('the recovery thread ended early'));

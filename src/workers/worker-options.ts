@@ -5,13 +5,16 @@
  */
 import type { WorkerOptions } from 'node:worker_threads';
 
-/** What compaction and recovery allocate is short-lived, so a larger young generation would only keep it longer. */
+/**
+ * Compaction and recovery allocate only short-lived objects, so a larger young generation would just keep garbage in
+ * memory for longer.
+ */
 const YOUNG_GENERATION_SIZE_MB = 4;
 
 const KEPT_FLAG = /^--(preserve-symlinks(-main)?|(experimental-)?permission|allow-[a-z-]+)(=|$)/;
 const TAKES_PATH = /^--allow-fs-(read|write)$/;
 const HOOK_FLAG = /^(-r|--require|--import|--(experimental-)?loader)(=|$)/;
-/** Under Yarn Plug'n'Play no package, this one included, can be loaded without these files. */
+/** Matches the loader files of Yarn Plug'n'Play. A thread needs them to load any package, including Ottla itself. */
 const YARN_HOOK = /\.pnp\.(c?js|loader\.mjs)$/;
 
 export function workerOptions(): WorkerOptions {
