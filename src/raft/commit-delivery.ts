@@ -26,7 +26,7 @@ export class CommitDelivery {
   /** The promise chain that serializes the calls to the listener. */
   #calls: Promise<void> = Promise.resolve();
   #isScheduled = false;
-  /** The leadership that the listener has yet to be notified of, or null if there is none. */
+  /** Set when this replica has become the leader but the listener has not been notified yet. Otherwise null. */
   #pendingLeadership: { readonly leaderEpoch: LeaderEpoch; readonly epochStartOffset: Offset } | null = null;
 
   constructor(options: {
@@ -72,7 +72,7 @@ export class CommitDelivery {
     for (const { resolve } of this.#waiting.splice(0, count)) resolve();
   }
 
-  /** Schedules a delivery. Everything that is committed by the time the listener is idle arrives in one call. */
+  /** Schedules a delivery. When the listener is next idle, it receives all committed batches in a single call. */
   schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -92,7 +92,7 @@ export class CommitDelivery {
     return this.#calls;
   }
 
-  /** The end offset of what the listener has received, or null if it has received the whole log. */
+  /** The end offset of the batches delivered to the listener, or null if the whole log has been delivered. */
   get deliveredEndOffset(): Offset | null {
     return this.#undelivered[0]?.baseOffset ?? null;
   }

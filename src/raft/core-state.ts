@@ -14,7 +14,7 @@ export interface RaftCoreOptions {
   readonly self: ReplicaKey;
   readonly log: QuorumLogView;
   readonly voters: VoterSet;
-  /** Whether this replica is a voter, or was one before a change that is not known to be committed. */
+  /** Whether this replica is a voter, or was removed from the voter set by a change that may still be uncommitted. */
   readonly mayVote: (highWatermark: Offset) => boolean;
   /** The initial high watermark, which is the end offset of the newest snapshot. */
   readonly highWatermark: Offset;
@@ -57,8 +57,9 @@ export class CoreState {
   }
 
   /**
-   * Whether this replica may run for leader. A removed voter may have to lead once more: if only its log has the record
-   * that removes it, it refuses to vote for the remaining voters (Ongaro's dissertation, section 4.2.2).
+   * Whether this replica may stand for election. A voter that has been removed may have to become the leader once more.
+   * If the record that removes it is only in its own log, that log is the longest, so it refuses to vote for the
+   * remaining voters and they may be unable to win (Ongaro's dissertation, section 4.2.2).
    */
   get mayLead(): boolean {
     return this.#mayVote(this.#highWatermark);

@@ -63,7 +63,10 @@ const JITTER_STEPS = 1 << 30;
 const LATE_MS = 50;
 /** How long a leader that shuts down waits for the responses to its EndQuorumEpoch requests. */
 const RESIGN_GRACE_MS = 500;
-/** A new voter must have caught up once, and must have fetched within this time. Kafka uses the same value. */
+/**
+ * A replica can be added as a voter only if it has caught up at least once and has fetched within this time. Kafka uses
+ * the same value.
+ */
 const CAUGHT_UP_WITHIN_MS = 3_600_000;
 
 export class RaftDriver {
@@ -80,7 +83,7 @@ export class RaftDriver {
   readonly #delivery: CommitDelivery;
   #leading: LeaderEpoch | null = null;
   #tick: TimerHandle | null = null;
-  /** The deadline that expired while the process was paused, and the time to which it is postponed. */
+  /** The last deadline that expired while the process was paused, and the later time that replaces it. */
   #postponed = { deadlineMs: Number.NaN, untilMs: 0 };
   #incoming: { readonly snapshotId: SnapshotId; readonly pieces: Buffer[] } | null = null;
   /** The EndQuorumEpoch requests that announce this leader's resignation. */
@@ -111,7 +114,8 @@ export class RaftDriver {
     this.#batches = new EnteredBatches({
       quorum,
       delivery: this.#delivery,
-      // The core does not exist yet while the log is loading. It is then created with the latest voter set.
+      // While the log is loading, the core does not exist yet. The core is created afterwards with the latest voter
+      // set.
       votersChanged: (voters) => this.#core?.setVoters(voters, options.clock.monotonicMs()),
     });
     this.#ownVoter = new OwnVoterUpkeep(options, {
@@ -179,7 +183,7 @@ export class RaftDriver {
     return this.#core.highWatermark;
   }
 
-  /** The high watermark that the leader has reported, or null if none has reported one yet. */
+  /** The high watermark that the leader has reported, or null if no leader has reported a high watermark yet. */
   get leaderHighWatermark(): Offset | null {
     return this.#core.leaderHighWatermark;
   }
@@ -243,7 +247,10 @@ export class RaftDriver {
     });
   }
 
-  /** Builds a snapshot of committed state, and writes it in the last step. Returns false if it already exists. */
+  /**
+   * Builds a snapshot of committed state in time-sliced steps, and writes the file in the last step. Returns false if
+   * the snapshot already exists.
+   */
   writeSnapshot(state: StateAt): Steps<boolean> {
     const { endOffset } = state.id;
     assert(endOffset <= this.#core.highWatermark, `the snapshot's end offset ${endOffset} is above the high watermark`);
@@ -258,8 +265,8 @@ export class RaftDriver {
   }
 
   /**
-   * Appends one batch. `committed` resolves when the high watermark has passed it, before it is delivered to the
-   * listener. Throws NotLeaderError if this replica is not the leader of `leaderEpoch`.
+   * Appends one batch. `committed` resolves when the high watermark has passed the batch, which happens before the
+   * batch is delivered to the listener. Throws NotLeaderError if this replica is not the leader of `leaderEpoch`.
    */
   append(prepared: PreparedRecords, leaderEpoch: LeaderEpoch): RaftAppended {
     if (this.#stopped || this.#leading !== leaderEpoch)
@@ -315,7 +322,8 @@ export class RaftDriver {
 
   /**
    * Runs one step of the core. Any exception is fatal, because the core has already changed its state and assumes that
-   * it was persisted. For example, a vote that is only in memory could be granted to another candidate after a restart.
+   * the change was persisted. For example, if a vote were not persisted, this replica could vote for another candidate
+   * in the same epoch after a restart.
    */
   #step(act: (moment: Moment) => readonly RaftEffect[]): void {
     try {
@@ -443,7 +451,7 @@ export class RaftDriver {
         this.#step((moment) => this.#core.failed(request, to, { moment, why: failureOf(error) }));
       },
     );
-    // An exception while handling the response is fatal to this replica. No caller is waiting to receive it.
+    // No caller awaits this promise, so an exception from handling the response is reported here as a fatal error.
     handled.catch((error: unknown) => this.#fatal(error));
     if (request.kind === 'endQuorumEpoch') this.#resignationRequests.push(handled);
   }
@@ -610,7 +618,7 @@ export class RaftDriver {
     });
   }
 
-  /** The end offset of what the listener has received. */
+  /** The end offset of the batches that have been delivered to the listener. */
   get #deliveredEndOffset(): Offset {
     return this.#delivery.deliveredEndOffset ?? this.#log.endOffset;
   }

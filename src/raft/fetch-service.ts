@@ -13,7 +13,7 @@ export interface FetchServiceOptions {
   readonly waiting: WaitingRequests;
   /** Whether this replica is the leader of the given epoch. */
   readonly leads: (leaderEpoch: LeaderEpoch) => boolean;
-  /** Passes a fetch that has waited back to the core, to be evaluated again. */
+  /** Passes a parked (waiting) fetch back to the Raft core, which evaluates the fetch again. */
   readonly resume: (request: FetchRequest) => void;
   readonly failed: (error: unknown) => void;
   readonly logger: Logger;

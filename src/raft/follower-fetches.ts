@@ -131,8 +131,8 @@ export class FollowerFetches {
 
 /**
  * Throws unless the records are a valid continuation of the log at the fetch offset. A leader that loses its leadership
- * and truncates its log during a read may send records that another leader wrote. Apache Kafka sends a range of the
- * file as it is at that moment, so it may also send a partial batch (KAFKA-18723).
+ * and truncates its log during a read may send records that another leader wrote. An Apache Kafka leader sends a byte
+ * range straight from the file, so after such a truncation it may also send a partial batch (KAFKA-18723).
  */
 export function ensureFetched({ fetchOffset, lastFetchedEpoch, epoch }: FetchRequest, records: Buffer): void {
   let nextOffset = fetchOffset;

@@ -90,7 +90,7 @@ export class LeaderFetches {
       this.#core.respond(request, respond('SNAPSHOT_NOT_FOUND'));
       return;
     }
-    // A snapshot request counts as a fetch, so the replica stays alive however long the download takes.
+    // A FetchSnapshot request counts as a fetch, so the leader considers the replica alive throughout a long download.
     if (this.#core.state.kind === 'leader') {
       const { progress } = this.#core.state;
       this.#fetched(progress, request, progress.of(request.from).endOffset, moment);

@@ -24,7 +24,10 @@ interface Progress {
   endOffset: Offset;
   lastFetchMs: number;
   lastCaughtUpMs: number | null;
-  /** The leader's log end offset at the last fetch. A replica that reaches it was caught up as of that fetch. */
+  /**
+   * The leader's log end offset at the time of this replica's last fetch. Once the replica reaches this offset, it
+   * counts as having been caught up at that time.
+   */
   leaderEndOffset: Offset;
 }
 
@@ -62,7 +65,8 @@ export class LeaderProgress {
     else if (endOffset >= known.leaderEndOffset) {
       known.lastCaughtUpMs = Math.max(known.lastCaughtUpMs ?? known.lastFetchMs, known.lastFetchMs);
     }
-    // The offset can decrease if a replica without a directory id loses its disk. The high watermark never does.
+    // A replica's end offset can decrease if it has no directory id and loses its disk. Even then, the high watermark
+    // does not decrease.
     known.endOffset = endOffset;
     known.lastFetchMs = nowMs;
     known.leaderEndOffset = leaderEndOffset;

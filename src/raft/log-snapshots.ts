@@ -23,8 +23,8 @@ export interface SnapshotRetention {
 
 /**
  * Loads the newest readable snapshot, and returns the offset `from` at which log replay starts. `snapshot` is null if
- * there is none besides the bootstrap snapshot. Throws SnapshotError if no snapshot covers the records before the log
- * start offset.
+ * no snapshot exists other than the bootstrap snapshot. Throws SnapshotError if no snapshot covers the records before
+ * the log start offset.
  */
 export function loadNewestSnapshot(
   log: QuorumLog,
@@ -74,7 +74,10 @@ export function newSnapshot(id: SnapshotId, content: SnapshotContent, { kraftVer
   return { id, lastContainedLogTimestampMs, records, kraftVersion };
 }
 
-/** Builds a snapshot and writes it in the last step. Returns false if this snapshot or a newer one already exists. */
+/**
+ * Builds a snapshot in time-sliced steps, and writes the file in the last step. Returns false if this snapshot or a
+ * newer one already exists.
+ */
 export function* writeSnapshotOf(
   log: QuorumLog,
   { id, lastContainedLogTimestampMs, records }: StateAt,

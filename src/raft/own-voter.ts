@@ -35,7 +35,10 @@ export class OwnVoterUpkeep {
   readonly #options: OwnVoterOptions;
   readonly #driver: OwnVoterDriver;
   #changeInFlight = false;
-  /** The epoch whose leader has been sent this replica's directory id. With kraft.version 0 the log lacks it. */
+  /**
+   * The last epoch in which this replica reported its directory id to the leader. The report is needed with
+   * kraft.version 0, where the log does not record directory ids.
+   */
   #reportedInEpoch = -1;
   /** The addresses that have already been logged as belonging to another cluster. */
   readonly #foreignAddresses = new Set<string>();
@@ -52,7 +55,10 @@ export class OwnVoterUpkeep {
     return this.#problem;
   }
 
-  /** Logs a cluster id mismatch once per address. The replica keeps retrying, because the other node may be fixed. */
+  /**
+   * Logs a cluster id mismatch once per address. The replica keeps retrying, because an operator may correct the other
+   * node's configuration.
+   */
   reportClusterIdMismatch(error: unknown, address: Address | null): void {
     const isForeign = error instanceof QuorumRefusal && error.error === 'INCONSISTENT_CLUSTER_ID';
     if (!isForeign || address === null) return;
@@ -117,8 +123,8 @@ export class OwnVoterUpkeep {
     const { voters, kraftVersion } = this.#driver.quorum();
     if (kraftVersion === 0) return this.#report(transport, address, epoch);
     if (!autoJoin || this.#driver.core().isVoter || endpoints.length === 0) return null;
-    // If this node's disk was replaced, the old directory's voter is removed first, and a later attempt adds the new
-    // one.
+    // If this node's disk was replaced, the voter set still lists the node with its old directory id. Remove that entry
+    // first. A later attempt adds the node with its new directory id.
     const before = voters.voter(self.replicaId);
     if (before !== undefined) return transport.removeVoter(address, { ...self, directoryId: before.directoryId });
     const kraftVersions = SUPPORTED_KRAFT_VERSIONS;

@@ -48,7 +48,7 @@ export interface QuorumLog extends QuorumLogView {
   deleteOldestSnapshot(highWatermark: Offset): void;
 }
 
-/** The contents of the `quorum-state` file. A voter that lost them could vote twice in one epoch. */
+/** The contents of the `quorum-state` file. A voter that lost this state could vote twice in one epoch. */
 export interface QuorumState {
   readonly leaderEpoch: LeaderEpoch;
   /** -1 when not known. */

@@ -27,7 +27,10 @@ export class QuorumPeers {
     if (address !== null && leaderId !== this.#options.self.replicaId) this.#leader = { leaderId, address };
   }
 
-  /** Called when this replica becomes the leader. The previous leader's announced address may become stale. */
+  /**
+   * Discards the previous leader's announced address, which may become stale. Called when this replica becomes the
+   * leader.
+   */
   forgetLeader(): void {
     this.#leader = null;
   }

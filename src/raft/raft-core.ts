@@ -82,7 +82,7 @@ export class RaftCore {
     return this.#core.highWatermark;
   }
 
-  /** The high watermark that the leader has reported, or null if none has reported one yet. */
+  /** The high watermark that the leader has reported, or null if no leader has reported a high watermark yet. */
   get leaderHighWatermark(): Offset | null {
     const state = this.#core.state;
     if (state.kind === 'follower') return state.hasFetched ? state.leaderHighWatermark : null;
@@ -222,7 +222,8 @@ export class RaftCore {
       this.#leaderDiscovered(leaderId, moment);
     }
     if (request.kind === 'vote' && response.kind === 'vote') this.#voteResponse(request, response, moment);
-    // If this response revealed the leader, the replica has already sent a new fetch and ignores the rest of it.
+    // If this response revealed the leader, the replica has already sent a new fetch. The rest of the response is then
+    // ignored.
     else if (isFetch && this.#core.fetching === null) {
       if (request.epoch === this.#core.epoch) this.#fetches.handleResponse(request, response, moment);
       else this.#core.retryLater(moment);
@@ -448,7 +449,10 @@ export class RaftCore {
     state.deadlineMs = Math.min(state.deadlineMs, nowMs + pauseMs);
   }
 
-  /** Whether this replica has just lost contact with that leader. Other replicas' reports of it are then ignored. */
+  /**
+   * Whether this replica has just lost contact with the leader `leaderId`. If so, it ignores other replicas that still
+   * report that node as the leader.
+   */
   #isLost(leaderId: number): boolean {
     return this.#core.state.kind === 'prospective' && this.#core.state.lostLeaderId === leaderId;
   }
@@ -506,9 +510,10 @@ export class RaftCore {
   }
 
   /**
-   * Runs for election again after an epoch that this replica led. Its vote in that epoch stays its own, so it cannot
-   * help elect a second leader. If it was only briefly isolated, or all nodes restart together, it is the natural
-   * leader. Voters that follow another leader reject its pre-vote.
+   * Stands for election again after an epoch that this replica led. The replica records a vote for itself in that
+   * epoch, so that it cannot help elect a second leader for the same epoch. It is the best candidate if it was only
+   * briefly isolated, or if all nodes restart together. If the other voters already follow another leader, they reject
+   * its pre-vote.
    */
   #leadAgain(moment: Moment): void {
     this.#core.voted = this.#core.self;
@@ -530,7 +535,7 @@ export class RaftCore {
     const grantingVoterIds = this.#core.state.kind === 'candidate' ? [...this.#core.state.granted] : [];
     const progress = new LeaderProgress(this.#core.self, moment.nowMs);
     this.#core.enter({ kind: 'leader', epochStartOffset: null, progress, deadlineMs: this.#nextCheckMs(moment.nowMs) });
-    // Clear the vote, because Kafka's quorum-state file does not record one for a leader either.
+    // Clear the vote to match Kafka, whose quorum-state file records no vote for a leader.
     this.#core.voted = null;
     this.#core.persist();
     this.#core.effect({ kind: 'becomeLeader', leaderEpoch: this.#core.epoch, grantingVoterIds });
@@ -587,7 +592,7 @@ export class RaftCore {
     return this.#core.voters.keys.filter(({ replicaId }) => replicaId !== this.#core.self.replicaId);
   }
 
-  /** A voter votes for itself. */
+  /** Creates the state of a new election. If this replica is a voter, its own vote is already counted. */
   #newElection(): Election {
     return {
       granted: new Set(this.#core.isVoter ? [this.#core.self.replicaId] : []),

@@ -26,8 +26,9 @@ export interface RaftListener {
   handleSnapshot(snapshot: RaftSnapshot): Promise<void>;
   handleCommit(batches: readonly RaftBatch[]): Promise<void>;
   /**
-   * Called when this replica is the leader of `leaderEpoch` and has delivered everything that was committed earlier. It
-   * must not wait for the delivery of its own appends, because that starts only after it has returned.
+   * Called when this replica is the leader of `leaderEpoch` and has delivered everything that was committed earlier.
+   * The listener must not wait here for the delivery of records that it appends, because delivery resumes only after
+   * this call has completed.
    */
   handleLeadership(leaderEpoch: LeaderEpoch): Promise<void>;
   /**

@@ -81,13 +81,16 @@ export type State =
   | ({
       readonly kind: 'prospective';
       deadlineMs: number;
-      /** The leader that this replica followed until it stopped responding. Other replicas may still report it. */
+      /**
+       * The id of the previous leader, if this replica has lost contact with it. Other replicas may still report that
+       * node as the leader.
+       */
       readonly lostLeaderId: number | null;
     } & Election)
   | ({ readonly kind: 'candidate'; deadlineMs: number } & Election)
   | {
       readonly kind: 'leader';
-      /** Null until the LeaderChange record has its offset. */
+      /** The offset of this epoch's LeaderChange record, or null until that record is appended. */
       epochStartOffset: Offset | null;
       readonly progress: LeaderProgress;
       /** The time of the next check that a majority is still fetching. */

@@ -2,8 +2,8 @@
  * Converts between the quorum's messages and Kafka's wire format (KIP-595, 630, 853, 996, 1166). Each Kafka message has
  * a list of topics, which here contains only the metadata topic.
  *
- * Older versions lack directory ids and endpoints, which a quorum with static voters does not need. Vote does not
- * support pre-votes before version 2, and encoding one in an older version fails.
+ * Older API versions lack directory ids and endpoints, which a quorum with static voters does not need. The Vote API
+ * supports pre-votes from version 2 on, so encoding a pre-vote in an older version fails.
  */
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../base/uuid.ts';
@@ -51,7 +51,7 @@ const QUORUM_PARTITION = 0;
 export interface RaftSender {
   readonly clusterId: string;
   readonly endpoints: readonly VoterEndpoint[];
-  /** `fetchMaxWaitMs` of Kafka's quorum. */
+  /** How long the leader may hold a fetch while it waits for new records, like `fetchMaxWaitMs` in Kafka's quorum. */
   readonly fetchMaxWaitMs: number;
   readonly fetchMaxBytes: number;
   readonly fetchSnapshotMaxBytes: number;
@@ -459,7 +459,10 @@ function partitionOf({ error, leaderId, epoch }: RaftResponse) {
   return { partitionIndex: QUORUM_PARTITION, errorCode: errorCode(error), leaderId, leaderEpoch: epoch };
 }
 
-/** Callers pass null for older versions, which have no endpoints field. Those senders know the voters' addresses. */
+/**
+ * Builds the leader's endpoints for a response. Callers pass a null `address` for older API versions, which have no
+ * endpoints field. Nodes that use those versions already know the voters' addresses.
+ */
 function endpointsOf({ leaderId }: RaftResponse, address: Address | null) {
   return address === null || leaderId < 0 ? {} : { nodeEndpoints: [{ nodeId: leaderId, ...onlyAddress(address) }] };
 }

@@ -173,7 +173,7 @@ export class VoterChanges {
     if (leadership === null || kraftVersion === leadership.quorum.kraftVersion) return;
     assert(this.kraftVersionProblem(kraftVersion) === null, `kraft.version ${kraftVersion} is not possible yet`);
     const voters = this.#reported.of(leadership.quorum.voters, leadership.leaderEpoch);
-    // The result is not awaited, because committing any later record also commits this one.
+    // The append is not awaited, because committing any later record also commits these two control records.
     this.#leader.append({ kraftVersion, voters }).catch(() => {});
   }
 
@@ -188,7 +188,8 @@ export class VoterChanges {
     if (!hasCommittedInEpoch) {
       return failed('REQUEST_TIMED_OUT', 'The new leader has not committed a record in its epoch yet. Retry later.');
     }
-    // With static voters only updates are possible, and the leader keeps those in memory.
+    // With static voters (kraft.version 0), voters can be updated but not added or removed. The leader keeps the
+    // updates in memory.
     if (quorum.kraftVersion < 1 && doing !== 'updating') {
       const feature = `kraft.version is ${quorum.kraftVersion}`;
       return failed(

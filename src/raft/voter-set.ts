@@ -76,7 +76,8 @@ export class VoterSet {
   }
 
   /**
-   * The directory id must match too, because a replica that has lost its disk must not vote as if it still had its log.
+   * Whether the voter set contains this replica. The directory id must match too, because a replica that has lost its
+   * disk must not vote as if it still had its log.
    */
   has(voterId: number, directoryId: Uuid): boolean {
     const voter = this.voter(voterId);
