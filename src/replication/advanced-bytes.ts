@@ -1,8 +1,9 @@
 /**
  * Counts the bytes that the high watermark has passed, which a waiting fetch compares with its `min.bytes`.
  *
- * It tracks the batches between the high watermark and the log end. If a slow follower lets too many accumulate,
- * adjacent batches are merged. Their bytes are then counted slightly late, and are lost only if the log is truncated.
+ * The class tracks the size of each batch between the high watermark and the log end. If a slow follower lets too many
+ * batches accumulate, adjacent batches share one entry. Their bytes are then counted slightly late, when the high
+ * watermark passes the last of them. Bytes go uncounted only if the log is truncated.
  */
 import type { Offset } from '../base/flavor.ts';
 

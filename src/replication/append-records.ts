@@ -6,8 +6,8 @@
  *   acks=1   waits until the batch is in the leader's file, so an acknowledged record survives a process kill.
  *   acks=-1  waits until the high watermark has passed the batch, so every ISR member has it.
  *
- * A request has one wait for all its partitions. The number of waits is bounded by the in-flight request limit of the
- * connections, and a wait for replicas ends at the request's timeout.
+ * A request waits once for all its partitions together. The number of waiting requests is bounded by each connection's
+ * limit on in-flight requests. A request waits for replicas no longer than its timeout.
  */
 
 import type { Timer } from '../base/clock.ts';
@@ -34,15 +34,16 @@ export interface AppendEntry {
   /** The transaction coordinator's verdict on a transactional batch. Absent if no verification was requested. */
   readonly verification?: TransactionVerification;
   /**
-   * Set if the caller has decided that the batch must not be appended. Errors of the batch and of the partition take
-   * precedence.
+   * Set if the caller has decided that the batch must not be appended. If the batch is invalid or the partition has an
+   * error, that error is returned instead of this one.
    */
   readonly rejection?: { readonly error: ErrorName; readonly message: string } | undefined;
 }
 
 /**
- * The guard is passed to the append. For a transaction that was already open, the guard never matches, so the append
- * fails if the transaction has ended meanwhile.
+ * The result of verifying a transactional batch with the coordinator (KIP-890). `guard` is a token that the log checks
+ * during the append. If the transaction was already open, `guard` is a token that the log never issued, so the append
+ * fails if the transaction has ended in the meantime.
  */
 export type TransactionVerification =
   | { readonly kind: 'verified'; readonly guard: TransactionGuard }
@@ -59,7 +60,10 @@ export interface AppendRequest {
   readonly nowMs: number;
   /** Iterated once, and each entry is appended before the next is taken. */
   readonly entries: Iterable<AppendEntry>;
-  /** Called at once for an entry that fails without being appended; the results may still wait for other entries. */
+  /**
+   * Called immediately for an entry that fails without being appended, even if the request still waits for other
+   * entries.
+   */
   readonly onRejected?: ((entry: AppendEntry, error: ErrorName) => void) | undefined;
 }
 
@@ -135,7 +139,7 @@ function admit(
   const { records } = entry;
   const partition = partitions.find(entry.topic, entry.partition);
   if (partition === 'UNKNOWN_TOPIC_OR_PARTITION') return failedEntry(partition);
-  // Apache Kafka sends no response in this case.
+  // Apache Kafka sends no response at all if the records are null.
   if (records === null) return failedEntry('INVALID_RECORD', 'a partition to produce to has null records');
   const invalid = validateProduceRecords(records, request.produceVersion);
   if (invalid !== null) return { ...failedEntry(invalid.error, invalid.message), recordErrors: invalid.recordErrors };
@@ -239,7 +243,10 @@ function appendToLog(
   }
 }
 
-/** Having a `code` is not enough, because errors from zlib, the module loader and argument checks have one too. */
+/**
+ * Whether an error comes from the disk. Checking for a `code` property is not enough, because errors from zlib, the
+ * module loader and argument checks also have that property.
+ */
 function isStorageFailure(error: unknown): boolean {
   return error instanceof StorageError || isDiskError(error) || isShortage(error);
 }

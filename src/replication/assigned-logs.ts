@@ -1,4 +1,7 @@
-/** Decides from the cluster metadata which of the logs on a broker's disks are its replicas. The others are stray. */
+/**
+ * Uses the cluster metadata to decide which logs on a broker's disks are replicas assigned to that broker. All other
+ * logs are stray.
+ */
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
 import type { FoundLog } from '../log/directory/log-directory.ts';
@@ -7,8 +10,9 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 export type LogIdentity = Pick<FoundLog, 'topic' | 'partition' | 'topicId'>;
 
 /**
- * Returns the directory that the metadata assigns the log to, or ZERO_UUID if it names none. Returns null for a stray
- * log: its topic was deleted or recreated, or the broker is not a replica of the partition.
+ * Returns the id of the directory to which the metadata assigns the log, or ZERO_UUID if the metadata names no
+ * directory. Returns null if the log is stray, which means that its topic was deleted or recreated, or that the broker
+ * is not a replica of the partition.
  */
 export function assignedDirectoryId(
   image: MetadataImage,

@@ -27,7 +27,10 @@ export class CoordinatorPartitions {
     this.#onTooFewReplicas = onTooFewReplicas;
   }
 
-  /** Appends one batch. Fails unless `leaderEpoch`, the epoch in which the coordinator loaded, is still current. */
+  /**
+   * Appends one batch. `leaderEpoch` is the epoch in which the coordinator loaded its state, and the append fails
+   * unless that epoch is still current.
+   */
   append(
     topicPartition: TopicPartition,
     batch: Buffer,

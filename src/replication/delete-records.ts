@@ -63,7 +63,8 @@ export function deleteRecords(
 }
 
 /**
- * The error for a deletion that was not checkpointed: either the partition has left this broker, or the disk is full.
+ * Returns the error to report when the new log start offset could not be written to the checkpoint file. Either this
+ * broker has stopped leading the partition, or the disk is full.
  */
 function saveError(partition: Partition): ErrorName {
   const leadership = partition.checkLeadership(-1, true);
@@ -72,7 +73,8 @@ function saveError(partition: Partition): ErrorName {
 
 function reportedLowWatermark(error: ErrorName, partition: Partition, begun: DeletedRecords): Offset {
   if (error === 'NONE') return partition.lowWatermark;
-  // A timeout does not undo the leader's deletion. Like Apache Kafka, report the low watermark from before the wait.
+  // A timeout does not undo the deletion on the leader. Like Apache Kafka, report the low watermark as it was before
+  // the request began to wait for the followers.
   return error === 'REQUEST_TIMED_OUT' ? begun.lowWatermark : -1;
 }
 

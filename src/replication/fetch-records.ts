@@ -11,8 +11,8 @@
  * respect the partition and request limits.
  *
  * Requests with thousands of partitions, or with reads from files, are time-sliced. Each partition is then read at a
- * different moment, which Kafka's guarantees allow. A wait starts after all reads, and checks for offsets that moved
- * meanwhile.
+ * different moment, which Kafka's guarantees allow. A request starts to wait only after all its partitions have been
+ * read, and it first checks whether any offsets advanced during the reads.
  *
  * Hot path: data in the log's tail cache is served without a promise or a copy. Results refer to the log's buffers.
  */
@@ -89,7 +89,10 @@ export interface FetchServices {
   readonly timeBudget: SliceBudget;
   /** Throttles followers that are not in the ISR. */
   readonly throttle: Pick<ReplicationThrottle, 'isOverLimit' | 'responded' | 'sent'>;
-  /** A pool for records that are used by only one response. The sender of the response releases the buffers. */
+  /**
+   * A pool of buffers for records that only one response uses. The code that sends the response returns the buffers to
+   * the pool.
+   */
   readonly readBuffers?: BufferPool | undefined;
   /** False if the limit of waiting fetches is reached. The request then returns the available data immediately. */
   mayWait(): boolean;
@@ -142,7 +145,10 @@ function respondOrWait(
 class FetchRead {
   readonly results: FetchResult[] = [];
   sizeInBytes = 0;
-  /** Whether to respond without waiting, because there is something to report or more data than one read returned. */
+  /**
+   * Whether to respond without waiting. This is true if there is something other than records to report, or if more
+   * data is available than this pass could return.
+   */
   urgent: boolean;
   readonly #partitions: PartitionLookup;
   readonly #throttle: FetchServices['throttle'];
@@ -152,15 +158,17 @@ class FetchRead {
   readonly #recordProgress: boolean;
   #index = 0;
   /**
-   * Once a file has been read, the time budget is checked for every partition. A read from the page cache may finish in
-   * the same event-loop iteration, and costs as much as hundreds of idle partitions.
+   * True once this pass has read from a file. From then on, the time budget is checked for every partition, because a
+   * read from the page cache may finish in the same event-loop iteration and costs as much as hundreds of idle
+   * partitions.
    */
   #hasReadFile = false;
   /** The partitions that returned records, in result order. */
   readonly #readPartitions: Partition[] = [];
 
   /**
-   * `recordProgress` updates the request metrics and the follower's position. It is false for the read after a wait.
+   * If `recordProgress` is true, the pass updates the request metrics and the follower's position. It is false when a
+   * request reads its partitions a second time after waiting for data.
    */
   constructor(
     { partitions, throttle, timeBudget, readBuffers }: FetchServices,
@@ -270,11 +278,13 @@ class FetchRead {
     const offsets = offsetsOf(partition);
     const endOffset = readableEndOffset(offsets, partition, request.isolation);
     const minOneBatch = this.sizeInBytes === 0;
-    // A negative limit is rejected below, but only if there is data to return. A negative remainder counts as 0.
+    // A negative `partitionMaxBytes` is rejected below, but only if there is data to return. If earlier partitions have
+    // used up the request's `maxBytes`, the limit for this partition is 0.
     const maxBytes = Math.max(0, Math.min(fetch.partitionMaxBytes, request.maxBytes - this.sizeInBytes));
     const heldBack = this.#isOverLimit(partition);
     if (fetchOffset >= endOffset || (maxBytes === 0 && !minOneBatch) || heldBack) {
-      // Respond immediately if only a size limit withheld data. Throttled data is a reason to wait.
+      // If records are available but a size limit excludes them, respond immediately. If the replication throttle
+      // withholds them, let the request wait.
       if (fetchOffset < endOffset && !heldBack) this.urgent = true;
       const aborted = request.isolation === 'transactions-committed' ? noAbortedTransactions : null;
       this.results.push(this.#result(fetch, offsets, noRecords, aborted, null));
@@ -361,7 +371,10 @@ class FetchRead {
   }
 }
 
-/** A partition's offsets from before the read, so that a subsequent wait can detect that they have moved. */
+/**
+ * A partition's offsets as they were before it was read. A request that goes on to wait for data compares them with the
+ * current offsets to detect changes.
+ */
 interface PartitionOffsets {
   readonly highWatermark: Offset;
   readonly lastStableOffset: Offset;
@@ -381,7 +394,8 @@ const noAbortedTransactions: readonly AbortedTransaction[] = [];
 function readableEndOffset(offsets: PartitionOffsets, partition: Partition, isolation: FetchIsolation): Offset {
   switch (isolation) {
     case 'log-end':
-      // Not the log end offset, because a follower must not get a record that the leader could still lose.
+      // Followers read only up to the written end offset, not the log end offset, because a follower must not get a
+      // record that the leader could still lose.
       return partition.log.writtenEndOffset;
     case 'high-watermark':
       return offsets.highWatermark;

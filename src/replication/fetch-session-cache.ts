@@ -1,9 +1,12 @@
 /**
  * A broker's cache of fetch sessions, and its eviction policy (KIP-227).
  *
- * When the cache is full, a new session evicts the least recently used one if that has been idle for longer than
- * `evictionMs`. Otherwise it may evict an old enough session of no higher rank. Followers rank above consumers, and
- * more partitions rank above fewer. Getting no session is not an error: the client continues with full fetch requests.
+ * When the cache is full, a new session evicts the least recently used session if that session has been idle for longer
+ * than `evictionMs`. Otherwise the new session may evict a session that does not rank higher than itself. Followers
+ * rank above consumers, and sessions with more partitions rank above those with fewer. The evicted session must be
+ * older than `evictionMs`, unless a follower evicts a consumer.
+ *
+ * It is not an error if no session can be created. The client then continues with full fetch requests.
  */
 import type { Random } from '../base/random.ts';
 import type { ErrorName } from '../wire/errors.ts';

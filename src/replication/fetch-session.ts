@@ -5,8 +5,9 @@
  *   incremental (epoch n = 1, 2 …)  -> updates the session's partitions, and returns only those that changed
  *   epoch -1                        -> closes the session, and responds without one
  *
- * A session stores the epoch that the next request must carry, which exposes a duplicate or lost request. A partition
- * that returned data moves to the end of the read order, so the response size limit starves none.
+ * A session stores the epoch that the next request must carry, so that a duplicate or lost request is detected. A
+ * partition that returned data moves to the end of the read order, so that the response size limit does not starve any
+ * partition.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
@@ -25,7 +26,7 @@ export function nextSessionEpoch(sessionEpoch: number): number {
 /** The topic name is '' while the topic id is unknown. */
 export type RequestedPartition = FetchPartition;
 
-/** Identity of a partition in requests by name and by id. */
+/** Returns a key that identifies a partition, whether the request refers to the topic by name or by id. */
 export function partitionKey(partition: { topic: string; topicId: Uuid; partition: number }): string {
   return partition.topicId === ZERO_UUID
     ? `${partition.partition}/${partition.topic}`

@@ -1,9 +1,10 @@
 /**
  * The leader's view of one follower, derived from its fetch requests (Kafka's Replica).
  *
- * A follower that fetches from the leader's log end is caught up as of that fetch. A follower that fetches from where
- * the log ended at its previous fetch is caught up as of the previous fetch. A follower that always reads everything
- * available therefore counts as caught up even while the log grows.
+ * If a follower fetches from the leader's log end offset, it counts as caught up at the time of that fetch. If it
+ * fetches from the offset that was the leader's log end at its previous fetch, it counts as caught up at the time of
+ * the previous fetch. A follower that always reads everything available therefore counts as caught up even while the
+ * log grows.
  */
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 

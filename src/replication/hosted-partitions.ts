@@ -7,8 +7,9 @@
  *
  * The metadata log decides what is hosted. Only `apply` adds and removes partitions, and it is called in log order.
  *
- * High watermarks are written to `replication-offset-checkpoint` periodically and at shutdown, because a follower that
- * becomes leader must not report a lower one than before. A leader without followers could recompute its own.
+ * High watermarks are written to `replication-offset-checkpoint` periodically and at shutdown, because a restarted
+ * follower that becomes the leader must not report a lower high watermark than before. Only a leader without followers
+ * could recompute its high watermark from the log.
  */
 import { AssertionError, assert } from '../base/assert.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
@@ -69,7 +70,10 @@ export interface HostedPartitionsOptions {
   readonly brokerId: number;
   readonly clock: Clock;
   readonly timer: Timer;
-  /** The time budgets for work on thousands of partitions: `timeBudget` for background work, `requestBudget` for requests. */
+  /**
+   * The time-slicing budgets for work on thousands of partitions: `timeBudget` is for background work, and
+   * `requestBudget` is for requests.
+   */
   readonly timeBudget: SliceBudget;
   readonly requestBudget: SliceBudget;
   readonly logs: ReplicaLogs;
@@ -101,7 +105,9 @@ export interface HostedPartitionsOptions {
    * and unload their state in response.
    */
   readonly onLeadershipChange: (partition: Partition, leads: boolean) => void;
-  /** Called when a log is not in the directory that the metadata names, or the metadata names none. */
+  /**
+   * Called when a log is not in the directory that the metadata assigns to it, or the metadata assigns no directory.
+   */
   readonly onMisplaced: (replica: {
     readonly topicId: Uuid;
     readonly partition: number;
@@ -187,7 +193,10 @@ export class HostedPartitions implements PartitionLookup {
     for (const waiter of [...this.#waitingFetches]) waiter.leadershipChanged();
   }
 
-  /** Ends all waits, as a lost leadership would, and writes the last checkpoint. The logs are closed by their owner. */
+  /**
+   * Completes all waiting requests as if this broker had lost the leadership, and writes the final high watermark
+   * checkpoint. It does not close the logs, which belong to the log directories.
+   */
   stop(): void {
     this.#stopped = true;
     this.#checkpointTimer?.cancel();
@@ -201,8 +210,9 @@ export class HostedPartitions implements PartitionLookup {
   }
 
   /**
-   * Applies a metadata change. A large change is time-sliced and returns a promise, which the next change must wait
-   * for. Only a broken invariant makes it fail. A log that cannot be created takes its storage offline instead.
+   * Applies a metadata change. A large change is time-sliced and returns a promise, which the caller must await before
+   * applying the next change. The call fails only if an invariant is broken. If a log cannot be created, its log
+   * directory goes offline and the call still succeeds.
    */
   apply(changes: TopicChanges): void | Promise<void> {
     const applied = runTimeSliced(this.#steps(changes), this.#options.timeBudget, () => !this.#stopped);
@@ -215,7 +225,7 @@ export class HostedPartitions implements PartitionLookup {
       if (this.#topics.get(name)?.topicId === topicId) yield* this.#deleteTopic(name);
     }
     for (const { topic, partition, current } of changes.changedPartitions) {
-      // The name may stand for a topic that was deleted and created again between two calls.
+      // The topic may have been deleted and recreated under the same name since the last call of `apply`.
       const known = this.#topics.get(topic.name);
       if (known !== undefined && known.topicId !== topic.topicId) yield* this.#deleteTopic(topic.name);
       this.#applyPartition(this.#hostedTopic(topic), topic, partition, current);
@@ -344,7 +354,10 @@ export class HostedPartitions implements PartitionLookup {
     if (found instanceof Partition) found.writesPaused();
   }
 
-  /** Each high watermark is read at a different moment, which is harmless because a checkpoint always lags. */
+  /**
+   * Checkpoints the high watermarks in time-sliced steps. Each high watermark is read at a different moment, which is
+   * harmless because a checkpoint is allowed to lag.
+   */
   *#checkpointHighWatermarks(): Steps<void> {
     if (!this.#highWatermarksMoved()) return;
     const highWatermarks = new Map<string, Offset>();
@@ -382,7 +395,7 @@ export class HostedPartitions implements PartitionLookup {
         if (!this.#stopped) this.#scheduleCheckpoint();
       };
       const written = runTimeSliced(this.#checkpointHighWatermarks(), this.#options.timeBudget, () => !this.#stopped);
-      // Only a broken invariant rejects this promise, and that must not be caught.
+      // This promise rejects only if an invariant is broken, so the rejection is deliberately left unhandled.
       if (written instanceof Promise) void written.then(next);
       else next();
     });
@@ -426,7 +439,8 @@ export class HostedPartitions implements PartitionLookup {
 
   #applyState(partition: Partition, state: PartitionState): void {
     if (partition.busy !== null) {
-      // The truncation must finish before the partition may lead. Later states are queued after this one.
+      // The log is being truncated, and the truncation must finish before this broker may lead the partition. Later
+      // state changes are queued after this one.
       const applyLater = (): void => this.#applyLater(partition, state);
       partition.busy.then(applyLater, applyLater);
       return;
@@ -515,8 +529,8 @@ export class HostedPartitions implements PartitionLookup {
   }
 
   /**
-   * Retries opening a log until it succeeds or the partition is removed. Used when the disk is full, file descriptors
-   * have run out or the partition's folder is taken.
+   * Retries opening a log until it succeeds or the partition is removed. This is used when the disk is full, file
+   * descriptors have run out, or the partition's folder belongs to something else (FolderTakenError).
    */
   #openLater(topic: TopicIdentity, index: number, state: PartitionState): void {
     this.#unopened.set(`${topic.topicId}:${index}`, { topic, index, state });

@@ -1,7 +1,8 @@
 /**
  * Sends the leader's ISR changes to the controller. One AlterPartition request is in flight at a time, and changes that
- * arise meanwhile are batched into the next, up to a size limit. A change without a definite response is retried. It
- * stays pending on the partition, which treats a replica as in sync for as long as it might be in the ISR.
+ * arise meanwhile are batched into the next request, up to a size limit. A change whose outcome is unknown is retried.
+ * Until the outcome is known, the change stays pending on the partition, and the partition treats every replica that
+ * might be in the ISR as in sync.
  */
 
 import type { Timer, TimerHandle } from '../base/clock.ts';

@@ -1,6 +1,7 @@
 /**
- * Redirects a consumer to an in-sync replica in its own rack that has the fetch offset (KIP-392, Kafka's
- * RackAwareReplicaSelector). The leader serves the consumer if it is in that rack or there is no such replica.
+ * Redirects a consumer to an in-sync replica that is in the consumer's rack and has the fetch offset (KIP-392, Kafka's
+ * RackAwareReplicaSelector). The leader serves the consumer itself if the leader is in that rack or there is no such
+ * replica.
  */
 import type { Offset } from '../base/flavor.ts';
 import type { Partition } from './partition.ts';

@@ -1,6 +1,7 @@
 /**
- * Makes a request wait for offsets in several partitions, and completes it once with a result for each (Kafka's
- * DelayedOperation for Produce and DeleteRecords). The results exist from the start and are updated as each wait ends:
+ * Makes a request wait for offsets in several partitions, and completes the request once, with a result for each
+ * partition (Kafka's DelayedOperation for Produce and DeleteRecords). The caller creates the results in advance, and
+ * each result is updated when the wait for its partition ends:
  *
  *   add --offset reached, or partition failed--> settle(NONE or the error)
  *       --timeout--> settle('REQUEST_TIMED_OUT'), and the partition drops the wait

@@ -103,7 +103,7 @@ export interface PartitionOptions {
 }
 
 const NO_STATE: PartitionState = { leader: -1, leaderEpoch: -1, partitionEpoch: -1, isr: [], replicas: [] };
-/** Empty collections shared by all partitions that never needed their own, to save memory. Never add to them. */
+/** Empty collections that partitions share until they need their own, which saves memory. Never add to them. */
 const NO_FOLLOWERS: Map<number, FollowerProgress> = new Map();
 const NO_FETCH_WAITERS: Set<FetchWaiter> = new Set();
 const NO_LISTENERS: Set<PartitionListener> = new Set();
@@ -137,7 +137,10 @@ export class Partition {
   #listeners = NO_LISTENERS;
   readonly #advancedBytes = new AdvancedBytes();
   #watchedWrite: Promise<void> | null = null;
-  /** On a follower, this field and the next hold the leader's last reported offsets, which local writes may lag. */
+  /**
+   * On a follower, this field and the next hold the offsets that the leader last reported. The local log may not have
+   * reached those offsets yet.
+   */
   #leaderHighWatermark: Offset = 0;
   #leaderLogStartOffset: Offset = 0;
   #closed: ErrorName | null = null;
@@ -153,7 +156,7 @@ export class Partition {
     this.#lagTimeMaxMs = options.lagTimeMaxMs;
     this.#nowMs = options.nowMs;
     this.#events = options.events;
-    // After an unclean stop the checkpoint may be ahead of the log that recovery left.
+    // After an unclean shutdown, the checkpointed high watermark may be beyond the end of the recovered log.
     const { logStartOffset, writtenEndOffset } = options.log;
     this.#highWatermark = Math.max(logStartOffset, Math.min(options.checkpointedHighWatermark, writtenEndOffset));
   }
@@ -280,7 +283,8 @@ export class Partition {
       this.metrics.appended(result.lastOffset - result.firstOffset + 1, result.sizeInBytes);
       this.#watchWrite(result.written);
     } else {
-      // A duplicate batch may be waiting for a replica that no longer counts as in sync.
+      // A duplicate batch appends nothing, but its acknowledgement may be blocked by a replica that has stopped
+      // counting as in sync. Recompute the high watermark to release the acknowledgement.
       this.#maybeAdvanceHighWatermark();
     }
     return result;
@@ -321,8 +325,8 @@ export class Partition {
   /** Proposes an ISR without the followers that have not caught up within `replica.lag.time.max.ms`. */
   maybeShrinkIsr(): void {
     if (!this.isLeader || this.#followers.size === 0) return;
-    // A replica that was about to join the ISR stops counting when it lags or is fenced. No event signals that, so
-    // recompute the high watermark here.
+    // A replica that is about to join the ISR holds back the high watermark, but only until it lags or is fenced. No
+    // event signals that moment, so recompute the high watermark here.
     this.#maybeAdvanceHighWatermark();
     if (this.#pendingIsr !== null) return;
     const isr = this.#state.isr.filter((replica) => {
@@ -343,7 +347,8 @@ export class Partition {
     if (!this.isLeader || state.leader !== this.#brokerId || state.leaderEpoch !== this.#state.leaderEpoch) return;
     if (state.partitionEpoch < this.#state.partitionEpoch) return;
     this.#pendingIsr = null;
-    // The response has no ELR. Until the metadata arrives, any replica that left an ISR below its minimum may be in it.
+    // The AlterPartition response does not include the eligible leader replicas (ELR). If the ISR is below
+    // `min.insync.replicas`, assume until the metadata arrives that every replica that left the ISR is in the ELR.
     const { isr, elr = [] } = this.#state;
     const candidates = state.isr.length < this.effectiveMinInsyncReplicas ? [...elr, ...isr] : [];
     this.#state = {
@@ -398,11 +403,11 @@ export class Partition {
     if (this.#pendingIsr !== null || this.#state.isr.includes(replicaId)) return;
     const epochStart = this.#leaderEpochStartOffset ?? 0;
     if (follower.logEndOffset < this.#highWatermark || follower.logEndOffset < epochStart) return;
-    // If elected, the follower would expose records deleted while it was offline. This fetch's response gives it the
-    // new log start offset.
+    // Do not add a follower whose log start offset is behind the leader's. If it were elected, it would expose records
+    // that were deleted while it was offline. The response to this fetch gives it the new log start offset.
     if (follower.logStartOffset < this.log.logStartOffset) return;
-    // The high watermark does not advance below min.insync.replicas, so a follower that has reached it may still lack
-    // much of the log.
+    // While the ISR is smaller than `min.insync.replicas`, the high watermark does not advance. A follower that has
+    // reached the high watermark may then still lack much of the log, so it must also be caught up.
     if (!this.hasEnoughInSyncReplicas && !this.#isCaughtUp(follower)) return;
     if (this.#events.isIsrEligible(replicaId)) this.#proposeIsr([...this.#state.isr, replicaId]);
   }
@@ -439,7 +444,10 @@ export class Partition {
     this.#followLeaderOffsets();
   }
 
-  /** After an unclean election or a truncation, the same offsets can hold other records, which may be uncommitted. */
+  /**
+   * Discards the offsets that the leader last reported. After an unclean election or a truncation, the same offsets can
+   * refer to different records, which may be uncommitted.
+   */
   #forgetLeaderOffsets(): void {
     this.#leaderHighWatermark = 0;
     this.#leaderLogStartOffset = 0;
@@ -453,9 +461,9 @@ export class Partition {
   }
 
   /**
-   * Truncates the records that the leader does not have. If `offset` is below the log start offset, the leader may have
-   * earlier records too, so the log restarts at 0 and the next fetch discovers where they begin. Rejects with
-   * StorageError.
+   * Truncates the records that the leader does not have. If `offset` is below this log's start offset, the leader may
+   * also have earlier records than this log. The log is then emptied and restarts at offset 0, and the next fetch
+   * discovers the leader's log start offset. Rejects with StorageError.
    */
   truncateTo(offset: Offset): Promise<void> {
     if (offset < this.log.logStartOffset) return this.truncateFullyAndStartAt(0);
@@ -544,7 +552,7 @@ export class Partition {
   async saveLogStartOffset(): Promise<void> {
     const log = this.#log;
     await log.saveLogStartOffset();
-    // Another directory has checkpoints of its own.
+    // If the log moved to another directory in the meantime, the offset must be checkpointed in that directory too.
     if (log !== this.#log) await this.saveLogStartOffset();
   }
 
@@ -620,7 +628,8 @@ export class Partition {
       this.#followLeaderOffsets();
       return;
     }
-    // Nothing is committed while the ISR is below its minimum, because ELR members would lack it (KIP-966).
+    // No record is committed while the ISR is smaller than `min.insync.replicas`, because the eligible leader replicas
+    // would not have that record (KIP-966).
     if (!this.hasEnoughInSyncReplicas) return;
     const { writtenEndOffset } = this.log;
     let highWatermark = writtenEndOffset;
@@ -633,8 +642,8 @@ export class Partition {
   }
 
   /**
-   * A replica that is about to join the ISR already counts. Otherwise it could never reach the high watermark of a busy
-   * partition.
+   * Whether the high watermark must wait for this replica. A replica that is about to join the ISR already counts as in
+   * sync. Otherwise, on a busy partition, the high watermark would keep moving ahead and the replica could never join.
    */
   #countsAsInSync(replica: number, follower: FollowerProgress): boolean {
     if (this.#state.isr.includes(replica) || this.#pendingIsr?.includes(replica) === true) return true;
@@ -647,7 +656,8 @@ export class Partition {
 
   #advanceHighWatermark(highWatermark: Offset): void {
     this.#highWatermark = highWatermark;
-    // This call lets the log drop its completed transactions. Nothing else makes it on a follower or an unread log.
+    // As a side effect, `lastStableOffset` makes the log discard its completed transactions. On a follower, or on a log
+    // that nobody reads, this is the only call of that method.
     this.log.lastStableOffset(highWatermark);
     const bytes = this.#advancedBytes.advanceTo(highWatermark);
     const committed = reachedCount(this.#committedWaiters, highWatermark);

@@ -46,7 +46,8 @@ export class ProducerIds {
     const producerId = this.#block.firstProducerId + this.#used;
     this.#used++;
     if (this.#nextBlock === null && this.#used >= this.#block.count * prefetchThreshold) {
-      // A failed prefetch is reported only once the block is empty. #requestBlock never rejects.
+      // A failed prefetch is ignored. Producers get an error only if the allocation still fails once the current block
+      // is used up. #requestBlock never rejects.
       void this.#requestBlock();
     }
     return producerId;

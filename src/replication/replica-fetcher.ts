@@ -60,9 +60,15 @@ interface Followed {
   notBeforeMs: number;
   /** The last backoff after UNKNOWN_LEADER_EPOCH, which gives a new leader time to learn of its election. */
   epochBackoffMs: number;
-  /** The position held by the leader's session and used by the in-flight fetch, or null if it is not in the session. */
+  /**
+   * The fetch position that the leader's session stores for this partition, and that the fetch in flight uses. Null if
+   * the partition is not in the session.
+   */
   requested: FollowedPosition | null;
-  /** The last log start offset for which this fetcher requested a checkpoint. The log retries one that fails. */
+  /**
+   * The last log start offset for which this fetcher requested a checkpoint. The log itself retries a failed
+   * checkpoint.
+   */
   savingLogStartOffset: Offset;
 }
 
@@ -72,7 +78,9 @@ interface Changes {
   readonly forgotten: readonly FollowedPosition[];
   /** Whether more partitions are ready than this fetch may add to the session. */
   readonly hasMore: boolean;
-  /** A checkpoint is in flight, so a log start offset among the positions is about to be outdated. */
+  /**
+   * Whether a log start offset is being checkpointed. If so, one of the offsets in `positions` will soon be outdated.
+   */
   readonly isSaving: boolean;
 }
 
@@ -88,9 +96,15 @@ const FIRST_VERSION_WITH_REPLICA_STATE = 15;
 const ADDED_PER_FETCH_MAX = 500;
 /** How long a throttled fetcher waits before it checks the throttle again. */
 const THROTTLED_MS = 100;
-/** The initial backoff when this follower learns of a new leader before the leader does. It doubles on each retry. */
+/**
+ * The initial backoff when this follower learns of a leader's election before the elected broker does. The backoff
+ * doubles on each retry.
+ */
 const EPOCH_BACKOFF_MS = 10;
-/** Caps the fetch wait while a log start offset is being checkpointed, because DeleteRecords needs the next fetch. */
+/**
+ * The maximum wait of a fetch while a log start offset is being checkpointed. The wait is short because only the next
+ * fetch reports the new offset, and a DeleteRecords request on the leader is waiting for that report.
+ */
 const SAVING_WAIT_MAX_MS = 10;
 
 export class ReplicaFetcher {
@@ -216,7 +230,10 @@ export class ReplicaFetcher {
     return { positions, forgotten, hasMore, isSaving: this.#savesInFlight > 0 };
   }
 
-  /** Replication continues during the checkpoint, so a slow sync does not delay producers. */
+  /**
+   * Checkpoints the log start offset if it has changed. Replication continues during the checkpoint, so a slow fsync
+   * does not delay producers.
+   */
   #saveLogStartOffset(followed: Followed): void {
     const { logStartOffset, savedLogStartOffset } = followed.partition.log;
     if (savedLogStartOffset === logStartOffset || followed.savingLogStartOffset === logStartOffset) return;
@@ -327,7 +344,8 @@ export class ReplicaFetcher {
     let taken = 0;
     for (const { topicId, partitions } of response.responses) {
       for (const data of partitions) {
-        // Any append may be slow, because the first records of a leader epoch cause file writes.
+        // Check the time budget for each partition. Any append may be slow, because the first records of a leader epoch
+        // cause file writes.
         if (taken++ > 0 && timeBudget.isSpent()) await timeBudget.nextIteration();
         const followed = this.#followed.get(followedKey({ topicId, partition: data.partitionIndex }));
         // A partition that was added while the fetch was in flight was not part of the request.
@@ -388,8 +406,9 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Resolves when the records are in the file. The leader treats the next fetch offset as replicated, so they must
-   * survive a process kill first. If the disk is full, this partition backs off and the others continue.
+   * Resolves when the records are in the file. The leader treats everything below the next fetch offset as replicated,
+   * so the records must be able to survive a process kill before that fetch is sent. If the disk is full, this
+   * partition backs off and the other partitions continue.
    */
   #written(followed: Followed, { lastOffset, written }: Appended): Promise<void> {
     return new Promise((resolve) => {
@@ -480,7 +499,8 @@ export class ReplicaFetcher {
     const { backoffMs } = this.#options.settings;
     let pauseMs = backoffMs;
     if (error === 'UNKNOWN_LEADER_EPOCH') {
-      // This broker saw the new metadata before the leader did. Retry soon, because acks=all writes wait for it.
+      // This broker saw the new metadata before the leader did. Retry soon, because acks=all writes are waiting for
+      // this follower.
       followed.epochBackoffMs = Math.min(backoffMs, Math.max(EPOCH_BACKOFF_MS, 2 * followed.epochBackoffMs));
       pauseMs = followed.epochBackoffMs;
     }
@@ -496,9 +516,10 @@ function isCurrent({ partition, leaderEpoch }: Followed): boolean {
 }
 
 /**
- * Whether this log ends at the leader's log start offset with batches from an earlier epoch that may be uncommitted.
- * The leader deletes its epoch history with its records, so it cannot detect a divergence there. No consumer would read
- * those batches, but their transactions would stay open on this replica.
+ * Whether this log ends exactly at the leader's log start offset, with batches from an earlier epoch that may be
+ * uncommitted. The leader cannot detect whether those batches diverge from its own log, because it deletes its epoch
+ * history together with its records. This replica must therefore discard them. No consumer would read the batches, but
+ * their transactions would stay open on this replica.
  */
 function endsUnchecked({ log, highWatermark, leaderEpoch }: Partition, leaderLogStartOffset: Offset): boolean {
   return log.logEndOffset === leaderLogStartOffset && highWatermark < log.logEndOffset && log.latestEpoch < leaderEpoch;
@@ -536,8 +557,9 @@ function positionOf(partition: Partition, currentLeaderEpoch: LeaderEpoch): Foll
 }
 
 /**
- * Returns the offset to truncate to. `diverging.epoch` is the leader's latest epoch at or below this log's last one,
- * and it ends at `endOffset`. If this log lacks that epoch, the next response truncates further back.
+ * Returns the offset to truncate to. `diverging.epoch` is the leader's largest epoch that does not exceed this log's
+ * last epoch, and `diverging.endOffset` is where that epoch ends on the leader. If this log does not contain that
+ * epoch, the next fetch response causes a further truncation.
  */
 function truncationOffset(
   { log }: Partition,

@@ -7,9 +7,12 @@
  *     switching --new target--> a separate move starts after this one ends
  *     any --a disk fails--> ended: the future log or the partition goes offline with its directory
  *
- * The current log serves until the switch and the future log after it, and both have the same records at that moment.
- * The future log's folder gets its final name only when every acknowledged record is synced in it, and the old folder
- * is deleted after that. After a crash, the log with the later last epoch, or else the larger end offset, is complete.
+ * The current log serves requests until the switch, and the future log serves them afterwards. At the moment of the
+ * switch, both logs have the same records. The future log's folder gets its final name only when every acknowledged
+ * record is synced in that folder. The old folder is deleted after the rename.
+ *
+ * After a crash, the complete log is the one whose last leader epoch is higher. If the epochs are equal, it is the one
+ * with the larger end offset.
  */
 import type { Timer } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
@@ -205,7 +208,10 @@ export class ReplicaMoves {
 class ReplicaMove {
   /** Resolves when the move has ended for any reason. It never rejects. */
   readonly ended: Promise<void>;
-  /** The target of a later request that arrived too late to cancel this move. */
+  /**
+   * The target directory of a later request that arrived too late to cancel this move. A move to that directory starts
+   * when this move ends.
+   */
   nextPath: string | null = null;
   readonly #options: ReplicaMovesOptions;
   readonly #partition: Partition;
@@ -280,8 +286,8 @@ class ReplicaMove {
     for (;;) {
       await this.#pause(0);
       if (this.#isOver) return false;
-      // Report the new directory only once the future log has nearly caught up. If the old directory then failed, the
-      // future log would become the replica.
+      // Report the new directory to the controller only once the future log has nearly caught up. After the report, a
+      // failure of the old directory makes the future log the replica, even if the copy is incomplete.
       if (!(await this.#aligned()) || !(await this.#copyAll())) {
         await this.#pause(SHORTAGE_RETRY_MS);
         continue;
@@ -365,8 +371,9 @@ class ReplicaMove {
   }
 
   /**
-   * Copies at the throttled rate until the future log reaches a recent end offset of the current log, and returns false
-   * if it did not. This never fully catches up with a busy producer, so `#copyRest` copies the remainder.
+   * Copies records at the throttled rate until the future log reaches a recent end offset of the current log. Returns
+   * false if the copy stopped before that offset. While producers keep appending, this method never catches up
+   * completely, so `#copyRest` copies the remainder.
    */
   async #copyAll(): Promise<boolean> {
     const { throttle } = this.#options;
@@ -416,7 +423,10 @@ class ReplicaMove {
     return read.kind === 'records' ? read.records : null;
   }
 
-  /** False if the current log was reset to start before the future log's start offset. */
+  /**
+   * Whether the future log starts at or before the current log's start offset. This is false if the current log was
+   * reset to an earlier offset.
+   */
   get #hasFirst(): boolean {
     return this.#future.logStartOffset <= this.#current.logStartOffset;
   }
@@ -460,7 +470,7 @@ class ReplicaMove {
     while (future.logEndOffset < current.logEndOffset) {
       const before = future.logEndOffset;
       const read = current.read(this.#nextOffset, COPY_BYTES, { minOneBatch: true, endOffset: current.logEndOffset });
-      // The records are no longer in memory.
+      // The remaining records are not in the tail cache, so they cannot be copied synchronously.
       if (read instanceof Promise || read.kind !== 'records') return false;
       if (this.#append(read.records) === null || future.logEndOffset === before) return false;
     }
@@ -489,12 +499,13 @@ class ReplicaMove {
     try {
       await this.#unlessStopped(future.flush());
     } catch (error) {
-      // Discard the old log if the topic was deleted. Keep it if the target failed, because the copy may be incomplete.
+      // If the flush failed because the topic was deleted, discard the old log. If the target directory failed, keep
+      // the old log, because the copy may be incomplete.
       if (!this.#target.offline) source.discard(current);
       throw error;
     }
-    // Until the target has checkpointed the log start offset, only the source's checkpoint keeps deleted records
-    // deleted.
+    // Keep the old log until the target directory has checkpointed the log start offset. Until then, only the source
+    // directory's checkpoint prevents deleted records from reappearing after a crash.
     await this.#unlessStopped(future.saveLogStartOffset());
     const isUnsaved = () => future.savedLogStartOffset < Math.min(current.logStartOffset, future.logStartOffset);
     while (isUnsaved() && !this.#stopped && !future.offline) await this.#pause(SHORTAGE_RETRY_MS);
@@ -503,7 +514,8 @@ class ReplicaMove {
     // The topic may have been deleted by now, and the folder with it.
     if (this.#target.log(topic, partition) === future) this.#target.renameToCurrent(future);
     future.resumeCleaning();
-    // Any writes that are waiting for disk space in the old log are already in the new one.
+    // The old log may have writes that are paused for lack of disk space. They can be dropped, because their records
+    // are already in the new log.
     await current.settled();
     source.discard(current);
     logger.info('moved a log to another directory', { topic, partition, directory: future.directory });

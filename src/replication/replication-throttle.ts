@@ -20,7 +20,10 @@ export interface ReplicationThrottleOptions {
 export class ReplicationThrottle {
   readonly #options: ReplicationThrottleOptions;
   readonly #rate: SampledRate;
-  /** Caches the parsed settings by their text. There are only a few, and only during reassignments. */
+  /**
+   * Caches the parsed lists of throttled replicas, keyed by the config value. The cache stays small, because these
+   * configs are set only during reassignments.
+   */
   readonly #partitionsOf = new Map<string, ReadonlySet<number>>();
 
   constructor(options: ReplicationThrottleOptions) {

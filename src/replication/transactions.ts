@@ -27,7 +27,10 @@ interface Producer {
 }
 
 const NOT_TRANSACTIONAL: TransactionStart = { kind: 'not-transactional' };
-/** A guard that no log ever issues. An append with it succeeds only while the transaction is open. */
+/**
+ * A verification guard that no log ever issues. An append that carries this guard succeeds only if the producer's
+ * transaction is already open.
+ */
 export const NEVER_VERIFIED: TransactionGuard = { producerId: -1 };
 
 export function startTransactionVerification(
