@@ -6,8 +6,8 @@
  * batches; if a power loss comes first, recovery rebuilds the entries from the batches.
  *
  * A log's first entry is not synced when it is written, because creating a thousand partitions would cost a thousand
- * fsyncs. Recovery rebuilds that entry too. Truncations reach the file only with the next write, because recovery
- * repeats them.
+ * fsyncs. Recovery rebuilds that entry too. When entries are truncated, the file is not updated until its next write.
+ * That is safe because recovery truncates the same entries again.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { FileSystem } from '../io/file-system.ts';
@@ -45,8 +45,9 @@ export class LeaderEpochCache {
   }
 
   /**
-   * Starts an epoch in memory only. `assign` or `writeBegun` writes it to the file before its first record. Start-up
-   * drops entries that begin at the log end anyway, and an idle log should not cost a write at each leader change.
+   * Starts an epoch in memory only. `assign` or `writeBegun` writes the entry to the file before the epoch's first
+   * record. Writing it earlier is pointless, because start-up drops entries that begin at the log end offset, and it
+   * would cost every idle log a write at each leader change.
    */
   begin(epoch: LeaderEpoch, startOffset: Offset): void {
     if (this.#assign(epoch, startOffset)) this.#begun = true;
@@ -66,7 +67,7 @@ export class LeaderEpochCache {
     try {
       this.#write(this.#entries.length > 1);
     } catch (error) {
-      // An epoch that is not in the file must not be visible to callers.
+      // The write failed, so undo the change. Callers must not see an epoch that is not in the file.
       this.#entries = before;
       throw error;
     }

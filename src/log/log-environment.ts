@@ -47,8 +47,8 @@ export interface LogEnvironment {
   /** Reports that the log was truncated or reset to `logEndOffset`, so its cleaner checkpoint must not exceed that. */
   logTruncated(log: string, logEndOffset: Offset): void;
   /**
-   * Writes the checkpoints synchronously. A lowered recovery point must be on disk before the log is truncated, or a
-   * crash would skip recovery of the new records.
+   * Writes the checkpoints synchronously. A lowered recovery point must be on disk before the log is truncated.
+   * Otherwise recovery after a crash would skip the records that are appended after the truncation.
    */
   checkpointNow(): void;
 }

@@ -82,7 +82,10 @@ export async function readSegment(
   }
 }
 
-/** Corrupt data and old message formats are never served. The batches before them are, and then reads fail. */
+/**
+ * Whether a valid batch header starts at `position`. Corrupt data and old message formats are never served. A read
+ * returns the valid batches before such data, and a read that starts at such data fails.
+ */
 function isBatch(buffer: Buffer, position: number): boolean {
   return (
     batch.sizeInBytes(buffer, position) >= batch.RECORD_BATCH_OVERHEAD &&

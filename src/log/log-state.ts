@@ -39,7 +39,7 @@ export class LogState {
   logStartOffset: Offset;
   /** The log start offset that survives a crash; at most `logStartOffset`. */
   savedLogStartOffset: Offset;
-  /** The next offset; counts what is appended but not yet written. */
+  /** The offset of the next record. It includes records that are appended but not yet written to the file. */
   logEndOffset: Offset;
   /** Bytes of all segments. */
   sizeInBytes: number;
@@ -48,7 +48,9 @@ export class LogState {
   closed = false;
   /** Whether a shortage of disk space or file descriptors has been logged since the last successful append. */
   isShortageLogged = false;
-  /** The number of moves to other directories in progress. The log is not compacted while there is one. */
+  /**
+   * The number of moves of this log to other directories that are in progress. The log is not compacted during a move.
+   */
   cleaningPauses = 0;
   /** Aborts the running compaction and discards its remaining output. Null if none is running. */
   onAbortCleaning: (() => void) | null = null;
@@ -84,8 +86,9 @@ export class LogState {
   }
 
   /**
-   * Called after a file was created, so that the next sync includes the folder and `partition.metadata`. The topic id
-   * is not synced while the log is empty, but records could not be matched to a topic without it.
+   * Called after a file was created, so that the next sync includes the log's folder and `partition.metadata`. That
+   * file holds the topic id. It is not synced while the log is empty, but it must be durable once there are records,
+   * because they could not be matched to a topic without it.
    */
   fileCreated(): void {
     this.writer.addUnsyncedPath(`${this.directory}/${PARTITION_METADATA}`);

@@ -15,7 +15,10 @@ import type { FilePosition, Offset } from '../base/flavor.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import type { ReadOptions } from './log-types.ts';
 
-/** Reads up to this size are copied. The response would copy them anyway, and would never return a lent slice. */
+/**
+ * Reads up to this size return a copy instead of a slice of the block. The response encoder copies such small buffers
+ * anyway, and it would never release the slice, which would prevent reuse of the block.
+ */
 const COPIED_READ_SIZE_MAX = 2048;
 const BLOCK_SIZE_MIN = 1024;
 const BLOCK_SIZE_MAX = 262_144;
@@ -33,19 +36,20 @@ export interface TailBlock extends Lender {
   length: number;
   /** Exclusive. */
   endOffset: Offset;
-  /** Where the last read stopped; most reads begin there. */
+  /** The offset at which the last read of this block stopped. Most reads begin at that offset. */
   hintOffset: Offset;
   hintPosition: number;
   /**
-   * Whether the memory must never be reused, because the cache does not own it or a slice of it will not be returned.
+   * Whether the block's memory must never be reused. This is true if the cache does not own the memory, or if a reader
+   * holds a slice that it will never release.
    */
   isShared: boolean;
 }
 
 /**
- * The memory limit that the tail caches of a directory share. The oldest block of any log is evicted first. A block
- * that its log drops is removed from here immediately; otherwise an older block of an idle log would keep it in memory
- * forever.
+ * The memory limit that the tail caches of a directory share. The oldest block of any log is evicted first. When a log
+ * drops a block itself, the block is removed from this budget immediately. If it waited for its eviction, an older
+ * block of an idle log could keep it in memory forever.
  */
 export class TailBudget {
   readonly #bytesMax: number;
@@ -189,7 +193,8 @@ export class LogTail {
   }
 
   /**
-   * Evicts the blocks that begin below `offset` after compaction, which may have removed their transaction metadata.
+   * Evicts the blocks that begin below `offset`. Called after compaction, which may have removed the transaction index
+   * entries and markers for the cached batches.
    */
   dropBelow(offset: Offset): void {
     while (this.#blocks.length > 0 && this.#blocks[0]!.startOffset < offset && this.dropOldest());

@@ -41,23 +41,27 @@ export interface Appended {
   readonly firstOffset: Offset;
   /** Inclusive. */
   readonly lastOffset: Offset;
-  /** -1 where the topic's timestamp type is CreateTime. */
+  /** -1 if the topic's timestamp type is CreateTime. */
   readonly logAppendTimeMs: number;
   readonly logStartOffset: Offset;
   readonly maxTimestampMs: Long;
   readonly recordCount: number;
   /** Bytes as stored. */
   readonly sizeInBytes: number;
-  /** True where the broker changed the compression. */
+  /** True if the broker changed the batch's compression. */
   readonly recompressed: boolean;
   /**
-   * Resolves when the bytes survive `kill -9`, and also a power loss if `flush.messages` or `flush.ms` require it.
-   * Rejects with StorageError. Appends that are coalesced into one write share this promise.
+   * Resolves when the bytes would survive `kill -9`. If `flush.messages` or `flush.ms` require a sync, it resolves only
+   * when they would also survive a power loss. Rejects with StorageError. Appends that are coalesced into one write
+   * share this promise.
    */
   readonly written: Promise<void>;
 }
 
-/** The batch repeats one of the producer's last five. Nothing was appended, and the result describes the original. */
+/**
+ * The batch is a duplicate of one of the producer's last five batches. Nothing was appended, and the result describes
+ * the original batch.
+ */
 export interface DuplicateAppend {
   readonly kind: 'duplicate';
   readonly firstOffset: Offset;
@@ -77,9 +81,9 @@ export interface FailedAppend {
   readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[];
   readonly logStartOffset: Offset;
   /**
-   * Set with DUPLICATE_SEQUENCE_NUMBER: the batch repeats one that is older than the producer's last five and lies
-   * below this offset. Producers treat this error as an acknowledgement, so it may be returned only once everything
-   * below this offset can be acknowledged.
+   * Set together with DUPLICATE_SEQUENCE_NUMBER, which means that the batch is a duplicate of a batch older than the
+   * producer's last five. The original batch lies below this offset. Producers treat this error as an acknowledgement,
+   * so it may be returned only once everything below this offset can be acknowledged.
    */
   readonly duplicateBelow?: Offset;
 }
@@ -123,7 +127,10 @@ export interface TimestampOffset {
 }
 
 export interface EpochEndOffset {
-  /** The log's largest epoch that is not above the requested one, or the requested epoch if it is older than all. */
+  /**
+   * The log's largest epoch that is not above the requested epoch. If the requested epoch is older than every epoch in
+   * the log, this is the requested epoch.
+   */
   readonly leaderEpoch: LeaderEpoch;
   /** Exclusive. */
   readonly endOffset: Offset;
@@ -147,6 +154,6 @@ export interface InactiveSegment {
   /** Exclusive: the next segment's base offset. */
   readonly endOffset: Offset;
   readonly sizeInBytes: number;
-  /** Largest record timestamp; the file's modification time where no record has one. */
+  /** The largest record timestamp, or the file's modification time if no record has a timestamp. */
   readonly largestTimestampMs: number;
 }

@@ -42,15 +42,18 @@ export interface ValidationOptions {
 
 export interface ValidBatch {
   readonly kind: 'valid';
-  /** Exactly one batch with its final offsets: the given bytes, patched in place, or new ones where `recompressed`. */
+  /**
+   * Exactly one batch with its final offsets. It is the input buffer, patched in place, or a new buffer if
+   * `recompressed` is true.
+   */
   readonly records: Buffer;
   readonly baseOffset: number;
   /** Inclusive. */
   readonly lastOffset: number;
   readonly recordCount: number;
-  /** -1 where no record has a timestamp. */
+  /** -1 if no record has a timestamp. */
   readonly maxTimestampMs: Long;
-  /** -1 where the timestamp type is CreateTime. */
+  /** -1 if the timestamp type is CreateTime. */
   readonly logAppendTimeMs: number;
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -84,14 +87,14 @@ export type ValidationResult = ValidBatch | InvalidBatch;
 
 /** From this version of Produce on, zstd is allowed (KIP-110). */
 const ZSTD_PRODUCE_VERSION_MIN = 7;
-/** The maximum number of record errors in a response. The count in its message includes all of them. */
+/** The maximum number of record errors that a response lists. The response's error message still counts all errors. */
 const RECORD_ERRORS_MAX = 10_000;
 const NO_RECORD_ERRORS: readonly BatchRecordError[] = [];
 
 /**
  * Checks that the records of a Produce request are exactly one batch of magic 2, before they reach a log. Returns null
- * if they are. Only a malformed first batch gets an error message, as in Apache Kafka, where it fails the whole
- * request.
+ * if they are. The result includes an error message only if the first batch is malformed. This matches Apache Kafka,
+ * where a malformed first batch fails the whole request.
  */
 export function validateProduceRecords(records: Buffer, produceVersion: number): InvalidBatch | null {
   let size: number;
@@ -210,8 +213,8 @@ function validateHeader(records: Buffer, size: number, options: ValidationOption
   if (delta + 1 !== count) return invalidRecord(`last offset delta ${delta}, but ${count} records`);
   if (header.isControl(header.attributes(records, 0))) return invalidRecord('clients may not write control records');
   const producerId = header.producerId(records, 0);
-  // Ids outside the safe integer range would share one producer state, and one producer's batches would be dropped as
-  // duplicates of another's.
+  // Producer ids outside JavaScript's safe integer range are clamped to the same value and would share one producer
+  // state. One producer's batches would then be dropped as duplicates of another producer's batches.
   if (isSaturated(producerId)) {
     const message = `Producer id ${header.exactProducerId(records, 0)} is out of range. Use an id from InitProducerId.`;
     return invalid('INVALID_RECORD', message, message);
@@ -268,7 +271,8 @@ class RecordValidator {
     const { compactedTopic, timestampType, timestampBeforeMaxMs, timestampAfterMaxMs } = this.#options;
     const nowMs = this.#nowMs;
     const createTime = timestampType === 'CreateTime';
-    // Timestamps between these two are in range for certain, which spares ordinary records the exact check.
+    // A timestamp between `earliestMs` and `latestMs` is certainly valid, so ordinary records skip the slower check
+    // with exact int64 arithmetic.
     const earliestMs = typeof timestampBeforeMaxMs === 'number' ? nowMs - timestampBeforeMaxMs : 0;
     const latestMs = nowMs + (typeof timestampAfterMaxMs === 'number' ? Math.min(timestampAfterMaxMs, nowMs) : nowMs);
     const fromClientLogAppendTime = header.isLogAppendTime(header.attributes(this.#batch, 0));
@@ -305,7 +309,10 @@ class RecordValidator {
     return null;
   }
 
-  /** apis/shared/produce-events.ts recognises this message and the next one by their wording. */
+  /**
+   * apis/shared/produce-events.ts recognises the error messages of this method and the next method by their wording, so
+   * change them together.
+   */
   #refuseKey(batchIndex: number): void {
     const { topic, partition } = this.#options;
     this.#refuse(batchIndex, `The record has no key, but ${topic}-${partition} is compacted. Give every record a key.`);

@@ -75,8 +75,8 @@ const NO_SEGMENTS: Set<LogSegment> = new Set();
 const NO_PATHS: Set<string> = new Set();
 const HELD_RETRY_MS = 500;
 /**
- * The backlog above which a log is lagging. This much rarely arrives during one write to the page cache, yet it is
- * small enough for hundreds of logs to buffer.
+ * A log counts as lagging when more than this many bytes are queued for writing. So much data rarely arrives during one
+ * write to the page cache, yet hundreds of logs can buffer this much at the same time.
  */
 const LAGGING_BYTES = 262_144;
 
@@ -148,7 +148,10 @@ export class LogWriter {
     return this.#current !== null && (this.#queue.length > 1 || (this.#open?.size ?? 0) > LAGGING_BYTES);
   }
 
-  /** A new `flush.ms` also applies to records that are already unsynced, counted from this call. */
+  /**
+   * Sets the flush policy. A new `flush.ms` also applies to records that are already unsynced, and their flush interval
+   * starts at this call.
+   */
   set flushPolicy(policy: FlushPolicy) {
     const isOther = policy.flushMs !== this.#flushPolicy.flushMs;
     this.#flushPolicy = policy;
@@ -397,7 +400,8 @@ export class LogWriter {
       for (const waiter of waiters) waiter.resolve();
       this.#environment.checkpointOutdated();
     }
-    // No await separates this from the check of the queue, so a later waiter always starts a new run.
+    // There is no await between the check of the queue and this assignment. A caller that arrives later therefore sees
+    // that no sync is running, and starts a new sync.
     this.#syncing = false;
   }
 
@@ -428,9 +432,9 @@ export class LogWriter {
     }
     for (const handle of opened) syncs.push(handle.sync().finally(() => handle.close()));
     await Promise.all(syncs);
-    // Sync directories last. If a new segment survived a power loss and the previous one were incomplete, the log would
-    // have a hole. No await separates the last check from the directory sync, because a roll in between would create
-    // another segment file.
+    // Sync directories last. If a new segment survived a power loss while the previous segment was incomplete, the log
+    // would have a hole. There must be no await between the last check for unsynced segments and the directory sync,
+    // because a roll in between would create another segment file.
     try {
       if (hasDirectories) {
         while (this.#hasUnsyncedClosedSegments()) await this.#syncClosedSegments();
@@ -445,7 +449,10 @@ export class LogWriter {
     this.#folderUnsynced = false;
   }
 
-  /** Syncs segments that were rolled during the current sync, because the directory already lists their successor. */
+  /**
+   * Syncs the segments that became inactive during the current sync. They must be durable before the directory sync
+   * makes the next segment's file durable.
+   */
   async #syncClosedSegments(): Promise<void> {
     const { written, unwritten } = this.#closedSegments();
     if (unwritten) {
@@ -483,8 +490,8 @@ export class LogWriter {
 
   /**
    * Syncs the inactive segments and then the log's directory, synchronously. It does nothing while an inactive segment
-   * still has unwritten bytes. In that case the caller's ordering guarantee holds only on file systems that persist
-   * directory operations in order, as all journaling file systems do.
+   * still has unwritten bytes. In that case, the caller's file operations are durable in order only if the file system
+   * persists directory operations in order, as all journaling file systems do.
    */
   syncDirectoryNow(directory: string): void {
     for (const segment of this.#syncingSegments) this.addUnsyncedSegment(segment);

@@ -93,7 +93,7 @@ export class PartitionLog {
     return this.#state.logStartOffset;
   }
 
-  /** The next offset; counts what is appended but not yet written. */
+  /** The offset of the next record. It includes records that are appended but not yet written to the file. */
   get logEndOffset(): Offset {
     return this.#state.logEndOffset;
   }
@@ -103,7 +103,10 @@ export class PartitionLog {
     return this.#state.writer.writtenEndOffset;
   }
 
-  /** Whether appends are piling up in memory. Callers that normally skip `written` should await it for backpressure. */
+  /**
+   * Whether appends are piling up in memory. If so, callers that normally do not await an append's `written` promise
+   * should await it, to apply backpressure.
+   */
   get isLagging(): boolean {
     return this.#state.writer.isLagging;
   }
@@ -128,7 +131,10 @@ export class PartitionLog {
     return this.#state.leaderEpochs.latestEpoch;
   }
 
-  /** At most logStartOffset. Records between the two offsets are deleted but still in the file. */
+  /**
+   * The base offset of the first segment, which is at most `logStartOffset`. Records between these two offsets are
+   * deleted but are still in the file.
+   */
   get firstSegmentBaseOffset(): Offset {
     return this.#state.segments.firstBaseOffset;
   }
@@ -305,9 +311,9 @@ export class PartitionLog {
   }
 
   /**
-   * Records the epoch of a batch. An epoch below the latest one is valid too: stale metadata made this replica act as
-   * the leader of a later epoch, in which it wrote no records. That entry must be dropped, or the log would report the
-   * wrong epoch to followers.
+   * Records the leader epoch of a batch. The epoch may be below the latest epoch in the cache. That happens if stale
+   * metadata made this replica act as the leader of a later epoch, in which it wrote no records. The entry for that
+   * later epoch must be dropped, or the log would report the wrong epoch to followers.
    */
   #assignEpoch(leaderEpoch: LeaderEpoch, startOffset: Offset): void {
     if (leaderEpoch !== this.#state.leaderEpochs.latestEpoch) this.#state.leaderEpochs.assign(leaderEpoch, startOffset);
@@ -421,13 +427,15 @@ export class PartitionLog {
 
   /** The first record with the largest timestamp; null when there is none. Otherwise as `offsetForTimestamp`. */
   async maxTimestampOffset(timeBudget?: SliceBudget): Promise<TimestampOffset | null> {
-    // Read the timestamp before waiting, because records appended during the wait may not be in the file afterwards.
+    // Read the timestamp before `#search` waits for pending writes. Records that are appended during that wait may not
+    // be in the file when the search runs.
     const timestampMs = this.#reader().maxTimestampMs();
     return this.#search(timeBudget, () => (timestampMs < 0 ? null : this.#reader().offsetForTimestamp(timestampMs, 0)));
   }
 
   /**
-   * The search directly follows the budget check. Otherwise many searches would pass the check before any of them ran.
+   * Runs `find` once pending writes are in the file. The time budget is checked after that wait, immediately before the
+   * search. If it were checked earlier, many searches would pass the check before any of them had used the budget.
    */
   async #search(
     timeBudget: SliceBudget | undefined,
@@ -522,15 +530,16 @@ export class PartitionLog {
   // ---- truncation
 
   /**
-   * Removes all records from `offset` on, including the whole batch that contains it. At the log end offset, it only
-   * drops an empty epoch that starts there, which would otherwise conflict with the leader forever. The caller must not
-   * append until it completes. Rejects with StorageError.
+   * Removes all records from `offset` on, including the whole batch that contains `offset`. If `offset` is the log end
+   * offset, this only drops a leader epoch that starts there and has no records. Such an epoch would otherwise conflict
+   * with the leader's epochs forever. The caller must not append until the truncation completes. Rejects with
+   * StorageError.
    */
   truncateTo(offset: Offset): Promise<void> {
     return truncateTo(this.#state, offset);
   }
 
-  /** Empties the log; its start and end are `offset`. Rejects with StorageError. */
+  /** Empties the log, and sets its start and end offsets to `offset`. Rejects with StorageError. */
   truncateFullyAndStartAt(offset: Offset): Promise<void> {
     return truncateFullyAndStartAt(this.#state, offset);
   }

@@ -51,7 +51,7 @@ export class CorruptFileError extends Error {
   override name = 'CorruptFileError';
 }
 
-/** An index that does not fit its segment; it is rebuilt from the segment. */
+/** An index is inconsistent with its segment. The index is then rebuilt from the segment. */
 export class CorruptIndexError extends Error {
   override name = 'CorruptIndexError';
 }

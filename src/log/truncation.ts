@@ -19,9 +19,10 @@ import { asStorageError, StorageError } from './storage-error.ts';
 const RETRY_MS = 500;
 
 /**
- * Removes all records from `offset` on, including the whole batch that contains it. At the log end offset, it only
- * drops an empty epoch that starts there, which would otherwise conflict with the leader forever. The caller must not
- * append until it completes. Rejects with StorageError.
+ * Removes all records from `offset` on, including the whole batch that contains `offset`. If `offset` is the log end
+ * offset, this only drops a leader epoch that starts there and has no records. Such an epoch would otherwise conflict
+ * with the leader's epochs forever. The caller must not append until the truncation completes. Rejects with
+ * StorageError.
  */
 export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
   assert(offset >= 0, `cannot truncate to negative offset ${offset}`);
@@ -58,11 +59,12 @@ export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
     });
     log.writer.truncated(nextOffset);
   });
-  // Sync, so that a power loss cannot restore truncated records after the records that replace them.
+  // Make the truncation durable before new records are appended. Otherwise a power loss could leave old, truncated
+  // records in the file after the new records.
   await log.writer.sync();
 }
 
-/** Empties the log; its start and end are `offset`. Rejects with StorageError. */
+/** Empties the log, and sets its start and end offsets to `offset`. Rejects with StorageError. */
 export async function truncateFullyAndStartAt(log: LogState, offset: Offset): Promise<void> {
   await log.writer.drained();
   const prepare = () => {
@@ -84,8 +86,8 @@ function resetLog(log: LogState, offset: Offset): void {
   beginSegment(log, offset, log.environment.clock.nowMs());
   ended(log, offset);
   log.writer.restarted(offset);
-  // A checkpointed log start offset that is too low is harmless for a while, but one that is too high would hide new
-  // records after a crash.
+  // If the log start offset was lowered, checkpoint it immediately. The old, higher value would hide new records after
+  // a crash. A checkpoint that is too low is harmless for a while, so a raised offset can wait.
   if (isLower) log.environment.checkpointNow();
   else log.environment.logStartOffsetAdvanced(log.topicPartition);
 }
@@ -101,13 +103,19 @@ function ended(log: LogState, logEndOffset: Offset): void {
   log.environment.logTruncated(log.name, logEndOffset);
 }
 
-/** A recovery point above the truncation offset would make crash recovery skip the records that are appended next. */
+/**
+ * Lowers the recovery point to the truncation offset. A higher recovery point would make crash recovery skip the
+ * records that are appended next.
+ */
 function lowerRecoveryPoint(log: LogState, offset: Offset): void {
   if (log.writer.flushedEndOffset <= offset) return;
   log.writer.lowerFlushedEndOffset(offset, () => log.environment.checkpointNow());
 }
 
-/** Checks that there is space for a new segment file. If a crash leaves the probe file, the next start removes it. */
+/**
+ * Checks that there is disk space for a new segment file by writing and removing a small test file. If a crash leaves
+ * the test file behind, the next start removes it.
+ */
 function tryNewSegment(log: LogState, offset: Offset): void {
   const { fileSystem } = log.environment;
   const path = `${log.directory}/${segmentFileName(offset, LOG_SUFFIX)}${DELETED_SUFFIX}`;
@@ -134,8 +142,8 @@ function assertOnline(log: LogState): void {
 }
 
 /**
- * Runs `prepare`, which may fail on a shortage, and then `act`. No await separates them, so the resources that
- * `prepare` checked are still available.
+ * Runs `prepare` and then `act`. `prepare` may fail for lack of disk space or file descriptors. There is no await
+ * between the two calls, so the resources that `prepare` checked are still available to `act`.
  */
 async function change(log: LogState, prepare: () => void, act: () => void): Promise<void> {
   for (;;) {
@@ -153,7 +161,7 @@ async function change(log: LogState, prepare: () => void, act: () => void): Prom
   }
 }
 
-/** Returns null if `prepare` succeeded, or the error if it failed on a shortage. */
+/** Returns null if `prepare` succeeded, or the error if it failed for lack of disk space or file descriptors. */
 function attempt(log: LogState, prepare: () => void): StorageError | null {
   try {
     prepare();

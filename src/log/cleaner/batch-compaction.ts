@@ -3,8 +3,8 @@
  * Offsets never change: a batch keeps its base offset, last offset, producer id, epoch and sequence.
  *
  * The first compaction that sees a tombstone, or a marker whose transaction has no records left, writes a delete
- * horizon into the batch (KIP-534). Only a compaction after that time removes them, so every consumer that lags by no
- * more than `delete.retention.ms` sees them.
+ * horizon into the batch (KIP-534). The tombstone or marker is removed only by a compaction that runs after the
+ * horizon. Every consumer that lags by no more than `delete.retention.ms` therefore sees it.
  */
 import { addLongs, type Long, subtractLongs } from '../../base/long.ts';
 import * as batch from '../../wire/records/record-batch.ts';
@@ -72,13 +72,19 @@ export function compactBatch(buffer: Buffer, position: number, batchRule: BatchR
   return rebuilt(buffer, position, records, kept, horizonMs);
 }
 
-/** Null if the sum overflows. As in Kafka, the batch then gets no horizon, and its tombstones stay. */
+/**
+ * Returns the current time plus `delete.retention.ms`, or null if that sum overflows an int64. As in Kafka, the batch
+ * then gets no delete horizon, and its tombstones are never removed.
+ */
 function newDeleteHorizon({ nowMs, deleteRetentionMs }: RecordRule): Long | null {
   const horizonMs = addLongs(nowMs, deleteRetentionMs);
   return horizonMs < 0 ? null : horizonMs;
 }
 
-/** Builds a batch of the `kept` records. They are copied unchanged, except that their timestamps get a new base. */
+/**
+ * Builds a batch of the `kept` records. The records are copied unchanged, except that their timestamp deltas are
+ * recomputed for the new batch's base timestamp.
+ */
 function rebuilt(
   buffer: Buffer,
   position: number,
@@ -86,7 +92,7 @@ function rebuilt(
   kept: Uint8Array,
   deleteHorizonMs: Long | null,
 ): Buffer {
-  // A new checksum must not hide that the old one was wrong.
+  // Verify the original batch first. Otherwise a corrupt batch would get a new, valid checksum.
   ensureValidBatch(buffer, position);
   const attributes = batch.attributes(buffer, position);
   const isLogAppendTime = batch.isLogAppendTime(attributes);

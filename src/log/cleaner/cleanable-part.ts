@@ -66,7 +66,10 @@ export function cleanablePart(input: {
   return { firstDirtyOffset, firstUncleanableOffset, isCheckpointInvalid, dirtyRatio, isDue };
 }
 
-/** Most topics set no `max.compaction.lag.ms`, and this check avoids reading timestamps from their segment files. */
+/**
+ * Whether the topic sets an effective `max.compaction.lag.ms`. Most topics do not, and the cleaner then does not need
+ * to read timestamps from their segment files.
+ */
 function hasMaxCompactionLag({ config, nowMs }: { readonly config: LogConfig; readonly nowMs: number }): boolean {
   return config.maxCompactionLagMs < nowMs;
 }

@@ -1,7 +1,8 @@
 /**
- * Tracks transactions while compaction scans a log in offset order: which batches were aborted, and whether a marker
- * still has batches before it. A marker may be removed only when none is left. Otherwise aborted records would count as
- * committed, or would hold back the last stable offset forever.
+ * Tracks transactions while compaction scans a log in offset order. It determines which batches were aborted, and
+ * whether a marker's transaction still has batches in the log. A marker may be removed only when all batches of its
+ * transaction are gone. Otherwise aborted records would count as committed, or would hold back the last stable offset
+ * forever.
  *
  *     an abort:  waiting --(first batch or marker at or after its first offset)--> ongoing --(marker)--> gone
  */

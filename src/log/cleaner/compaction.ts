@@ -262,7 +262,8 @@ class CompactionRun {
       discardRecords: mayDiscard && (!isControl || horizonPassed),
       keepEmpty:
         this.#isProducerLastBatch(buffer, position, isControl) ||
-        // Keep the last batch of the range, or the log would seem to end earlier if all later segments were lost.
+        // Keep the last batch of the compacted range even if it is empty. It preserves the log end offset in case all
+        // later segments are lost.
         batch.nextOffset(buffer, position) === this.#job.firstUncleanableOffset,
       isMarkerObsolete: mayDiscard && isControl,
     };

@@ -84,7 +84,7 @@ export class KeyOffsetMap {
 /**
  * Computes the 64-bit variant of HalfSipHash under two keys at once. The operations of one hash depend on each other,
  * so interleaving a second one costs little. `out` receives both halves of the first hash, then both of the second.
- * HalfSipHash is the relative of SipHash with 32-bit words that Linux uses.
+ * HalfSipHash is a variant of SipHash that works on 32-bit words. The Linux kernel also uses it.
  */
 function hashTwice(buffer: Buffer, start: number, size: number, key: Int32Array, out: Int32Array): void {
   const key0 = key[0]!;

@@ -7,8 +7,9 @@
  * If a log is truncated, deleted or closed, or loses its compact policy, its compaction is aborted and the output is
  * removed. A log whose records cannot be read is marked uncleanable and skipped until its config changes.
  *
- * `cleaner-offset-checkpoint` records how far each log is clean. It may lag behind the log, because compacting a range
- * twice is harmless, but it is never ahead. A runner does the work, in a thread or in small steps on the event loop.
+ * `cleaner-offset-checkpoint` records the offset up to which each log has been compacted. The checkpoint may lag behind
+ * that offset, because compacting a range twice is harmless, but it is never ahead. The compaction itself is delegated
+ * to a runner, which works in a worker thread or in small steps on the event loop.
  */
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
@@ -190,8 +191,8 @@ export class LogCleaner {
     const { path, random, clock } = this.#directory;
     const { topic, partition } = due.log.topicPartition;
     const name = partitionDirectoryName(topic, partition);
-    // The checkpoint must mark the log as compacted before any segment is replaced. Otherwise recovery would mistake an
-    // offset gap for lost records.
+    // Give the log an entry in the cleaner checkpoint before any segment is replaced. The entry tells recovery that the
+    // log has been compacted. Without it, recovery would mistake an offset gap for lost records.
     if (!this.#checkpoints.has(name) && !this.setCheckpoint(name, due.part.firstDirtyOffset)) return false;
     const { directory } = due.log;
     const startMs = clock.monotonicMs();
@@ -235,7 +236,10 @@ export class LogCleaner {
     }
   }
 
-  /** Retention of compacted logs runs between two cleanings, because it would abort one. */
+  /**
+   * Applies retention to the compacted logs. This runs between compactions, because deleting segments would abort a
+   * running compaction.
+   */
   *#deleteOldSegments(): Steps<void> {
     const { highWatermark } = this.#options;
     for (const log of [...this.#directory.logs()]) {

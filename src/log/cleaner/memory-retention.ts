@@ -1,19 +1,26 @@
 /**
- * Frees the memory of an ephemeral broker's logs without waiting for the retention check. It deletes what exceeds
- * `retention.bytes` as a log grows, and what DeleteRecords has deleted. Time-based retention keeps its schedule
- * (retention-checks.ts).
+ * Frees the memory of an ephemeral broker's logs without waiting for the periodic retention check. It deletes segments
+ * as soon as a growing log exceeds `retention.bytes`, and as soon as DeleteRecords has moved the log start offset past
+ * them. Time-based retention still runs periodically (retention-checks.ts).
  *
- * Memory is freed by whole segments, so segments are rolled long before `segment.bytes`. Logs that are only compacted
- * are rolled early only when memory is tight, because that also compacts them earlier than on disk.
+ * Memory is freed in whole segments, so segments are rolled long before they reach `segment.bytes`. A log whose cleanup
+ * policy is only `compact` is rolled early only when memory is tight, because an early roll also makes compaction
+ * happen sooner than it would on disk.
  */
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
-/** Kafka's smallest `segment.bytes`. A test that writes less sees the same retention as on disk. */
+/**
+ * The smallest `segment.bytes` that Kafka allows. No segment is rolled early below this size, so a test that writes
+ * less data sees the same retention behaviour as on disk.
+ */
 const SEGMENT_BYTES_MIN = 1024 * 1024;
 const SEGMENT_BYTES_MAX = 8 * 1024 * 1024;
-/** Lets the write complete and the high watermark follow it, and coalesces the checks of a busy log. */
+/**
+ * The delay between an append and the retention check. It gives the write time to complete and the high watermark time
+ * to advance, and it coalesces the checks of a busy log.
+ */
 const CHECK_DELAY_MS = 5;
 /** The delay before another check of a log whose excess records are not committed yet. */
 const RETRY_DELAY_MS = 100;
@@ -36,7 +43,7 @@ export class MemoryRetention {
     this.#options = options;
   }
 
-  /** The log has grown, its start offset has advanced, or its config has changed. */
+  /** Schedules a retention check. Called when the log grows, its start offset advances, or its config changes. */
   check(log: PartitionLog, delayMs = CHECK_DELAY_MS): void {
     if (this.#isStopped || !(log.config.cleanupPolicy.delete || this.#options.isTight())) return;
     if (log.sizeInBytes < SEGMENT_BYTES_MIN && log.logStartOffset <= log.firstSegmentBaseOffset) return;

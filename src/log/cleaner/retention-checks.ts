@@ -106,7 +106,7 @@ class PeriodicCheck {
 
   #schedule(delayMs: number): void {
     this.#timer = this.#options.timer.schedule(delayMs, () => {
-      // A disk failure during a visit stops the periodic checks.
+      // If the disk fails while a log is being checked, the periodic checks are stopped, and so is this pass.
       void runTimeSliced(this.#pass(), this.#options.timeBudget, () => !this.#stopped);
     });
   }

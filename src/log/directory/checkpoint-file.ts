@@ -68,7 +68,7 @@ function renderOffsets(offsets: ReadonlyMap<string, Offset>): string {
 export class OffsetCheckpoint {
   readonly #file: ReplacedFile;
   #offsets: ReadonlyMap<string, Offset>;
-  /** The offsets of a write that is not known to have succeeded. The file holds either these or `#offsets`. */
+  /** The offsets of a write that is not known to have succeeded. The file holds either these offsets or `#offsets`. */
   #inFlight: ReadonlyMap<string, Offset> | null = null;
 
   constructor(fileSystem: FileSystem, path: string, offsets: ReadonlyMap<string, Offset>) {
@@ -81,7 +81,10 @@ export class OffsetCheckpoint {
     return this.#offsets.get(key);
   }
 
-  /** Returns the `wanted` entries of the write in flight, or of the file if there is none. */
+  /**
+   * Returns the most recent entries whose keys satisfy `wanted`. They come from the write in flight, or from the file
+   * if no write is in flight.
+   */
   latest(wanted: (key: string) => boolean): Map<string, Offset> {
     return new Map([...(this.#inFlight ?? this.#offsets)].filter(([key]) => wanted(key)));
   }

@@ -40,11 +40,14 @@ interface CheckpointedLog {
 interface CurrentOffsets {
   readonly recoveryPoints: ReadonlyMap<string, Offset>;
   readonly logStartOffsets: ReadonlyMap<string, Offset>;
-  /** The entries of `logStartOffsets` that a crash would still undo. */
+  /** The log start offsets that are not checkpointed yet, and would revert to an earlier value after a crash. */
   readonly unsaved: readonly (readonly [log: CheckpointedLog, logStartOffset: Offset])[];
 }
 
-/** DeleteRecords waits for the log start offset checkpoint, so it is retried sooner than a recovery point. */
+/**
+ * The retry delay for a failed checkpoint of log start offsets. It is shorter than for recovery points, because
+ * DeleteRecords requests wait for this checkpoint.
+ */
 const LOG_START_RETRY_MS = 1000;
 
 export class DirectoryCheckpoints {
@@ -59,14 +62,20 @@ export class DirectoryCheckpoints {
   #timer: TimerHandle | null = null;
   #dueMs = 0;
   /**
-   * The last asynchronous write that was requested. Writes run one at a time, because each cancels the previous one.
+   * The last asynchronous write that was requested. Writes run one at a time, because starting a write would cancel the
+   * write in flight.
    */
   #lastSave: Promise<void> = Promise.resolve();
-  /** The write that has not started yet, which new callers share. */
+  /**
+   * The queued write that has not started yet. Further callers of `save` wait for it instead of queuing another write.
+   */
   #queuedSave: Promise<void> | null = null;
-  /** A shortage has been logged, and no checkpoint has succeeded since. */
+  /** True if a lack of disk space or file descriptors has been logged, and no checkpoint has succeeded since. */
   #isShortageLogged = false;
-  /** False until the logs are loaded. Until then no file is written, because its entries would be lost. */
+  /**
+   * False until the logs are loaded. No checkpoint is written before then, because it would omit the entries of logs
+   * that are not loaded yet.
+   */
   #begun = false;
   #ended = false;
 
@@ -159,7 +168,7 @@ export class DirectoryCheckpoints {
   #failed(error: unknown): void {
     if (this.#ended) return;
     if (isShortage(error)) {
-      // A shortage only delays the checkpoint, and checkpoints are allowed to lag.
+      // A lack of disk space or file descriptors only delays the checkpoint, and checkpoints are allowed to lag.
       const { logger, path, recoveryPointCheckpointIntervalMs } = this.#options;
       if (!this.#isShortageLogged)
         logger.warn('checkpoint postponed: no disk space or file descriptors left', { directory: path, error });
@@ -230,7 +239,7 @@ export class DirectoryCheckpoints {
     if (this.#logStartOffsets.holds(logStartOffsets)) {
       for (const [log, logStartOffset] of unsaved) log.logStartOffsetSaved(logStartOffset);
     } else if (unsaved.length > 0) {
-      // The write failed, or a synchronous one replaced it and may have failed.
+      // The asynchronous write failed, or it was superseded by a synchronous write that may have failed. Retry soon.
       this.later(LOG_START_RETRY_MS);
     }
   }
@@ -244,7 +253,8 @@ export class DirectoryCheckpoints {
       const { logStartOffset } = log;
       const isUnsaved = logStartOffset > log.savedLogStartOffset;
       if (isUnsaved) unsaved.push([log, logStartOffset]);
-      // The first segment's name implies the offset only once the removal of earlier segments is durable.
+      // A log needs no entry if its start offset equals the base offset in its first segment's file name. That shortcut
+      // is safe only once the removal of earlier segments is durable, so an unsaved offset always gets an entry.
       if (isUnsaved || logStartOffset > log.firstSegmentBaseOffset) logStartOffsets.set(name, logStartOffset);
     }
     return { recoveryPoints, logStartOffsets, unsaved };

@@ -101,7 +101,10 @@ export function writeCleanShutdownMarker(fileSystem: FileSystem, directory: stri
   atomicWriteFile(fileSystem, `${directory}/${CLEAN_SHUTDOWN_MARKER}`, `{"version":0,"brokerEpoch":${brokerEpoch}}`);
 }
 
-/** Removes the marker durably. This must precede all other changes, or a surviving marker would hide a crash. */
+/**
+ * Removes the clean-shutdown marker durably. This must precede all other changes to the directory. If the marker
+ * survived a crash, the next start would skip recovery.
+ */
 export function removeCleanShutdownMarker(fileSystem: FileSystem, directory: string): void {
   fileSystem.remove(`${directory}/${CLEAN_SHUTDOWN_MARKER}`);
   fileSystem.syncDirectory(directory);

@@ -5,12 +5,15 @@ import { holdsLog } from '../log-files.ts';
 import { StorageError } from '../storage-error.ts';
 import { META_PROPERTIES, readPartitionMetadata } from './directory-files.ts';
 
-/** Only this partition is affected, and only until the folder is gone; the log directory stays online. */
+/**
+ * A partition's folder name is already used by something else. Only that partition is affected, and only until the
+ * folder is removed. The log directory stays online.
+ */
 export class FolderTakenError extends StorageError {
   override name = 'FolderTakenError';
 }
 
-/** Whether names that differ only in case are the same in this formatted directory. */
+/** Whether the file system of a log directory is case-insensitive. The directory must already be formatted. */
 export function ignoresCase(fileSystem: FileSystem, directory: string): boolean {
   return fileSystem.exists(`${directory}/${META_PROPERTIES.toUpperCase()}`);
 }
@@ -21,7 +24,8 @@ export function checkFolder(fileSystem: FileSystem, directory: string, name: str
   if (!fileSystem.exists(path)) return false;
   const names = fileSystem.list(directory);
   if (!names.includes(name)) {
-    // The next start would read the folder's own spelling as the topic's name.
+    // The existing folder's name differs in case. It cannot be used, because the next start would derive a different
+    // topic name from it.
     const existing = names.find((other) => other.toLowerCase() === name.toLowerCase()) ?? name;
     throw new FolderTakenError(
       `The folder for ${name} is taken by ${directory}/${existing}, because the file system is case-insensitive. ` +

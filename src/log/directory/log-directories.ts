@@ -199,8 +199,8 @@ export class LogDirectories {
         owners.set(name, directory);
         if (other === undefined) continue;
         const assigned = assignedOf(log);
-        // A log is never copied into its own directory, so a log next to a future log is left over from an earlier
-        // move.
+        // A log is never copied into its own directory. If a directory has both a log and a future log of the
+        // partition, the log is therefore left over from an earlier move.
         const isLeft = (each: LogDirectory) => each.futureLog(topic, partition) !== undefined;
         const isOtherKept = isLeft(directory) === isLeft(other) ? other.directoryId === assigned : isLeft(directory);
         const [kept, dropped] = isOtherKept ? [other, directory] : [directory, other];
@@ -308,9 +308,10 @@ export class LogDirectories {
   }
 
   /**
-   * Creates a log in the directory that AlterReplicaLogDirs requested, else in the one that the metadata names, else in
-   * the one with the fewest logs. An existing future log becomes the current log instead, because its source is gone.
-   * Throws StorageError on a disk error, or if the log may already exist in an offline directory.
+   * Creates a log. The directory is chosen in this order: the directory that AlterReplicaLogDirs requested, the
+   * directory that the metadata names, and the directory with the fewest logs. If the partition has a future log, that
+   * log becomes the current log instead, because the log that it was copied from is gone. Throws StorageError on a disk
+   * error, or if the log may already exist in an offline directory.
    */
   createLog(options: PlacedLogOptions): PartitionLog {
     const { topic, partition, directoryId } = options;
@@ -350,7 +351,7 @@ export class LogDirectories {
   /** Records the directory in which a log that does not exist yet should be created. */
   prefer(topic: string, partition: number, path: string): void {
     const [oldest] = this.#preferredPaths.keys();
-    // Most of these logs are created soon. The limit keeps entries for the others from accumulating.
+    // Most requested logs are created soon, but some never are. The size limit keeps their entries from accumulating.
     if (oldest !== undefined && this.#preferredPaths.size >= PREFERENCES_MAX) this.#preferredPaths.delete(oldest);
     this.#preferredPaths.set(partitionDirectoryName(topic, partition), path);
   }

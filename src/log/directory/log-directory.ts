@@ -120,8 +120,9 @@ export interface FoundLog {
 /** The number of logs that are synced concurrently after recovery. */
 const CONCURRENT_FLUSHES = 8;
 /**
- * Short enough that a crash rarely undoes a deletion of records, and long enough to coalesce the checkpoints of several
- * deletions, each of which costs two fsyncs.
+ * The delay before a new log start offset is checkpointed. It is short enough that a crash rarely undoes a deletion of
+ * records. It is long enough to coalesce the checkpoints of several deletions, which matters because a checkpoint costs
+ * two fsyncs.
  */
 const LOG_START_CHECKPOINT_DELAY_MS = 100;
 
@@ -136,7 +137,7 @@ export class LogDirectory {
   readonly #logs = new Map<string, PartitionLog>();
   /** Copies that are to replace a log of another directory (`….<uuid>-future`), by `topic-partition`. */
   readonly #futureLogs = new Map<string, PartitionLog>();
-  /** Logs that have been replaced by a log in another directory and are waiting for `discard`. */
+  /** Logs that have been replaced by a log in another directory and have not been passed to `discard` yet. */
   readonly #releasedLogs = new Map<string, PartitionLog>();
   /** From `meta.properties`. */
   #directoryId: Uuid = ZERO_UUID;
@@ -166,7 +167,8 @@ export class LogDirectory {
     this.#options = options;
     this.#lock = lock;
     this.#cleanShutdownBrokerEpoch = readCleanShutdownMarker(fileSystem, path);
-    // The broker relies on the checkpoints that it reads next, so their last rename must be durable even after a crash.
+    // After a crash, the last rename of a checkpoint file may not be durable yet. Sync the directory, because the
+    // broker is about to read the checkpoints and rely on them.
     if (this.#cleanShutdownBrokerEpoch === null) fileSystem.syncDirectory(path);
     this.#checkpoints = new DirectoryCheckpoints({
       ...options,
@@ -319,7 +321,7 @@ export class LogDirectory {
     const directory = `${this.path}/${name}`;
     if (!fileSystem.stat(directory).isDirectory) return null;
     if (parsed.kind === 'delete') {
-      // Its deletion delay started before the restart, so it is removed right away.
+      // The folder was marked for deletion before the restart, so it is removed without a further delay.
       this.#pendingRemovals.removeDirectoryLater(directory, 0);
       return null;
     }
@@ -436,7 +438,10 @@ export class LogDirectory {
     }
   }
 
-  /** Counts the batches of one request against the free space, or returns why none of them may be appended. */
+  /**
+   * Counts the batches of one request against the free disk space and returns null. If the space is insufficient, or
+   * writes to one of their logs are paused, it returns the reason, and none of the batches may be appended.
+   */
   admit(batches: readonly IncomingBatch[]): string | null {
     let bytes = 0;
     for (const { topic, partition, records } of batches) {
@@ -461,7 +466,8 @@ export class LogDirectory {
   /** Throws if the log already exists, and throws StorageError on a disk error. */
   createLog(options: CreateLogOptions): PartitionLog {
     const name = partitionDirectoryName(options.topic, options.partition);
-    // An earlier topic of this name was deleted while its log was being moved to a directory that failed.
+    // A log with this name may still be waiting for `discard`. That happens if an earlier topic with this name was
+    // deleted while its log was being moved to a directory that failed.
     const released = this.#releasedLogs.get(name);
     if (released !== undefined) this.discard(released);
     return this.#create(options, this.#logs, name);
@@ -481,7 +487,7 @@ export class LogDirectory {
     const directory = `${this.path}/${folder}`;
     let existed = true;
     try {
-      // Check the final name, which a future log also takes once it has caught up.
+      // Check the folder name without the `-future` suffix, because a future log is renamed to it after catching up.
       const hasFinalName = checkFolder(this.#options.fileSystem, this.path, name, options.topicId);
       existed = hasFinalName && folder === name;
       this.#checkpoints.forget(name);
@@ -569,7 +575,10 @@ export class LogDirectory {
     this.#environment.checkpointOutdated();
   }
 
-  /** Makes the future log the current log in memory. `renameToCurrent` does so on disk once all its data is there. */
+  /**
+   * Makes the future log the current log in memory. `renameToCurrent` renames its folder later, once all its data is on
+   * disk.
+   */
   adoptFutureLog(topic: string, partition: number): PartitionLog {
     const name = partitionDirectoryName(topic, partition);
     const log = this.#futureLogs.get(name);
@@ -599,8 +608,9 @@ export class LogDirectory {
     try {
       this.#syncFolders();
     } catch (error) {
-      // After a shortage, the log's next sync makes the rename durable. A power loss before that leaves a future log in
-      // the directory that the metadata names, which the next start adopts.
+      // If the directory could not be synced for lack of disk space or file descriptors, the log's next sync makes the
+      // rename durable. A power loss before that sync is safe: it leaves a future log in the directory that the
+      // metadata names, and the next start adopts that log.
       if (!isShortage(error) || isFailedSync(error)) throw this.#goOffline(error);
     }
   }
@@ -724,13 +734,14 @@ export class LogDirectory {
       }
       if (this.#failure === null) {
         this.#checkpoints.writeLast();
-        // A start that failed before the logs were recovered must not declare them clean.
+        // If start-up failed before the logs were recovered, do not write the marker, because the logs still need
+        // recovery.
         if (this.#checkpoints.begun) writeCleanShutdownMarker(this.#options.fileSystem, this.path, options.brokerEpoch);
       }
     } catch (error) {
       this.#goOffline(error);
     } finally {
-      // If the directory has failed, the logs did not wait for their writes in flight.
+      // If the directory has failed, the logs were closed without waiting for their writes in flight, so wait here.
       await this.#environment.writes.ended();
       this.#lock.release();
     }

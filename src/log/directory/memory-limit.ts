@@ -41,7 +41,7 @@ export class MemoryLimit {
     return isReached ? this.#message : null;
   }
 
-  /** More than half of the limit is used. */
+  /** Whether more than half of the memory limit is in use. */
   get isTight(): boolean {
     return this.#options.usedBytes() > this.#options.limitBytes / 2;
   }

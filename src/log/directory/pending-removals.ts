@@ -10,7 +10,7 @@ export interface PendingRemovalsOptions {
   readonly fileSystem: FileSystem;
   readonly timer: Timer;
   readonly logger: Logger;
-  /** Files in memory are removed at once. */
+  /** If true, files are removed without the delay. This is used for files in memory. */
   readonly skipsDelay: boolean;
 }
 
@@ -20,7 +20,10 @@ export class PendingRemovals {
   readonly #logger: Logger;
   readonly #skipsDelay: boolean;
   readonly #timers = new Set<TimerHandle>();
-  /** Removals run one at a time, because a large file takes seconds and the same threads also read, write and sync. */
+  /**
+   * Removals run one at a time, because removing a large file takes seconds and the thread pool is also needed for
+   * reads, writes and syncs.
+   */
   #lastRemoval: Promise<void> = Promise.resolve();
   #cancelled = false;
 

@@ -2,16 +2,17 @@
  * Reserves the last free space on a log directory's disk for the broker's own files. Without a few free blocks, the
  * quorum cannot elect a leader, no checkpoint can be written, and the broker can neither shut down cleanly nor restart.
  *
- * Moves between directories stop when 1% of the disk is left. Appends take priority and stop at half of that reserve.
- * Compactions free space, so they stop only at a quarter of it.
+ * Moves between log directories stop when 1% of the disk is left, which is the reserve. Appends take priority over
+ * moves, and continue until half of the reserve is left. Compactions free space, so they continue until a quarter of
+ * the reserve is left.
  */
 import type { VolumeSize } from '../../io/file-system.ts';
 
 const RESERVE_BYTES_MIN = 512 * 1024;
 const RESERVE_BYTES_MAX = 64 * 1024 * 1024;
 /**
- * Other programs write to the disk too, so the free space is measured again after this fraction of it has been used, or
- * after UNCHECKED_BYTES_MAX if that is less.
+ * The free space is measured again after this fraction of it has been written, or after UNCHECKED_BYTES_MAX if that is
+ * less. Repeated measurements are needed because other programs write to the disk too.
  */
 const UNCHECKED_FRACTION = 1 / 16;
 const UNCHECKED_BYTES_MAX = 64 * 1024 * 1024;

@@ -1,10 +1,10 @@
 /**
  * Rejects the requests of idempotent producers before anything is appended to a log whose disk is nearly full.
  *
- * A batch that is appended and then finds the disk full fails with KAFKA_STORAGE_ERROR, yet is written when space
- * returns. kafkajs reuses the sequence of a failed batch, so its next batch would be acknowledged as a duplicate and
- * lost. These producers are therefore stopped a little earlier than the writes are (reserved-space.ts), while nothing
- * of their batch has been kept.
+ * If the disk fills up after a batch has been appended in memory, the request fails with KAFKA_STORAGE_ERROR, but the
+ * batch is still written once space is freed. kafkajs reuses the sequence number of a failed batch, so its next batch
+ * would be acknowledged as a duplicate and lost. Idempotent producers are therefore rejected slightly before the disk
+ * is full enough to pause writes (reserved-space.ts), at a point where the log has kept nothing of the batch.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -12,15 +12,17 @@ import type { VolumeSize } from '../../io/file-system.ts';
 import { copyReserve } from '../directory/reserved-space.ts';
 
 /**
- * The fraction of `copyReserve` that stays free. The margin over `APPEND_RESERVE_FRACTION` is for admitted
- * batches that are still queued.
+ * The fraction of `copyReserve` that must stay free for a request to be admitted. It is larger than
+ * `APPEND_RESERVE_FRACTION`, to leave space for batches that are admitted but not yet written.
  */
 const ADMISSION_RESERVE_FRACTION = 3 / 4;
-/** Other programs fill the disk too, so a measurement expires by time. */
+/**
+ * How long a measurement of the free disk space stays valid. It must expire, because other programs fill the disk too.
+ */
 const MEASUREMENT_MS = 100;
 /**
- * The time without rejections before recovery is logged. Small requests may fit while large ones do not, which would
- * otherwise flood the log.
+ * How long no request must have been rejected before the broker logs that the disk has free space again. Without this
+ * delay, a mix of small requests that fit and large requests that do not would flood the broker's log.
  */
 const RECOVERED_MS = 1000;
 
@@ -45,7 +47,7 @@ export class AppendAdmission {
   #measuredMs = Number.NEGATIVE_INFINITY;
   #freeBytes = 0;
   #admissibleBytes = 0;
-  /** The time of the last rejection; null once the recovery has been logged. */
+  /** The time of the last rejection, or null once the broker has logged that the disk has free space again. */
   #rejectedMs: number | null = null;
 
   constructor(options: AppendAdmissionOptions) {

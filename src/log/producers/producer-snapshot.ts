@@ -39,18 +39,21 @@ export function encodeProducerSnapshot(producers: Iterable<ProducerEntry>): Buff
 }
 
 const RECENT_INTERVAL_BYTES = 16_777_216;
-/** Each producer lengthens the interval by this much, because more producers make a snapshot slower. */
+/**
+ * The interval between in-memory snapshots grows by this many bytes for each producer, because a snapshot of more
+ * producers takes longer.
+ */
 const INTERVAL_BYTES_PER_PRODUCER = 4096;
-/** Two snapshots are kept, because the latest one may lie after the truncation point. */
+/** Two in-memory snapshots are kept, because a truncation may remove the offset of the latest snapshot. */
 const RECENT_COUNT = 2;
 
 /**
  * Takes an in-memory producer snapshot at intervals. Call it before appending `sizeInBytes` to a log that ends at
  * `offset`.
  *
- * Truncation rebuilds the producer state from the last snapshot while blocking the event loop, so snapshots within a
- * segment shorten that pause. They are not written to files, which could block on a busy disk. After a crash, recovery
- * scans the segment anyway and takes them again.
+ * After a truncation, the producer state is rebuilt from the last snapshot, which blocks the event loop. Snapshots
+ * within a segment shorten that pause. These snapshots are not written to files, because a write could block on a busy
+ * disk. After a crash, recovery scans the segment anyway and takes the snapshots again.
  */
 export function keepRecentSnapshot(state: ProducerState, offset: Offset, sizeInBytes: number): void {
   if (state.bytesSinceSnapshot >= RECENT_INTERVAL_BYTES + state.producerCount * INTERVAL_BYTES_PER_PRODUCER) {

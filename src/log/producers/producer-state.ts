@@ -1,6 +1,7 @@
 /**
- * Tracks the idempotent and transactional producers of a log (KIP-98): the last five batches of each, which detect
- * duplicates and gaps, the length of its gapless run of sequences, and the open transactions.
+ * Tracks the idempotent and transactional producers of a log (KIP-98). For each producer, it keeps the last five
+ * batches, which are used to detect duplicates and sequence gaps. It also keeps the number of consecutive sequence
+ * numbers that the log has received from the producer, and the producer's open transaction.
  *
  * `check` only reads the state and `update` changes it. Live appends, recovery and replication all use `update`, so a
  * restart reproduces the same state. A transaction moves through these states:
@@ -30,7 +31,7 @@ const SEQUENCE_COUNT = 0x8000_0000;
 export interface ProducerBatch {
   lastSequence: number;
   lastOffset: Offset;
-  /** lastOffset - firstOffset, and lastSequence - firstSequence. */
+  /** Equals `lastOffset - firstOffset`, which is the same as `lastSequence - firstSequence`. */
   offsetDelta: number;
   timestampMs: Long;
 }
@@ -46,11 +47,12 @@ export class ProducerEntry {
   /** Oldest first, at most five. */
   readonly batches: ProducerBatch[] = [];
   /**
-   * The number of consecutive sequences, ending at the last one, that this log has received. It is capped at half the
-   * sequence space, because sequences wrap around and anything further back counts as a future sequence.
+   * The number of consecutive sequence numbers that this log has received, counting back from the last sequence number.
+   * It is capped at half the sequence space, because sequence numbers wrap around and a number further back is treated
+   * as a future one.
    */
   gaplessCount = 0;
-  /** The number of most recent sequences that were appended in `leaderEpoch`. */
+  /** How many of the most recent sequence numbers were appended in `leaderEpoch`. */
   leaderCount = 0;
   /** The leader epoch of the last batch, or -1 if the entry comes from a snapshot, which does not store it. */
   leaderEpoch: LeaderEpoch = -1;
@@ -120,12 +122,13 @@ export class ProducerEntry {
   }
 
   /**
-   * Whether a batch was certainly written under an earlier leader, before the five retained batches. Correct producers
-   * can cause this: after a leader change they send new batches to the new leader while earlier requests to the old one
-   * are still in flight, and then retry those. They never retry such an old batch to the leader that appended it.
+   * Whether a batch is certainly a duplicate of a batch that an earlier leader wrote, and is older than the five
+   * retained batches. A correct producer can send such a duplicate. After a leader change, it sends new batches to the
+   * new leader while requests to the old leader are still in flight, and it retries those requests afterwards. A
+   * correct producer never retries such an old batch to the leader that appended it.
    *
-   * If the log's knowledge of the producer starts after the batch, this returns false, because the batch may really be
-   * missing.
+   * Returns false if the batch is older than everything that the log knows about the producer, because the batch may
+   * then really be missing from the log.
    */
   hasEarlier(producerEpoch: ProducerEpoch, baseSequence: number, lastSequence: number): boolean {
     if (producerEpoch !== this.producerEpoch || this.batches.length === 0) return false;
@@ -191,7 +194,7 @@ type CheckOptions = Pick<AppendAsLeaderOptions, 'origin' | 'transactionGuard' | 
 export type ProducerCheck =
   | { readonly kind: 'accepted' }
   | { readonly kind: 'duplicate'; readonly batch: ProducerBatch }
-  /** The batch repeats an older one that lies somewhere below `endOffset`. */
+  /** The batch is a duplicate of an older batch that lies somewhere below `endOffset`. */
   | { readonly kind: 'earlierDuplicate'; readonly endOffset: Offset }
   | { readonly kind: 'refused'; readonly error: ErrorName; readonly message: string };
 
@@ -210,7 +213,7 @@ export class ProducerState {
   #unreplicated: Transaction[] = [];
   /** Transactions being verified with the coordinator (KIP-890). They are not recovered, because producers retry. */
   #verifications: Map<number, Verification> | null = null;
-  /** The state reflects the log up to here, exclusive. */
+  /** The exclusive end offset of the batches that have been applied to this state. */
   mapEndOffset: Offset = 0;
   /** The offset of the latest snapshot file. */
   snapshotOffset: Offset = 0;
@@ -263,7 +266,10 @@ export class ProducerState {
     };
   }
 
-  /** Restores the result of `content`. Unlike a snapshot, it has all retained batches and unreplicated transactions. */
+  /**
+   * Restores the state that `content` returned. Unlike a snapshot file, that state includes all retained batches and
+   * the unreplicated transactions.
+   */
   restore(content: ProducerStateContent): void {
     this.clear(content.mapEndOffset);
     for (const producer of content.producers) Object.assign(this.#entry(producer.producerId), producer);
@@ -307,13 +313,15 @@ export class ProducerState {
     if (entry === undefined) {
       // An unknown producer is treated as having epoch -1.
       if (checksEpoch && producerEpoch < NO_PRODUCER_EPOCH) return this.#oldEpoch(buffer, position, NO_PRODUCER_EPOCH);
-      // It may start at any sequence (KIP-360): its state may have expired, or the topic may have been created again.
+      // An unknown producer may start at any sequence (KIP-360), because its state may have expired or the topic may
+      // have been recreated.
       return ACCEPTED;
     }
     const attributes = batch.attributes(buffer, position);
     const control = batch.isControl(attributes);
     const baseSequence = batch.baseSequence(buffer, position);
-    // The next sequence cannot be a duplicate. Skipping the search avoids CPU cache misses with hundreds of producers.
+    // A batch with the next expected sequence cannot be a duplicate. Skipping the search for duplicates avoids CPU
+    // cache misses when there are hundreds of producers.
     if (origin === 'client' && !control && baseSequence !== entry.lastSequence + 1) {
       const lastSequence = batch.lastSequence(buffer, position);
       const found = entry.findDuplicate(producerEpoch, baseSequence, lastSequence);
@@ -343,7 +351,10 @@ export class ProducerState {
     return ACCEPTED;
   }
 
-  /** A batch that opens a transaction must have been verified since the last one ended, or it could hang forever. */
+  /**
+   * A batch that opens a transaction must have been verified with the coordinator since the producer's previous
+   * transaction ended. Otherwise the new transaction could stay open forever.
+   */
   #checkVerified(producerId: number, buffer: Buffer, position: number, guard: TransactionGuard): ProducerCheck {
     if (!batch.isTransactional(batch.attributes(buffer, position))) return ACCEPTED;
     const entry = this.#producers?.get(producerId);
@@ -357,8 +368,9 @@ export class ProducerState {
       };
     }
     const baseSequence = batch.baseSequence(buffer, position);
-    // If each transaction has its own epoch, its sequences start at 0. The first batch may have been rejected before
-    // this broker had the partition, so the lowest sequence seen is not enough.
+    // If the producer's epoch is bumped for each transaction, the transaction must start at sequence 0. Comparing with
+    // the lowest sequence seen during verification is not enough, because the first batch may have been rejected before
+    // this broker hosted the partition.
     const isNew = verification.bumpsEpoch && (entry === undefined || entry.batches.length === 0);
     const lowestSequence = isNew ? 0 : verification.lowestSequence;
     if (baseSequence <= lowestSequence) return ACCEPTED;
@@ -508,7 +520,8 @@ export class ProducerState {
     if (marker === null) return null;
     const producerEpoch = batch.producerEpoch(buffer, position);
     const verification = this.#verifications?.get(producerId);
-    // With epoch bumps, the previous transaction's marker carries the epoch of the transaction that is about to begin.
+    // If the epoch is bumped for each transaction, the marker of the previous transaction carries the epoch of the next
+    // transaction. Such a marker must not cancel the pending verification of the next transaction.
     const isOfNext = verification?.bumpsEpoch === true && producerEpoch <= verification.producerEpoch;
     if (!isOfNext) this.#verifications?.delete(producerId);
     const entry = this.#entry(producerId);

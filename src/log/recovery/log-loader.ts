@@ -84,7 +84,7 @@ export interface LoadedLog {
   readonly recoveryPoint: Offset;
   readonly leaderEpochs: LeaderEpochCache;
   readonly producerState: ProducerState;
-  /** Segments and files that recovery changed or accepted without knowing them synced. */
+  /** The segments and files that need a sync, because recovery changed them or cannot tell whether they were synced. */
   readonly unsyncedSegments: readonly LogSegment[];
   readonly unsyncedPaths: readonly string[];
 }
@@ -111,7 +111,8 @@ export function loadLog(options: LogLoaderOptions): LoadedLog {
 
 /**
  * Loads a log in steps, between which nothing else may touch the folder. If a recovery scan is needed, the generator
- * yields once before it. A caller may stop there, and the next load reaches the same conclusions.
+ * yields once before the scan. A caller may safely abandon the generator at that point, because loading the log again
+ * finds that the same scan is needed.
  */
 export function loadLogInSteps(options: LogLoaderOptions): Generator<RecoveryProgress, LoadedLog, undefined> {
   return new LogLoader(options).load();
@@ -172,8 +173,8 @@ class LogLoader {
     this.#removeLeftovers();
     this.#snapshots = snapshotOffsetsAmong(this.#names);
     const broken = this.#openSegments();
-    // Formats usually only get newer, so a segment's first record is checked. Every segment needs the check, because a
-    // broker may have been configured back to an older format.
+    // Only the first record of each segment is checked, because the message format rarely reverts to an older one.
+    // Every segment is checked, however, because a broker may have been reconfigured to use an older format.
     for (const segment of this.#segments) this.#refuseOldFormat(segment, 0, segment.size);
     let recoverFrom = cleanShutdown ? this.#segments.length : this.#floorIndex(recoveryPointCheckpoint);
     if (broken !== null) recoverFrom = Math.min(recoverFrom, broken);
@@ -196,7 +197,8 @@ class LogLoader {
       this.#unsyncedSegments.length = 0;
       this.#leaderEpochs.clear();
     }
-    // A folder that holds only `partition.metadata` never had a record. The first record's sync includes that file.
+    // If a folder holds only `partition.metadata`, the log never had a record. That file is synced together with the
+    // first record.
     const hasIdAlone = this.#names.size === 1 && this.#names.has(PARTITION_METADATA);
     const isNew = hasIdAlone && logStartOffsetCheckpoint === 0;
     const isUnwritten = this.#segments.length === 0;
@@ -220,7 +222,8 @@ class LogLoader {
     this.#leaderEpochs.truncateFromStart(logStartOffset);
     if (recovered) this.#leaderEpochs.persist();
     this.#removeStraySnapshots(end);
-    // Apache Kafka snapshots the recovered state and drops expired producers when it reads it back. This matches that.
+    // After recovery, Apache Kafka writes a producer snapshot and reloads it, which drops the expired producers. Drop
+    // them here too, to get the same state.
     if (recovered) this.#producerState.removeExpired(this.#options.nowMs);
     else if (recoveredProducers !== undefined) this.#producerState.restore(recoveredProducers);
     else {
@@ -258,7 +261,8 @@ class LogLoader {
         swaps.push(name);
       }
     }
-    // After an interrupted segment split, the swap files from the first `.cleaned` offset on are an incomplete set.
+    // An interrupted segment split leaves both `.cleaned` and `.swap` files. The `.swap` files at or above the lowest
+    // `.cleaned` offset belong to that unfinished split, so they are removed instead of being swapped in.
     const finished = swaps.filter((name) => (offsetOfFileName(name) ?? 0) < firstCleanedOffset);
     for (const name of swaps) if (!finished.includes(name)) fileSystem.remove(`${directory}/${name}`);
     for (const name of cleaned) fileSystem.remove(`${directory}/${name}`);
@@ -321,8 +325,9 @@ class LogLoader {
         const complete =
           names.has(segmentFileName(offset, INDEX_SUFFIX)) && names.has(segmentFileName(offset, TIME_INDEX_SUFFIX));
         if (!complete) {
-          // This is normal after a kill, because the active segment's indexes are written only when it is closed. The
-          // transaction index may be missing too, which could not be detected, so the segment is recovered.
+          // Missing indexes are normal after a kill, because the active segment's indexes are written only when the
+          // segment is closed. The transaction index may be missing too. That cannot be detected, because the file is
+          // optional, so the whole segment is recovered.
           logger.debug('rebuilding a missing index', { directory, segment: name });
           broken ??= this.#segments.length - 1;
         }
@@ -386,7 +391,8 @@ class LogLoader {
     for (let index = from; index < this.#segments.length; index++) bytes += this.#segments[index]!.size;
     yield { log, segmentsDone: 0, segments, bytesDone: 0, bytes };
     this.#scratch = Buffer.allocUnsafe(Math.min(CHUNK_SIZE, bytes));
-    // From this offset on, the producer state comes from the batches. A later snapshot could describe lost batches.
+    // Rebuild the producer state only up to the first recovered segment, and derive the rest from the scanned batches.
+    // A later snapshot cannot be trusted, because it could describe batches that were lost.
     rebuildProducerState(
       this.#producerState,
       this.#segments.slice(0, from),
@@ -439,9 +445,9 @@ class LogLoader {
    * Whether the offset gap before a segment means that records were lost. Compaction leaves legitimate gaps. Above the
    * recovery point, however, a power loss may have kept a new segment and lost the end of the previous one.
    *
-   * Compaction may empty an inactive segment but keeps the last batch before the active one, so a gap with no record
-   * after it is always a loss. A gap too wide for one segment never is, because the data before it was synced first
-   * (segment-changes.ts).
+   * Compaction may empty an inactive segment, but it keeps the last batch before the active segment. A gap with no
+   * record after it therefore always means that records were lost. A gap that is too wide for one segment never means a
+   * loss, because the data before such a gap is synced before anything after it is written (segment-changes.ts).
    */
   #isAfterHole(index: number, nextOffset: Offset): boolean {
     const { recoveryPointCheckpoint, maybeCompacted } = this.#options;
@@ -502,7 +508,8 @@ class LogLoader {
   }
 
   /**
-   * Frees memory: a segment may have millions of transactions, and almost none still affects the last stable offset.
+   * Discards the transactions that completed below the checkpointed high watermark, to free memory. A segment may have
+   * millions of transactions, and almost none of them still affects the last stable offset.
    */
   #forgetDecidedTransactions(): void {
     this.#producerState.firstUnstableOffset(this.#options.highWatermarkCheckpoint);

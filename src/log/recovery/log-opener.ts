@@ -184,8 +184,9 @@ function* openInSteps({ options, opened }: FoundFolder): Generator<RecoveryProgr
 }
 
 /**
- * Whether an error from a recovery thread would also occur inline. A shortage of disk space or file descriptors might
- * not, because a thread needs more of both and inline recovery can postpone its writes. A failed fsync is always final.
+ * Whether an error from a recovery thread would also occur if the log were recovered on the event loop. A lack of disk
+ * space or file descriptors might not recur, because a thread needs more of both, and recovery on the event loop can
+ * postpone its writes. A failed fsync must never be retried, so it always counts as such an error.
  */
 function wouldFailInline(error: unknown): boolean {
   if (error instanceof UnsupportedFormatError) return true;

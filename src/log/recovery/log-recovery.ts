@@ -29,7 +29,10 @@ export interface RecoveryThreads {
   readonly count: () => number;
   /** A log with fewer bytes to scan is recovered inline, which is faster than handing it to a thread. */
   readonly logBytesMin: number;
-  /** Threads are used only once such logs in a directory add up to this size, which justifies the start-up cost. */
+  /**
+   * Threads are used only once a directory's logs of at least `logBytesMin` add up to this many bytes to scan. Less
+   * work does not justify the cost of starting a thread.
+   */
   readonly bytesMin: number;
   /** Creates a thread lazily: it starts with its first job. */
   newThread(logger: Logger): RecoveryThread;
@@ -45,7 +48,7 @@ export interface RecoveryThread {
   end(): Promise<void>;
 }
 
-/** Two files are enough, because the segments are scanned one at a time. */
+/** Two open files are enough, because the segments are scanned one at a time. */
 const OPEN_FILES_MAX = 2;
 
 export function* recoverLog(
@@ -54,7 +57,7 @@ export function* recoverLog(
   job: RecoveryJob,
 ): Generator<RecoveryProgress, RecoveredLog, undefined> {
   const files = new OpenFiles(fileSystem, OPEN_FILES_MAX);
-  // Nothing is appended here, so nothing is rolled.
+  // Randomness is needed only for the jitter of segment rolls, and recovery never rolls a segment.
   const random = { nextInt: () => 0, bytes: (count: number) => Buffer.alloc(count) };
   const producerIdExpirationMs = () => job.producerIdExpirationMs;
   const loaded = yield* loadLogInSteps({

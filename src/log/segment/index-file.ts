@@ -84,7 +84,8 @@ export abstract class IndexFile {
   }
 
   /**
-   * Reads only the last entry of the file. Returns null if the index is already loaded or needs a full load to tell.
+   * Reads only the last entry of the file. Returns null if the index is already loaded, or if the last entry cannot be
+   * found without loading the whole file, as when the file ends with padding.
    */
   protected readLastEntry(): Buffer | null {
     const size = this.#entries === null ? this.fileSize() : 0;
@@ -119,7 +120,7 @@ export abstract class IndexFile {
     this.#persistedCount = -1;
   }
 
-  /** Forgets everything; the file keeps its old entries until `persist`. */
+  /** Discards all entries in memory. The file keeps its old entries until `persist` is called. */
   reset(): void {
     this.#entries = NO_ENTRIES;
     this.#count = 0;
@@ -127,8 +128,9 @@ export abstract class IndexFile {
   }
 
   /**
-   * Writes the entries to the file without syncing it. Returns false if the file is already up to date. `evenWhenEmpty`
-   * creates the file even for an empty index, which applies to all but the transaction index.
+   * Writes the entries to the file without syncing it. Returns false if the file is already up to date. If
+   * `evenWhenEmpty` is true, the file is created even for an empty index. Callers set it for every index except the
+   * transaction index.
    */
   persist(evenWhenEmpty: boolean): boolean {
     if (this.#entries === null || this.#persistedCount === this.#count) return false;

@@ -58,8 +58,8 @@ export class LogSegment {
   size: number;
   writtenSize: number;
   /**
-   * The state of sequential reads; null before the first file read. Truncation resets it, so that reads in flight
-   * update only the discarded object.
+   * The state of sequential reads, or null before the first file read. Truncation discards this object, so a read that
+   * is still in flight cannot store a stale position for later reads.
    */
   readRun: ReadRun | null = null;
   readonly #place: SegmentPlace;
@@ -71,7 +71,7 @@ export class LogSegment {
   #bytesSinceLastIndexEntry = 0;
   /** Null until it is loaded from the time index. */
   #maxTimestampMs: Long | null = null;
-  /** Last offset of the batch with that timestamp. */
+  /** The last offset of the batch that has the largest timestamp. */
   #offsetOfMaxTimestamp: Offset = -1;
   /** The largest timestamp of the first batch, from which `segment.ms` counts. Null until it is read from the file. */
   #firstTimestampMs: Long | null = null;
@@ -139,7 +139,10 @@ export class LogSegment {
     return this.maxTimestampMs < 0 ? this.baseOffset : this.#offsetOfMaxTimestamp;
   }
 
-  /** The first batch's largest timestamp, or Infinity: the segment's age for retention and compaction. */
+  /**
+   * The largest timestamp of the first batch, or Infinity if there is none. Retention and compaction use it to
+   * determine the segment's age.
+   */
   get firstTimestampMs(): number {
     this.#loadFirstTimestamp();
     return this.#firstTimestampMs !== null && this.#firstTimestampMs >= 0
@@ -168,7 +171,10 @@ export class LogSegment {
     );
   }
 
-  /** The active segment is never compacted, so `max.compaction.lag.ms` can be met only if segments roll in time. */
+  /**
+   * Returns the age at which the segment must be rolled. A compacted log also rolls after `max.compaction.lag.ms`,
+   * because the active segment is never compacted.
+   */
   #segmentMs(config: LogConfig): number {
     return config.cleanupPolicy.compact && config.maxCompactionLagMs > 0
       ? Math.min(config.maxCompactionLagMs, config.segmentMs)
@@ -195,7 +201,7 @@ export class LogSegment {
 
   /** Loads the indexes before an append, so that the append cannot fail on I/O after it has started changing state. */
   loadIndexes(): void {
-    // This comes first, because loading the largest timestamp may unload the indexes.
+    // Load the largest timestamp before the indexes, because loading the timestamp may unload the indexes.
     void this.maxTimestampMs;
     void this.offsetIndex.entryCount;
     void this.timeIndex.entryCount;
@@ -340,7 +346,8 @@ export class LogSegment {
    * have been written.
    */
   truncateTo(offset: Offset, nowMs: number): Offset {
-    // This rebuilds a time index that ends with SATURATED_TIMESTAMP, before the code below reads its last entry.
+    // Reading `maxTimestampMs` rebuilds the time index if it ends with SATURATED_TIMESTAMP. That must happen before the
+    // code below reads the last entry of the index.
     void this.maxTimestampMs;
     this.checkedIndexes();
     let nextOffset = this.baseOffset;

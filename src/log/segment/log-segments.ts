@@ -148,8 +148,8 @@ export class LogSegments {
   }
 
   /**
-   * Returns the aborted transactions that overlap [fetchOffset, endOffset). The indexes are ordered by last offset, so
-   * the result is sorted by first offset, which is how clients process it.
+   * Returns the aborted transactions that overlap [fetchOffset, endOffset). Clients process them in order of first
+   * offset. The indexes are ordered by last offset, so the result has to be sorted.
    */
   abortedTransactions(fetchOffset: Offset, endOffset: Offset): AbortedTransaction[] {
     const found: AbortedTransaction[] = [];

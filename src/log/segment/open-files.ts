@@ -8,7 +8,7 @@ import { isFailedSync, isHandleShortage } from '../storage-error.ts';
 
 export class LogFile {
   handle: FileHandle | null = null;
-  /** The number of reads, writes and syncs in flight. The file stays open while there is one. */
+  /** The number of reads, writes and syncs in flight. The file stays open while this number is above 0. */
   users = 0;
   /** Whether the file was used since the last eviction scan. */
   recentlyUsed = false;

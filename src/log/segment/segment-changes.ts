@@ -20,11 +20,13 @@ export function rollIfNeeded(
     keepRecentSnapshot(log.producerState, log.logEndOffset, sizeInBytes);
     return;
   }
-  // A follower may receive records after an offset gap. The new segment starts before the gap, so that recovery does
-  // not mistake it for lost records, unless the gap is too wide for relative offsets.
+  // A follower may receive records after an offset gap. The new segment normally starts before the gap, so that
+  // recovery does not mistake the gap for lost records. If the gap is too wide for the indexes' relative offsets, the
+  // segment starts after the gap.
   const isTooWide = isAfterWideGap(log.logEndOffset, lastOffset);
   rollTo(log, isTooWide ? firstOffset : log.logEndOffset, nowMs);
-  // Recovery trusts such a wide gap, so the data before it must be durable before any data after it is written.
+  // Recovery assumes that such a wide gap is legitimate. The data before the gap must therefore be durable before any
+  // data after the gap is written.
   if (isTooWide) log.writer.syncBefore(log.segments.active);
 }
 
@@ -85,7 +87,8 @@ export function removeSegments(log: LogState, segments: readonly LogSegment[]): 
     log.writer.forgetSegment(segment);
     segment.remove();
   }
-  // Sync before any earlier segment is truncated, so that a power loss cannot restore the removed segments after it.
+  // Make the removal durable before an earlier segment is truncated. Otherwise a power loss could bring back the
+  // removed segments while the truncation persists, which would leave a hole.
   if (segments.length > 0) log.writer.syncDirectoryNow(log.directory);
 }
 

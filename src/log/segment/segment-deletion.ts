@@ -15,7 +15,8 @@ import { snapshotOffsets } from '../recovery/log-loader.ts';
 import { roll } from './segment-changes.ts';
 
 /**
- * Listing a folder cannot be time-sliced, so a log with more segments keeps orphaned snapshots until the next start.
+ * Retention looks for orphaned producer snapshots only in logs with at most this many segments, because listing a
+ * folder cannot be time-sliced. A larger log keeps such snapshots until the next start.
  */
 const LISTED_SEGMENTS_MAX = 1000;
 
@@ -36,8 +37,8 @@ export function* deleteOldSegments(log: LogState, highWatermark: () => Offset | 
     log.advanceLogStartOffset(endOffset);
     let restartedAt: Offset | null = null;
     while (hasSegmentBelow(log, endOffset)) {
-      // Reads in flight may be below the log start offset and must restart. Restarting them in every step would starve
-      // the reads above it.
+      // Reads in flight may be below the log start offset and must restart. Restart them only when that offset has
+      // changed, because a restart in every step would keep reads at higher offsets from ever finishing.
       if (restartedAt !== log.logStartOffset) log.truncations++;
       restartedAt = log.logStartOffset;
       count++;
@@ -57,7 +58,10 @@ export function* deleteOldSegments(log: LogState, highWatermark: () => Offset | 
   return count;
 }
 
-/** After a start, the age of a segment is read from its time index when it is first needed, and then kept. */
+/**
+ * Loads the largest timestamps that time-based retention needs, one segment per step. After start-up, a segment's
+ * largest timestamp is read from its time index on first use and is then cached.
+ */
 function* readTimestamps(log: LogState): Steps<void> {
   const { cleanupPolicy, retentionMs } = log.config;
   if (!cleanupPolicy.delete || retentionMs < 0) return;
@@ -70,7 +74,7 @@ function* readTimestamps(log: LogState): Steps<void> {
   }
 }
 
-/** The base offset of the first segment that stays; null when all stay. */
+/** Returns the base offset of the first segment to keep, or null if no segment can be deleted. */
 function endOfDeletable(log: LogState, highWatermark: Offset): Offset | null {
   const count = deletableSegmentCount({
     segments: log.segments.all(),
@@ -82,7 +86,7 @@ function endOfDeletable(log: LogState, highWatermark: Offset): Offset | null {
     nowMs: log.environment.clock.nowMs(),
   });
   if (count === log.segments.count) roll(log);
-  // The roll fails on a full disk, and the active segment stays then.
+  // On a full disk the roll fails, and the active segment is then not deleted.
   const deletable = Math.min(count, log.segments.count - 1);
   return deletable === 0 ? null : log.segments.all()[deletable]!.baseOffset;
 }

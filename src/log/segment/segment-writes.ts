@@ -14,13 +14,14 @@ export interface SegmentWritesOptions {
 }
 
 /**
- * This covers two producers with five 16 KiB batches in flight each. Writing it takes about 0.25 ms, the same as a
- * round trip to the thread pool.
+ * This size covers two producers that each have five 16 KiB batches in flight. Writing that much takes about 0.25 ms,
+ * the same as a round trip to the thread pool.
  */
 const DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX = 262_144;
 /**
- * Each write in flight keeps its file open, and one request may cover thousands of partitions. Above this many, small
- * writes run on the event loop again.
+ * The number of writes in the thread pool above which small writes run on the event loop even if the disk has a
+ * backlog. The limit is needed because each write in flight keeps its file open, and one request may cover thousands of
+ * partitions.
  */
 const IN_FLIGHT_MAX = 256;
 

@@ -2,23 +2,34 @@
  * Tracks a run of sequential reads of one file, as made by a consumer that is catching up. Each read starts where the
  * previous one ended, so it needs no index lookup.
  *
- * It also needs no thread if the data is in the page cache, because a round trip to the thread pool takes as long as
- * the read. Node cannot query the page cache, so the run measures its own speed. It starts in the pool and moves to the
- * event loop after reading at memory speed for a while. After a slow read it returns to the pool until it has made up
- * the delay. The cost is that the event loop blocks on the disk where the cached part of a file ends. After one long
- * stall, the file is always read in the pool.
+ * If the data is in the page cache, reading it on the event loop is cheaper, because a round trip to the thread pool
+ * takes as long as the read itself. Node cannot query the page cache, so this class measures the speed of the reads.
+ * Reads start in the thread pool, and move to the event loop once they have run at memory speed for a while. After a
+ * slow read, they return to the thread pool until their average speed has recovered.
+ *
+ * The drawback is that the event loop blocks on the disk when a read passes the end of the cached part of a file. After
+ * one long stall, the file is always read in the thread pool.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { FilePosition, Offset } from '../../base/flavor.ts';
 import type { FileHandle } from '../../io/file-system.ts';
 
-/** The target speed. The page cache is several times faster, and a disk this fast does not block the loop for long. */
+/**
+ * The minimum speed for reading on the event loop. The page cache is several times faster, and a disk that reaches this
+ * speed does not block the event loop for long.
+ */
 const BYTES_PER_MS = 1_048_576;
-/** How far a run may lag behind the target speed and stay on the event loop. One preemption can cost this much. */
+/**
+ * How far the reads may fall behind BYTES_PER_MS and still run on the event loop. A single preemption by the kernel's
+ * scheduler can cause a delay this long.
+ */
 const LAG_MS_MAX = 4;
 /** The initial lag, which makes a run read at least 4 MiB quickly before it moves to the event loop. */
 const INITIAL_LAG_MS = 2 * LAG_MS_MAX;
-/** After a longer pause the run starts over, because the page cache may have changed. */
+/**
+ * If the reader pauses for longer than this, the speed is measured from scratch, because the data may have left the
+ * page cache.
+ */
 const PAUSE_MS_MAX = 1000;
 /** After a read blocks the event loop for this long, all further reads of the file use the thread pool. */
 const STALL_MS = 25;

@@ -38,12 +38,15 @@ export class TimeIndex extends IndexFile {
     }
   }
 
-  /** One entry is kept free for the one that is added when the segment becomes inactive. */
+  /**
+   * Whether the index is full. Space for one entry is reserved, because a final entry is added when the segment becomes
+   * inactive.
+   */
   isFull(sizeMax: number): boolean {
     return this.entryCount >= Math.floor(sizeMax / ENTRY_SIZE) - 1;
   }
 
-  /** Does nothing when `timestampMs` is not above the last entry's (-1 when there is none). */
+  /** Appends an entry only if `timestampMs` is above the last entry's timestamp, or above -1 if the index is empty. */
   maybeAppend(timestampMs: Long, offset: Offset): void {
     if (timestampMs <= this.lastTimestampMs()) return;
     const at = this.extend();
@@ -83,14 +86,18 @@ export class TimeIndex extends IndexFile {
     };
   }
 
-  /** Returns the offset from which to scan for `timestampMs`: that of the last entry below it, or the base offset. */
+  /**
+   * Returns the offset from which to scan for `timestampMs`. This is the offset of the last entry with a smaller
+   * timestamp, or the base offset if there is no such entry.
+   */
   lookup(timestampMs: Long): Offset {
     const entries = this.loaded();
     let low = -1;
     let high = this.entryCount - 1;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
-      // Strictly below: a batch that holds the searched timestamp may end at the entry that has the same one.
+      // The comparison is strict. An entry with an equal timestamp points to the end of a batch, and the wanted record
+      // may come before that offset.
       if (readLong(entries, middle * ENTRY_SIZE) < timestampMs) low = middle;
       else high = middle - 1;
     }
