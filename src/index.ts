@@ -41,12 +41,15 @@ import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { LocalCluster } from './local/local-cluster.ts';
 import { LocalSecurity, placeOfNode, type SecurityOptions, securityOptionsProblem } from './local/local-security.ts';
 import { Node } from './node.ts';
+import type { AuthorizerFunction } from './security/authorization/function-authorizer.ts';
 
 export type { LogSink } from './base/logger.ts';
 export { OttlaError, type OttlaErrorCode } from './base/ottla-error.ts';
 export { ConfigError } from './config/config-key.ts';
 export type { ChangedConfigs, NewTopic, Policies } from './controller/policies.ts';
 export { ClusterError, StartError, WantedTopicError } from './node/public-errors.ts';
+export type { Operation as AclOperation, ResourceType as AclResourceType } from './security/authorization/acl-types.ts';
+export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/function-authorizer.ts';
 
 /**
  * Kafka settings by name, such as `{ 'num.partitions': 3 }`. Numbers and booleans are converted to strings, and entries
@@ -106,6 +109,12 @@ export interface BrokerOptions {
    * to `false`.
    */
   readonly acl?: boolean;
+  /**
+   * Decides whether a client may perform an operation, in place of ACLs or a Java class in `authorizer.class.name`. It is
+   * not called for `super.users`, or for the requests that the brokers of a cluster send each other. Cannot be combined
+   * with `acl`.
+   */
+  readonly authorizer?: AuthorizerFunction;
   /** Topics to create before `Broker.start` resolves. */
   readonly topics?: readonly BrokerTopic[];
   /**
@@ -151,6 +160,7 @@ const OPTION_TYPES = {
   tls: 'boolean',
   users: 'object',
   acl: 'boolean',
+  authorizer: 'function',
   topics: 'object',
   policies: 'object',
   metricsPort: 'number',
@@ -215,6 +225,9 @@ export class Broker implements AsyncDisposable {
     if (options.ephemeral === true && options.dataDir !== undefined) {
       throw invalidOption('ephemeral and dataDir cannot be combined, because an ephemeral broker writes no files');
     }
+    if (options.acl === true && options.authorizer !== undefined) {
+      throw invalidOption('acl and authorizer cannot be combined, because the authorizer function replaces ACLs');
+    }
     if (!('brokers' in options) || options.brokers === undefined) return Broker.#start(options).catch(rejectStart);
     if ('metricsPort' in options && options.metricsPort !== undefined) {
       throw invalidOption('metricsPort cannot be combined with brokers; it is supported only for a single broker');
@@ -247,6 +260,7 @@ export class Broker implements AsyncDisposable {
       logger,
       ...(ephemeral ? {} : { onDirectoriesLocked: () => security.save(config.metadataLogDir, logger) }),
       ...(options.policies === undefined ? {} : { policies: options.policies }),
+      authorizer: options.authorizer && { authorize: options.authorizer },
     });
     return new Broker(node, security.caCertificate);
   }
@@ -321,6 +335,7 @@ export class Cluster implements AsyncDisposable {
         settings: settingsOf(options),
         topics: topicsOf(options),
         policies,
+        authorizer: options.authorizer,
         logger: loggerTo(options.logger ?? {}),
       });
       return new Cluster(cluster);

@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import { StartError } from '../node/public-errors.ts';
 
-export type OptionType = 'string' | 'number' | 'boolean' | 'object';
+export type OptionType = 'string' | 'number' | 'boolean' | 'object' | 'function';
 
 export function invalidOption(message: string): StartError {
   return new StartError(message, { code: 'OTTLA_INVALID_OPTION' });

@@ -25,11 +25,12 @@ export async function createTopicsAt(
   { host, port }: NodeAddress,
   topics: readonly TopicSpec[],
   config: NodeConfig,
+  openSocket: NodeSocketFactory = systemPlatform.openSocket,
 ): Promise<void> {
   if (topics.length === 0) return;
   const client = nodeClients(
     {
-      openSocket: await socketsOf(config),
+      openSocket: await socketsOf(config, openSocket),
       clock: systemClock,
       timer: systemTimer,
       random: systemRandom,
@@ -64,7 +65,7 @@ export async function createTopicsAt(
 }
 
 /** The brokers have already logged the warnings about these settings. */
-async function socketsOf(config: NodeConfig): Promise<NodeSocketFactory> {
+async function socketsOf(config: NodeConfig, openSocket: NodeSocketFactory): Promise<NodeSocketFactory> {
   const readFile = (path: string): Buffer => systemPlatform.fileSystem.readFile(path);
   const logger = silentLogger;
   const brokerConfig = new DynamicBrokerConfig(config);
@@ -76,7 +77,7 @@ async function socketsOf(config: NodeConfig): Promise<NodeSocketFactory> {
     tls,
     jaasFile: () => sasl.jaasFile,
     readFile,
-    platform: systemPlatform,
+    platform: { ...systemPlatform, openSocket },
     logger,
   });
   await peers.loadLogin('interBroker');

@@ -21,6 +21,7 @@ import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import type { AuthorizerFunction } from '../security/authorization/function-authorizer.ts';
 import {
   brokerPorts,
   ClusterDirectory,
@@ -32,6 +33,7 @@ import {
 } from './cluster-layout.ts';
 import { createTopicsAt } from './cluster-topics.ts';
 import type { LocalSecurity } from './local-security.ts';
+import { OwnConnections } from './own-connections.ts';
 
 export interface LocalClusterOptions {
   readonly brokers: number;
@@ -44,6 +46,7 @@ export interface LocalClusterOptions {
   readonly security: LocalSecurity;
   readonly topics: readonly TopicSpec[];
   readonly policies?: Policies | undefined;
+  readonly authorizer?: AuthorizerFunction | undefined;
   /** Each line carries the node's id as `node`. */
   readonly logger: Logger;
 }
@@ -66,6 +69,8 @@ export class LocalCluster {
   readonly #directory: ClusterDirectory;
   readonly #freePorts: FreePorts;
   readonly #members: ReadonlyMap<number, Member>;
+  readonly #ownConnections = new OwnConnections();
+  readonly #openSocket = this.#ownConnections.track(systemPlatform.openSocket);
   #stopping: Promise<void> | null = null;
 
   private constructor(
@@ -83,7 +88,7 @@ export class LocalCluster {
           port: ports[index]!,
           // In ephemeral mode, each broker has its own in-memory file system, which survives its restarts.
           fileSystem: options.dataDir === null ? newMemoryFileSystem(systemPlatform) : new NodeFileSystem(),
-          network: new SeverableNetwork(systemPlatform),
+          network: new SeverableNetwork({ ...systemPlatform, openSocket: this.#openSocket }),
           node: null,
           quorum: null,
           isIsolated: false,
@@ -118,7 +123,12 @@ export class LocalCluster {
       await cluster.#startAll();
       directory.formed();
       const first = cluster.#members.get(1)!;
-      await createTopicsAt({ host: options.host, port: first.port }, topics, cluster.#configOf(first));
+      await createTopicsAt(
+        { host: options.host, port: first.port },
+        topics,
+        cluster.#configOf(first),
+        cluster.#openSocket,
+      );
     } catch (error) {
       await cluster.stop();
       directory.undoFirstStart();
@@ -258,7 +268,7 @@ export class LocalCluster {
   }
 
   async #start(member: Member, othersFailed?: AbortSignal): Promise<void> {
-    const { dataDir, policies, logger } = this.#options;
+    const { dataDir, policies, authorizer, logger } = this.#options;
     const { nodeId, fileSystem } = member;
     const { layout } = this.#directory;
     member.isIsolated = false;
@@ -271,6 +281,7 @@ export class LocalCluster {
       quorum: memberQuorum(layout, nodeId, this.#directory.isFormed),
       topics: [],
       policies: policies ?? {},
+      authorizer: authorizer && { authorize: authorizer, isFromNode: this.#ownConnections.has },
       ...(othersFailed === undefined ? {} : { othersFailed }),
       logger: logger.child('node', { node: nodeId }),
       fileSystem,

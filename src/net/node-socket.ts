@@ -21,6 +21,8 @@ export interface NodeSocket {
   write(chunks: readonly Buffer[]): void;
   /** Closes at once; no event follows. */
   destroy(): void;
+  /** Returns both ends of a connected socket. Only a real socket has this method. */
+  endpoints?(): { readonly local: SocketAddress; readonly remote: SocketAddress };
 }
 
 export interface SocketAddress {
@@ -61,6 +63,10 @@ export const openNodeSocket: NodeSocketFactory = ({ host, port, tls }, events) =
       over = true;
       socket.destroy();
     },
+    endpoints: () => ({
+      local: { host: socket.localAddress ?? '', port: socket.localPort ?? 0 },
+      remote: { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 },
+    }),
   };
 };
 
