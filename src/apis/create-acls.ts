@@ -28,7 +28,10 @@ export function createAclsHandler(services: AclServices): Handler<typeof createA
       // Kafka fails the whole request with this error, and creates none of its ACLs.
       if (acls.some(hasFilterCode)) throw new KafkaError('UNKNOWN_SERVER_ERROR', FILTER_CODE_PROBLEM);
       const results = await services.aclController.createAcls(acls);
-      return { results: results.map(({ error, message }) => ({ errorCode: errorCode(error), errorMessage: message })) };
+      // On success, Kafka's error message is empty rather than null.
+      return {
+        results: results.map(({ error, message }) => ({ errorCode: errorCode(error), errorMessage: message ?? '' })),
+      };
     },
     failed: ({ creations }, error, message) => ({
       results: creations.map(() => ({ errorCode: errorCode(error), errorMessage: message })),

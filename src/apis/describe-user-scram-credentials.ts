@@ -43,7 +43,10 @@ export function describeUserScramCredentialsHandler(services: {
       });
       return { results };
     },
-    failed: (_request, error, message) => ({ errorCode: errorCode(error), errorMessage: message }),
+    failed({ users }, error, errorMessage) {
+      const failure = { errorCode: errorCode(error), errorMessage };
+      return { ...failure, results: (users ?? []).map(() => failure) };
+    },
   };
 }
 

@@ -276,6 +276,9 @@ function splitUnreadable(
     // As in Kafka, the list of aborted transactions is empty here. It is null only if the log was consulted.
     erroneous.push({ ...failedFetch(partition, error), abortedTransactions: noAbortedTransactions });
   }
+  // As in Kafka, unknown topic ids come first.
+  if (erroneous.length > 1)
+    erroneous.sort((a, b) => Number(b.error === 'UNKNOWN_TOPIC_ID') - Number(a.error === 'UNKNOWN_TOPIC_ID'));
   return { interesting: interesting ?? partitions, erroneous };
 }
 

@@ -50,7 +50,7 @@ export function updateFeaturesHandler(services: {
     failed: ({ featureUpdates }, error, message, { apiVersion }) => ({
       errorCode: errorCode(error),
       errorMessage: message,
-      ...(apiVersion > LAST_VERSION_WITH_RESULTS
+      ...(apiVersion > LAST_VERSION_WITH_RESULTS || error === 'CLUSTER_AUTHORIZATION_FAILED'
         ? {}
         : {
             results: featureUpdates.map(({ feature }) => ({

@@ -48,6 +48,8 @@ export function updateRaftVoterHandler(
       });
       return responseOf(error);
     },
-    failed: (_request, error) => responseOf(error),
+    // An unauthorized caller does not learn the leader's address.
+    failed: (_request, error) =>
+      error === 'CLUSTER_AUTHORIZATION_FAILED' ? { errorCode: errorCode(error) } : responseOf(error),
   };
 }
