@@ -58,9 +58,10 @@ export class Normaliser {
       case 'string':
         // Drawn by the broker for a member of a KIP-848 group.
         if (name === 'memberId' && /^[\w-]{22}$/.test(value as string)) return this.#nameOf('id', value as string);
+        if (name === 'tokenId' && value !== '') return this.#nameOf('token', value as string);
         return this.#text(value as string);
       case 'bytes':
-        return bytesText(value as Buffer);
+        return name === 'hmac' && (value as Buffer).length > 0 ? '<hmac>' : bytesText(value as Buffer);
       case 'records':
         return bytesText(this.#records(value as Buffer));
       case 'int64':
@@ -115,6 +116,8 @@ export class Normaliser {
       text = text.replaceAll(uuid, this.#nameOf('uuid', uuid));
     }
     text = text.replace(/(?<=directoryId=|\(directory )[\w-]{22}/g, (id) => this.#nameOf('uuid', id));
+    // Apache Kafka quotes its whole request object in some authorization errors.
+    text = text.replace(/^Request Request\(.*\) needs \w+ permission/s, 'The request needs a permission');
     // Now, less the largest int64.
     text = text.replace(/(?<=\D)-922337\d{13}\b/g, '<ages ago>');
     text = text.replace(/\b\d{13}\b/g, (digits) => (isAboutNow(Number(digits)) ? '<now>' : digits));

@@ -2,9 +2,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningBroker } from '../../support/brokers.ts';
-import { RawConnection } from '../../support/raw-client.ts';
 import { valueAt } from './normalise.ts';
-import { runScript, type TranscriptEntry } from './run-script.ts';
+import { connectAs, runScript, type ScriptTarget, type TranscriptEntry } from './run-script.ts';
 import type { Script } from './script.ts';
 
 const LANES = 4;
@@ -14,13 +13,16 @@ const TRIES = 1_000;
 /** Script name -> transcript. */
 export type Transcripts = ReadonlyMap<string, readonly TranscriptEntry[]>;
 
-export async function runAll(scripts: readonly Script[], broker: RunningBroker): Promise<Transcripts> {
-  const clusterId = await prepare(broker);
+type Target = ScriptTarget & Pick<RunningBroker, 'output'>;
+
+/** With `user`, connections log in with SASL PLAIN. That user prepares the broker, so it must be a super user. */
+export async function runAll(scripts: readonly Script[], broker: Target, user?: string): Promise<Transcripts> {
+  const clusterId = await prepare(broker, user);
   const transcripts = new Map<string, readonly TranscriptEntry[]>();
   const waiting = scripts.filter(({ alone }) => !alone);
   const lane = async (): Promise<void> => {
     for (let script = waiting.shift(); script !== undefined; script = waiting.shift()) {
-      transcripts.set(script.name, await runScript(script, broker, clusterId));
+      transcripts.set(script.name, await runScript(script, broker, clusterId, user));
     }
   };
   await Promise.all(Array.from({ length: LANES }, lane));
@@ -30,8 +32,8 @@ export async function runAll(scripts: readonly Script[], broker: RunningBroker):
 }
 
 /** The group coordinator is up, in all of its partitions, and producer ids are there, before a script asks. Gives the cluster's id. */
-async function prepare(broker: RunningBroker): Promise<string> {
-  const connection = await RawConnection.open({ host: '127.0.0.1', port: broker.port });
+async function prepare(broker: Target, user: string | undefined): Promise<string> {
+  const connection = await connectAs(user, broker.port);
   const ask = async (api: string, version: number, body: { [field: string]: unknown }): Promise<unknown> => {
     const answer = await connection.send({ api, version, body });
     if (answer.kind !== 'answer') throw new Error(`${api}: ${answer.kind}`);

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningBroker } from '../../support/brokers.ts';
 import { type Body, type RawAnswer, RawConnection, type RawRequest, schemaOf } from '../../support/raw-client.ts';
+import { passwordOf } from '../../support/secured.ts';
 import { Normaliser, valueAt } from './normalise.ts';
 import { batch, isLateBatch, type NewBatch, type RequestStep, type Script } from './script.ts';
 
@@ -32,8 +33,15 @@ const SETTLE_TRIES = 1_000;
 const DYNAMIC_BROKER = 2;
 const DYNAMIC_DEFAULT_BROKER = 3;
 
-export async function runScript(script: Script, broker: RunningBroker, clusterId: string): Promise<TranscriptEntry[]> {
-  const run = new ScriptRun(script, broker, clusterId);
+export type ScriptTarget = Pick<RunningBroker, 'kind' | 'port' | 'controllerPort' | 'dataPath'>;
+
+export async function runScript(
+  script: Script,
+  broker: ScriptTarget,
+  clusterId: string,
+  user?: string,
+): Promise<TranscriptEntry[]> {
+  const run = new ScriptRun(script, broker, clusterId, user);
   try {
     await run.run();
     return run.transcript;
@@ -45,15 +53,28 @@ export async function runScript(script: Script, broker: RunningBroker, clusterId
   }
 }
 
-const CONTROLLER_CONNECTION = 'to the controller';
+/** Opens a connection, and logs in with SASL PLAIN if there is a user. */
+export async function connectAs(user: string | undefined, port: number): Promise<RawConnection> {
+  const connection = await RawConnection.open({ host: '127.0.0.1', port });
+  if (user === undefined) return connection;
+  await connection.send({ api: 'SaslHandshake', version: 1, body: { mechanism: 'PLAIN' } });
+  const authBytes = Buffer.from(`\0${user}\0${passwordOf(user)}`);
+  const answer = await connection.send({ api: 'SaslAuthenticate', version: 2, body: { authBytes } });
+  if (answer.kind === 'answer' && answer.body['errorCode'] === 0) return connection;
+  connection.close();
+  throw new Error(`${user} cannot log in: ${JSON.stringify(answer)}`);
+}
 
-function connectionOf({ connection, listener }: RequestStep): string {
-  return listener === 'controller' ? CONTROLLER_CONNECTION : (connection ?? 'main');
+type Route = Pick<RequestStep, 'connection' | 'listener' | 'user'>;
+
+function connectionOf({ connection, listener, user }: Route): string {
+  return `${listener === 'controller' ? 'to the controller' : (connection ?? 'main')} as ${user ?? 'the default user'}`;
 }
 
 class ScriptRun {
   readonly #script: Script;
-  readonly #broker: RunningBroker;
+  readonly #broker: ScriptTarget;
+  readonly #user: string | undefined;
   readonly #normaliser: Normaliser;
   readonly #connections = new Map<string, RawConnection>();
   /** How often a change nobody uses was waited for: each time it has to be another one. */
@@ -62,7 +83,8 @@ class ScriptRun {
   readonly #later = new Map<string, { step: RequestStep; title: string; answer: Promise<RawAnswer> }>();
   readonly transcript: TranscriptEntry[] = [];
 
-  constructor(script: Script, broker: RunningBroker, clusterId: string) {
+  constructor(script: Script, broker: ScriptTarget, clusterId: string, user: string | undefined) {
+    this.#user = user;
     this.#script = script;
     this.#broker = broker;
     const { port, controllerPort, dataPath } = broker;
@@ -101,7 +123,7 @@ class ScriptRun {
   }
 
   async #request(step: RequestStep, title: string): Promise<void> {
-    const connection = await this.#connection(connectionOf(step));
+    const connection = await this.#connection(step);
     const body = this.#expand(step.body ?? {}) as Body;
     const silenceMs = step.silent ? SILENCE_MS : PATIENCE_MS;
     let answered: Promise<RawAnswer>;
@@ -160,11 +182,12 @@ class ScriptRun {
     return { ...body, [of]: kept };
   }
 
-  async #connection(name: string): Promise<RawConnection> {
+  async #connection(route: Route): Promise<RawConnection> {
+    const name = connectionOf(route);
     let connection = this.#connections.get(name);
     if (connection === undefined || connection.closed) {
-      const port = name === CONTROLLER_CONNECTION ? this.#broker.controllerPort : this.#broker.port;
-      connection = await RawConnection.open({ host: '127.0.0.1', port });
+      const port = route.listener === 'controller' ? this.#broker.controllerPort : this.#broker.port;
+      connection = await connectAs(route.user ?? this.#user, port);
       this.#connections.set(name, connection);
     }
     return connection;
@@ -205,6 +228,10 @@ class ScriptRun {
       case 'AlterConfigs':
       case 'IncrementalAlterConfigs':
         if (succeeded('responses').length > 0) await this.#untilConfigsSeen();
+        break;
+      case 'CreateAcls':
+      case 'DeleteAcls':
+        if (succeeded('results').length + succeeded('filterResults').length > 0) await this.#untilConfigsSeen();
         break;
       case 'AlterClientQuotas':
         if (succeeded('entries').length > 0) await this.#untilConfigsSeen();
@@ -278,7 +305,7 @@ class ScriptRun {
   }
 
   async #ask(request: RawRequest): Promise<Body> {
-    const answer = await (await this.#connection('settling')).send(request, PATIENCE_MS);
+    const answer = await (await this.#connection({ connection: 'settling' })).send(request, PATIENCE_MS);
     if (answer.kind !== 'answer') throw new Error(`${this.#script.name}: ${request.api}: ${answer.kind}`);
     return answer.body;
   }

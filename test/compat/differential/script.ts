@@ -24,6 +24,8 @@ export interface RequestStep extends RawRequest {
   readonly connection?: string;
   /** Where it is asked; on the clients' listener when absent. */
   readonly listener?: 'controller';
+  /** The user that the step's connection logs in as with SASL PLAIN. The default is the user of the run, if it has one. */
+  readonly user?: string;
   /** Values for later steps: name -> path in the answer, such as 'topics.0.topicId'. */
   readonly save?: Readonly<Record<string, string>>;
   /** The answer is awaited, and compared, by the `take` step of this name. */

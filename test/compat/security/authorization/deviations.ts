@@ -1,0 +1,44 @@
+// The intended differences from Apache Kafka under an authorizer. The test fails on any other difference, and on an unused entry.
+
+import type { Deviation } from '../../differential/deviations.ts';
+
+export const deviations: readonly Deviation[] = [
+  {
+    script: /./,
+    step: /DescribeClientQuotas|DescribeUserScramCredentials|ConsumerGroupHeartbeat|transaction.* Produce|logger .*AlterConfigs/,
+    path: /errorMessage$/,
+    apache: null,
+    documented: 'The message of an authorization error names the missing permission',
+  },
+  {
+    script: /^mixed-topics$/,
+    step: /an invalid broker config/,
+    path: /^responses\[0\]\.error/,
+    documented: 'A change to a broker config is authorized before it is validated',
+  },
+  {
+    script: /^sessions$/,
+    step: /in the session of another user/,
+    path: /^(errorCode|sessionId|responses\.length)$/,
+    documented: 'A fetch session belongs to the principal that opened it',
+  },
+  {
+    script: /./,
+    step: /on the controller DescribeDelegationToken/,
+    path: /^(errorCode|tokens\.length)$/,
+    documented: 'A controller serves DescribeDelegationToken',
+  },
+  {
+    script: /./,
+    step: /of a share partition/,
+    path: /errorMessage$/,
+    apache: '',
+    documented: 'FindCoordinator for a share group returns INVALID_REQUEST',
+  },
+  {
+    script: /^(allowed|without-cluster|topic-only)$/,
+    step: /of a new topic/,
+    path: /^topics\[0\]\.(errorCode|partitions\.length)$/,
+    documented: 'Metadata that creates a topic',
+  },
+];
