@@ -1,7 +1,7 @@
 // Parses the command line into a command object, which main.ts runs.
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { errorMessage } from '../base/error-text.ts';
-import { type Endpoint, isEveryAddress, parseEndpoint } from '../config/listeners.ts';
+import { type Endpoint, isWildcardAddress, parseEndpoint } from '../config/listeners.ts';
 import { parseTopicSpec, type TopicSpec } from '../config/topic-spec.ts';
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
 import type { SecurityOptions } from '../local/local-security.ts';
@@ -336,7 +336,7 @@ function parseHost(text: string): string {
 function parseAdvertised(text: string): Endpoint {
   const endpoint = parseEndpoint(text);
   if (endpoint === null) throw new InvalidArgumentError('It must be of the form host:port, such as localhost:29092.');
-  if (isEveryAddress(endpoint.host))
+  if (isWildcardAddress(endpoint.host))
     throw new InvalidArgumentError('Clients cannot connect to a wildcard address; to listen on it, use --host.');
   return endpoint;
 }

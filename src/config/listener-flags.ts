@@ -5,8 +5,8 @@ import type { ConfigFindings, GivenSettings } from './given-settings.ts';
 import {
   type Endpoint,
   formatListener,
-  isEveryAddress,
   isLoopback,
+  isWildcardAddress,
   type NamedEndpoint,
   parseEndpoint,
   splitListener,
@@ -75,10 +75,10 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
   const dialable = (all: readonly NamedEndpoint[]): NamedEndpoint[] =>
     all
       .filter(isBrokerListener)
-      .map((listener) => (isEveryAddress(listener.host) ? { ...listener, host: '' } : listener));
+      .map((listener) => (isWildcardAddress(listener.host) ? { ...listener, host: '' } : listener));
   if (host !== null) {
     // Kafka does not allow advertising a wildcard address, so keep advertising the previous addresses.
-    if (profile === 'kafka' && isEveryAddress(host)) advertised ??= dialable(listeners);
+    if (profile === 'kafka' && isWildcardAddress(host)) advertised ??= dialable(listeners);
     listeners = listeners.map((listener) => (isBrokerListener(listener) ? { ...listener, host } : listener));
   }
   const { advertise = null } = flags;
@@ -111,7 +111,7 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
   }
   const isOnlyLocal = listeners.filter(isBrokerListener).every((listener) => isLoopback(listener.host));
   const isForeign = (listener: NamedEndpoint): boolean =>
-    !isLoopback(advertisedAs(listener).host) && !isEveryAddress(advertisedAs(listener).host);
+    !isLoopback(advertisedAs(listener).host) && !isWildcardAddress(advertisedAs(listener).host);
   if (isFromDeployment && advertise === null && isOnlyLocal && brokerListeners.every(isForeign)) {
     findings.warn(
       `clients are sent to ${advertisedAs(client).host}; if that is not this machine, add --advertise localhost:${port ?? client.port}`,

@@ -131,7 +131,7 @@ export function isLoopback(host: string): boolean {
 }
 
 /** Returns true for a wildcard host, which binds all interfaces and which clients cannot connect to. */
-export function isEveryAddress(host: string): boolean {
+export function isWildcardAddress(host: string): boolean {
   return host === '' || host === '0.0.0.0' || host === '::';
 }
 

@@ -1,5 +1,6 @@
 /** Implements `FileSystem` with node:fs. Only the entry points and the wiring create an instance. */
 import * as fs from 'node:fs';
+import { freeLater } from './deferred-free.ts';
 import { acquireFileLock } from './file-lock.ts';
 import type {
   FileHandle,
@@ -11,7 +12,6 @@ import type {
   OpenMode,
   VolumeSize,
 } from './file-system.ts';
-import { freeLater } from './freed-later.ts';
 import { removeFile } from './remove-file.ts';
 import { volumeSizeOf } from './volume-size.ts';
 

@@ -1,7 +1,7 @@
 /** The certificate authority and the broker certificate of `--tls`. The brokers of a cluster share both. */
 import type { X509Certificate } from 'node:crypto';
 import { errorMessage } from '../base/error-text.ts';
-import { isEveryAddress } from '../config/listeners.ts';
+import { isWildcardAddress } from '../config/listeners.ts';
 import { OWNER_ONLY, readTextIfPresent, WORLD_READABLE } from '../io/private-files.ts';
 import { StartError } from '../node/public-errors.ts';
 import { BROKER_KEY_STORE_FILE, CA_CERTIFICATE_FILE, CA_KEY_FILE } from '../quorum/directory-contents.ts';
@@ -94,13 +94,13 @@ function usableKeyStore(text: string, authority: CertifiedKey, nowMs: number): C
 /** A broker on a wildcard address advertises the address that a client connected to, which may be any of the machine's. */
 function certifiedNames(hosts: readonly string[]): string[] {
   const { hostname, networkInterfaces } = process.getBuiltinModule('node:os');
-  const addresses = hosts.some(isEveryAddress)
+  const addresses = hosts.some(isWildcardAddress)
     ? Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address))
     : [];
   // The machine's name is free text on some systems.
   const machine = [hostname()].filter((name) => /^[\w.-]+$/.test(name) && URL.canParse(`http://${name}`));
   const names = ['localhost', '127.0.0.1', '::1', ...machine, ...hosts, ...addresses];
-  return [...new Set(names.filter((name) => !isEveryAddress(name)).map((name) => name.toLowerCase()))].sort();
+  return [...new Set(names.filter((name) => !isWildcardAddress(name)).map((name) => name.toLowerCase()))].sort();
 }
 
 function parse(certificatePem: string): X509Certificate {

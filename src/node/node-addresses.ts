@@ -1,5 +1,5 @@
 /** The addresses that a node listens on and advertises. */
-import { formatEndpoint, isEveryAddress, type Listener } from '../config/listeners.ts';
+import { formatEndpoint, isWildcardAddress, type Listener } from '../config/listeners.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { ListenerImage } from '../metadata/metadata-image.ts';
 import type { BoundListener } from '../net/socket-server.ts';
@@ -31,7 +31,7 @@ export class NodeAddresses {
     const listener =
       brokerListeners.find(({ name }) => name === clientListenerName) ?? brokerListeners[0] ?? controllerListeners[0]!;
     return formatEndpoint({
-      host: isEveryAddress(listener.host) ? 'localhost' : listener.host,
+      host: isWildcardAddress(listener.host) ? 'localhost' : listener.host,
       port: this.#boundPort(listener),
     });
   }
@@ -64,7 +64,7 @@ export class NodeAddresses {
   #reachable(listener: Listener): Listener {
     return {
       ...listener,
-      host: isEveryAddress(listener.host) ? this.#hostname() : listener.host,
+      host: isWildcardAddress(listener.host) ? this.#hostname() : listener.host,
       port: this.#boundPort(listener),
     };
   }
