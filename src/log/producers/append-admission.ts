@@ -21,7 +21,7 @@ const ADMISSION_RESERVE_FRACTION = 3 / 4;
  */
 const MEASUREMENT_MS = 100;
 /**
- * How long no request must have been rejected before the broker logs that the disk has free space again. Without this
+ * The broker logs that the disk has free space again only after this much time without a rejection. Without this
  * delay, a mix of small requests that fit and large requests that do not would flood the broker's log.
  */
 const RECOVERED_MS = 1000;
@@ -61,14 +61,14 @@ export class AppendAdmission {
     if (nowMs - this.#measuredMs >= MEASUREMENT_MS) this.#measure(nowMs);
     if (bytes <= this.#admissibleBytes) {
       if (this.#rejectedMs !== null && nowMs - this.#rejectedMs >= RECOVERED_MS) {
-        logger.info('the disk has free space again: producers are accepted', { directory: path });
+        logger.info('the disk has free space again; accepting Produce requests', { directory: path });
         this.#rejectedMs = null;
       }
       this.#admissibleBytes -= bytes;
       return null;
     }
     if (this.#rejectedMs === null) {
-      logger.error('the disk is full: producers are rejected until space is freed', {
+      logger.error('the disk is full: rejecting Produce requests until space is freed', {
         directory: path,
         freeBytes: this.#freeBytes,
       });
