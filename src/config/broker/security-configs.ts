@@ -51,18 +51,42 @@ export const securityConfigs = {
   'sasl.kerberos.service.name': key('STRING', null, 'MEDIUM', 'per-broker'),
   'sasl.kerberos.ticket.renew.jitter': key('DOUBLE', '0.05', 'MEDIUM', 'per-broker'),
   'sasl.kerberos.ticket.renew.window.factor': key('DOUBLE', '0.8', 'MEDIUM', 'per-broker'),
-  'sasl.login.callback.handler.class': key('CLASS', null, 'MEDIUM', 'read-only'),
+  'sasl.login.callback.handler.class': key('CLASS', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'With OAuthBearerLoginCallbackHandler, this node gets its OAUTHBEARER tokens from sasl.oauthbearer.token.endpoint.url. Otherwise it creates unsigned ones.',
+  }),
   'sasl.login.class': key('CLASS', null, 'MEDIUM', 'read-only'),
-  'sasl.login.connect.timeout.ms': key('INT', null, 'LOW', 'read-only'),
-  'sasl.login.read.timeout.ms': key('INT', null, 'LOW', 'read-only'),
+  'sasl.login.connect.timeout.ms': key('INT', null, 'LOW', 'read-only', {
+    acts: true,
+    doc: 'Added to sasl.login.read.timeout.ms to limit a request to the token endpoint. It is 5000 if unset.',
+  }),
+  'sasl.login.read.timeout.ms': key('INT', null, 'LOW', 'read-only', {
+    acts: true,
+    doc: 'Added to sasl.login.connect.timeout.ms to limit a request to the token endpoint. It is 5000 if unset.',
+  }),
   'sasl.login.refresh.buffer.seconds': key('SHORT', '300', 'MEDIUM', 'per-broker'),
   'sasl.login.refresh.min.period.seconds': key('SHORT', '60', 'MEDIUM', 'per-broker'),
-  'sasl.login.refresh.window.factor': key('DOUBLE', '0.8', 'MEDIUM', 'per-broker'),
+  'sasl.login.refresh.window.factor': key('DOUBLE', '0.8', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: "The fraction of a token's lifetime, at most 0.9, after which the next login asks the token endpoint for a new one.",
+  }),
   'sasl.login.refresh.window.jitter': key('DOUBLE', '0.05', 'MEDIUM', 'per-broker'),
-  'sasl.login.retry.backoff.max.ms': key('LONG', '10000', 'LOW', 'read-only'),
-  'sasl.login.retry.backoff.ms': key('LONG', '100', 'LOW', 'read-only'),
-  'sasl.mechanism.controller.protocol': key('STRING', 'GSSAPI', 'HIGH', 'read-only'),
-  'sasl.mechanism.inter.broker.protocol': key('STRING', 'GSSAPI', 'MEDIUM', 'per-broker'),
+  'sasl.login.retry.backoff.max.ms': key('LONG', '10000', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'The longest pause between failed requests to the token endpoint.',
+  }),
+  'sasl.login.retry.backoff.ms': key('LONG', '100', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'The pause after a failed request to the token endpoint. It doubles with each failure.',
+  }),
+  'sasl.mechanism.controller.protocol': key('STRING', 'GSSAPI', 'HIGH', 'read-only', {
+    acts: true,
+    doc: 'The SASL mechanism with which this node logs in to controllers.',
+  }),
+  'sasl.mechanism.inter.broker.protocol': key('STRING', 'GSSAPI', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The SASL mechanism with which this broker logs in to other brokers. A change takes effect at the next start.',
+  }),
   'sasl.oauthbearer.assertion.algorithm': key('STRING', 'RS256', 'MEDIUM', 'read-only', {
     valid: '(case insensitive) [ES256, RS256]',
   }),
@@ -76,8 +100,14 @@ export const securityConfigs = {
   'sasl.oauthbearer.assertion.private.key.file': key('STRING', null, 'MEDIUM', 'read-only'),
   'sasl.oauthbearer.assertion.private.key.passphrase': key('PASSWORD', null, 'MEDIUM', 'read-only'),
   'sasl.oauthbearer.assertion.template.file': key('STRING', null, 'MEDIUM', 'read-only'),
-  'sasl.oauthbearer.client.credentials.client.id': key('STRING', null, 'MEDIUM', 'read-only'),
-  'sasl.oauthbearer.client.credentials.client.secret': key('PASSWORD', null, 'MEDIUM', 'read-only'),
+  'sasl.oauthbearer.client.credentials.client.id': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'The client id for the token endpoint. It overrides the clientId option of the login module.',
+  }),
+  'sasl.oauthbearer.client.credentials.client.secret': key('PASSWORD', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'The client secret for the token endpoint. It overrides the clientSecret option of the login module.',
+  }),
   'sasl.oauthbearer.clock.skew.seconds': key('INT', '30', 'LOW', 'read-only', {
     acts: true,
     doc: 'The tolerance for the exp and nbf claims of a signed token.',
@@ -118,7 +148,10 @@ export const securityConfigs = {
     'MEDIUM',
     'read-only',
   ),
-  'sasl.oauthbearer.scope': key('STRING', null, 'MEDIUM', 'read-only'),
+  'sasl.oauthbearer.scope': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'The scope to request from the token endpoint. It overrides the scope option of the login module.',
+  }),
   'sasl.oauthbearer.scope.claim.name': key('STRING', 'scope', 'LOW', 'read-only', {
     acts: true,
     doc: 'The claim that holds the scopes of a signed token.',
@@ -127,7 +160,10 @@ export const securityConfigs = {
     acts: true,
     doc: 'The claim that holds the user name in a signed token.',
   }),
-  'sasl.oauthbearer.token.endpoint.url': key('STRING', null, 'MEDIUM', 'read-only'),
+  'sasl.oauthbearer.token.endpoint.url': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: "The https: or http: URL that issues this node's tokens by the client credentials grant.",
+  }),
   'sasl.server.callback.handler.class': key('CLASS', null, 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'Only the handlers that Kafka ships are accepted. OAuthBearerValidatorCallbackHandler selects signed tokens.',

@@ -42,6 +42,7 @@ const MECHANISM_SETTINGS = {
   interBroker: 'sasl.mechanism.inter.broker.protocol',
 } as const;
 const DEFAULT_TOKEN_TIMEOUT_MS = 5000;
+const TOKEN_TIMEOUT_MAX_MS = 3_600_000;
 const DENIAL_ADVICE =
   "Add this node's principal, which the other node logs, to super.users on every node, or allow it ClusterAction and " +
   'Create on the cluster.';
@@ -136,7 +137,7 @@ export class NodePeers {
     const stores = [...options].filter(([name]) => name.startsWith('ssl.'));
     const storeSettings = new ListenerSettings(new BrokerSettings(new Map([...withoutStores, ...stores])), '');
     const timeoutOf = (name: 'sasl.login.connect.timeout.ms' | 'sasl.login.read.timeout.ms'): number =>
-      settings.numberOrNull(name) ?? DEFAULT_TOKEN_TIMEOUT_MS;
+      Math.min(Math.max(settings.numberOrNull(name) ?? 0, 0) || DEFAULT_TOKEN_TIMEOUT_MS, TOKEN_TIMEOUT_MAX_MS);
     return httpPoster({
       url,
       stores: await loadKeyMaterial(storeSettings, readFile),
