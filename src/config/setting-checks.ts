@@ -6,14 +6,7 @@ import { ConfigError, findKey } from './config-key.ts';
 import { elementsOf, parseConfig } from './config-value.ts';
 import { type ConfigFindings, spelledLike } from './given-settings.ts';
 import { assertKnownClass, classValuedNames } from './known-classes.ts';
-import {
-  formatListener,
-  type Listener,
-  parseBootstrapServers,
-  parseVoters,
-  type SecurityProtocol,
-  splitListener,
-} from './listeners.ts';
+import { parseBootstrapServers, parseVoters, splitListener } from './listeners.ts';
 import { ottlaConfigs } from './ottla-configs.ts';
 
 /**
@@ -90,33 +83,5 @@ export function refuseUnenforced(settings: ReadonlyMap<string, string>, findings
   checkAuthorizerSettings(settings, findings);
   if (text('remote.log.storage.system.enable').toLowerCase() === 'true') {
     findings.problem('remote.log.storage.system.enable is true, but Ottla has no tiered storage.');
-  }
-}
-
-export interface ListenerView {
-  readonly listeners: readonly Listener[];
-  readonly controllerListenerNames: readonly string[];
-  readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>;
-}
-
-export function refuseSecureListeners(config: ListenerView, findings: ConfigFindings): void {
-  const names = ['listeners', 'listener.security.protocol.map'];
-  for (const listener of config.listeners) {
-    const { securityProtocol } = listener;
-    if (securityProtocol === 'PLAINTEXT' || securityProtocol === 'SSL') continue;
-    const what = { SASL_PLAINTEXT: 'SASL', SASL_SSL: 'SASL and TLS' }[securityProtocol];
-    findings.problem(
-      `Listener ${formatListener(listener)} is configured for ${securityProtocol}, which Ottla cannot enforce yet. It will not ` +
-        `start without ${what}; use a PLAINTEXT listener on a trusted network.`,
-      names,
-    );
-  }
-  for (const name of config.controllerListenerNames) {
-    const securityProtocol = config.securityProtocols.get(name) ?? 'PLAINTEXT';
-    if (!securityProtocol.startsWith('SASL_') || config.listeners.some((listener) => listener.name === name)) continue;
-    findings.problem(
-      `Controller listener ${name} is configured for ${securityProtocol}, which Ottla does not support yet.`,
-      names,
-    );
   }
 }

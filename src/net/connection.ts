@@ -48,6 +48,8 @@ const SLICE_MS = 2;
 const PIPELINED_REQUESTS_MAX = 256;
 const PIPELINED_BYTES_MAX = 32 * 1024 * 1024;
 const LOGIN_TIMEOUT_MS = 30_000;
+/** kafka-python drops a response that arrives together with the end of the stream, so the client may close first. */
+const LINGER_MS = 1000;
 
 interface Pending {
   readonly frameBytes: number;
@@ -119,6 +121,7 @@ export class Connection implements SlowReader {
   /** Not null while the client is throttled. */
   #throttle: TimerHandle | null = null;
   #throttledUntilMs = 0;
+  /** Closes the connection if the first login takes too long, or after a failed one. */
   #loginDeadline: TimerHandle | null = null;
 
   constructor(options: ConnectionOptions) {
@@ -413,7 +416,7 @@ export class Connection implements SlowReader {
       times?.finished();
       if (reply === null || !('close' in reply)) return;
       if (reply.lastResponse) this.#send(reply.lastResponse, null);
-      this.#refuse(reply.close);
+      this.#refuse(reply.close, Boolean(reply.lastResponse));
       return;
     }
     this.#lastActiveMs = this.#clock.monotonicMs();
@@ -487,7 +490,7 @@ export class Connection implements SlowReader {
   }
 
   /** Closes the connection because of what the client sent, and logs the cause once. */
-  #refuse(cause: string): void {
+  #refuse(cause: string, mayLinger = false): void {
     if (this.#closed) return;
     this.#logger.warn(`closing a client's connection: ${cause}`, this.#logFields());
     this.#sasl?.abandon();
@@ -495,7 +498,17 @@ export class Connection implements SlowReader {
     this.#close();
     if (this.#socketGone) return;
     this.#socket.removeAllListeners('data');
-    this.#socket.end(() => this.#socket.destroy());
+    let isEnding = false;
+    const end = (): void => {
+      if (!isEnding) this.#socket.end(() => this.#socket.destroy());
+      isEnding = true;
+    };
+    if (mayLinger && !this.#inputEnded && !this.#draining && this.#decoder.betweenFrames) {
+      this.#loginDeadline?.cancel();
+      this.#loginDeadline = this.#timer.schedule(LINGER_MS, end);
+      this.#socket.on('data', end);
+      this.#socket.on('end', end);
+    } else end();
     this.#socket.resume();
   }
 

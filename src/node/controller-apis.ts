@@ -93,6 +93,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
   const observers = new Map(topicObservers({ events, image: () => quorum.image }));
   const dispatch = createDispatch({ ...dispatchOptions, table, observers });
   const mayActAsBroker = (peer: ConnectionContext): boolean =>
+    peer.loginPhase === undefined &&
     node.authorizer
       .permissionsOf(peer, 'BrokerHeartbeat')
       .allowsSilently('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME);

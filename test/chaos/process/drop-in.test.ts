@@ -131,7 +131,7 @@ describe("the images' variables", () => {
       KAFKA_CFG_LISTENERS: `SASL_PLAINTEXT://127.0.0.1:${await freePort()}`,
       KAFKA_CFG_AUTHORIZER_CLASS_NAME: 'com.example.Authorizer',
     });
-    expect(output).toMatch(/KAFKA_CFG_LISTENERS: .*without SASL/);
+    expect(output).toMatch(/uses SASL, but KAFKA_\w+ is not set/);
     expect(output).toMatch(/KAFKA_CFG_AUTHORIZER_CLASS_NAME: .*access rules/);
     expect(readdirSync(project.path)).toEqual([]);
   });

@@ -181,7 +181,7 @@ describe("the images' variables", () => {
   });
 
   test.each([
-    [{ KAFKA_CFG_LISTENERS: 'SASL_PLAINTEXT://127.0.0.1:9092' }, /KAFKA_CFG_LISTENERS: .*without SASL/],
+    [{ KAFKA_CFG_LISTENERS: 'SASL_PLAINTEXT://127.0.0.1:9092' }, /uses SASL, but KAFKA_\w+ is not set/],
     [{ KAFKA_CFG_AUTHORIZER_CLASS_NAME: 'x.Y' }, /KAFKA_CFG_AUTHORIZER_CLASS_NAME: .*access rules/],
     [
       { KAFKA_CLIENT_USERS: 'me', KAFKA_CLIENT_PASSWORDS: 'secret' },

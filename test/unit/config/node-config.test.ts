@@ -208,16 +208,6 @@ describe('listeners', () => {
 });
 
 describe('a setting that promises security and cannot be kept stops the start', () => {
-  test.each([
-    [
-      'listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT\ninter.broker.listener.name=PLAINTEXT',
-      'SASL_PLAINTEXT',
-    ],
-    ['listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL', 'SASL_SSL'],
-  ])('%s', (extra, protocol) => {
-    expect(refusal(extra)).toContain(`is configured for ${protocol}, which Ottla cannot enforce yet`);
-  });
-
   test('an authorizer that is not built in', () => {
     expect(refusal('authorizer.class.name=com.example.Authorizer')).toContain('cannot enforce access rules');
   });

@@ -133,6 +133,16 @@ test('a failure is reported only after the delay', async () => {
   expect(logger.lines).toHaveLength(1);
 });
 
+test('after the error, a client has a second to close the connection itself', async () => {
+  const { time, port } = await start();
+  const client = await RawClient.connect(port);
+  client.send(encodeRequest(handshake('GSSAPI'), 1));
+  expect(await client.receive()).not.toBeNull();
+  expect(time.scheduledCount).toBe(1);
+  time.advance(1000);
+  await client.closed();
+});
+
 test('a stop during the delay dispatches no waiting Produce request, and leaves no timer', async () => {
   const { time, counters, principals, server, port } = await start({ failureDelayMs: 100 });
   const client = await RawClient.connect(port);
