@@ -123,6 +123,8 @@ export class Connection implements SlowReader {
   #throttledUntilMs = 0;
   /** Closes the connection if the first login takes too long, or after a failed one. */
   #loginDeadline: TimerHandle | null = null;
+  /** Whether the socket is open only so that the client can read why its login failed. */
+  #lingering = false;
 
   constructor(options: ConnectionOptions) {
     this.peer = options.peer;
@@ -189,6 +191,7 @@ export class Connection implements SlowReader {
     this.#starved = false;
     this.#releaseReserved();
     this.#endThrottle();
+    this.#endLingering();
     if (!this.#socketGone) this.#socket.pause();
     this.#endWhenDone();
   }
@@ -498,18 +501,19 @@ export class Connection implements SlowReader {
     this.#close();
     if (this.#socketGone) return;
     this.#socket.removeAllListeners('data');
-    let isEnding = false;
-    const end = (): void => {
-      if (!isEnding) this.#socket.end(() => this.#socket.destroy());
-      isEnding = true;
-    };
     if (mayLinger && !this.#inputEnded && !this.#draining && this.#decoder.betweenFrames) {
       this.#loginDeadline?.cancel();
-      this.#loginDeadline = this.#timer.schedule(LINGER_MS, end);
-      this.#socket.on('data', end);
-      this.#socket.on('end', end);
-    } else end();
+      this.#lingering = true;
+      this.#loginDeadline = this.#timer.schedule(LINGER_MS, () => this.#endLingering());
+      this.#socket.on('data', () => this.#endLingering());
+      this.#socket.on('end', () => this.#endLingering());
+    } else this.#socket.end(() => this.#socket.destroy());
     this.#socket.resume();
+  }
+
+  #endLingering(): void {
+    if (this.#lingering && !this.#socketGone) this.#socket.end(() => this.#socket.destroy());
+    this.#lingering = false;
   }
 
   #applyBackpressure(): void {
