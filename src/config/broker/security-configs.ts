@@ -35,6 +35,10 @@ export const securityConfigs = {
     'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder',
     'MEDIUM',
     'per-broker',
+    {
+      acts: true,
+      doc: "Only Kafka's default is accepted.",
+    },
   ),
   'sasl.client.callback.handler.class': key('CLASS', null, 'MEDIUM', 'read-only'),
   'sasl.enabled.mechanisms': key('LIST', 'GSSAPI', 'MEDIUM', 'per-broker', {
@@ -177,19 +181,47 @@ export const securityConfigs = {
     acts: true,
     doc: 'Security protocol between brokers, used if inter.broker.listener.name is not set.',
   }),
-  'security.providers': key('STRING', null, 'LOW', 'read-only'),
-  'ssl.allow.dn.changes': key('BOOLEAN', 'false', 'LOW', 'read-only'),
-  'ssl.allow.san.changes': key('BOOLEAN', 'false', 'LOW', 'read-only'),
-  'ssl.cipher.suites': key('LIST', '', 'MEDIUM', 'per-broker'),
-  'ssl.client.auth': key('STRING', 'none', 'MEDIUM', 'per-broker', { valid: '[required, requested, none]' }),
-  'ssl.enabled.protocols': key('LIST', 'TLSv1.2,TLSv1.3', 'MEDIUM', 'per-broker'),
-  'ssl.endpoint.identification.algorithm': key('STRING', 'https', 'LOW', 'per-broker'),
-  'ssl.engine.factory.class': key('CLASS', null, 'LOW', 'per-broker'),
+  'security.providers': key('STRING', null, 'LOW', 'read-only', {
+    acts: true,
+    doc: 'Ottla has no Java security providers. A TLS listener does not start if this is set.',
+  }),
+  'ssl.allow.dn.changes': key('BOOLEAN', 'false', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'Whether a key store that is replaced at run time may have another distinguished name.',
+  }),
+  'ssl.allow.san.changes': key('BOOLEAN', 'false', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'Whether a key store that is replaced at run time may lose subject alternative names.',
+  }),
+  'ssl.cipher.suites': key('LIST', '', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: "The cipher suites by Java's names, in order of preference. An empty list selects the defaults of Node.js.",
+  }),
+  'ssl.client.auth': key('STRING', 'none', 'MEDIUM', 'per-broker', {
+    valid: '[required, requested, none]',
+    acts: true,
+    doc: 'Whether clients must present a certificate. A SASL_SSL listener needs this setting with its prefix.',
+  }),
+  'ssl.enabled.protocols': key('LIST', 'TLSv1.2,TLSv1.3', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The TLS versions. Versions before TLSv1.2 may be listed but are never used.',
+  }),
+  'ssl.endpoint.identification.algorithm': key('STRING', 'https', 'LOW', 'per-broker', {
+    acts: true,
+    doc: "With https, a node verifies the host name in another node's certificate. An empty value turns that off.",
+  }),
+  'ssl.engine.factory.class': key('CLASS', null, 'LOW', 'per-broker', {
+    acts: true,
+    doc: "Only Kafka's default is accepted.",
+  }),
   'ssl.key.password': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
     acts: true,
     doc: 'The password of the private key, if the key is encrypted PEM or has a password other than that of its store.',
   }),
-  'ssl.keymanager.algorithm': key('STRING', 'SunX509', 'MEDIUM', 'per-broker'),
+  'ssl.keymanager.algorithm': key('STRING', 'SunX509', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: "Only the JDK's own algorithms are accepted. They all behave alike.",
+  }),
   'ssl.keystore.certificate.chain': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
     acts: true,
     doc: 'The certificate of ssl.keystore.key and its issuers, as PEM text.',
@@ -210,11 +242,26 @@ export const securityConfigs = {
     acts: true,
     doc: 'The format of the key store: JKS, PKCS12 or PEM.',
   }),
-  'ssl.principal.mapping.rules': key('STRING', 'DEFAULT', 'LOW', 'read-only'),
-  'ssl.protocol': key('STRING', 'TLSv1.3', 'MEDIUM', 'per-broker'),
-  'ssl.provider': key('STRING', null, 'MEDIUM', 'per-broker'),
-  'ssl.secure.random.implementation': key('STRING', null, 'LOW', 'per-broker'),
-  'ssl.trustmanager.algorithm': key('STRING', 'PKIX', 'MEDIUM', 'per-broker'),
+  'ssl.principal.mapping.rules': key('STRING', 'DEFAULT', 'LOW', 'read-only', {
+    acts: true,
+    doc: "Rules that map a client certificate's distinguished name to a user name. Patterns use RE2 syntax.",
+  }),
+  'ssl.protocol': key('STRING', 'TLSv1.3', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'TLSv1.2 limits the connections that this node opens to that version.',
+  }),
+  'ssl.provider': key('STRING', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'Only SunJSSE is accepted, because Node.js provides TLS.',
+  }),
+  'ssl.secure.random.implementation': key('STRING', null, 'LOW', 'per-broker', {
+    acts: true,
+    doc: "Only the JDK's own generators are accepted. OpenSSL's is used in their place.",
+  }),
+  'ssl.trustmanager.algorithm': key('STRING', 'PKIX', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: "Only the JDK's own algorithms are accepted. They all behave alike.",
+  }),
   'ssl.truststore.certificates': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
     acts: true,
     doc: 'The trusted certificates as PEM text, in place of a trust store file.',
