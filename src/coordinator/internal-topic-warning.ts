@@ -16,10 +16,12 @@ export function reportUnderMinIsr(
   { topic, partition, state, effectiveMinInsyncReplicas }: UnderMinIsrPartition,
 ): void {
   const liveCount = state.replicas.filter((brokerId) => image.brokers.get(brokerId)?.fenced === false).length;
-  // Replicas on live brokers are catching up, as after every restart of a cluster, and clients retry meanwhile.
+  // Do not warn if enough replicas are on live brokers. Those replicas are only catching up, as they do after every
+  // cluster restart, and clients retry meanwhile.
   if (liveCount >= effectiveMinInsyncReplicas) return;
   const isrSize = state.isr.length;
-  // The broker's setting is copied into this topic's config when the topic is created, and has no effect afterwards.
+  // `transaction.state.log.min.isr` is copied into the topic's config when the topic is created. Changing it later has
+  // no effect, so the message suggests it only for a new cluster.
   const [users, forNewCluster] =
     topic === TRANSACTION_STATE_TOPIC
       ? ['transactions', ` (transaction.state.log.min.isr=${isrSize} for a new cluster)`]

@@ -10,7 +10,8 @@ import type { TopicPartition } from '../base/topic-partition.ts';
 import type { ErrorName } from '../wire/errors.ts';
 
 /**
- * A token that is valid until its producer's transaction begins or ends in the partition. It is compared by identity.
+ * A token that detects whether a producer's transaction began or ended in a partition after the token was issued.
+ * Either event invalidates the token. Tokens are compared by identity.
  */
 export interface TransactionGuard {
   readonly producerId: number;
@@ -49,7 +50,8 @@ export interface PartitionWriter {
   ): PartitionAppendResult;
   /**
    * Returns a guard to pass to `append`, or `null` if this replica is not the leader. Call this before verifying the
-   * transaction with its coordinator (KIP-890): the guard shows that the transaction has not ended since.
+   * transaction with its coordinator (KIP-890). `append` uses the guard to check that the transaction did not end
+   * between the verification and the append.
    */
   guardTransaction(
     partition: TopicPartition,

@@ -165,7 +165,7 @@ export class CoordinatorRuntime<
   /**
    * Visits the keys of every shard, a few per step. Each step sees the state that is committed when it runs. A
    * partition that has moved to another broker is skipped. If a partition is still loading, the result would be
-   * incomplete, so its error is returned.
+   * incomplete, so COORDINATOR_LOAD_IN_PROGRESS is returned instead.
    */
   *readInSteps(
     keysOf: (shard: Shard, committedOffset: Offset) => readonly string[],

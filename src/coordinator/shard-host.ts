@@ -5,10 +5,10 @@
  *                                  │                          committed ≤ lastWritten ≤ nextOffset
  *                                  └─ waiting ◀─ high watermark  (snapshots at each written batch end ≥ committed)
  *
- * Invariants: commands run one at a time, in order. A command's records stay in one batch unless they are divisible. A
- * batch is appended when the queue is empty or its linger time has passed; a transactional batch is appended
- * immediately. A failed append rolls the maps back to `lastWritten` and fails every command in the batch. A response is
- * sent only when all earlier writes are committed, whereas effects run immediately.
+ * Invariants: commands run one at a time, in order. A command's records stay in one batch unless its decision is marked
+ * `divisible`. A batch is appended when the queue is empty or the batch's linger time has passed; a transactional batch
+ * is appended immediately. A failed append rolls the replayed state back to `lastWritten` and fails every command in
+ * the batch. A response is sent only when all earlier writes are committed, whereas effects run immediately.
  */
 
 import { assert } from '../base/assert.ts';
@@ -104,8 +104,9 @@ const RECORD_OVERHEAD_BYTES_MAX = 30;
 const BATCH_OVERHEAD_BYTES = 61;
 const NO_PRODUCER: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
 /**
- * The delay before a timer's failed write is retried. Kafka uses 500 ms. This is longer because the timers of all
- * members on a failed machine may be waiting for the same replicas, and every retry writes a batch.
+ * The delay before a timer's command is retried after its write failed. Apache Kafka waits 500 ms. Ottla waits longer
+ * because every retry writes a batch, and many timers can fail together. For example, the sessions of all members on a
+ * failed machine expire at once, and their writes wait for the same replicas.
  */
 const TIMER_RETRY_BACKOFF_MS = 5000;
 
@@ -134,7 +135,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
 
   readonly #timers = new Map<string, ScheduledTimer<Command>>();
   #writeTimer: TimerHandle | null = null;
-  /** Runs while the open batch lingers for more records. */
+  /** The timer that ends the open batch's linger time. It is null unless the batch is waiting for more records. */
   #lingerTimer: TimerHandle | null = null;
 
   constructor(options: ShardHostOptions<Command, Response, LogRecord, Reply>) {
@@ -191,7 +192,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
 
   highWatermarkAdvanced(highWatermark: Offset): void {
     const next = this.#writtenEnds[0];
-    // The end offset of an append in progress is not known yet, so the event is queued whatever its offset.
+    // Ignore the new high watermark only if no write waits for it. This method may be called during an append, when the
+    // batch's end offset is not known yet, so the event is queued without comparing offsets.
     if (next === undefined && this.#batch.length === 0) return;
     this.#enqueue({ kind: 'high-watermark', highWatermark });
   }
@@ -261,7 +263,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
         return;
       case 'timer': {
         const timer = this.#timers.get(event.key);
-        // The timer was rescheduled or cancelled after it fired, and the later decision wins.
+        // Skip the command if its timer was rescheduled or cancelled between firing and reaching the front of the
+        // queue.
         if (timer !== event.handle) return;
         this.#timers.delete(event.key);
         this.#run(timer.command, (outcome) => this.#maybeRetryTimer(event.key, timer.command, outcome));
@@ -282,7 +285,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
   /** Retries a timer's command whose write failed. Unlike a request, it has no client that would retry it. */
   #maybeRetryTimer(key: string, command: Command, outcome: Outcome<Response>): void {
     if (outcome.kind === 'done' || this.#closed || this.#timers.has(key)) return;
-    // A write that timed out is still in the log, and one that failed with a server error would fail again.
+    // Do not retry in these cases. A write that timed out is already in the log, and a write that failed with a server
+    // error would fail again.
     if (outcome.error === 'REQUEST_TIMED_OUT' || outcome.error === 'UNKNOWN_SERVER_ERROR') return;
     this.#runEffects([{ kind: 'schedule', key, delayMs: TIMER_RETRY_BACKOFF_MS, command }]);
   }
@@ -318,7 +322,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     if (this.#batch.length > 0) this.#batchWaiting.push(waiting);
     else if (this.#writtenEnds.length > 0) this.#wait(waiting);
     else this.#release(waiting);
-    // The log may reject this producer. Flush now, so that later commands do not fail with it.
+    // Append a transactional batch immediately. The log may reject its producer, and later commands would fail too if
+    // their records were in the same batch.
     if (decision.transaction !== undefined) this.#flush();
   }
 
@@ -329,7 +334,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     return {
       endOffset: this.#nextOffset,
       deadlineMs: this.#options.clock.monotonicMs() + this.#options.writeTimeoutMs,
-      // Only `loaded` has a `null` response, and it has no callback that could receive it.
+      // The cast is safe. Only the shard's `loaded` method returns a `null` response, and nobody waits for that
+      // response.
       response: decision.response as Response,
       respond: respond as Respond<Response> | null,
       settled: decision.settled,
@@ -533,7 +539,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
   }
 
   #fail(waiting: Waiting<Command, Response>, error: ErrorName): void {
-    // A write that timed out is still in the log, and its state is not rolled back.
+    // Report the command's events despite a timeout, because its records are in the log and are not rolled back.
     if (error === 'REQUEST_TIMED_OUT') this.#report(waiting);
     if (waiting.settled !== undefined) this.#run(waiting.settled(error), null);
     waiting.respond?.({ kind: 'failed', error });

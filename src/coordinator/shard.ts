@@ -21,7 +21,10 @@ export type Effect<Command, Reply> =
       readonly key: string;
       readonly delayMs: number;
       readonly command: Command;
-      /** When the timer fires, the command queues for the time budget that all background work shares. */
+      /**
+       * If set, the command does not run as soon as the timer fires. It waits for a share of the time budget that
+       * limits all background work.
+       */
       readonly longWork?: true;
     }
   | { readonly kind: 'cancel'; readonly key: string };
@@ -33,7 +36,9 @@ export interface Decision<Command, Response, LogRecord, Reply> {
   readonly effects: readonly Effect<Command, Reply>[];
   /** Events for the broker's event log. They are reported once the records are written, and never during replay. */
   readonly events?: readonly BrokerEvent[];
-  /** A command to run once the records are committed (`null`) or have failed with an error. */
+  /**
+   * Returns a command to run once the outcome of the write is known. `error` is `null` if the records were committed.
+   */
   readonly settled?: (error: ErrorName | null) => Command;
   /** The records may be split across batches, as when many offsets are deleted. */
   readonly divisible?: true;
@@ -42,7 +47,7 @@ export interface Decision<Command, Response, LogRecord, Reply> {
    * its commit marker is written.
    */
   readonly transaction?: ProducerIdentity;
-  /** The guard of that transaction, if the transaction was verified. */
+  /** The result of `guardTransaction`. It is set if the transaction was verified with the transaction coordinator. */
   readonly transactionGuard?: TransactionGuard | undefined;
 }
 
@@ -56,8 +61,9 @@ export interface TransactionEnd extends ProducerIdentity {
   readonly coordinatorEpoch: number;
   readonly committed: boolean;
   /**
-   * From version 2 on, the marker carries the epoch of the producer's next transaction, which a delayed marker must not
-   * end (KIP-890).
+   * The transaction.version of the transaction. From version 2 on, the marker has the same producer epoch as the
+   * producer's next transaction. The log needs the version to keep a delayed marker from ending that next transaction
+   * (KIP-890).
    */
   readonly transactionVersion: number;
 }

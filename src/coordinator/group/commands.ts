@@ -76,7 +76,10 @@ export interface ConsumerHeartbeatCommand {
   readonly newMemberId: string;
 }
 
-/** The records of a classic member's request to a KIP-848 group are committed, or have failed. */
+/**
+ * Reports that the records for a classic member's JoinGroup or SyncGroup request to a KIP-848 group were committed, or
+ * that writing them failed.
+ */
 export interface ClassicMemberWrittenCommand {
   readonly kind: 'classicMemberWritten';
   readonly groupId: string;
@@ -120,7 +123,7 @@ export type GroupCommand =
   | {
       readonly kind: 'topicsChanged';
       readonly names: readonly string[];
-      /** The offset of the metadata image, if it created topics. */
+      /** The offset of the metadata image in which topics were created, or null if this change created no topics. */
       readonly createdAtVersion: number | null;
     }
   // Timers.
@@ -128,7 +131,10 @@ export type GroupCommand =
       readonly kind: 'consumerMemberExpired';
       readonly groupId: string;
       readonly memberId: string;
-      /** Absent for the session timeout. A classic member also expires when it does not join or sync in time. */
+      /**
+       * This field is absent if the session timed out. It is set if a classic member did not send JoinGroup or
+       * SyncGroup within its rebalance timeout.
+       */
       readonly cause?: 'rebalance-timeout';
     }
   | {
@@ -240,7 +246,7 @@ export class DecisionBuilder {
     this.effects.push({ kind: 'schedule', key, delayMs: Math.max(0, delayMs), command });
   }
 
-  /** See `Effect`. */
+  /** Schedules a command that runs within the time budget for background work. See `longWork` in `Effect`. */
   scheduleLongWork(key: string, delayMs: number, command: GroupCommand): void {
     this.effects.push({ kind: 'schedule', key, delayMs, command, longWork: true });
   }

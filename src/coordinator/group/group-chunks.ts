@@ -5,8 +5,8 @@
 import type { SliceBudget } from '../../base/steps.ts';
 
 /**
- * The number of groups plus offsets per command, which takes about a millisecond if each needs a tombstone. A group is
- * never split.
+ * The size limit of one command, counted as the number of groups plus the number of their offsets. Writing this many
+ * tombstones takes about a millisecond. A group is never split across commands.
  */
 const CHUNK_WEIGHT = 200;
 
@@ -19,8 +19,8 @@ export interface ChunkOptions<Result> {
 }
 
 /**
- * Resolves when the last command is queued, while the results are still pending. Waiting for each write to be committed
- * would cost one replication round trip per chunk.
+ * Submits the groups in chunks, and resolves with the pending results as soon as the last command is queued. It does
+ * not wait for each write to be committed, because that would cost one replication round trip per chunk.
  */
 export async function submitInChunks<Result>(options: ChunkOptions<Result>): Promise<Promise<Result>[]> {
   const { groupIds, offsetCountOf, submit, timeBudget } = options;

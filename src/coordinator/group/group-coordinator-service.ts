@@ -96,7 +96,10 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   /** Pending JoinGroup and SyncGroup requests, by request id. */
   readonly #joins = new Map<number, (result: JoinGroupResult) => void>();
   readonly #syncs = new Map<number, (result: SyncGroupResult) => void>();
-  /** Deleted topics whose offsets are still being removed. Each entry lists the groups that were processed early. */
+  /**
+   * The deleted topics whose offsets are still being removed. Each value holds, by group id, the removals that
+   * `#removeOffsetsEarly` has already queued.
+   */
   readonly #deletions = new Map<DeletedTopics, Map<string, Promise<Outcome<null>>>>();
   #lastRequestId = 0;
   #active = true;
@@ -151,8 +154,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   }
 
   /**
-   * Removes the offsets of deleted topics while requests continue to be served. A non-transactional commit for a new
-   * topic of the same name has another topic id, and is kept.
+   * Removes the offsets of deleted topics while requests continue to be served. If a topic is recreated meanwhile,
+   * offsets that are committed for it outside a transaction carry the new topic id and are therefore kept.
    */
   async #removeOffsetsOf(topics: DeletedTopics): Promise<void> {
     const early = new Map<string, Promise<Outcome<null>>>();
@@ -179,7 +182,10 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     }
   }
 
-  /** Queues the outstanding removals for one group ahead of its next command. They are not repeated for that group. */
+  /**
+   * Queues the removal of one group's offsets for recently deleted topics, so that the removal runs before the group's
+   * next command. `#removeOffsetsOf` then skips this group.
+   */
   #removeOffsetsEarly(groupId: string): Promise<unknown>[] {
     return Array.from(this.#deletions, ([topics, early]) => {
       const removal =
@@ -294,8 +300,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   async commitTransactionalOffsets(input: TransactionalOffsetCommitInput): Promise<OffsetCommitResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', topics: [] };
     if (input.groupId === '') return { error: 'INVALID_GROUP_ID', topics: [] };
-    // These offsets have no topic id, so a later removal would mistake them for offsets of a deleted topic of the same
-    // name.
+    // Remove this group's offsets for deleted topics first. Transactional offsets have no topic id, so a removal that
+    // ran after this commit would also delete the offsets of a recreated topic with the same name.
     if (this.#deletions.size > 0) this.#removeOffsetsEarly(input.groupId);
     const outcome = await this.#submit({ kind: 'commitTransactionalOffsets', input });
     return outcome.kind === 'done' ? outcome.value : { error: toGroupError(outcome.error), topics: [] };
@@ -309,7 +315,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
 
   async fetchOffsets(input: OffsetFetchInput): Promise<OffsetFetchResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', topics: [] };
-    // The removal may not have reached this group yet, and a deleted topic must not be reported.
+    // The response must not include offsets of deleted topics, so wait until this group's have been removed.
     if (this.#deletions.size > 0) await Promise.all(this.#removeOffsetsEarly(input.groupId));
     if (input.requireStable) {
       // Run the fetch as a command, so that its response waits until all earlier writes are committed.

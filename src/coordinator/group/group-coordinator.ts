@@ -16,7 +16,7 @@ export const GROUP_METADATA_TOPIC = '__consumer_offsets';
 export interface GroupClient {
   readonly clientId: string;
   readonly clientHost: string;
-  /** Whether the client may describe a topic. It is absent if the broker has no authorizer. */
+  /** Whether the client may describe a topic. This function is undefined if the broker has no authorizer. */
   readonly mayDescribe?: (topic: string) => boolean;
 }
 
@@ -83,7 +83,7 @@ export interface ConsumerGroupHeartbeatInput {
   readonly memberEpoch: number;
   readonly instanceId: string | null;
   readonly rackId: string | null;
-  /** -1 means unchanged since the last heartbeat, as does `null` in the fields below. */
+  /** -1 means that the timeout is unchanged since the last heartbeat. In the fields below, `null` means unchanged. */
   readonly rebalanceTimeoutMs: number;
   readonly subscribedTopicNames: readonly string[] | null;
   readonly subscribedTopicRegex: string | null;
@@ -185,7 +185,7 @@ export interface TransactionalOffsetCommitInput {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly topics: OffsetCommitInput['topics'];
-  /** Set if the transaction was verified with its coordinator. */
+  /** The result of `guardTransaction`. It is set if the transaction was verified with the transaction coordinator. */
   readonly transactionGuard?: TransactionGuard | undefined;
 }
 
@@ -296,11 +296,11 @@ export interface GroupCoordinator {
     topics: readonly { readonly name: string; readonly partitions: readonly number[] }[],
   ): Promise<OffsetDeleteResult>;
   /**
-   * For an unknown group, version 6 and later return GROUP_ID_NOT_FOUND, and older versions the state 'Dead'
-   * (KIP-1043).
+   * Describes classic groups. For an unknown group, version 6 and later return GROUP_ID_NOT_FOUND, whereas older
+   * versions return the state 'Dead' (KIP-1043).
    */
   describeGroups(groupIds: readonly string[], apiVersion: number): Promise<readonly DescribedGroup[]>;
-  /** Both filters are case-insensitive; empty means all. */
+  /** Both filters are case-insensitive. An empty filter matches all groups. */
   listGroups(statesFilter: readonly string[], typesFilter: readonly string[]): Promise<ListGroupsResult>;
   deleteGroups(
     groupIds: readonly string[],
@@ -320,8 +320,8 @@ export interface GroupCoordinatorEvents {
     topics: readonly { readonly name: string; readonly topicId: Uuid; readonly partitions: readonly number[] }[],
   ): void;
   /**
-   * These topics were created, deleted or given more partitions. If any was created, `createdAtVersion` is the offset
-   * of the metadata image.
+   * Reports that these topics were created, deleted or given more partitions. If a topic was created,
+   * `createdAtVersion` is the offset of the metadata image that contains the new topic. Otherwise it is null.
    */
   topicsChanged(names: readonly string[], createdAtVersion: number | null): void;
 }

@@ -32,7 +32,7 @@ export interface Departure {
   readonly reason?: string | null;
 }
 
-/** Classic members have `groupInstanceId`, members of KIP-848 groups `instanceId`. */
+/** A classic member stores its instance id in `groupInstanceId`, and a member of a KIP-848 group in `instanceId`. */
 interface Member {
   readonly memberId: string;
   readonly clientId: string;

@@ -55,7 +55,7 @@ export class GroupMigration implements Migration {
     if (!group.usesConsumerProtocol) throw refuse('its members are not consumers. Use another group id');
     if (group.members.size > groupSizeMax) throw refuse('it is larger than group.consumer.max.size. Raise that limit');
     try {
-      // The assignor's user data would be lost in the upgrade, and the members depend on it.
+      // Refuse the upgrade, because it would discard the assignor's user data, on which the members depend.
       if ([...group.members.values()].some(({ assignment }) => hasUserData(assignment))) {
         throw refuse('its assignor sends user data, which would be lost. Switch to a built-in assignor first');
       }
@@ -119,7 +119,7 @@ export class GroupMigration implements Migration {
     for (const member of group.members.values()) {
       group.completeJoin(member, joinGroupFailure(member.memberId, 'REBALANCE_IN_PROGRESS'), decision);
       const waited = group.completeSync(member, syncGroupFailure('REBALANCE_IN_PROGRESS'), decision);
-      // The session timer is ignored while a member waits, so it may have fired already.
+      // Restart the session timer. It may have fired, and been ignored, while the member's request was pending.
       if (waited) this.#classic.rebalance.scheduleSession(group, member, decision);
     }
   }

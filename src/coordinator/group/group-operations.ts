@@ -31,7 +31,7 @@ export const sinceCommit: RetentionStart = (committed) => committed.commitTimest
 export interface GroupOperations {
   /** Returns the group's entry in a ListGroups response. */
   list(atOffset: Offset): ListedGroup;
-  /** Serves DescribeGroups. Each group type has its own describe API and implements only that method. */
+  /** Serves DescribeGroups. Each group type has its own describe API, and implements only the method for that API. */
   describeClassic?(atOffset: Offset): DescribedGroup;
   /** Serves ConsumerGroupDescribe. */
   describeConsumer?(atOffset: Offset): DescribedConsumerGroup;

@@ -53,8 +53,8 @@ const SIMPLE_GROUP: PersistedClassicGroup = {
 };
 
 /**
- * For each kind of group: the record types that create a group and a member, and the order in which Kafka expects the
- * group's tombstones.
+ * For share groups and streams groups: the record types that create a group and a member, and the order in which Kafka
+ * expects the group's tombstones.
  */
 const otherKinds: Record<
   OtherGroupKind,
@@ -109,7 +109,7 @@ export class GroupStore {
   replayGroupMetadata(record: GroupMetadataRecord): void {
     const { groupId, value } = record;
     if (value === null) {
-      // A group that was upgraded to KIP-848 has this tombstone before its new records.
+      // Delete only a classic group. An upgrade to KIP-848 also writes this tombstone, before the new group's records.
       if (this.#groups.get(groupId)?.kind === 'classic') this.#groups.delete(groupId);
       return;
     }
@@ -120,7 +120,7 @@ export class GroupStore {
       protocolName: value.protocol,
       leader: value.leader,
       currentStateTimestampMs: value.currentStateTimestamp === -1 ? null : value.currentStateTimestamp,
-      // The bytes may be views into a large buffer.
+      // Copy the members' bytes, because they may be views into a large read buffer.
       members: value.members.map((member) => ({
         memberId: member.memberId,
         groupInstanceId: member.groupInstanceId,
@@ -143,8 +143,8 @@ export class GroupStore {
       return;
     }
     if (group?.kind !== 'consumer') {
-      // Ignore tombstones for unknown groups. A consumer group replaces a simple group, which an earlier offset commit
-      // in the log created, but no other group.
+      // Ignore tombstones for unknown groups. If an earlier offset commit created a simple group with this id, the
+      // consumer group replaces it. Any other existing group is kept, and the record is ignored.
       if (record.value === null || (group !== undefined && !isSimple(group))) return;
       group = new ConsumerGroup(groupId, this.#registry);
       this.#groups.set(groupId, group);
@@ -171,7 +171,8 @@ export class GroupStore {
       }
       return;
     }
-    // The group replaces a simple group, which an earlier offset commit in the log created, but no other group.
+    // If an earlier offset commit created a simple group with this id, the new group replaces it. Any other existing
+    // group is kept.
     if (existing === null && group !== undefined && !isSimple(group)) return;
     const memberCount = (existing?.memberCount ?? 0) + (record.type === memberType && !known ? 1 : 0);
     this.#groups.set(record.groupId, { kind, memberCount });

@@ -1,6 +1,6 @@
 /**
- * A broker's transaction coordinator. It routes each transactional id to its shard, supplies new producer ids, and
- * writes the markers of every decided transaction.
+ * A broker's transaction coordinator. It routes each transactional id to its shard and supplies new producer ids. Once
+ * the decision to commit or abort a transaction is in the log, it writes the transaction's markers.
  *
  * A marker is retried until it is written, its partition is deleted, or this broker stops being the coordinator. The
  * next coordinator then finds the decision in the log and continues. Writing a marker twice is harmless.
@@ -62,7 +62,10 @@ export interface TransactionCoordinatorOptions {
   /** `transaction.state.log.load.buffer.size` */
   readonly loadBufferSize: number;
   readonly timeBudget: TimeBudget;
-  /** `request.timeout.ms`. Kafka uses the transaction's own timeout here, but clients do not wait that long. */
+  /**
+   * The write timeout, from `request.timeout.ms`. Apache Kafka uses the transaction's timeout instead, but clients give
+   * up on a request long before that timeout expires.
+   */
   readonly writeTimeoutMs: number;
   readonly queueCountMax: number;
   /** Schedules the draining of a shard's queue. The default is a microtask. */
@@ -83,8 +86,8 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
   /** The leader epoch of each state partition that this broker leads. Markers carry it as the coordinator epoch. */
   readonly #coordinatorEpochs = new Map<number, number>();
   /**
-   * Transactions whose markers are in flight. A shard that is reloaded in the same epoch requests them again, and this
-   * set filters out the duplicates.
+   * The transactions whose markers are being written. A shard that is reloaded in the same leader epoch requests the
+   * same markers again, and this set prevents them from being sent twice.
    */
   readonly #markersInFlight = new Set<string>();
   readonly #backoffs = new Map<TimerHandle, () => void>();
@@ -287,8 +290,8 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     const write = async (partition: TopicPartition): Promise<void> => {
       while (isStillCoordinator()) {
         const result = await this.#options.markers.write(partition, end);
-        // The partition has seen a newer epoch, which only another coordinator can have issued. There is nothing left
-        // to end.
+        // The partition has seen a newer coordinator or producer epoch. Only another coordinator can have issued that
+        // epoch, so this coordinator has no transaction left to end in the partition.
         if (result === 'fenced') {
           this.#options.logger.warn('transaction marker rejected: fenced by a newer epoch', {
             transactionalId,

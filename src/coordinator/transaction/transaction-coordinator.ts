@@ -102,8 +102,8 @@ export interface DecidedTransaction {
   readonly producerEpoch: number;
   readonly committed: boolean;
   /**
-   * The time of the decision. It distinguishes this transaction from the next, which has the same epoch for clients
-   * before transaction.version 2.
+   * When the coordinator decided to commit or abort. The time distinguishes this transaction from the producer's next
+   * transaction, because before transaction.version 2 both have the same producer epoch.
    */
   readonly decidedAtMs: number;
   readonly transactionVersion: number;
@@ -111,8 +111,8 @@ export interface DecidedTransaction {
 }
 
 /**
- * The result of writing a marker. `gone` means that the partition was deleted, `fenced` that it has seen a newer
- * coordinator or producer epoch, and `retry` that its leader cannot accept the marker at the moment.
+ * The result of writing a marker. `gone` means that the partition was deleted. `fenced` means that the partition has
+ * seen a newer coordinator or producer epoch. `retry` means that its leader cannot accept the marker at the moment.
  */
 export type MarkerResult = 'written' | 'gone' | 'fenced' | 'retry';
 

@@ -44,7 +44,8 @@ export interface TransactionMetadata {
   readonly nextProducerId: number;
   readonly producerEpoch: number;
   /**
-   * The epoch before the last bump, which identifies retries, or -1 if there is none. As in Kafka, it is not persisted.
+   * The producer epoch before the last bump, or -1 if there is none. A request with this epoch is recognised as a
+   * retry. As in Kafka, this field is not persisted.
    */
   readonly lastProducerEpoch: number;
   readonly timeoutMs: number;
@@ -63,7 +64,7 @@ export const NO_PRODUCER_EPOCH = -1;
 const PRODUCER_EPOCH_MAX = 32_767;
 const NO_PARTITIONS: readonly TopicPartitions[] = [];
 
-/** The highest epoch is reserved for fencing. */
+/** Whether the producer needs a new producer id. The highest epoch is reserved for fencing the producer. */
 export function isEpochExhausted(producerEpoch: number): boolean {
   return producerEpoch >= PRODUCER_EPOCH_MAX - 1;
 }
@@ -131,9 +132,9 @@ export function withPartitions(
 }
 
 /**
- * The transition to PrepareCommit or PrepareAbort. `nextProducerId` is set if the epoch is exhausted. `beginsNow` means
- * that no transaction was open, so there is no start time: with transaction.version 2, a client may abort without
- * knowing whether its transaction began.
+ * The transition to PrepareCommit or PrepareAbort. `nextProducerId` is set if the epoch is exhausted. `beginsNow` is
+ * true if no transaction was open, in which case the current time becomes the start time. This happens with
+ * transaction.version 2, where a client may abort without knowing whether its transaction began.
  */
 export function prepared(
   metadata: TransactionMetadata,

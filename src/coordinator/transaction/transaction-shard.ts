@@ -152,7 +152,10 @@ export class TransactionShard
     return producerId === metadata.previousProducerId && isEpochExhausted(producerEpoch);
   }
 
-  /** Aborts the transaction that an earlier incarnation of the producer left open. The new incarnation retries. */
+  /**
+   * Aborts the transaction that an earlier incarnation of the producer left open. The new incarnation must retry
+   * InitProducerId until the abort has completed.
+   */
   #fenceOngoing(
     transactionalId: string,
     metadata: TransactionMetadata,
@@ -177,14 +180,14 @@ export class TransactionShard
   #addPartitions(input: AddPartitionsInput, nowMs: number): TransactionDecision {
     const metadata = this.#transactions.get(input.transactionalId);
     if (metadata === undefined) return respond<ErrorName>('INVALID_PRODUCER_ID_MAPPING');
-    // Check this first: with transaction.version 2, the producer may already use the id and epoch that take effect on
-    // completion.
+    // Check the state before the producer id and epoch. With transaction.version 2, the producer may already be using
+    // the id and epoch that become current only when the previous transaction completes.
     if (isPrepared(metadata)) return respond<ErrorName>('CONCURRENT_TRANSACTIONS');
     const error = checkProducer(metadata, input);
     if (error !== 'NONE') return respond(error);
-    // If the epoch is not bumped per transaction, a deposed coordinator could mistake the producer's next transaction
-    // for the one that it knows. In that case always write a record, because only a committed write proves that this
-    // coordinator is still current.
+    // Clients before transaction.version 2 keep their epoch across transactions. A coordinator that has been replaced
+    // without noticing could therefore mistake the producer's next transaction for the ongoing one. For these clients a
+    // record is always written, because only a committed write proves that this broker is still the coordinator.
     const isSameTransaction = metadata.state === 'Ongoing' && bumpsEpoch(input.clientTransactionVersion);
     if (isSameTransaction && containsAll(metadata, input.partitions)) return respond<ErrorName>('NONE');
     const next = withPartitions(metadata, input.partitions, input.clientTransactionVersion, nowMs);
@@ -224,9 +227,9 @@ export class TransactionShard
       case 'CompleteAbort':
         if (retry !== null) {
           if (input.committed !== (metadata.state === 'CompleteCommit')) {
-            // A retry asks for the same result as the original request, so a commit that finds an abort means that the
-            // coordinator aborted the transaction. Kafka Streams recovers from PRODUCER_FENCED, but treats
-            // INVALID_TXN_STATE as fatal.
+            // A retry asks for the same result as the original request. If a commit request finds the transaction
+            // aborted, the coordinator must therefore have aborted it. Return PRODUCER_FENCED in that case, because
+            // Kafka Streams recovers from that error but treats INVALID_TXN_STATE as fatal.
             return refuse(input.committed ? 'PRODUCER_FENCED' : 'INVALID_TXN_STATE');
           }
           const { producerId, producerEpoch } = metadata;
@@ -290,9 +293,9 @@ export class TransactionShard
     }
   }
 
-  // ---- from decision to completion
+  // ---- completing a commit or abort
 
-  /** Writes the PrepareCommit or PrepareAbort records. The markers are requested once these are committed. */
+  /** Writes the PrepareCommit or PrepareAbort records. The markers are requested once those records are committed. */
   #decide(
     decisions: readonly (readonly [transactionalId: string, next: TransactionMetadata])[],
     response: TransactionResponse,
@@ -320,8 +323,9 @@ export class TransactionShard
     });
     if (transactions.length === 0) return respond(null);
     if (error !== null) {
-      // A transaction that is still prepared was not rolled back, so its record may yet be committed: only some of the
-      // decisions may have failed, or the error came from another batch. Check again when the pending writes settle.
+      // Despite the error, these transactions are still prepared, so their records were not rolled back and may yet be
+      // committed. The error may concern only other transactions of the same command, or another batch. Check these
+      // transactions again once the pending writes have been committed or have failed.
       const prepared = transactions.map(({ transactionalId }) => transactionalId);
       return { ...respond(null), settled: (later) => ({ kind: 'decided', transactionalIds: prepared, error: later }) };
     }

@@ -1,4 +1,4 @@
-/** Listing, describing, deletion and the offset rules of a classic group. */
+/** Lists, describes and deletes a classic group, and defines the rules for committing and expiring its offsets. */
 import type { ErrorName } from '../../../wire/errors.ts';
 import type { DecisionBuilder } from '../commands.ts';
 import type {
@@ -112,7 +112,7 @@ export class ClassicGroupOperations implements GroupOperations {
 
   offsetRetentionStart(): RetentionStart | null {
     const group = this.#latest();
-    // A simple group has no membership, so retention can only be measured from the commit.
+    // A simple group only stores offsets and never has members, so retention is measured from the time of each commit.
     if (group.protocolType === null) return sinceCommit;
     if (group.state === 'Empty') return (committed) => group.currentStateTimestampMs ?? committed.commitTimestampMs;
     // In an active group only the offsets of unsubscribed topics expire, so the subscriptions must be known.
@@ -121,7 +121,7 @@ export class ClassicGroupOperations implements GroupOperations {
   }
 
   #latest(): ClassicGroup {
-    // Only commands call this, and `GroupLookup.forWrite` has just found the group in the store.
+    // Only commands call this method, and they have just found the group in the store with `GroupLookup.forWrite`.
     return this.#groups.get(this.#groupId)!;
   }
 }

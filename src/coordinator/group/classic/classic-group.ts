@@ -37,7 +37,7 @@ export interface ClassicMember {
   readonly protocolType: string;
   rebalanceTimeoutMs: number;
   sessionTimeoutMs: number;
-  /** In the order of the member's preference. */
+  /** The protocols that the member supports, most preferred first. */
   protocols: readonly ClassicProtocol[];
   assignment: Buffer;
   /** The id of the member's pending JoinGroup request, which waits for the other members. */
@@ -68,7 +68,7 @@ export class ClassicGroup {
   protocolType: string | null = null;
   protocolName: string | null = null;
   leaderId: string | null = null;
-  /** `null` in groups loaded from records older than this field. */
+  /** When the group entered its current state. It is `null` if the group's record version lacks this field. */
   currentStateTimestampMs: number | null;
   /** The topics that the members subscribe to, or `null` if they are unknown. */
   subscribedTopics: ReadonlySet<string> | null = null;
@@ -179,7 +179,8 @@ export class ClassicGroup {
   }
 
   /**
-   * Elects a member that has rejoined if the leader has not. Returns whether the group has a leader that has rejoined.
+   * If the leader has not rejoined, makes a member that has rejoined the new leader. Returns whether the group then has
+   * a leader that has rejoined.
    */
   maybeElectNewJoinedLeader(): boolean {
     if (this.leaderId === null) return false;
@@ -230,7 +231,10 @@ export class ClassicGroup {
     return protocols.some((protocol) => candidates.has(protocol.name));
   }
 
-  /** Returns the protocol with the most votes. Each member votes for its most preferred protocol that all support. */
+  /**
+   * Returns the protocol with the most votes. Each member votes for the protocol that it prefers among those that all
+   * members support.
+   */
   selectProtocol(): string {
     const candidates = this.#candidateProtocols();
     const votes = new Map<string, number>();
@@ -314,7 +318,10 @@ export class ClassicGroup {
     return true;
   }
 
-  /** Returns the record value for the current generation. Members without an assignment get an empty one. */
+  /**
+   * Returns the GroupMetadata value for the current generation. A member that is missing from `assignments` gets an
+   * empty assignment.
+   */
   metadataValue(assignments: ReadonlyMap<string, Buffer>): GroupMetadataValue {
     return {
       protocolType: this.protocolType ?? '',

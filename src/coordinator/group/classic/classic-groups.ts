@@ -53,10 +53,12 @@ export class ClassicGroups {
   }
 
   /**
-   * Rebuilds a group from its record. After loading, a group that has members in the log lacks soft state only if its
-   * upgrade to KIP-848 could not be written. Those members are not restored, because they would have no session timers;
-   * they rejoin instead. The record's timestamp is dropped too: it is not the time at which the group became empty, so
-   * offset expiry must not use it.
+   * Rebuilds a group's soft state from its GroupMetadata record.
+   *
+   * Once the shard has loaded, a group with members in its record needs rebuilding only after its upgrade to KIP-848
+   * failed to be written. In that case the group is rebuilt as empty and its members must rejoin, because restored
+   * members would have no session timers. The record's timestamp is dropped too. Offset expiry would otherwise mistake
+   * that timestamp for the time at which the group became empty.
    */
   #fromPersisted(groupId: string, persisted: PersistedClassicGroup): ClassicGroup {
     const empty = this.#loaded && persisted.members.length > 0;
@@ -256,7 +258,7 @@ export class ClassicGroups {
       if (persisted.kind !== 'classic' || persisted.members.length === 0) continue;
       const group = this.get(groupId)!;
       for (const member of group.members.values()) this.rebalance.scheduleSession(group, member, decision);
-      // `group.max.size` may have been lowered since the record was written.
+      // Rebalance a group that is too large. `group.max.size` may have been lowered since its record was written.
       if (group.members.size > this.#config.groupSizeMax)
         this.rebalance.prepare(group, { cause: 'group-too-large' }, decision);
     }

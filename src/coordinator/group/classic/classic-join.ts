@@ -91,7 +91,8 @@ function joinExisting(
   const { input, requestId } = command;
   const { memberId } = input;
   if (group.pendingJoinMembers.has(memberId)) {
-    // Only dynamic members get a pending id, so rejoining with an instance id violates the protocol.
+    // Only dynamic members are asked to rejoin with a new member id (KIP-394). A request that combines such a member id
+    // with an instance id violates the protocol.
     if (input.groupInstanceId !== null) decision.replyToJoin(requestId, joinGroupFailure('', 'UNKNOWN_SERVER_ERROR'));
     else addMember(group, command, memberId, parts, decision);
     return;
@@ -115,8 +116,8 @@ function joinExisting(
       );
       return;
     case 'Stable':
-      // A leader that rejoins always triggers a rebalance, because it may have seen changes that its metadata does not
-      // show.
+      // A leader that rejoins always triggers a rebalance. The leader may have noticed a change, such as new
+      // partitions, that is not visible in its JoinGroup metadata.
       if (group.isLeader(memberId) || !unchanged) break;
       decision.replyToJoin(requestId, group.joinResult(memberId, { members: [] }));
       return;
@@ -126,7 +127,8 @@ function joinExisting(
   }
   updateMember(group, member, input, decision);
   member.awaitingJoin = requestId;
-  // Changed metadata does not imply a new subscription, because it also lists the partitions that the member owns.
+  // A change in the member's metadata does not prove that its subscription changed, because the metadata also lists the
+  // partitions that the member owns.
   parts.rebalance.maybePrepareOrCompleteJoin(
     group,
     { cause: 'member-rejoined', memberId, reason: input.reason },
@@ -165,7 +167,10 @@ function addMember(
   parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-joined', memberId }, decision);
 }
 
-/** Updates the member from a new JoinGroup request, and fails its earlier one, which the client has abandoned. */
+/**
+ * Updates the member from a new JoinGroup request. If an earlier JoinGroup request of the member is still pending, that
+ * request fails, because the client has abandoned it.
+ */
 function updateMember(
   group: ClassicGroup,
   member: ClassicMember,
@@ -218,7 +223,7 @@ function returnAsStaticMember(
       });
       return;
     case 'CompletingRebalance':
-      // The leader may be computing an assignment for the old member id.
+      // Rebalance again, because the leader may be computing an assignment that uses the old member id.
       rebalance.prepare(group, { cause: 'member-joined', memberId: member.memberId }, decision);
       return;
     case 'PreparingRebalance':
@@ -268,8 +273,8 @@ export function staticMemberWritten(
       decision,
     );
   } else {
-    // Before KIP-814, a returning leader is sent the old leader id, so that it does not act as the leader and compute a
-    // new assignment.
+    // Clients from before KIP-814 cannot be told to skip the assignment. The response therefore names the old member id
+    // as the leader, so that a returning leader acts as a follower and computes no new assignment.
     group.completeJoin(
       member,
       { ...group.joinResult(command.newMemberId, { members: [] }), leader: command.oldLeader ?? '' },

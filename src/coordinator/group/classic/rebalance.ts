@@ -185,7 +185,8 @@ export class Rebalance {
   removeMember(group: ClassicGroup, member: ClassicMember, departure: Departure, decision: DecisionBuilder): void {
     decision.events.push(memberLeft(group.groupId, member, departure));
     group.completeJoin(member, joinGroupFailure('', 'UNKNOWN_MEMBER_ID'), decision);
-    // Kafka lets a pending SyncGroup time out in the client. Failing it has the same effect, only sooner.
+    // Apache Kafka leaves a pending SyncGroup request unanswered until the client times out. Ottla fails the request,
+    // which has the same effect sooner.
     group.completeSync(member, syncGroupFailure('UNKNOWN_MEMBER_ID'), decision);
     group.remove(member.memberId);
   }
@@ -209,7 +210,7 @@ export class Rebalance {
         protocolName: group.protocolName,
         assignment: member.assignment,
       } as const;
-      // The session timer is ignored while a member waits, so it may have fired already.
+      // Restart the session timer. It may have fired, and been ignored, while the SyncGroup request was pending.
       if (group.completeSync(member, result, decision)) this.scheduleSession(group, member, decision);
     }
   }

@@ -13,7 +13,7 @@ import type { Assignment } from './consumer-group.ts';
 export interface MemberToAssign {
   readonly memberId: string;
   readonly instanceId: string | null;
-  /** Only topics that exist. */
+  /** The ids of the topics that the member subscribes to, without topics that do not exist. */
   readonly topicIds: ReadonlySet<Uuid>;
   /** The member's previous target assignment. */
   readonly assignment: Assignment;
@@ -41,8 +41,8 @@ function assignUniformly(input: AssignmentInput): ReadonlyMap<string, Assignment
 }
 
 /**
- * Assigns when all members subscribe to the same topics. Each member gets a quota, and partitions above it move to
- * members that are below theirs.
+ * Computes the assignment when all members subscribe to the same topics. Each member gets a quota of partitions.
+ * Partitions move from members that exceed their quota to members that are below their quota.
  */
 function assignHomogeneous(
   { members, partitionCount }: AssignmentInput,

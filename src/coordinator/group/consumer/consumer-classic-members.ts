@@ -132,7 +132,8 @@ export class ConsumerClassicMembers {
       const otherType = input.protocolType !== null && input.protocolType !== 'consumer';
       const otherName = input.protocolName !== null && input.protocolName !== protocol?.name;
       if (otherType || otherName) error = 'INCONSISTENT_GROUP_PROTOCOL';
-      // A member that must revoke partitions has just joined, and finishes the revocation before it rejoins.
+      // A member that still has partitions to revoke is not asked to rejoin here. That member has just joined, and will
+      // rejoin anyway once it has revoked the partitions.
       else if (this.#isBehind(group, member, decision) && member.state !== 'UNREVOKED_PARTITIONS') {
         this.#startJoinTimer(groupId, member, decision);
         error = 'REBALANCE_IN_PROGRESS';
@@ -168,7 +169,8 @@ export class ConsumerClassicMembers {
       decision.replyToSync(requestId, error === null ? result.result : syncGroupFailure(error));
     }
     if (this.#groups.get(groupId)?.member(memberId) === undefined) return;
-    // Start the session timer even if the write timed out: it may still be committed, and the client may have died.
+    // Start the session timer even if the write timed out. The records may still be committed, and the member must then
+    // expire if its client has died.
     this.#groups.scheduleSession(groupId, memberId, decision, command.sessionTimeoutMs);
     if (error !== null) return;
     if (command.syncTimeoutMs === null) {
@@ -200,9 +202,9 @@ export class ConsumerClassicMembers {
   }
 
   /**
-   * Whether the member must rejoin to get a newer assignment. That is also the case if an assignment is due and the
-   * group has no KIP-848 member whose heartbeat would compute it. In that situation, Apache Kafka waits for a member to
-   * join.
+   * Whether the member must rejoin to get a newer assignment. The member must also rejoin if a new target assignment is
+   * due and the group has only classic members, because no KIP-848 heartbeat will trigger the computation. Apache Kafka
+   * instead leaves such a group unchanged until a member joins.
    */
   #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember, decision: DecisionBuilder): boolean {
     const { groupEpoch, assignmentEpoch } = group.epochs();

@@ -52,9 +52,9 @@ export function checkStaticMember(
 }
 
 /**
- * Accepts the current epoch. It also accepts the previous epoch, from a member that missed one response, if the member
- * owns only partitions that are assigned to it. The join epoch is always accepted, because a fenced client keeps its
- * member id and rejoins without partitions.
+ * Validates the member epoch in a heartbeat. The current epoch is accepted. A member that missed one response sends the
+ * previous epoch, which is accepted if the member owns only partitions that are assigned to it. Epoch 0, which means
+ * joining, is always accepted, because a fenced client keeps its member id and rejoins without partitions.
  */
 export function checkEpoch(member: ConsumerMember, input: ConsumerGroupHeartbeatInput): void {
   const received = input.memberEpoch;

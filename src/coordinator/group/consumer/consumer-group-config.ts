@@ -4,7 +4,7 @@ import type { AssignorName } from './assignors.ts';
 
 export type MigrationPolicy = 'disabled' | 'downgrade' | 'upgrade' | 'bidirectional';
 
-/** The timing settings of one group. Its dynamic configuration overrides the broker's. */
+/** The timing settings of one group. The group's dynamic configuration overrides the broker's settings. */
 export interface ConsumerGroupTimes {
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;

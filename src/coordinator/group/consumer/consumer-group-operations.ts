@@ -1,4 +1,6 @@
-/** Listing, describing, deletion and the offset rules of a KIP-848 consumer group. */
+/**
+ * Lists, describes and deletes a KIP-848 consumer group, and defines the rules for committing and expiring its offsets.
+ */
 import type { Offset } from '../../../base/flavor.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
 import type {

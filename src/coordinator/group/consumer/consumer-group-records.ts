@@ -48,7 +48,7 @@ import {
   consumerGroupTargetAssignmentMetadataValue,
 } from '../../../wire/schema/consumer-group-target-assignment-metadata-record.ts';
 
-/** `metadataHash` uses all 64 bits, so it is the one int64 that cannot be a number. */
+/** `metadataHash` uses all 64 bits, so it is a `bigint`. The other int64 fields of these records are numbers. */
 export interface ConsumerGroupEpochValue {
   readonly epoch: number;
   readonly metadataHash: bigint;

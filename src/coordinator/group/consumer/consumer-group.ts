@@ -113,8 +113,8 @@ export class ConsumerGroup {
   readonly #holders: TimelineMap<string, string>;
   readonly #regexes: TimelineMap<string, ResolvedRegex>;
   /**
-   * The number of members that subscribe with each expression. Every heartbeat needs it, so scanning the members would
-   * be too slow.
+   * The number of members that subscribe with each regular expression. The counts are stored because every heartbeat
+   * needs them, and scanning the members each time would be too slow.
    */
   readonly #regexSubscribers: TimelineMap<string, number>;
 
@@ -252,9 +252,9 @@ export class ConsumerGroup {
   }
 
   /*
-   * If the log is compacted during a load, the record in which a member released a partition or instance id may be
-   * missing. So a record that claims one always succeeds, and a release takes effect only if that member is still the
-   * holder.
+   * If the log is compacted while it is being loaded, the record in which a member released a partition or an instance
+   * id may be missing. A record that gives a partition or instance id to a member therefore always takes effect. A
+   * record that releases a partition or instance id takes effect only if the releasing member still holds it.
    */
 
   #putSubscription(memberId: string, subscription: ReturnType<typeof subscriptionFrom>): void {
@@ -358,7 +358,10 @@ function currentFrom(value: ConsumerGroupCurrentMemberAssignmentValue) {
   };
 }
 
-/** Records before Kafka 4.3 have no assignment epochs. The member epoch is used instead, as an upper bound. */
+/**
+ * Records from before Kafka 4.3 do not store the epoch in which each partition was assigned. The member epoch is used
+ * instead, because no partition can have been assigned in a later epoch.
+ */
 function currentAssignmentFrom(
   topics: ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'],
   memberEpoch: number,

@@ -170,7 +170,7 @@ export class ConsumerGroups {
     };
   }
 
-  /** Finishes creating a group, which may be replacing a classic group. */
+  /** Notifies the classic group that a new KIP-848 group replaces, if any, and starts the members' session timers. */
   #upgraded(group: ConsumerGroup, decision: DecisionBuilder): void {
     this.#migration.upgraded(group.groupId, decision);
     for (const { memberId, classic } of group.members()) {
@@ -227,7 +227,8 @@ export class ConsumerGroups {
     const { group, updated, replacedId } = step;
     const { groupEpoch, metadataHash, hasPartitionMetadata } = group.epochs();
     const refreshedEpoch = this.#refreshed.get(group.groupId);
-    // If the group epoch is lower than at the last check, that check's records were rolled back, so check again.
+    // A group epoch below `refreshedEpoch` means that the records of the last metadata check were rolled back. The
+    // subscriptions must then be checked against the metadata again.
     if (!bump && refreshedEpoch !== undefined && groupEpoch >= refreshedEpoch) return groupEpoch;
     const names = new Set<string>();
     for (const member of membersWith(group, updated, replacedId)) {
@@ -277,8 +278,8 @@ export class ConsumerGroups {
   isAssignmentDelayed(group: ConsumerGroup, nowMs: number): boolean {
     const { assignmentTimestampMs } = group.epochs();
     const { assignmentIntervalMs } = this.#config.timesOf(group.groupId);
-    // A timestamp in the future comes from another broker's clock, or from before this clock was set back. Kafka waits
-    // until its clock reaches that time; Ottla ignores the timestamp.
+    // A timestamp in the future was taken from another broker's clock, or from this broker's clock before it was set
+    // back. Apache Kafka waits until its clock reaches the timestamp; Ottla ignores the timestamp.
     const sinceMs = nowMs - assignmentTimestampMs;
     return assignmentTimestampMs !== 0 && sinceMs >= 0 && sinceMs < assignmentIntervalMs;
   }
@@ -344,9 +345,10 @@ export class ConsumerGroups {
     }
     if (existing === undefined) return { before: newConsumerMember(memberId), replacedId: null };
     const hasLeft = existing.memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
-    // The member was fenced or missed its join response. It rejoins in the same way as a dynamic member.
+    // The member is joining again because it was fenced or missed its join response. Treat it like a dynamic member.
     if (existing.memberId === memberId && !hasLeft) return { before: existing, replacedId: null };
-    // The first member keeps the instance id. Another member can take it only after the first has left.
+    // The existing member keeps the instance id. Another member can take the id only after the existing member has
+    // left.
     if (existing.classic === null && !hasLeft) {
       throw new KafkaError(
         'UNRELEASED_INSTANCE_ID',
@@ -533,7 +535,7 @@ export class ConsumerGroups {
   }
 }
 
-/** Reports a member that has joined, and the cause of a new group epoch if there is one. */
+/** Reports an event if a member has joined. If the group epoch was bumped, also reports the cause. */
 function reportStep(
   { group, updated, replacedId }: Step,
   outcome: { readonly groupEpoch: number; readonly subscriptionChanged: boolean; readonly mustAssign: boolean },

@@ -22,7 +22,8 @@ export function checkConsumerCommit(
 ): ErrorName {
   const received = input.generationIdOrMemberEpoch;
   if (received < 0 && group.memberCount === 0) return 'NONE';
-  // A producer from before KIP-447 names no member. It is fenced through its transactional id instead.
+  // A producer from before KIP-447 sends no member id, so the group cannot fence it. The transaction coordinator fences
+  // such a producer through its transactional id.
   if (transactional && received === -1 && input.memberId === '' && input.groupInstanceId === null) return 'NONE';
   const member = group.member(input.memberId);
   if (member === undefined) return 'UNKNOWN_MEMBER_ID';

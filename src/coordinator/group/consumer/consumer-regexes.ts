@@ -5,7 +5,8 @@
  * Expressions are resolved again when a member subscribes with a new one, when topics are created, and after
  * `group.consumer.regex.refresh.interval.ms`. This happens at most every ten seconds, because it scans all topics.
  *
- * As in Kafka, expressions match only the topics that the client whose request caused the resolution may describe.
+ * As in Kafka, resolution uses the permissions of the client whose request triggered it. An expression matches only the
+ * topics that this client may describe.
  */
 
 import { errorMessage } from '../../../base/error-text.ts';
@@ -17,7 +18,7 @@ import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { groupMetadataHash } from './metadata-hash.ts';
 
-/** The same fixed value as in Kafka. */
+/** The minimum time between two resolutions of a group's expressions. Kafka uses the same fixed value. */
 const REFRESH_INTERVAL_MS_MIN = 10_000;
 
 /**
@@ -71,8 +72,8 @@ export class ConsumerRegexes {
     let resolvedAtMs = Number.NEGATIVE_INFINITY;
     let version = -1;
     for (const regex of regexes.values()) {
-      // A timestamp in the future comes from another broker's clock, or from before this clock was set back. Kafka
-      // waits until its clock reaches that time; Ottla ignores the timestamp.
+      // A timestamp in the future was taken from another broker's clock, or from this broker's clock before it was set
+      // back. Apache Kafka waits until its clock reaches the timestamp; Ottla ignores the timestamp.
       if (regex.timestampMs <= decision.nowMs) resolvedAtMs = Math.max(resolvedAtMs, regex.timestampMs);
       version = Math.max(version, regex.version);
     }
@@ -91,7 +92,8 @@ export class ConsumerRegexes {
   }
 
   /**
-   * Writes the topics that each expression matches. Returns the new group epoch if they changed, and otherwise null.
+   * Writes a record with the topics that each expression matches. Returns the new group epoch if the matched topics
+   * changed, and otherwise null.
    */
   resolve(group: ConsumerGroup, mayDescribe: GroupClient['mayDescribe'], decision: DecisionBuilder): number | null {
     const { groupId } = group;
@@ -105,8 +107,8 @@ export class ConsumerRegexes {
         const matches = this.#config.compileRegex(regularExpression);
         topics = [...image.topicsByName.keys()].filter(matches).sort();
       } catch (error) {
-        // If the regex package cannot be loaded, the members keep their topics. Any other error means that a release
-        // with different syntax rules accepted the expression, and it matches nothing.
+        // If the regex package cannot be loaded, the members keep their topics. Any other error means that the
+        // expression was stored by a release with different syntax rules. Such an expression matches no topics.
         if (error instanceof PackageLoadError)
           topics = [...(before ?? [])].filter((name) => image.topicsByName.has(name));
       }

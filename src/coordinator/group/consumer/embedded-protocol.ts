@@ -37,7 +37,7 @@ export function readAssignment(bytes: Buffer, image: MetadataImage): Map<string,
   return assignment;
 }
 
-/** Whether the assignment carries assignor-specific user data, as those of Kafka Streams do. */
+/** Whether the assignment carries assignor-specific user data. Kafka Streams assignments do, for example. */
 export function hasUserData(assignment: Buffer): boolean {
   return (decodeAssignment(assignment)?.userData?.length ?? 0) > 0;
 }

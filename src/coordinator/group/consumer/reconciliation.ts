@@ -41,7 +41,8 @@ export function reconcile(member: ConsumerMember, input: ReconciliationInput): C
     case 'UNRELEASED_PARTITIONS':
       return nextAssignment(member, member.memberEpoch, input);
     case 'UNKNOWN':
-      // A later release wrote this state. The member must rejoin without partitions.
+      // A later release wrote a member state that this release does not know. The member must rejoin without
+      // partitions.
       if (input.owned === null || input.owned.length > 0) {
         throw new KafkaError(
           'FENCED_MEMBER_EPOCH',
@@ -65,7 +66,7 @@ function nextAssignment(member: ConsumerMember, memberEpoch: number, input: Reco
     }
     for (const partition of target ?? []) {
       if (current?.has(partition) === true) continue;
-      // A member can take back a partition that it was revoking itself.
+      // If the member is still revoking this partition, the partition can be assigned to the same member again.
       const isMine = member.pendingRevocation.get(topicId)?.has(partition) === true;
       if (isMine || input.isFree(topicId, partition)) added.push([topicId, partition]);
       else unreleased = true;

@@ -34,7 +34,10 @@ export function subscribedTopicIds(member: ConsumerMember, regexes: Regexes, ima
   return topicIds;
 }
 
-/** Returns the group's members with `updated` added or updated, and without the member that it replaces. */
+/**
+ * Returns the group's members after the current request: `updated` is added or replaces its old entry. If `updated` is
+ * a returning static member, the entry with its previous member id is removed.
+ */
 export function membersWith(
   group: ConsumerGroup,
   updated: ConsumerMember,

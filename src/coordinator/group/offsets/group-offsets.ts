@@ -38,7 +38,7 @@ export class GroupOffsets {
     if (error !== 'NONE') return { error, topics: [] };
     group?.offsetCommitAccepted?.(input.memberId, decision);
 
-    // Clamp the sum, because clients send Long.MAX_VALUE to mean "forever".
+    // Clamp the expiry time, because clients send a retention time of Long.MAX_VALUE to mean "forever".
     const expireTimestamp =
       input.retentionTimeMs === -1 ? -1 : Math.min(decision.nowMs + input.retentionTimeMs, Number.MAX_SAFE_INTEGER);
     return { error: 'NONE', topics: this.#write(groupId, input.topics, expireTimestamp, decision) };
@@ -92,7 +92,7 @@ export class GroupOffsets {
     return 'NONE';
   }
 
-  /** Reads at `atOffset`, or the latest state, including uncommitted writes, if that is omitted. */
+  /** Reads the offsets as of `atOffset`. Without `atOffset`, reads the latest state, including uncommitted writes. */
   fetch(input: OffsetFetchInput, atOffset?: Offset): OffsetFetchResult {
     const { groupId } = input;
     const group = this.#groups.forRead(groupId, atOffset);
@@ -195,8 +195,9 @@ export class GroupOffsets {
   }
 
   /**
-   * Deletes the offsets of deleted topics. An offset of a new topic with the same name is kept, even if it is only
-   * pending, because a tombstone would delete the pending offset too.
+   * Deletes the offsets of deleted topics. If a topic was recreated and a partition has an offset for the new topic, no
+   * tombstone is written for that partition. This also applies if the new offset is still pending in a transaction,
+   * because a tombstone deletes pending offsets too.
    */
   topicsDeleted(
     topics: readonly { readonly name: string; readonly topicId: Uuid; readonly partitions: readonly number[] }[],
@@ -205,7 +206,7 @@ export class GroupOffsets {
   ): void {
     const partitionsByTopic = new Map(topics.map((topic) => [topic.name, new Set(topic.partitions)]));
     const topicIds = new Map(topics.map((topic) => [topic.name, topic.topicId]));
-    /** Tombstones by group, topic and partition. `null` marks a key that has an offset of the new topic. */
+    /** Tombstones by group, topic and partition. The value is `null` if an offset of a recreated topic must be kept. */
     const tombstones = new Map<string, GroupRecord | null>();
     for (const { groupId, topic, partition, committed } of this.#offsets.ofTopics(partitionsByTopic, groupIds)) {
       const key = JSON.stringify([groupId, topic, partition]);
@@ -216,7 +217,10 @@ export class GroupOffsets {
   }
 }
 
-/** A client that claims no membership may commit to a group that does not exist. This creates a simple group. */
+/**
+ * A client that sends no member information may commit to a group that does not exist. The commit creates a simple
+ * group, which only stores offsets.
+ */
 function checkCommitToUnknownGroup(input: OffsetCommitInput): ErrorName {
   if (input.generationIdOrMemberEpoch < 0) return 'NONE';
   return input.apiVersion >= 9 ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION';

@@ -4,10 +4,10 @@
  *
  *     (between passes) ──slice──▶ in a group ──slice──▶ … ──slice──▶ (between passes)
  *
- * A pass scans all groups of the shard in slices, and other commands may run between two slices. A slice therefore
- * relies on nothing that an earlier one saw: it looks up the group's expiry rules again, and deletes the group only if
- * no offset remains after its last slice. An offset that is committed after the pass has scanned its position is
- * checked in the next pass.
+ * A pass scans all groups of the shard in slices, and other commands may run between two slices. A slice therefore does
+ * not rely on what earlier slices saw. Each slice looks up the group's expiry rules again, and a group is deleted only
+ * if it has no offsets left when its scan ends. If an offset is committed at a position that the pass has already
+ * scanned, the next pass checks it.
  */
 import type { DecisionBuilder } from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';

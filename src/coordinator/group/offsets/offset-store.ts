@@ -1,9 +1,9 @@
 /**
  * The committed offsets of all groups of a shard, as replayed from the log. The state can be read at past offsets.
  *
- * Transactional offsets are pending until the transaction's marker is replayed. They then take effect only if no later
- * record has committed the same partition. Compaction keeps the later record, so any other rule would give a different
- * result after a reload.
+ * Transactional offsets are pending until the transaction's marker is replayed. A pending offset then takes effect only
+ * if no later record has committed an offset for the same group and partition. The later record must win because
+ * compaction keeps only that record, and a reload must give the same result.
  */
 
 import type { Offset } from '../../../base/flavor.ts';
@@ -136,7 +136,7 @@ export class OffsetStore {
     return [...this.#offsets.byGroup.keys()].concat([...this.#openTransactions.keys()]);
   }
 
-  /** Every offset of these topics, committed or pending, in the given groups or in all. */
+  /** Yields every committed or pending offset of these topics. If `groupIds` is omitted, all groups are searched. */
   *ofTopics(
     partitionsByTopic: ReadonlyMap<string, ReadonlySet<number>>,
     groupIds?: readonly string[],

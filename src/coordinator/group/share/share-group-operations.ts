@@ -25,7 +25,10 @@ export class ShareGroupOperations implements GroupOperations {
     return { groupId: this.#groupId, protocolType: 'share', groupState, groupType: 'share' };
   }
 
-  /** An empty group cannot be deleted either: its delivery state is in `__share_group_state`, and would remain. */
+  /**
+   * A share group cannot be deleted even if it is empty, because Ottla cannot delete the group's delivery state from
+   * `__share_group_state`.
+   */
   checkDelete(): ErrorName {
     return this.#isEmpty ? 'INVALID_REQUEST' : 'NON_EMPTY_GROUP';
   }
