@@ -1,6 +1,6 @@
 /**
- * A violated invariant. Assertions stay on in production and stop the node, because crash recovery is tested, whereas a
- * corrupted log cannot be repaired.
+ * Thrown when an invariant is violated. Assertions stay enabled in production and stop the node. Stopping is safer than
+ * continuing: recovery from a crash is well tested, whereas a corrupted log cannot be repaired.
  */
 export class AssertionError extends Error {
   override name = 'AssertionError';

@@ -4,8 +4,8 @@
  *
  *   take -> filled -> returned by its last user (`give`) -> take
  *
- * A buffer that is never returned is garbage-collected, so forgetting one is safe. Returning a buffer that is still
- * being read is not.
+ * Forgetting to return a buffer is safe, because the buffer is then garbage-collected. Returning a buffer that is still
+ * being read is unsafe, because its next user overwrites it.
  */
 
 /** Smaller buffers are not worth pooling. */

@@ -2,9 +2,10 @@
  * Logs the events that clients cause, one line per event. Lines are rate-limited, because a client can repeat any event
  * at will.
  *
- * Each class of line has a window that opens with its first line. Lines beyond the window's limit, and repeats of a
- * line with a `repeatKey`, are only counted; the count is logged when the window ends. Memory is bounded because the
- * classes are fixed by the code, never by a client, and a window remembers only the lines that it has written.
+ * Lines are grouped into classes, and each class has its own limit per time window. A window starts with the first line
+ * of its class. A line is suppressed if it exceeds the limit, or if a line with the same `repeatKey` was already logged
+ * in the window. The number of suppressed lines is logged when the window ends. Memory is bounded because the classes
+ * are fixed by the code, never by a client, and a window remembers only the lines that were logged.
  */
 import type { Clock, Timer, TimerHandle } from './clock.ts';
 import type { Logger } from './logger.ts';
@@ -27,11 +28,13 @@ export interface BrokerEvent {
   readonly kind: keyof typeof KINDS;
   readonly message: string;
   /**
-   * Fields that are null, undefined or empty are left out. `error` must be the name of a Kafka error: each has its own
-   * limit.
+   * The fields of the log line. Fields that are null, undefined or empty are left out. `error` must be the name of a
+   * Kafka error, because each distinct value gets its own rate limit.
    */
   readonly fields: Readonly<Record<string, unknown>> & { readonly error?: string };
-  /** Set where clients retry: within a window, only the first event with this key is logged. */
+  /**
+   * Set this for events that recur when a client retries. Only the first event with this key is logged in each window.
+   */
   readonly repeatKey?: string;
 }
 
@@ -60,11 +63,14 @@ interface Window {
   readonly repeatKeys: Set<string>;
   lineCount: number;
   suppressedCount: number;
-  /** Set from the first suppressed line on. */
+  /** The scheduled report of how many lines were suppressed. It is null until a line is suppressed in this window. */
   summary: { readonly timer: TimerHandle; readonly write: () => void } | null;
 }
 
-/** Where the lines of one class go, and the fields that identify the class in the count of suppressed lines. */
+/**
+ * A class of lines that share one rate limit. It holds the logger name and level of the lines, and the fields that
+ * identify the class when the number of suppressed lines is logged.
+ */
 interface LineClass {
   readonly name: string;
   readonly level: 'info' | 'warn';
@@ -87,7 +93,10 @@ export class EventLog implements EventSink {
     this.#options.logger.child(name)[level](message, { event: kind, ...loggable(fields) });
   }
 
-  /** The logger `name`, with one limit for its info lines and one for its warnings. Errors are never suppressed. */
+  /**
+   * Returns a rate-limited logger called `name`. Info lines and warnings have separate limits. Errors are never
+   * suppressed.
+   */
   limitedLogger(name: string, logger: Logger = this.#options.logger.child(name)): Logger {
     const at =
       (level: LineClass['level']): Logger['info'] =>
@@ -104,7 +113,7 @@ export class EventLog implements EventSink {
     };
   }
 
-  /** Logs the pending counts and leaves no timer behind. */
+  /** Logs the numbers of suppressed lines that have not been reported yet, and cancels all timers. */
   close(): void {
     this.#closed = true;
     for (const window of this.#windows.values()) summarize(window);
@@ -162,7 +171,7 @@ function loggable(fields: object): object {
   return Object.fromEntries(present.map(([key, value]) => [key, shortened(value)]));
 }
 
-/** A client chooses its ids and reasons, and they may be megabytes long. */
+/** Shortens long values, because clients choose their own ids and reason strings, which may be megabytes long. */
 function shortened(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(shortened);
   return typeof value === 'string' && value.length > TEXT_LENGTH_MAX ? `${value.slice(0, TEXT_LENGTH_MAX)}…` : value;

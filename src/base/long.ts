@@ -9,7 +9,7 @@ export type Long = number | bigint;
 
 export const LONG_MAX = 2n ** 63n - 1n;
 
-/** Wraps `value` to 64 bits and returns its one representation. */
+/** Wraps `value` to 64 bits. Returns a `number` if the result is a safe integer, and otherwise a `bigint`. */
 export function toLong(value: bigint): Long {
   const wrapped = BigInt.asIntN(64, value);
   const rounded = Number(wrapped);

@@ -1,6 +1,8 @@
 const resolved = Promise.resolve();
 
-/** Like `queueMicrotask`, which a test's fake timers may replace. */
+/**
+ * Queues a microtask without calling `queueMicrotask`, because a test's fake timers may have replaced that function.
+ */
 export function microtask(action: () => void): void {
   void resolved.then(action);
 }

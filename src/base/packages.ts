@@ -1,6 +1,7 @@
 /**
- * Loads the packages that are needed only on demand. One may be missing: most often `node_modules` was copied from
- * another platform, or installed without the optional dependencies that hold the native binaries.
+ * Loads the packages that are needed only on demand. Such a package may be missing. The usual cause is that
+ * `node_modules` was copied from another platform, or was installed without the optional dependencies that hold the
+ * native binaries.
  */
 
 import { errorMessage } from './error-text.ts';
@@ -16,21 +17,27 @@ export class PackageLoadError extends Error {
 
 export interface OnDemandPackage {
   readonly name: string;
-  /** What happens without it, as a clause: "snappy batches are rejected". */
+  /** What happens if the package is missing, as a clause such as "snappy batches are rejected". */
   readonly consequence: string;
-  /** The broker works without it, so the failure is only a warning. */
+  /** True if the broker works without the package. A failure to load it is then logged only as a warning. */
   readonly hasFallback?: boolean;
 }
 
 /**
- * Packages are shared by the process, so every node logs a failure. Each logger maps to the packages that it has
- * reported.
+ * The loggers of all nodes in this process, each with the names of the packages whose failure it has logged. The nodes
+ * share their packages, so a failure is logged by every node.
  */
 const loggers = new Map<Logger, Set<string>>();
-/** A failed load is not repeated: it would search the file system again for every batch. */
+/**
+ * The errors of failed loads, by package name. A failed load is not retried, because each retry would search the file
+ * system again, possibly for every record batch.
+ */
 const failures = new Map<string, PackageLoadError>();
 
-/** Logs each package that fails to load once, even where the caller has no logger. Returns a function that stops it. */
+/**
+ * Registers `logger` to receive one line for each package that fails to load, even if the code that loads the package
+ * has no logger. Returns a function that unregisters the logger.
+ */
 export function logPackageFailures(logger: Logger): () => void {
   loggers.set(logger, new Set());
   return () => void loggers.delete(logger);

@@ -1,8 +1,8 @@
 /**
  * Regular expressions in RE2 syntax. They match in linear time, so an expression from a client cannot block the event
- * loop through backtracking. The time also grows with the compiled program, in which counted repetitions are expanded:
- * 120 characters can compile to 48,000 instructions and take 300 ms per name. The program size is therefore limited
- * too.
+ * loop through backtracking. However, matching time also grows with the size of the compiled program, and counted
+ * repetitions such as `a{100}` are expanded in that program. An expression of 120 characters can compile to 48,000
+ * instructions and take 300 ms to match one name. The program size is therefore limited.
  */
 import { loadPackage } from './packages.ts';
 import { requireFrom } from './require.ts';
@@ -14,8 +14,9 @@ export type Pattern = ReturnType<Re2['RE2JS']['compile']>;
 let loaded: Re2 | null = null;
 
 /**
- * An alternation of 500 topic names compiles to 17,000 instructions. From 25,000 on, RE2JS may have no memory left for
- * the states that it caches between matches.
+ * The maximum number of instructions in a compiled expression. It allows an alternation of 500 topic names, which needs
+ * 17,000. With 25,000 instructions or more, RE2JS may have no memory left for the states that it caches between
+ * matches.
  */
 const PROGRAM_SIZE_MAX = 20_000;
 /**

@@ -1,8 +1,8 @@
 /**
- * Finds the real timers and clocks in a process whose test runner may have replaced them. A broker cannot run on a
- * test's fake time, in which no timeout expires. Fakes installed later are harmless, because `system.ts` takes its
- * functions at import. Fakes installed earlier are detected by their behaviour, and replaced by functions that Vitest,
- * Jest and node:test leave alone.
+ * Finds the real timers and clocks in a process whose test runner may have replaced them with fakes. A broker cannot
+ * run on fake timers, because its timeouts would never expire. Fakes that are installed after Ottla is imported are
+ * harmless, because `system.ts` saves the real functions at import. Fakes that were installed earlier are detected by
+ * their behaviour. Ottla then uses alternative functions that Vitest, Jest and node:test do not replace.
  */
 import type { TimerHandle } from './clock.ts';
 
@@ -18,8 +18,8 @@ function isReal<Handle>(start: () => Handle, cancel: (handle: Handle) => void): 
 const nothing = (): void => undefined;
 
 /**
- * The runners also replace the functions of `node:timers`, and node:test shadows `scheduler.wait`, but not on the
- * prototype.
+ * Returns the real `scheduler.wait` and `scheduler.yield`. They are used because test runners also fake the functions
+ * of `node:timers`. node:test overrides `wait` on the `scheduler` object, so both are taken from its prototype.
  */
 function realScheduler() {
   const { scheduler } = process.getBuiltinModule('node:timers/promises');
@@ -48,7 +48,7 @@ export function realTimeout(): (action: () => void, delayMs: number) => TimerHan
 
 export function realImmediate(): (action: () => void) => void {
   const { setImmediate: start, clearImmediate: cancel } = globalThis;
-  // Jest's jsdom environment has no such function.
+  // `setImmediate` is undefined in Jest's jsdom environment.
   if (typeof start === 'function' && isReal(() => start(nothing), cancel)) return start;
   const scheduler = realScheduler();
   return (action) => void scheduler.yield().then(action);
@@ -61,8 +61,8 @@ export function realWallClock(): () => number {
 }
 
 /**
- * Prefers `hrtime`, which is as fast as `performance.now()` but does not load nine Node modules. The fallback,
- * `uptime`, is slower.
+ * Returns a real monotonic clock. It uses `process.hrtime`, which is as fast as `performance.now()` and avoids loading
+ * nine Node modules. If `hrtime` is faked, it falls back to the slower `process.uptime`.
  */
 export function realMonotonicClock(): () => number {
   const { hrtime, uptime } = process;

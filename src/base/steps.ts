@@ -2,8 +2,8 @@
  * Long-running work is written as a generator that can be paused at each `yield`, so that it does not block the event
  * loop.
  *
- * `runToCompletion` runs such a generator without pausing. `runTimeSliced` time-slices it, so any other code may run at a `yield`, and
- * state that was read before a `yield` may be stale after it.
+ * `runToCompletion` runs such a generator without pausing. `runTimeSliced` pauses it whenever the time budget is spent.
+ * Any other code may then run at a `yield`, so state that was read before a `yield` may be stale after it.
  */
 import type { TimeBudget } from './time-budget.ts';
 
@@ -42,12 +42,12 @@ export function runTimeSliced<Result>(
 }
 
 /**
- * A step ends after this many items where one item costs less than reading the clock. The driver decides by time
- * whether to pause.
+ * The number of items to process between two yields if processing one item is cheaper than reading the clock. At each
+ * yield, `runTimeSliced` reads the clock and decides whether to pause.
  */
 export const CHEAP_ITEMS_PER_STEP = 256;
 
-/** `items.map(convert)` for items of small, bounded cost. */
+/** A time-sliced `items.map(convert)`. Each call of `convert` must be cheap. */
 export function* mapInSteps<Item, Result>(items: Iterable<Item>, convert: (item: Item) => Result): Steps<Result[]> {
   const results: Result[] = [];
   for (const item of items) if (results.push(convert(item)) % CHEAP_ITEMS_PER_STEP === 0) yield;
@@ -67,8 +67,9 @@ export function* distinctInSteps<Item>(items: Iterable<Item>): Steps<Item[]> {
 }
 
 /**
- * For items of unknown cost that are cheaper to handle together. Each step calls `handle` with an iterable that ends
- * when the budget is spent, after at least one item. `handle` must iterate over it completely before it returns.
+ * Time-slices the processing of items whose cost is unknown and that are cheaper to handle in groups. Each step calls
+ * `handle` with an iterable that yields at least one item and ends when the time budget is spent. `handle` must consume
+ * the whole iterable before it returns.
  */
 export function* slicesInSteps<Item, Result>(
   items: readonly Item[],

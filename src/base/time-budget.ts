@@ -20,14 +20,14 @@ export interface TimeBudgetOptions {
 }
 
 /**
- * The most callbacks that are carried over to the next iteration. Rescheduling one for each of thousands of waiting
- * tasks would take longer than the tasks themselves.
+ * The maximum number of callbacks that are rescheduled for the next event-loop iteration. If thousands of tasks are
+ * waiting, rescheduling a callback for each would take longer than running the tasks.
  */
 const CALLBACKS_KEPT_MAX = 256;
 
 /**
- * A task that overruns the budget by this much could not be split, and the next task of the same loop will probably
- * take as long.
+ * A task that exceeds the budget by this much is treated as an overrun. Such a task evidently cannot be split, and its
+ * caller's next task will probably take as long. See `nextIteration`.
  */
 const OVERRUN_MS = 10;
 
@@ -66,9 +66,9 @@ export class TimeBudget {
   }
 
   /**
-   * Resolves when a loop that found the budget spent may continue. After a task that overran the budget by far, the
-   * loop joins the queue only when the sockets have been polled again. A request that arrived during that task then
-   * runs before the next one.
+   * Resolves when a caller that found the budget spent may continue. If the last task exceeded the budget by
+   * `OVERRUN_MS` or more, the caller is queued only after the event loop has polled the sockets again. Requests that
+   * arrived during the long task therefore run before the caller's next task.
    */
   nextIteration(): Promise<void> {
     const isOverrun = this.#endMs !== null && this.#clock.monotonicMs() >= this.#endMs + OVERRUN_MS;

@@ -6,7 +6,8 @@
  *
  *     snapshot 10 { a: old value of a }   snapshot 20 { b: absent }   current { a, b }
  *
- * The value at epoch E is the first one found in the snapshots from E on, else the current one.
+ * To read a key as of epoch E, search the snapshots from E on and take the first saved value. If no snapshot has saved
+ * the key, its current value applies.
  *
  * Invariants: values are immutable, or timeline maps of the same registry themselves; reading at an epoch needs a
  * snapshot of exactly that epoch.
@@ -132,7 +133,7 @@ export class TimelineMap<K, V> {
   get(key: K, epoch?: number): V | undefined {
     if (epoch !== undefined) {
       for (const undo of this.#registry.undosFrom(this, epoch)) {
-        // Only `set` and `delete` below put values there: a V or ABSENT.
+        // The cast is safe because only `set` and `delete` save old values, and each saves a V or ABSENT.
         const old = undo.get(key) as V | Absent | undefined;
         if (old === ABSENT) return undefined;
         if (old !== undefined) return old;
@@ -182,7 +183,7 @@ export class TimelineMap<K, V> {
 
   /** Only SnapshotRegistry calls this. */
   restore(undo: Map<unknown, unknown>): void {
-    // The registry hands back what `keep` was given: keys are K, values V or ABSENT.
+    // The cast is safe because `undo` holds what this map passed to `keep`: keys of type K, and a V or ABSENT for each.
     for (const [key, old] of undo as Map<K, V | Absent>) {
       if (old === ABSENT) this.#current.delete(key);
       else this.#current.set(key, old);

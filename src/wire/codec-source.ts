@@ -29,7 +29,10 @@ class SourceFile {
     this.inSteps = inSteps;
   }
 
-  /** Generators share `s`, which counts the array elements of the whole message. */
+  /**
+   * Returns a function's parameter list. Generator functions get an extra parameter `s`, which counts the array
+   * elements of the whole message.
+   */
   parameters(names: string): string {
     return this.inSteps ? `(${names}, s)` : `(${names})`;
   }
@@ -125,7 +128,10 @@ function shapesOf(fields: Fields, version: number, flexible: boolean): FieldShap
   }));
 }
 
-/** The reader's or writer's method for a value that has a length, by nullability and compactness. */
+/**
+ * Returns the name of the Reader or Writer method for a length-prefixed value. The name depends on whether the value is
+ * nullable and whether it uses the compact encoding.
+ */
 function sizedMethod(kind: 'string' | 'bytes' | 'records', nullable: boolean, flexible: boolean): string {
   const base = kind === 'string' ? 'String' : 'Bytes';
   const name = `${flexible ? 'Compact' : ''}${nullable ? 'Nullable' : ''}${base}`;
@@ -216,7 +222,8 @@ function arrayDecoder(file: SourceFile, shape: FieldShape, local: string, versio
   const item =
     element.kind === 'struct'
       ? file.call(structDecoder(file, element.name, element.fields, version, flexible), 'r')
-      : `r.${methodOf(element.kind as PrimitiveName, false, flexible)}()`; // no array of arrays exists
+      // The cast is safe because no schema has an array of arrays.
+      : `r.${methodOf(element.kind as PrimitiveName, false, flexible)}()`;
   const count = flexible ? 'r.compactArrayCount()' : 'r.arrayCount()';
   const whenNull = nullable ? `${local} = null;` : `runtime.fail('non-nullable array ${name} is null');`;
   return [
@@ -230,7 +237,8 @@ function defaultSource(file: SourceFile, field: Field): string {
   const value = defaultOf(field);
   if (Array.isArray(value)) return '[]';
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
-  return file.constant(value); // a default struct or empty buffer is shared: values are read-only
+  // All decoded messages share one default struct or empty buffer, which is safe because decoded values are read-only.
+  return file.constant(value);
 }
 
 // ---------------------------------------------------------------------------------------------------------------------
@@ -303,7 +311,8 @@ function writeSource(file: SourceFile, owner: string, shape: FieldShape, version
       const item =
         element.kind === 'struct'
           ? file.call(structEncoder(file, element.name, element.fields, version, flexible), 'w, v[i]')
-          : `w.${methodOf(element.kind as PrimitiveName, false, flexible)}(v[i])`; // no array of arrays exists
+          // The cast is safe because no schema has an array of arrays.
+          : `w.${methodOf(element.kind as PrimitiveName, false, flexible)}(v[i])`;
       const [writeNull, writeCount] = flexible
         ? ['w.int8(0);', 'w.uvarint(v.length + 1);']
         : ['w.int32(-1);', 'w.int32(v.length);'];

@@ -14,7 +14,7 @@ import { Writer } from './writer.ts';
 interface Codec {
   decode(reader: Reader): unknown;
   encode(writer: Writer, value: unknown): void;
-  /** Compiled for the first very large message. */
+  /** The time-sliced decoder. It is compiled only when the first very large message arrives. */
   decodeInSteps?: ReturnType<typeof compileStepDecoder>;
   encodeInSteps?: ReturnType<typeof compileStepEncoder>;
 }
@@ -40,7 +40,7 @@ function codecOf(schema: MessageSchema, version: number): Codec {
   return codec;
 }
 
-/** Compiles each direction separately, because most messages are only ever encoded or only decoded. */
+/** Compiles the encoder and the decoder separately on first use, because most message types need only one of them. */
 class LazyCodec implements Codec {
   decode: (reader: Reader) => unknown;
   encode: (writer: Writer, value: unknown) => void;
@@ -63,14 +63,17 @@ export function decodeFrom<S extends MessageSchema>(schema: S, version: number, 
   return codecOf(schema, version).decode(reader) as ValueOf<S>;
 }
 
-/** `decodeFrom` for a message with very many elements. */
+/** A time-sliced version of `decodeFrom`, for a message with very many elements. */
 export function decodeInSteps<S extends MessageSchema>(schema: S, version: number, reader: Reader): Steps<ValueOf<S>> {
   const codec = codecOf(schema, version);
   codec.decodeInSteps ??= compileStepDecoder(schema, version);
   return codec.decodeInSteps(reader, { count: 0 }) as Steps<ValueOf<S>>; // as in decodeFrom
 }
 
-/** Decodes the message that fills `buffer` from `position` to the end. Throws WireError, also for trailing bytes. */
+/**
+ * Decodes the message that fills `buffer` from `position` to the end. Throws WireError if the message is malformed or
+ * if bytes remain after it.
+ */
 export function decode<S extends MessageSchema>(schema: S, version: number, buffer: Buffer, position = 0): ValueOf<S> {
   const reader = new Reader(buffer, position);
   const value = decodeFrom(schema, version, reader);
@@ -91,7 +94,10 @@ export function encodeInto<S extends MessageSchema>(
   codecOf(schema, version).encode(writer, value);
 }
 
-/** `encodeInto` for a message with very many elements. `value` must not change until the last step. */
+/**
+ * A time-sliced version of `encodeInto`, for a message with very many elements. `value` must not change until the last
+ * step has run.
+ */
 export function encodeInSteps<S extends MessageSchema>(
   schema: S,
   version: number,

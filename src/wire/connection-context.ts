@@ -1,4 +1,7 @@
-/** The types that `net`, which owns the sockets, and `apis`, which handles the requests, exchange for each request. */
+/**
+ * The types that are passed between `net` and `apis` for each request. `net` owns the sockets, and `apis` handles the
+ * requests.
+ */
 import type { ErrorName } from './errors.ts';
 
 /** What is known about the client on a connection. `net` creates one object per connection. */
@@ -11,11 +14,14 @@ export interface ConnectionContext {
   principal: string;
   /** Whether the client logged in with a delegation token. Such a client may not create or renew tokens. */
   isTokenAuthenticated?: boolean;
-  /** Set for a request in an Envelope. The listener and the protocol are then those of the forwarding broker. */
+  /**
+   * True if another broker forwarded the request in an Envelope request. The listener and security protocol then
+   * describe the connection from the forwarding broker.
+   */
   readonly isForwarded?: boolean;
   /**
-   * Set until a SASL login has succeeded: `handshake` before the client has chosen a mechanism, and `exchange` after.
-   * `principal` means nothing meanwhile.
+   * The progress of a SASL login: `handshake` until the client has chosen a mechanism, then `exchange`, and undefined
+   * once the login has succeeded. `principal` must not be used while this field is set.
    */
   loginPhase?: 'handshake' | 'exchange' | undefined;
   /** The client's IP address. A group member's `clientHost` is this address with a leading `/`. */
@@ -48,9 +54,9 @@ export interface SocketTimes {
  * The outcome of dispatching a request:
  * - an array holds the chunks of one complete response frame;
  * - null means that the client expects no response;
- * - `close` gives the reason to close the connection, with `error` set if a handler failed, and `lastResponse` is
- *   sent first;
- * - `throttled` is a response, or none, after which the connection is muted for `throttleTimeMs` (KIP-219).
+ * - `close` gives the reason to close the connection. `error` is set if a handler failed. If `lastResponse` is set, it
+ *   is sent before the connection is closed;
+ * - `throttled` holds a response or null. Afterwards the connection is muted for `throttleTimeMs` (KIP-219).
  */
 export type Reply =
   | readonly Buffer[]

@@ -4,14 +4,15 @@ import { requireFrom } from '../base/require.ts';
 /**
  * CRC-32C (Castagnoli), the checksum of record batches.
  *
- * For short input, JavaScript is faster than a call into the native library. The library is loaded once enough long
- * input has been seen to repay the loading time, or when the CLI requests it. JavaScript handles all input until then,
- * and on platforms without the library.
+ * For inputs shorter than `NATIVE_SIZE_MIN`, JavaScript is faster than a call into the native library. Loading the
+ * library takes time, so it is loaded only after `NATIVE_AFTER_BYTES` of longer inputs, or when the CLI requests it.
+ * JavaScript handles all input until then, and on platforms without the library.
  *
- * The JavaScript version uses slicing-by-16. Each step depends on the previous one, so long input is processed as three
- * interleaved lanes of 256 bytes whose results are combined: crc(A + B) is crc(A), advanced over as many zero bytes as
- * B has, XOR crc(B). The lanes look up each word in parts of 11, 11 and 10 bits, which takes fewer steps than four
- * bytes while the tables still fit in the L1 cache.
+ * The JavaScript version uses slicing-by-16. Each step depends on the previous step, so a long input is split into
+ * lanes of 256 bytes, and three lanes are processed in parallel. Their results are then combined: to get crc(A + B),
+ * advance crc(A) over as many zero bytes as B has, and XOR the result with crc(B). Within a lane, each 32-bit word is
+ * looked up in three parts of 11, 11 and 10 bits. That needs one lookup fewer than using the word's four bytes, and the
+ * tables still fit in the L1 cache.
  *
  * The tables share one constant array, so that V8 keeps its address and length in registers. The array is therefore
  * allocated at load time, although it is filled only when the first long input arrives.
@@ -20,8 +21,9 @@ import { requireFrom } from '../base/require.ts';
 /** From this size on the native library is faster, measured by bench/wire-records.ts. */
 export const NATIVE_SIZE_MIN = 256;
 /**
- * The library is loaded after this much long input. Loading takes about as long as checksumming ten times as much in
- * JavaScript. Broker startup stays below this amount.
+ * The native library is loaded once JavaScript has processed this many bytes in inputs of at least `NATIVE_SIZE_MIN`.
+ * Loading the library takes about as long as checksumming ten times this amount in JavaScript. A starting broker
+ * checksums less than this amount, so startup does not load the library.
  */
 const NATIVE_AFTER_BYTES = 1 << 20;
 
@@ -33,7 +35,8 @@ const LANES = 3;
 /** Table n starts at index 256 * n and holds the CRC contribution of a byte that is followed by n more bytes. */
 const tables = buildTables();
 /**
- * Advances a word over four bytes. It has parts for the low 11 bits, the next 11 (at 2048) and the high 10 (at 4096).
+ * The lookup table that advances the CRC over one 32-bit word. It has three sections: index 0 for the word's low 11
+ * bits, index 2048 for the next 11 bits, and index 4096 for the high 10 bits.
  */
 const wordTable = new Int32Array(5 * 1024);
 /** Advances a CRC over one lane of zero bytes. The part for byte n of the CRC starts at index 256 * n. */
@@ -137,7 +140,7 @@ export function useNativeCrc32c(use: boolean): void {
 
 function loadNative(): NativeCrc | null {
   try {
-    // The package has types for exactly this function.
+    // The cast restates the package's own type declaration for this function.
     return loadPackage(
       {
         name: '@node-rs/crc32',

@@ -3,7 +3,10 @@ import type { Field, Fields, Type } from './schema.ts';
 const NO_BYTES = Buffer.alloc(0);
 const ZERO_UUID_TEXT = 'AAAAAAAAAAAAAAAAAAAAAA';
 
-/** Returns the value that is decoded for a field that the version lacks, and encoded for a field that is omitted. */
+/**
+ * Returns a field's default value. Decoding uses the default if the message version lacks the field, and encoding uses
+ * it if the caller omits the field.
+ */
 export function defaultOf(field: Field): unknown {
   return field.options.default !== undefined ? field.options.default : defaultOfType(field.type);
 }

@@ -7,7 +7,7 @@
 import { type Long, toLong } from '../base/long.ts';
 
 const TWO_32 = 4_294_967_296;
-/** High halves beyond these hold magnitudes of 2^53 and more. */
+/** If the high 32 bits of an int64 are outside this range, its magnitude is at least 2^53. */
 const HIGH_MAX = 0x1f_ffff;
 const HIGH_MIN = -0x20_0000;
 
@@ -36,7 +36,7 @@ export function readLong(buffer: Buffer, position: number): Long {
   return isSaturated(value) ? toLong(buffer.readBigInt64BE(position)) : value;
 }
 
-/** Whether a result of `readInt64` may stand for a value of greater magnitude. */
+/** Whether `readInt64` may have clamped `value`, so that the real int64 may have a greater magnitude. */
 export function isSaturated(value: number): boolean {
   return Math.abs(value) >= Number.MAX_SAFE_INTEGER;
 }

@@ -26,7 +26,7 @@ import { userScramCredentialRecord } from './schema/user-scram-credential-record
 import { zkMigrationStateRecord } from './schema/zk-migration-state-record.ts';
 import type { MessageSchema } from './schema.ts';
 
-/** Every record type of `__cluster_metadata`, in order of its record type. */
+/** The schemas of all records in `__cluster_metadata`, ordered by record type number. */
 export const metadataRecordSchemas = {
   RegisterBrokerRecord: registerBrokerRecord,
   UnregisterBrokerRecord: unregisterBrokerRecord,

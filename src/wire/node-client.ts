@@ -27,15 +27,15 @@ export interface Answer<Res extends MessageSchema> {
 
 /** The API versions and features that a node advertised when the connection was established. */
 export interface NodeVersions {
-  /** By API key. */
+  /** The supported versions of each API, by API key. */
   readonly apis: ReadonlyMap<number, VersionRange>;
   readonly supportedFeatures: ReadonlyMap<string, VersionRange>;
 }
 
 export interface NodeClient {
   /**
-   * Rejects with NodeUnavailableError, in which case the request may or may not have been processed, or with
-   * NodeVersionError.
+   * Sends a request and resolves with its response. Rejects with NodeUnavailableError or NodeVersionError. After a
+   * NodeUnavailableError, it is unknown whether the node processed the request.
    */
   send<Req extends MessageSchema, Res extends MessageSchema>(
     exchange: Exchange<Req, Res>,

@@ -3,7 +3,10 @@ import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { readInt64, readLong } from './int64.ts';
 import { WireError } from './wire-error.ts';
 
-/** Limits that no real Kafka message comes near. They are a listed deviation (docs/deviations.md). */
+/**
+ * Size limits for decoding, far above what any real Kafka message needs. docs/deviations.md lists them as a deviation
+ * from Apache Kafka.
+ */
 export const MAX_COLLECTION_ELEMENTS = 1_000_000;
 export const MAX_TAGGED_FIELDS = 10_000;
 

@@ -63,7 +63,7 @@ export function decodeMetadataRecord(bytes: Buffer): MetadataRecord {
     return { type: 'unknown', apiKey, version, bytes };
   }
   const value = decode(schema, version, bytes, reader.position);
-  // The schema found by its key decides both the name and the shape of the value.
+  // The cast is safe because the name and the value come from the same schema.
   return { type: schema.name, version, value } as KnownMetadataRecord;
 }
 

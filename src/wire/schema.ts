@@ -34,13 +34,19 @@ export type Type<Value = unknown, Input = unknown> = (
 export interface FieldOptions {
   /** Versions in which the field may be null. */
   readonly nullable?: string;
-  /** Tag number; the field then is a tagged field in the versions of `tagged`. */
+  /** The field's tag number. The field is encoded as a tagged field in the versions that `tagged` lists. */
   readonly tag?: number;
   readonly tagged?: string;
-  /** Versions in which the field itself is encoded compactly, where they differ from the message's. */
+  /**
+   * The versions in which this field uses the compact encoding. Set only if they differ from the message's flexible
+   * versions.
+   */
   readonly flexible?: string;
   readonly default?: string | number | boolean | null;
-  /** If set, the value is dropped when encoding a version that lacks the field. Otherwise that is an error. */
+  /**
+   * If set, encoding a version that lacks the field drops the value. If not set, a non-default value is an error in
+   * such a version.
+   */
   readonly ignorable?: true;
   /** Whether the field is part of its struct's key in the enclosing collection. */
   readonly mapKey?: true;

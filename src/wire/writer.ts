@@ -6,7 +6,8 @@ import { WireError } from './wire-error.ts';
 const FIRST_CHUNK_SIZE = 256;
 const MAX_CHUNK_SIZE = 65_536;
 /**
- * Byte arrays of at least this size are appended by reference. For smaller ones, copying is cheaper than another iovec.
+ * Byte arrays of at least this size are appended by reference. Smaller arrays are copied, which is cheaper than passing
+ * an additional chunk to `writev`.
  */
 const REFERENCE_SIZE = 2048;
 export const MAX_STRING_BYTES = 32_767;

@@ -38,7 +38,10 @@ export function compress(type: CompressionType, level: number | null, bytes: Buf
   }
 }
 
-/** Throws RecordError: 'broken-compression', or 'too-large' where the result would have more than `maxSize` bytes. */
+/**
+ * Throws a RecordError of kind 'broken-compression' for corrupt data, or of kind 'too-large' if the result would exceed
+ * `maxSize` bytes.
+ */
 export function decompress(type: CompressionType, bytes: Buffer, maxSize: number): Buffer {
   switch (type) {
     case 'none':

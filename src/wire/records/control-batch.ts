@@ -97,7 +97,7 @@ export interface ControlBatchOptions {
   readonly nowMs: number;
   readonly records: readonly {
     readonly type: Exclude<ControlRecordType, EndTransactionType>;
-    /** The encoded message of that type, version included. */
+    /** The encoded control record, including its version. */
     readonly value: Buffer;
   }[];
 }

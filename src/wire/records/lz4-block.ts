@@ -8,16 +8,22 @@
  */
 
 const HASH_BITS = 13;
-/** Block-relative position of the last occurrence of a hash, plus one; a block has at most 2^16 bytes. */
+/**
+ * Maps the hash of a byte sequence to the last position in the block at which it occurred, plus one. A block has at
+ * most 2^16 bytes.
+ */
 const hashTable = new Int32Array(1 << HASH_BITS);
-/** The format requires the last match to start this far before the end, and the last bytes to be literals. */
+/**
+ * The LZ4 format requires the last match to start at least `LAST_MATCH_MARGIN` bytes before the end of the block, and
+ * the last `LAST_LITERALS` bytes to be literals.
+ */
 const LAST_MATCH_MARGIN = 12;
 const LAST_LITERALS = 5;
 const MATCH_LENGTH_MIN = 4;
 
 /**
- * Compresses at most 64 KiB into `target[position, limit)` with the fast search. Returns the size, or 0 if it does not
- * fit.
+ * Compresses at most 64 KiB into `target[position, limit)`. It favours speed, and tries only one earlier position for
+ * each match. Returns the compressed size, or 0 if the output does not fit.
  */
 export function compressBlock(
   source: Buffer,
@@ -74,8 +80,8 @@ export function compressBlock(
 
 const CHAIN_HASH_BITS = 15;
 /**
- * Hash chains: the last position of each hash, and for each position the previous one with the same hash. They are
- * rarely needed and are allocated on first use.
+ * The hash chains of `compressBlockThoroughly`. One array holds the last position of each hash. The other links each
+ * position to the previous position with the same hash. Both are rarely needed, so they are allocated on first use.
  */
 let chainHeads = new Int32Array(0);
 let chainNext = new Int32Array(0);

@@ -16,12 +16,15 @@ const INCOMPRESSIBLE = 0x8000_0000;
 /** Selects 64 KiB blocks, which Kafka writes. A producer may use blocks of up to 4 MiB. */
 const BLOCK_SIZE_ID = 4;
 const BLOCK_SIZE = 1 << 16;
-/** Version 1, independent blocks. */
+/** The FLG byte of written frames, which selects format version 1 and independent blocks. */
 const FLG = 0x60;
 const HEADER_SIZE = 7;
-/** Kafka uses the fast compressor at this level and the high-compression one at any other (KIP-390). */
+/** Kafka uses LZ4's fast compressor at this level, and its high-compression mode at every other level (KIP-390). */
 const DEFAULT_LEVEL = 9;
-/** A deeper search gains almost nothing and blocks the event loop for longer. */
+/**
+ * The most earlier positions that are tried for one match. Trying more barely improves the compression, and blocks the
+ * event loop for longer.
+ */
 const SEARCH_DEPTH_MAX = 256;
 
 export function decompressLz4(source: Buffer, maxSize: number): Buffer {

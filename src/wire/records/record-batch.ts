@@ -27,7 +27,7 @@ import { readInt64, readLong, writeInt64 } from '../int64.ts';
 
 /** The size of the base offset and length fields, which start a batch of any magic. */
 export const LOG_OVERHEAD = 12;
-/** The header of a batch of magic 2. */
+/** The size of the header of a v2 batch. */
 export const RECORD_BATCH_OVERHEAD = 61;
 export const CURRENT_MAGIC = 2;
 
@@ -59,7 +59,7 @@ export const DELETE_HORIZON_FLAG = 0x40;
 
 export type TimestampType = 'CreateTime' | 'LogAppendTime';
 
-/** In the order of their ids in the attributes. */
+/** The compression types. The index of each is its id in the batch attributes. */
 export const compressionTypes = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 export type CompressionType = (typeof compressionTypes)[number];
 
@@ -121,8 +121,8 @@ export function baseTimestamp(buffer: Buffer, position: number): Long {
 }
 
 /**
- * Computes a record's timestamp from the base timestamp and its delta. The sum is exact because some clients send
- * nanoseconds.
+ * Computes a record's timestamp by adding its delta to the base timestamp. The addition uses exact 64-bit arithmetic,
+ * because some clients send timestamps in nanoseconds, which exceed 2^53.
  */
 export function timestampAt(baseTimestamp: Long, delta: Long): Long {
   return addLongs(baseTimestamp, delta);
@@ -143,7 +143,10 @@ export function producerId(buffer: Buffer, position: number): number {
   return readInt64(buffer, position + PRODUCER_ID_POSITION);
 }
 
-/** The producer id without the saturation of `producerId`, for copying it and for error messages. */
+/**
+ * Returns the exact producer id, whereas `producerId` clamps it to ±(2^53-1). Use this function to copy the id or to
+ * show it in an error message.
+ */
 export function exactProducerId(buffer: Buffer, position: number): Long {
   return readLong(buffer, position + PRODUCER_ID_POSITION);
 }
@@ -224,7 +227,9 @@ export function setPartitionLeaderEpoch(buffer: Buffer, position: number, value:
   writeInt32(buffer, position + PARTITION_LEADER_EPOCH_POSITION, value);
 }
 
-/** The CRC covers this field and those of the setters below. Call `updateCrc` after the last change. */
+/**
+ * The CRC covers the attributes and the fields that the setters below change. Call `updateCrc` after the last change.
+ */
 export function setAttributes(buffer: Buffer, position: number, value: number): void {
   buffer[position + ATTRIBUTES_POSITION] = value >>> 8;
   buffer[position + ATTRIBUTES_POSITION + 1] = value;

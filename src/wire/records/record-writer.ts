@@ -5,7 +5,7 @@ import * as header from './record-batch.ts';
 /** The fields of a batch header that the writer cannot derive from the records. */
 export interface BatchHeader {
   readonly baseOffset: number;
-  /** Inclusive. */
+  /** The last offset of the batch, inclusive. */
   readonly lastOffset: number;
   readonly partitionLeaderEpoch: number;
   readonly compressionType: header.CompressionType;

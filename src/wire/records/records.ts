@@ -29,8 +29,8 @@ export interface BatchPosition {
 }
 
 /**
- * The size of the smallest v0 record without its offset and length. Kafka uses it as the minimum length for every
- * magic.
+ * The size of the smallest v0 record, excluding its offset and length fields. Kafka rejects any batch that is shorter
+ * than this, whatever its format version.
  */
 const RECORD_OVERHEAD_MAGIC_0 = 14;
 const HEADER_SIZE_UP_TO_MAGIC = 17;
@@ -56,14 +56,18 @@ export function batchSizeAt(buffer: Buffer, position: number): number {
   if (magic < 0 || magic > header.CURRENT_MAGIC) {
     throw new RecordError('corrupt-batch', `The batch has the unknown magic byte ${magic}`);
   }
-  // Apache Kafka's reader fails here too, because its sum overflows.
+  // Reject a batch whose total size exceeds 2^31-1. Apache Kafka also fails on it, because adding the size of the
+  // offset and length fields to `length` overflows an int32.
   if (length > 0x7fff_ffff - header.LOG_OVERHEAD)
     throw new RecordError('corrupt-batch', `The batch length ${length} is out of range`);
   const size = header.LOG_OVERHEAD + length;
   return size > remaining ? 0 : size;
 }
 
-/** Yields the complete batches in `buffer`. Hot paths call `batchSizeAt` directly. Throws RecordError as that does. */
+/**
+ * Yields the complete batches in `buffer`. Throws RecordError for an invalid length or magic. Hot paths call
+ * `batchSizeAt` directly instead.
+ */
 export function* batches(buffer: Buffer): Generator<BatchPosition, void, undefined> {
   let position = 0;
   for (let size = batchSizeAt(buffer, 0); size > 0; size = batchSizeAt(buffer, position)) {
@@ -72,9 +76,7 @@ export function* batches(buffer: Buffer): Generator<BatchPosition, void, undefin
   }
 }
 
-/**
- * Throws RecordError where the batch at `position` is not of magic 2, is too short for its header, or has a wrong CRC.
- */
+/** Throws RecordError if the batch at `position` is not a v2 batch, is too short for its header, or has a wrong CRC. */
 export function ensureValidBatch(buffer: Buffer, position: number): void {
   ensureMagic(buffer, position);
   const stored = header.crc(buffer, position);
@@ -117,7 +119,10 @@ export function recordBytes(buffer: Buffer, position: number, maxSize: number = 
   return decompress(type, buffer.subarray(header.recordsPosition(position), end), maxSize);
 }
 
-/** A cursor before the first record of the whole batch at `position`. Throws RecordError. */
+/**
+ * Returns a cursor that is positioned before the first record of the batch at `position`. The batch must be complete.
+ * Throws RecordError.
+ */
 export function openRecords(buffer: Buffer, position: number, maxSize?: number): RecordCursor {
   const bytes = recordBytes(buffer, position, maxSize);
   return new RecordCursor(bytes, 0, bytes.length);

@@ -16,7 +16,7 @@ const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 const HEADER_SIZE = 16;
 const CHUNK_SIZE = 32 * 1024;
 const VERSION = 1;
-/** The maximum expansion ratio of a raw block, in which a 64-byte copy is encoded in 3 bytes. */
+/** The maximum ratio of decompressed to compressed size. At best, a raw block encodes a 64-byte copy in 3 bytes. */
 const EXPANSION_MAX = 22;
 
 interface SnappyModule {
@@ -26,7 +26,7 @@ interface SnappyModule {
 let loaded: SnappyModule | undefined;
 
 function snappy(): SnappyModule {
-  // The package's types say string | Buffer; with asBuffer it is a Buffer.
+  // The package declares its result as string | Buffer, but the result is always a Buffer if `asBuffer` is set.
   loaded ??= loadPackage(
     { name: 'snappy', consequence: 'snappy batches cannot be compressed or decompressed' },
     () => requireFrom(import.meta.url)('snappy') as SnappyModule,

@@ -5,8 +5,8 @@ import { RecordError } from './record-error.ts';
 
 /**
  * The zstd codec. It uses Node's built-in zstd from 22.15 on, and otherwise a WebAssembly build that is loaded on first
- * use. The output is limited to the largest size that a frame can have, which its block headers give without
- * decompression.
+ * use. Before a frame is decompressed, its block headers are read to compute an upper bound on its decompressed size.
+ * The output is limited to that bound.
  *
  *     frame: magic 0xFD2FB528 | descriptor | [window] | [dictionary id] | [content size] | blocks | [checksum 4]
  *     block: 3 bytes LE: last (1 bit), type (2), size (21) | bytes; type: 0 raw, 1 one byte repeated, 2 compressed
@@ -21,7 +21,7 @@ const DST_SIZE_TOO_SMALL = -70;
 
 interface Zstd {
   compress(source: Buffer, level: number): Buffer;
-  /** `frame` is exactly one frame, which holds at most `sizeMax` bytes. */
+  /** `frame` must be exactly one frame. `sizeMax` is the limit on its decompressed size. */
   decompress(frame: Buffer, sizeMax: number): Buffer;
 }
 let loaded: Zstd | undefined;
@@ -115,8 +115,8 @@ function readFrame(source: Buffer, start: number): Frame {
 }
 
 /**
- * Reads a little-endian integer. Values beyond 2^53 are rounded, which is harmless because they only need to compare as
- * too large.
+ * Reads a little-endian integer. Values beyond 2^53 are rounded, which is harmless because such a size exceeds every
+ * limit either way.
  */
 function integer(source: Buffer, position: number, size: number): number {
   if (position + size > source.length) throw corrupt('the stream is truncated');
