@@ -1,11 +1,12 @@
 // Kafka Connect 4.3.1 and its MirrorMaker, unmodified: a worker with exactly-once sources that is killed in the middle of its work, and
-// records and groups that move between Apache Kafka and Ottla, both ways.
+// records and groups that move between Apache Kafka and Ottla, both ways. Every connection to Ottla uses SASL_SSL.
 
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningBroker, startApacheKafka, startTested } from '../../support/brokers.ts';
 import { freePort, type RunningProcess, startProcess, temporaryFolder } from '../../support/processes.ts';
+import { javaSecurity, propertiesText, securedNodeSettings } from '../../support/secured.ts';
 import { javaArguments, prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { ToolHost, type ToolName } from './tool-host.ts';
 
@@ -13,17 +14,26 @@ const toolchain = await prepareJava();
 const HEAP = '256m';
 /** Of a virtual machine that starts, and waits for others, on a busy machine. */
 const WAIT_MS = 90_000;
+const security = await javaSecurity('admin');
+
+function securityWith(...prefixes: readonly string[]): Record<string, string> {
+  const entries = Object.entries(security);
+  return Object.fromEntries(prefixes.flatMap((prefix) => entries.map(([name, value]) => [`${prefix}${name}`, value])));
+}
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', toolchain), () => {
   const folder = temporaryFolder('connect');
+  const securityPath = join(folder.path, 'client.properties');
   let ottla: RunningBroker;
   let tools: ToolHost;
   let running: RunningProcess | null = null;
 
   beforeAll(async () => {
     tools = new ToolHost(toolsOf(toolchain));
+    writeFileSync(securityPath, propertiesText(security));
     ottla = await startTested({
       properties: {
+        ...(await securedNodeSettings()),
         'group.min.session.timeout.ms': '500',
         'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
       },
@@ -43,13 +53,16 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
 
   function start(mainClass: string, properties: Readonly<Record<string, string>>): void {
     const path = join(folder.path, 'connect.properties');
-    const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`);
-    writeFileSync(path, lines.join(''));
+    writeFileSync(path, propertiesText(properties));
     running = startProcess('java', javaArguments(toolsOf(toolchain), HEAP, mainClass, [path]));
   }
 
+  function connectionTo(broker: RunningBroker): string[] {
+    return ['--bootstrap-server', broker.bootstrap, ...(broker === ottla ? ['--command-config', securityPath] : [])];
+  }
+
   async function output(broker: RunningBroker, tool: ToolName, ...args: string[]): Promise<string> {
-    const { stdout } = await tools.run(tool, ['--bootstrap-server', broker.bootstrap, ...args], { timeoutMs: WAIT_MS });
+    const { stdout } = await tools.run(tool, [...connectionTo(broker), ...args], { timeoutMs: WAIT_MS });
     return stdout;
   }
 
@@ -71,6 +84,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
     const startWorker = (): void =>
       start('org.apache.kafka.connect.cli.ConnectDistributed', {
         'bootstrap.servers': ottla.bootstrap,
+        ...securityWith('', 'admin.', 'producer.', 'consumer.'),
         'group.id': 'connect',
         'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
         'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
@@ -150,7 +164,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
       const values = Array.from({ length: 50 }, (_, index) => `value ${index}`);
       for (const [name, broker] of Object.entries(sides)) {
         await output(broker, 'kafka-topics', '--create', '--topic', 'orders', '--config', 'retention.ms=86400000');
-        const producer = ['--bootstrap-server', broker.bootstrap, '--topic', 'orders'];
+        const producer = [...connectionTo(broker), '--topic', 'orders'];
         const keyed = ['--reader-property', 'parse.key=true', '--reader-property', 'parse.headers=true'];
         const stdin = values.map((value, index) => `from:${name}\tkey ${index}\t${value}\n`).join('');
         const { exitCode, stderr } = await tools.run('kafka-console-producer', [...producer, ...keyed], { stdin });
@@ -168,6 +182,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
         clusters: 'apache,ottla',
         'apache.bootstrap.servers': apache.bootstrap,
         'ottla.bootstrap.servers': ottla.bootstrap,
+        ...securityWith('ottla.'),
         ...each({ enabled: 'true', topics: 'orders', groups: 'readers' }),
         'sync.group.offsets.enabled': 'true',
         'sync.group.offsets.interval.seconds': '1',
