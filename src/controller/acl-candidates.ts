@@ -5,7 +5,10 @@ import { type AclBinding, type AclFilter, PATTERN_TYPES, WILDCARD } from '../met
 /** Up to this number of filters, scanning is cheaper than grouping the ACLs. */
 const SCANNED_FILTERS_MAX = 16;
 
-/** Returns a function that lists a superset of the ACLs that a filter matches, each of them once. */
+/**
+ * Returns a function that lists the candidate ACLs for a filter. The list contains every matching ACL exactly once, and
+ * may also contain ACLs that do not match.
+ */
 export function* aclCandidates<Acl extends AclBinding>(
   acls: readonly Acl[],
   filterCount: number,

@@ -38,7 +38,10 @@ export interface DeleteAclsResult extends ControlFailure {
   readonly deleted: readonly AclBinding[];
 }
 
-/** An ACL is reported once for each filter that matches it, so overlapping filters multiply the response. */
+/**
+ * The limit on the total number of matches in one DeleteAcls request. An ACL is reported once for each filter that
+ * matches it, so overlapping filters could otherwise make the response very large.
+ */
 const MATCHES_MAX = 10 * RECORDS_PER_USER_OPERATION_MAX;
 
 export class AclControl {
@@ -68,7 +71,7 @@ export class AclControl {
     return { records, response, append: 'atomic' };
   }
 
-  /** One result per filter, in order. If the filters match too many ACLs, it throws and none is deleted. */
+  /** Returns one result per filter, in order. Throws and deletes nothing if the filters match too many ACLs. */
   *delete(filters: readonly AclFilter[]): Steps<ControlResult<readonly DeleteAclsResult[]>> {
     const candidatesOf = yield* aclCandidates([...this.#acls.values()], filters.length);
     const records = new Map<Uuid, ControlRecord>();
@@ -110,14 +113,17 @@ export class AclControl {
   }
 }
 
-/** Whether the ACL has a code that only a filter may have. */
+/** Whether the ACL uses a code, such as ANY, that is valid only in a filter. */
 export function hasFilterCode({ resourceType, patternType, operation, permissionType }: AclBinding): boolean {
   return patternType === PATTERN_TYPES.MATCH || [resourceType, patternType, operation, permissionType].includes(ANY);
 }
 
 export const FILTER_CODE_PROBLEM = 'An ACL cannot use ANY or MATCH, which are valid only in filters.';
 
-/** As in Kafka, the host is not validated, and neither is whether the operation applies to the resource type. */
+/**
+ * Returns the reason why the ACL cannot be created, or null. Like Kafka, it does not validate the host, and does not
+ * check that the operation applies to the resource type.
+ */
 function creationProblem(acl: AclBinding): string | null {
   if (acl.resourceType === CLUSTER_RESOURCE_TYPE && acl.resourceName !== CLUSTER_RESOURCE_NAME) {
     return `An ACL on the CLUSTER resource must use the name ${CLUSTER_RESOURCE_NAME}.`;

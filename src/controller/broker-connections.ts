@@ -3,12 +3,14 @@
  * connections when it exits, so an open connection shows that the broker may be alive, whether or not its advertised
  * port responds. Two kinds of connection count:
  *
- * - `heartbeat`: a BrokerHeartbeat request has arrived on it. Every broker, including an Apache Kafka broker, has one
- *   to the active controller.
- * - `presence`: an Ottla broker keeps one to every voter (peers/broker-presence.ts), and names itself in the client id.
+ * - `heartbeat`: a connection on which a BrokerHeartbeat request has arrived. Every broker, including an Apache Kafka
+ *   broker, has such a connection to the active controller.
+ * - `presence`: an idle connection that an Ottla broker keeps to every voter (peers/broker-presence.ts). Its client id
+ *   identifies the broker incarnation.
  *
- * Any client can send these requests, so a connection counts only if its client may act as a broker. That is checked
- * whenever the connection matters, because a presence connection may be older than this controller's ACLs.
+ * Any client can send these requests, so a connection counts only if its client is authorized to act as a broker. The
+ * authorization is checked at each lookup, not just once, because a presence connection may have been opened before
+ * this controller loaded its ACLs.
  */
 
 import { decodeFrom } from '../wire/codec.ts';
@@ -36,7 +38,10 @@ export function presenceClientId({ brokerId, brokerEpoch }: BrokerOfEpoch): stri
 export class BrokerConnections {
   /** The open connections, keyed by the object that identifies each. */
   readonly #open = new Map<object, OpenConnection>();
-  /** Closed connections are remembered because complete requests are still dispatched after the close. */
+  /**
+   * The connections that have closed. Requests that were fully received are still dispatched after their connection
+   * closes, and such a request must not mark the connection as open again.
+   */
   readonly #closed = new WeakSet<object>();
   readonly #closeListeners: ((connection: BrokerConnection) => void)[] = [];
 
@@ -82,7 +87,7 @@ function identify(frame: Buffer): BrokerConnection | null {
     const match = PRESENCE_CLIENT_ID.exec(decodeFrom(requestHeader, 1, new Reader(frame)).clientId ?? '');
     return match === null ? null : { kind: 'presence', brokerId: Number(match[1]), brokerEpoch: Number(match[2]) };
   } catch {
-    // Dispatch decodes the frame again, and rejects it with the reason.
+    // Ignore a malformed frame here. The dispatcher decodes it again and reports why it is invalid.
     return null;
   }
 }

@@ -237,8 +237,8 @@ export class BrokerControl {
   }
 
   /**
-   * Records the cordoned directories that a broker reports, starting with its first heartbeat. Returns null if they
-   * have not changed.
+   * Returns the record that stores the cordoned directories from a broker's heartbeat, or null if they have not
+   * changed. A broker reports these directories starting with its first heartbeat.
    */
   cordonedLogDirsRecord(broker: BrokerImage, cordonedLogDirs: readonly Uuid[]): ControlRecord | null {
     if (!allows.cordonedLogDirs(this.#features.metadataVersion)) return null;

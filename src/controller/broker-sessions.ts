@@ -7,7 +7,7 @@ import type { BrokerImage } from '../metadata/metadata-image.ts';
 
 interface Session {
   readonly brokerEpoch: BrokerEpoch;
-  /** False until the broker contacts this controller after the sessions were restarted. */
+  /** Whether the broker has contacted this controller since the last call of `restart`. */
   hadContact: boolean;
   contactMs: number;
   /**
@@ -103,7 +103,10 @@ export class BrokerSessions {
     return this.#sessions.get(brokerId)?.hadContact === true;
   }
 
-  /** Notes that the records up to `offset` move leadership away from a stopping broker. Only the first call counts. */
+  /**
+   * Records that the metadata records up to `offset` move leadership away from a stopping broker. Repeated calls for
+   * the same session are ignored.
+   */
   beginShutdown(brokerId: number, offset: Offset): void {
     const session = this.#sessions.get(brokerId);
     if (session !== undefined) session.shutdownOffset ??= offset;

@@ -6,7 +6,10 @@ import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import { CLUSTER_METADATA_TOPIC, isInternalTopic } from '../base/topic-name.ts';
 import { type ControlFailure, failure } from './control-record.ts';
 
-/** Part of the message, by which a broker recognises this refusal among others with the same error code. */
+/**
+ * A fragment of the error message. A broker looks for it to distinguish a case collision from other
+ * INVALID_TOPIC_EXCEPTION errors.
+ */
 export const DIFFERS_IN_CASE = 'only in case';
 
 export class CaseCollisions {
@@ -17,7 +20,10 @@ export class CaseCollisions {
     this.#names = new TimelineMap(registry);
   }
 
-  /** `pending` has the topics that the same request creates, by their lower-case form. */
+  /**
+   * Returns an error if `name` differs only in case from another topic's name, and otherwise null. `pending` holds the
+   * names of the other topics that the same request creates, keyed by their lower-case form.
+   */
   problem(name: string, pending: ReadonlyMap<string, string>): ControlFailure | null {
     const key = name.toLowerCase();
     const isReserved = isInternalTopic(key) || key === CLUSTER_METADATA_TOPIC;

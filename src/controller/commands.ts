@@ -129,7 +129,7 @@ export interface CommandTable {
       readonly wantFence: boolean;
       readonly wantShutDown: boolean;
       readonly offlineLogDirs: readonly Uuid[];
-      /** Null if the heartbeat does not report them. */
+      /** The broker's cordoned log directories, or null if the heartbeat does not report them. */
       readonly cordonedLogDirs: readonly Uuid[] | null;
       /** Whether every other active broker knows that this broker's partitions have new leaders. */
       readonly othersKnowOfShutdown: boolean;
@@ -176,7 +176,7 @@ export interface CommandTable {
 }
 
 export interface BrokerHeartbeatReply {
-  /** The broker has read its own registration. */
+  /** Whether the broker has replayed the metadata log up to its own registration record. */
   readonly isCaughtUp: boolean;
   readonly isFenced: boolean;
   readonly shouldShutDown: boolean;

@@ -128,7 +128,8 @@ export class ConfigControl {
       if (value !== (current.get(name) ?? null) || kind === 'broker') altered.set(name, value);
       if (value !== null) target.set(name, value);
     }
-    // Omitted configs are deleted. The policy does not see these implicit deletions (KAFKA-14195).
+    // Configs that the request omits are deleted. The AlterConfig policy is not told about these implicit deletions
+    // (KAFKA-14195).
     const explicit = new Map(altered);
     for (const name of current.keys()) if (!configs.some((config) => config.name === name)) altered.set(name, null);
     return this.#validatedRecords(resource, kind, { altered, target, current, isNew: false, explicit });
@@ -175,7 +176,7 @@ export class ConfigControl {
       readonly target: ReadonlyMap<string, string>;
       readonly current: ReadonlyMap<string, string>;
       readonly isNew: boolean;
-      /** The part of `altered` that the client named. */
+      /** The entries of `altered` that the request names, as opposed to configs that are deleted implicitly. */
       readonly explicit: ReadonlyMap<string, string | null>;
     },
   ): ControlFailure | readonly ControlRecord[] {
@@ -233,7 +234,7 @@ export class ConfigControl {
           return invalid(`${name} needs metadata.version ${needed} or later. Upgrade metadata.version first.`);
         }
       }
-      // A request cannot carry a value this long, but APPEND can build one.
+      // A single request cannot carry a value this long, but repeated APPEND operations can build such a value.
       if (value !== null && Buffer.byteLength(value) > VALUE_BYTES_MAX) {
         return invalid(`The new value of ${name} would be longer than the limit of ${VALUE_BYTES_MAX} bytes.`);
       }
@@ -281,7 +282,7 @@ function unknownResourceType({ resourceType }: ConfigResource): ControlFailure {
   return failure('INVALID_REQUEST', `Resource type ${resourceType} has no configs that can be changed.`);
 }
 
-/** Appends each given element that is not in the list yet, once. */
+/** Appends the given elements to the list, skipping any element that the list already contains. */
 function appended(elements: readonly string[], given: readonly string[]): string[] {
   const present = new Set(elements);
   return [...elements, ...new Set(given.filter((element) => !present.has(element)))];

@@ -1,4 +1,7 @@
-/** What the controller needs to know about configs. The definitions are in `config/`, which it may not import. */
+/**
+ * The controller's view of the config definitions. It is an interface because the definitions are in `config/`, which
+ * the controller may not import.
+ */
 import type { ErrorName } from '../wire/errors.ts';
 
 /** The available quotas depend on the kind of entity: users and client ids, or IP addresses. */
@@ -29,7 +32,7 @@ export interface ConfigRules {
   isKnown(resourceType: number, name: string): boolean;
   /** Whether APPEND and SUBTRACT make sense for the key. */
   isList(kind: ConfigResourceKind, name: string): boolean;
-  /** What APPEND and SUBTRACT start from when the key is not set. */
+  /** Returns the default value, to which APPEND and SUBTRACT apply if the config is not set. */
   defaultText(kind: ConfigResourceKind, name: string): string | null;
   /** The type of a client quota, or null if there is no such quota. */
   quotaType(kind: QuotaEntityKind, key: string): 'SHORT' | 'INT' | 'LONG' | 'DOUBLE' | null;
@@ -47,7 +50,10 @@ export interface ControllerSettings {
   readonly minInsyncReplicas: number;
   /** `unclean.leader.election.enable` from the node's static configuration. */
   readonly uncleanLeaderElectionEnable: boolean;
-  /** A directory of this node is on a case-insensitive file system. Brokers are assumed to have the same kind. */
+  /**
+   * Whether one of this node's directories is on a case-insensitive file system. The controller assumes that all
+   * brokers use the same kind of file system.
+   */
   readonly ignoresCase: boolean;
   /** Returns all configs of a topic with these overrides, for the CreateTopics response. */
   effectiveTopicConfigs(overrides: ReadonlyMap<string, string>): readonly EffectiveTopicConfig[];

@@ -1,9 +1,10 @@
 /**
  * The controller's state machine. `handle` reads the state and returns the records that a command produces, and only
- * `replay` changes the state. Each subject has one file with both halves, and this file routes commands and records to
- * them.
+ * `replay` changes the state. Each subject, such as topics or ACLs, has one file that both handles its commands and
+ * replays its records. This file routes commands and records to those files.
  *
- * The state is kept in timeline maps, so records are replayed before they are committed and reverted if they cannot be.
+ * The state is kept in timeline maps. Records can therefore be replayed before they are committed, and their effects
+ * reverted if the commit fails.
  *
  *     committed        appended (snapshot after each batch)        next
  *     ----|------------------|------------------|-------------------->
@@ -129,7 +130,7 @@ export class ControllerMachine {
     this.#registry.take(endOffset);
   }
 
-  /** Restores the state at `endOffset`. A snapshot must have been taken before each replay since that offset. */
+  /** Restores the state at `endOffset`. Since that offset, every replay must have been preceded by `takeSnapshot`. */
   revertTo(endOffset: Offset): void {
     const snapshot = this.#registry.oldestFrom(endOffset);
     // If there is no such snapshot, nothing has been replayed since that offset.
@@ -279,9 +280,9 @@ export class ControllerMachine {
     const existing = this.brokers.broker(brokerId);
     const records: ControlRecord[] = [];
     if (existing?.incarnationId !== registration.incarnationId) {
-      // The previous incarnation leaves every ISR. It stays eligible to lead only if it shut down cleanly. A broker
-      // that was unregistered may still be in an ELR, and its shutdown counts as unclean because nothing is known about
-      // it.
+      // Remove the previous incarnation from every ISR. The broker stays eligible to lead only if it shut down cleanly.
+      // A broker that was unregistered may still be in an ELR. Nothing is known about how such a broker stopped, so its
+      // shutdown counts as unclean.
       const clean = existing?.brokerEpoch === registration.previousBrokerEpoch;
       const unclean = !clean && allows.eligibleLeaderReplicas(this.features.metadataVersion);
       const left = unclean ? this.partitions.brokerReturnsUnclean(brokerId) : this.partitions.brokerLeaves(brokerId);
@@ -402,7 +403,7 @@ export class ControllerMachine {
       this.brokers.brokers(),
       ({ brokerId, supportedFeatures }): FeatureNode => ({ title: `Broker ${brokerId}`, supportedFeatures }),
     );
-    // A controller that has left the quorum stays registered, so filter by membership.
+    // A controller stays registered after it has left the quorum, so consider only current members of the quorum.
     const controllers = Array.from(this.brokers.controllers())
       .filter(({ controllerId }) => controllerId !== this.#nodeId && kraft.isMember(controllerId))
       .map(({ controllerId, supportedFeatures }) => ({ title: `Controller ${controllerId}`, supportedFeatures }));
@@ -524,7 +525,7 @@ export class ControllerMachine {
       case 'RemoveUserScramCredentialRecord':
         this.scramCredentials.replayRemoval(record.value);
         return;
-      // No command reads or changes this state yet. The metadata image keeps it.
+      // No controller command uses the state in these records, so only the metadata image stores it.
       case 'ZkMigrationStateRecord':
       case 'NoOpRecord':
       case 'unknown':
@@ -535,7 +536,10 @@ export class ControllerMachine {
   }
 }
 
-/** Drops the records of a validate-only command, which gets the same response and size limit as a real one. */
+/**
+ * Drops the records of a validate-only command. The command still gets the same response, and is subject to the same
+ * size limit, as if its changes were applied.
+ */
 function validated<R>(
   result: ControlResult<R>,
   { validateOnly }: { readonly validateOnly: boolean },

@@ -8,9 +8,10 @@
  * replays its records and appends them without awaiting in between. Commands therefore see each other's effects before
  * the commit, and many can share one fsync. If the log rejects an append, the state reverts to the last accepted batch.
  *
- * A command that produces thousands of records is time-sliced. Other commands wait until it is appended, so the state
- * does not change under it. An atomic batch is built over several event-loop iterations and then appended whole, or not
- * at all if another controller has become active. A result that may be split takes one iteration per batch.
+ * A command that produces thousands of records is time-sliced. Other commands wait until its records are appended, so
+ * the state does not change while it runs. If the records must be atomic, their batch is built over several event-loop
+ * iterations and then appended whole. Nothing is appended if another controller has become active meanwhile. If the
+ * records may be split, one batch is appended per event-loop iteration.
  */
 import { assert } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
@@ -64,7 +65,7 @@ export interface ControllerOptions {
   readonly logger: Logger;
   /** `broker.session.timeout.ms` */
   readonly brokerSessionTimeoutMs: number;
-  /** Whether that incarnation has an open connection to this controller, and so may be alive. */
+  /** Whether the given broker incarnation has an open connection to this controller, and so may be alive. */
   readonly isBrokerConnected: (broker: BrokerOfEpoch) => boolean;
   readonly rules: ConfigRules;
   readonly policies: Policies;
@@ -99,7 +100,7 @@ export class Controller {
   #leaderEpoch: LeaderEpoch | null = null;
   /** The last offset in the published metadata image. */
   #publishedOffset: Offset = -1;
-  /** In order of `lastOffset`. */
+  /** The commands that wait for their records to be published, in order of `lastOffset`. */
   #waiting: Waiting[] = [];
   /** Resolves when the current time-sliced command is appended or fails. Null if there is no such command. */
   #handling: Promise<void> | null = null;
@@ -170,8 +171,9 @@ export class Controller {
   }
 
   /**
-   * Called when this node loses the leadership. Reverts the state to `replayedEndOffset`, the end of the last batch
-   * given to `replayCommitted`. Later records may never be committed, and those that are will be delivered again.
+   * Called when this node stops leading the quorum. Reverts the state to `replayedEndOffset`, the end of the last batch
+   * that was passed to `replayCommitted`. Later records may never be committed. If they are committed, they are
+   * delivered through `replayCommitted`.
    */
   deactivate(replayedEndOffset: Offset): void {
     if (!this.active) return;
@@ -288,8 +290,9 @@ export class Controller {
   }
 
   /**
-   * Set `replaces` if the previous incarnation is known to have stopped, for example because it ran in this process.
-   * Otherwise its session must have ended.
+   * Registers a broker. Set `replaces` if the broker's previous incarnation is known to have stopped, for example
+   * because it ran in this process. Otherwise the registration is rejected while the previous incarnation still appears
+   * to be alive.
    */
   async registerBroker(
     registration: BrokerRegistration,
@@ -308,17 +311,19 @@ export class Controller {
   }
 
   /**
-   * Whether the previous incarnation has stopped although its session is valid, as after all nodes were stopped or
-   * killed together. There are two kinds of evidence. A clean shutdown saves the broker epoch, which the new
-   * incarnation presents. Also, a broker locks its log directories, so a new incarnation has the same ones only if the
-   * old one is gone or they were copied. To guard against copies, this counts only if the old incarnation has not been
-   * in contact.
+   * Whether the broker's previous incarnation has stopped even though its session is still valid. This happens, for
+   * example, after all nodes were stopped or killed together. Either of two facts shows that it has stopped.
+   *
+   * First, the new incarnation may present the previous broker epoch, which only a clean shutdown saves.
+   *
+   * Second, the new incarnation may have the same log directories, which a running broker keeps locked. The directories
+   * could also be copies, so this fact counts only if the previous incarnation has not contacted this controller.
    */
   #hasPreviousIncarnationStopped({ brokerId, previousBrokerEpoch, logDirs }: BrokerRegistration): boolean {
     const previous = this.#machine.brokers.broker(brokerId);
     if (previous === undefined || previous.brokerEpoch === previousBrokerEpoch) return true;
     if (this.#sessions.hadContact(brokerId) || previous.logDirs.length === 0) return false;
-    // A newly elected controller has had no heartbeat yet, even from a live broker.
+    // Check the connections too, because a newly elected controller has not yet had heartbeats even from live brokers.
     if (this.#options.isBrokerConnected(previous)) return false;
     return previous.logDirs.every((directoryId) => logDirs.includes(directoryId));
   }
@@ -410,7 +415,8 @@ export class Controller {
     const { kraft } = this.#options.log;
     const kraftUpdate = request.updates.find(({ name }) => name === KRAFT_VERSION);
     const before = ({ error }: ControlFailure): void => {
-      // The command's own records follow this control record, so their commit implies that it is committed too.
+      // Append the kraft.version control record now, ahead of the command's metadata records. The response waits for
+      // the metadata records to be committed, which implies that the control record is committed too.
       if (error === 'NONE' && !request.validateOnly && kraftUpdate !== undefined) kraft.raise(kraftUpdate.level);
     };
     return this.#run({ kind: 'updateFeatures', ...request, kraft }, { before });
@@ -467,7 +473,10 @@ export class Controller {
     return this.#run({ kind: 'removeExpiredTokens', nowMs: this.#options.clock.nowMs() });
   }
 
-  /** Appends a NoOpRecord. Callers wait for the result, because a second one is useless until the first commits. */
+  /**
+   * Appends a NoOpRecord and resolves when it is published. Callers should wait for that, because appending another
+   * NoOpRecord is useless while the previous one is uncommitted.
+   */
   async writeNoOp(): Promise<false> {
     return this.#run({ kind: 'writeNoOp' });
   }
@@ -493,7 +502,7 @@ export class Controller {
     if (!this.active) throw notController();
     const leaderEpoch = this.#leaderEpoch;
     const steps = this.#commandSteps(this.#machine.steps(typeof command === 'function' ? command() : command), around);
-    // The state that the command has read so far may be reverted when the leadership changes.
+    // Abandon the command if the leadership changes, because the state that it has read may then be reverted.
     const isWanted = (): boolean => this.active && this.#leaderEpoch === leaderEpoch;
     const handled = runTimeSliced(steps, this.#options.timeBudget, isWanted);
     const appended = handled instanceof Promise ? await this.#exclusively(handled) : handled;
@@ -566,8 +575,9 @@ export class Controller {
       for (const [index, { record }] of records.entries()) this.#machine.replay(record, baseOffset + index);
       const appended = log.append(prepared, leaderEpoch);
       assert(appended.baseOffset === baseOffset, `appended at ${appended.baseOffset}, replayed at ${baseOffset}`);
-      // The quorum deactivates this controller when an append is lost, and commands then fail through #waiting. That is
-      // routine when a leader stops or is replaced. A failure of the quorum itself is logged where it is detected.
+      // A lost append needs no handling here. The quorum deactivates this controller, which fails the commands in
+      // `#waiting`. Appends are routinely lost when a leader stops or is replaced, so the log level is debug. If the
+      // quorum itself fails, the code that detects the failure logs it.
       appended.committed.catch((error: unknown) => {
         this.#options.logger.debug('records were not committed', { baseOffset, error: String(error) });
       });

@@ -57,8 +57,8 @@ export class DirectoryControl {
     if (!partition.replicas.includes(brokerId)) return 'NOT_LEADER_OR_FOLLOWER';
     const logDirs = this.#brokers.broker(brokerId)?.logDirs ?? [];
     const before = partition.directories[partition.replicas.indexOf(brokerId)] ?? UNASSIGNED_DIRECTORY;
-    // If the old directory is gone, for example a failed disk removed from log.dirs, the replica was recreated empty.
-    // It must not be elected without its records.
+    // If the replica's old directory is gone, for example because a failed disk was removed from log.dirs, the broker
+    // has recreated the replica empty. An empty replica must not be elected leader.
     const wasRecreated = before !== directoryId && !isOnlineDirectory(before, logDirs);
     const record = this.#partitions.change(topic, partitionId, {
       directory: { brokerId, directoryId },

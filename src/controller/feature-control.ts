@@ -1,4 +1,4 @@
-/** Finalised feature levels and their change (UpdateFeatures, KIP-584, KIP-778, KIP-1022). */
+/** Stores the finalised feature levels, and handles UpdateFeatures (KIP-584, KIP-778, KIP-1022). */
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import {
   allows,
@@ -115,7 +115,7 @@ export class FeatureControl {
       const problem = context.kraft.problem(level);
       return problem === null ? null : failure('INVALID_UPDATE_VERSION', problem);
     }
-    // An unknown feature passes the range check above at level 0.
+    // Reject unknown features explicitly, because the range check above accepts level 0 for any name.
     if (!localFeatures.has(name)) return invalid('There is no feature with that name.');
     const dependency = featureDependencies.find((row) => row.name === name && row.level <= level);
     if (dependency === undefined || (proposed.get(dependency.needs.name) ?? 0) >= dependency.needs.level) return null;

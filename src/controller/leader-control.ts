@@ -5,7 +5,7 @@ import { type ControlFailure, type ControlRecord, type ControlResult, failure, s
 import type { PartitionControl } from './partition-control.ts';
 import type { TopicControl } from './topic-control.ts';
 
-/** Apache Kafka's limit on the elections in one pass, which lets other commands run between passes. */
+/** The maximum number of elections in one pass, as in Apache Kafka. The limit lets other commands run in between. */
 export const ELECTIONS_PER_PASS_MAX = 1_000;
 
 const electionNotNeeded = failure('ELECTION_NOT_NEEDED', 'The partition already has a suitable leader.');
@@ -73,7 +73,10 @@ export class LeaderControl {
     return succeeded;
   }
 
-  /** Elects the preferred replica of each partition if it is in the ISR. The response is true if more may remain. */
+  /**
+   * Elects the preferred replica of each partition if that replica is in the ISR. The response is true if more
+   * elections may be needed.
+   */
   balanceLeaders(): ControlResult<boolean> {
     return this.#electionPass((topic, partitionId, partition) => {
       if (partition.leader === partition.replicas[0]) return null;
@@ -83,7 +86,7 @@ export class LeaderControl {
 
   /**
    * Elects any available replica for each leaderless partition whose topic allows unclean elections. The response is
-   * true if more may remain.
+   * true if more elections may be needed.
    */
   electUncleanLeaders(): ControlResult<boolean> {
     return this.#electionPass((topic, partitionId, partition) => {

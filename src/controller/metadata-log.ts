@@ -7,8 +7,8 @@ export interface MetadataLog {
   readonly endOffset: Offset;
   /**
    * Appends one batch at `endOffset` and assigns its offsets synchronously. `committed` resolves when the high
-   * watermark passes the batch, and rejects once that is impossible. Throws if this node is not the leader in
-   * `leaderEpoch`.
+   * watermark passes the batch, and rejects if the batch can no longer be committed. Throws if this node is not the
+   * leader in `leaderEpoch`.
    */
   append(prepared: PreparedMetadata, leaderEpoch: LeaderEpoch): AppendedMetadata;
   /** Builds the batch for `append`, a few hundred records per step. */
@@ -31,7 +31,10 @@ export interface KraftVersion {
   readonly configuredVoters: readonly number[];
   /** Whether the node is a voter or a recently active observer. */
   isMember(nodeId: number): boolean;
-  /** Returns a sentence that says why the quorum cannot be upgraded to `level`, or null if it can be or already is. */
+  /**
+   * Returns a sentence that says why the quorum cannot be upgraded to `level`. Returns null if the upgrade is possible
+   * or the quorum is already at that level.
+   */
   problem(level: number): string | null;
   /** Appends the control records that upgrade the quorum. `problem(level)` must be null. */
   raise(level: number): void;

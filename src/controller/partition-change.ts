@@ -28,7 +28,7 @@ export interface PartitionSituation {
   readonly partition: PartitionImage;
   readonly metadataVersion: number;
   readonly eligibleLeaderReplicasEnabled: boolean;
-  /** Already limited to the number of replicas. */
+  /** The topic's `min.insync.replicas`, capped at the number of replicas. */
   readonly minInsyncReplicas: number;
   isAcceptableLeader(brokerId: number): boolean;
   /** The log directory of a new replica on this broker. */
@@ -79,21 +79,24 @@ export function partitionChange(situation: PartitionSituation, target: Partition
     recoveryState = 'RECOVERING';
   } else if (leaderChanges && draft.elr.includes(leader)) {
     draft.isr = [leader];
-    // With min.insync.replicas=1 the new leader commits alone, so the other ELR members may miss committed records.
+    // With min.insync.replicas=1, the new leader can commit records on its own. The other ELR members would lack those
+    // records, so the ELR is cleared.
     draft.elr = situation.minInsyncReplicas > 1 ? draft.elr.filter((replica) => replica !== leader) : [];
   }
   if (!eligibleLeaderReplicasEnabled) draft.elr = [];
 
-  // Without ELR, the last members stay in the ISR even when offline, because nothing else records who has the data.
+  // If ELR is disabled, the ISR never becomes empty. Its last members stay in it even when they are offline, because
+  // nothing else records which replicas have all committed data.
   const mayEmpty = draft.isr.length > 0 || eligibleLeaderReplicasEnabled;
   const isrChanges = mayEmpty && !sameElements(draft.isr, partition.isr);
   const shrinks = isrChanges && partition.isr.some((replica) => !draft.isr.includes(replica));
-  // Bump the leader epoch so that a removed replica is not mistaken for a follower in the current one.
+  // Bump the leader epoch if a replica is removed, so that the removed replica is not mistaken for a follower in the
+  // current leader epoch.
   const losesReplica = partition.replicas.some((replica) => !draft.replicas.includes(replica));
   const bumpsLeaderEpoch =
     leaderChanges || losesReplica || (shrinks && allows.leaderEpochBumpOnIsrShrink(metadataVersion));
-  // Plain fields come first. V8 gives a unique hidden class to every object literal that starts with a spread and has
-  // more fields after it.
+  // Keep the plain fields before the spreads, for speed. If an object literal starts with a spread and has more fields
+  // after it, V8 creates a new hidden class for each object.
   const record = {
     partitionId,
     topicId,
@@ -127,9 +130,12 @@ function draftOf(partition: PartitionImage, target: PartitionTarget): Draft {
 }
 
 /**
- * Returns the new ELR in ascending order: while the ISR is below its minimum, the previous ELR plus the replicas that
- * left the ISR. Unlike Apache Kafka, it drops a broker that is no longer a replica. That broker deletes its log, and
- * would be eligible with an empty one if it became a replica again.
+ * Returns the new ELR in ascending order. While the ISR is smaller than min.insync.replicas, the new ELR consists of
+ * the previous ELR and the replicas that left the ISR.
+ *
+ * Unlike Apache Kafka, Ottla removes a broker from the ELR when it stops being a replica of the partition. Such a
+ * broker deletes its log. If it stayed in the ELR and later became a replica again, it could be elected with an empty
+ * log.
  */
 function eligibleReplicas(
   { partition, minInsyncReplicas }: PartitionSituation,
@@ -162,7 +168,8 @@ function elect(situation: PartitionSituation, draft: Draft, election: Election):
   const lastKnown = partition.lastKnownElr[0];
   const nobodyLeft = draft.isr.length === 0 && draft.elr.length === 0;
   if (eligibleLeaderReplicasEnabled && nobodyLeft && lastKnown !== undefined && partition.lastKnownElr.length === 1) {
-    // Apache Kafka elects it even while it is fenced. Ottla waits for it, because a fenced leader cannot serve.
+    // Apache Kafka elects the last known leader even while that broker is fenced. Ottla waits until the broker is
+    // unfenced, because a fenced leader cannot serve clients.
     if (situation.isAcceptableLeader(lastKnown)) return { leader: lastKnown, unclean: true };
   }
   if (election === 'unclean') {
@@ -173,9 +180,9 @@ function elect(situation: PartitionSituation, draft: Draft, election: Election):
 }
 
 /**
- * Returns the new `lastKnownElr`, or nothing if it is unchanged. The last leader is recorded as soon as the partition
- * becomes leaderless. Waiting for an empty ISR would be too late, because members that cannot lead may remain in it,
- * and the leader is no longer known when they leave.
+ * Returns the new `lastKnownElr`, or an empty object if it is unchanged. The last leader is recorded as soon as the
+ * partition becomes leaderless, even if the ISR is not empty yet. Replicas that cannot lead may stay in the ISR for a
+ * while, and by the time they leave it, the partition state would not show who led last.
  */
 function lastKnownLeader(
   { partition, eligibleLeaderReplicasEnabled }: PartitionSituation,

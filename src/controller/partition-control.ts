@@ -69,8 +69,9 @@ export class PartitionControl {
   }
 
   /**
-   * A replica that is assigned to an online directory may be elected in the same change. A replica that is assigned to
-   * an offline one loses its ISR membership and its leadership in a separate change.
+   * Whether the broker's replica is in an online directory, either before or after this change. A replica that moves to
+   * an online directory can therefore be elected in the same change. A replica that moves to an offline directory still
+   * counts as online here; a separate change removes it from the ISR and takes away its leadership.
    */
   #isInOnlineDirectory(partition: PartitionImage, { directory }: PartitionTarget, brokerId: number): boolean {
     const known = partition.directories[partition.replicas.indexOf(brokerId)] ?? UNASSIGNED_DIRECTORY;
@@ -174,9 +175,9 @@ export class PartitionControl {
   }
 
   /**
-   * Returns the records that restore the ELR of leaderless partitions after a ClearElrRecord for these topics (an empty
-   * name means all). A leaderless partition has committed nothing under the new min.insync.replicas, so its ELR is
-   * still valid. Without it, only an unclean election could give the partition a leader.
+   * Returns the records that restore the ELR of leaderless partitions after a ClearElrRecord for these topics. An empty
+   * name means all topics. A leaderless partition has committed nothing under the new min.insync.replicas, so its ELR
+   * is still valid. If the ELR were not restored, only an unclean election could give the partition a leader.
    */
   eligibleWithoutLeader(topicNames: ReadonlySet<string>): ControlRecord[] {
     const version = partitionRecordVersion(this.#options.features.metadataVersion);

@@ -55,7 +55,8 @@ export class ControllerTasks {
     let checkedMs = clock.monotonicMs();
     this.#every(checkIntervalMs, async () => {
       const nowMs = clock.monotonicMs();
-      // If this process was suspended, it cannot tell which brokers missed their heartbeats meanwhile.
+      // A check that runs very late means that this process was suspended and could not receive heartbeats. Restart all
+      // sessions, so that live brokers are not fenced.
       if (nowMs - checkedMs > checkIntervalMs + sessionTimeoutMs / 2) controller.restartSessions();
       checkedMs = nowMs;
       return controller.fenceStaleBroker();

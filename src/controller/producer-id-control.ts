@@ -1,4 +1,7 @@
-/** Allocates blocks of producer ids to brokers (AllocateProducerIds). Unused ids of a lost block are never reused. */
+/**
+ * Allocates blocks of producer ids to brokers (AllocateProducerIds). A block is never allocated again, even if its
+ * broker restarts before using all of the ids.
+ */
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import { type ProducerIdsRecord, producerIdsRecord } from '../wire/schema/producer-ids-record.ts';
 import { type ControlFailure, type ControlResult, newControlRecord } from './control-record.ts';

@@ -110,7 +110,8 @@ export class ReassignmentControl {
 }
 
 /**
- * Rejects a change of the replication factor (KIP-860). During a reassignment, its target size is the current factor.
+ * Returns an error if `target` would change the replication factor (KIP-860). If a reassignment is in progress, the
+ * number of its target replicas counts as the current replication factor.
  */
 function replicationFactorProblem(partition: PartitionImage, target: readonly number[]): ControlFailure | null {
   const replicas = new Set([...partition.replicas, ...partition.addingReplicas]);

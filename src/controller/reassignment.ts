@@ -14,10 +14,12 @@ export interface Reassignment {
 }
 
 /**
- * Starts a reassignment to `target`, replacing any that is in progress. Replicas that the old reassignment was adding
- * stay in `addingReplicas` if the target has them, so a cancellation still restores the original assignment. Apache
- * Kafka instead keeps an old list whenever the new one is empty, so it may remove a replica that is in the target or
- * wait for one that it is removing.
+ * Starts a reassignment to `target`, replacing any reassignment that is in progress. Replicas that the old reassignment
+ * was adding stay in `addingReplicas` if `target` includes them, so a cancellation still restores the original
+ * assignment.
+ *
+ * Apache Kafka differs: if the new `addingReplicas` or `removingReplicas` is empty, it keeps the old list. It may then
+ * remove a replica that is in the target, or wait for a replica that it is removing to catch up.
  */
 export function newReassignment(current: Reassignment, target: readonly number[]): Reassignment {
   const ascending = (a: number, b: number): number => a - b;
@@ -36,8 +38,9 @@ export function isReassigning({
 }
 
 /**
- * Returns the final replicas and ISR if the reassignment can complete, or null if it cannot or there is none. All new
- * replicas must be in the ISR. If the replication factor decreases, all remaining replicas must be in it.
+ * Returns the final replicas and ISR if a reassignment is in progress and can complete, and otherwise null. To
+ * complete, all new replicas must be in the ISR. If the replication factor decreases, all remaining replicas must be in
+ * the ISR.
  */
 export function completedReassignment(
   reassignment: Reassignment,
@@ -54,9 +57,9 @@ export function completedReassignment(
 }
 
 /**
- * Returns the replicas and ISR after the reassignment is cancelled. `unclean` is true if no original replica is in the
- * ISR, so the one that is put there may lack acknowledged records. If the ISR is empty and an original replica is in
- * the ELR (KIP-966), it stays eligible and the cancellation is clean.
+ * Returns the replicas and ISR after the reassignment is cancelled. If no original replica is in the ISR, one of them
+ * is put into the ISR. That replica may lack acknowledged records, so `unclean` is true. The exception is an empty ISR
+ * with an original replica in the ELR (KIP-966): that replica stays eligible, and the cancellation is clean.
  */
 export function revertedReassignment(partition: PartitionImage): {
   readonly replicas: readonly number[];

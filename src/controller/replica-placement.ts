@@ -18,10 +18,11 @@ export interface PlacementSpec {
 }
 
 /**
- * Stripes partitions across racks. Each partition starts at the next rack and, within a rack, at the next broker, so
- * leaders and replicas are spread evenly and a partition spans as many racks as possible. The order is reshuffled after
- * all stripes have been used, so that a leader does not always have the same followers. A fenced broker is never the
- * leader, and is chosen only after the unfenced brokers of its rack.
+ * Places replicas round-robin across racks. Each partition starts at the next rack and, within a rack, at the next
+ * broker, so leaders and replicas are spread evenly and a partition spans as many racks as possible. The replica list
+ * of one partition is called a stripe. Once every starting position has been used, the order is reshuffled, so that a
+ * leader does not always have the same followers. A fenced broker is never the leader, and is chosen only after the
+ * unfenced brokers of its rack.
  */
 export function placeReplicas(
   brokers: readonly UsableBroker[],
@@ -91,7 +92,10 @@ function placePartition(racks: readonly Rack[], firstRack: number, replicationFa
   return replicas;
 }
 
-/** A ring of brokers that returns each one once per stripe. Each stripe starts one broker after the previous one. */
+/**
+ * Iterates over brokers round-robin. It returns each broker at most once per stripe (the replica list of one
+ * partition). Each stripe starts one position further along the ring than the previous stripe.
+ */
 class BrokerRing {
   readonly #brokers: number[];
   #first: number;

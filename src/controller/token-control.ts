@@ -17,16 +17,23 @@ export interface NewToken extends Pick<DelegationTokenRecord, 'owner' | 'request
 }
 
 export interface TokenExpiryChange {
-  /** Identifies the token. Clients name a token by its HMAC, which is not stored. */
+  /**
+   * Returns true for the token to change. This is a predicate because clients identify a token by its HMAC, which the
+   * controller does not store.
+   */
   readonly isToken: (token: DelegationTokenRecord) => boolean;
   readonly principal: string;
   /** The token expires this long from now. A negative period removes it at once. */
   readonly periodMs: number;
-  /** For an expired token of another user, Kafka reports the expiry to a renewal and the owner to an expiration. */
+  /**
+   * True for RenewDelegationToken, false for ExpireDelegationToken. As in Kafka, they return different errors for an
+   * expired token of another user: DELEGATION_TOKEN_EXPIRED for a renewal, and otherwise
+   * DELEGATION_TOKEN_OWNER_MISMATCH.
+   */
   readonly isRenewal: boolean;
 }
 
-/** The token as the command left it, or the reason why nothing changed. */
+/** The token after the command, or the error that prevented the change. */
 export type TokenResult = DelegationTokenRecord | ErrorName;
 
 const TOKENS_PER_STEP = 256;
@@ -55,7 +62,8 @@ export class TokenControl {
     const token = yield* this.#find(command.isToken);
     if (token === null) return refused('DELEGATION_TOKEN_NOT_FOUND');
     if (command.isRenewal && hasExpired(token, nowMs)) return refused('DELEGATION_TOKEN_EXPIRED');
-    // As in Kafka, neither a super user nor the requester may change the token unless it is listed as a renewer.
+    // As in Kafka, only the token's owner and its renewers may change it. There is no exception for super users, or for
+    // the user who requested the token on the owner's behalf.
     if (token.owner !== principal && !token.renewers.includes(principal)) {
       return refused('DELEGATION_TOKEN_OWNER_MISMATCH');
     }

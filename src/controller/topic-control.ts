@@ -49,7 +49,7 @@ export interface TopicState {
 
 /** The random values that a command needs. They are passed in to keep the state machine deterministic. */
 export interface RandomValues {
-  /** One for each topic of the command. */
+  /** A new topic id for each topic in the command. */
   readonly topicIds: readonly Uuid[];
   /** The seed for replica placement. */
   readonly placementStart: number;
@@ -354,7 +354,8 @@ export class TopicControl {
   ): ControlFailure | NewPartition[] {
     const { brokers } = this.#options;
     const usable = [...brokers.brokers()]
-      // A stopped broker is fenced and may get replicas for when it returns. A broker that is still stopping may not.
+      // A broker that has stopped is fenced, and may be assigned replicas that it creates when it restarts. A broker
+      // that is still in controlled shutdown is not assigned any.
       .filter((broker) => (broker.fenced || !broker.inControlledShutdown) && brokers.hasUncordonedDirectory(broker))
       .map(({ brokerId, rack, fenced }) => ({ brokerId, rack, fenced }));
     const spec = { topicName, partitionCount, replicationFactor, start: placementStart };

@@ -1,7 +1,7 @@
 /**
- * Collects the metrics of the groups that this broker coordinates. Apache Kafka does not report consumer lag, so those
- * names follow kafka_exporter. Lag is reported only for the partitions that this broker leads, because it knows only
- * their high watermarks.
+ * Collects the metrics of the groups that this broker coordinates. Apache Kafka does not report consumer lag, so the
+ * lag metrics use the names of kafka_exporter. Lag is reported only for the partitions that this broker leads, because
+ * the broker does not know the high watermarks of other partitions.
  */
 import type { SliceBudget } from '../base/steps.ts';
 import type { CoordinatorCounters } from '../coordinator/counters.ts';
@@ -53,7 +53,7 @@ export function groupMetrics(
       if (described[0]?.error === 'NONE') {
         samples.add('kafka_consumergroup_members', described[0].members.length, { consumergroup: groupId });
       }
-      // Once the limit is exceeded, no more offsets are fetched, so that it also bounds the work.
+      // Stop fetching offsets once the limit is exceeded, so that the limit bounds the work as well as the output.
       if (remaining >= 0) remaining -= await addOffsets(samples, groups, partitions, groupId, remaining);
       if (remaining < 0) incompleteGroups++;
     }

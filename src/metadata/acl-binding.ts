@@ -11,7 +11,7 @@ export interface AclBinding {
   readonly permissionType: number;
 }
 
-/** A null text and the code `ANY` match every ACL. */
+/** Selects ACLs. A string field that is null, or a numeric field that is `ANY`, matches every value. */
 export interface AclFilter {
   readonly resourceTypeFilter: number;
   readonly resourceNameFilter: string | null;
@@ -32,7 +32,7 @@ export const ALL_OPERATIONS = 2;
 export const CLUSTER_RESOURCE_TYPE = 4;
 /** The name of the only resource of type CLUSTER. */
 export const CLUSTER_RESOURCE_NAME = 'kafka-cluster';
-/** As a host or a literal resource name, it matches every host or name. */
+/** An ACL with this value as its host, or as its literal resource name, applies to every host or resource name. */
 export const WILDCARD = '*';
 
 const RESOURCE_TYPE_MAX = 7;
@@ -55,7 +55,10 @@ export function codesOf({ resourceTypeFilter, patternTypeFilter, operation, perm
   return { resourceType: resourceTypeFilter, patternType: patternTypeFilter, operation, permissionType };
 }
 
-/** Equal bindings have equal keys. The lengths keep the three texts apart, since they may contain any character. */
+/**
+ * Returns a key that is equal for equal bindings. The key includes string lengths because the resource name, principal
+ * and host may contain any character, so no separator would be unambiguous.
+ */
 export function bindingKey(acl: AclBinding): string {
   const { resourceType, resourceName, patternType, principal, host, operation, permissionType } = acl;
   const codes = `${resourceType} ${patternType} ${operation} ${permissionType}`;

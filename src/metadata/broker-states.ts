@@ -14,7 +14,10 @@ export function unfencedBrokerEpoch({ brokers }: MetadataImage, brokerId: number
   return broker === undefined || broker.fenced ? null : broker.brokerEpoch;
 }
 
-/** Whether no other broker could take over this broker's partitions. `isDown` excludes brokers not yet fenced. */
+/**
+ * Whether no other broker could take over this broker's partitions. `isDown` identifies brokers that have stopped but
+ * are not fenced yet; they cannot take over either.
+ */
 export function isLastActiveBroker(
   image: MetadataImage,
   brokerId: number,

@@ -50,7 +50,7 @@ export function metadataVersionName(level: number): string {
   return metadataVersionNames[level - FIRST_LEVEL] ?? String(level);
 }
 
-/** The lowest metadata.version at which formatting finalises a feature's level. */
+/** The feature levels that formatting enables by default, each with the lowest metadata.version that enables it. */
 const bootstrapLevels: readonly { readonly name: string; readonly level: number; readonly metadataVersion: number }[] =
   [
     { name: 'eligible.leader.replicas.version', level: 1, metadataVersion: 26 },
@@ -83,7 +83,10 @@ export const allows = {
   directoryAssignment: (metadataVersion: number): boolean => metadataVersion >= 17,
   eligibleLeaderReplicas: (metadataVersion: number): boolean => metadataVersion >= 23,
   cordonedLogDirs: (metadataVersion: number): boolean => metadataVersion >= CORDONED_LOG_DIRS_METADATA_VERSION,
-  /** Needed only before the fix for KAFKA-15021. The bump is harmless at later levels, but must not be written. */
+  /**
+   * Whether shrinking the ISR must bump the leader epoch. Only levels from before the fix for KAFKA-15021 need the
+   * bump. At later levels a bump would be harmless, but the controller must not write one.
+   */
   leaderEpochBumpOnIsrShrink: (metadataVersion: number): boolean => metadataVersion < 12,
 } as const;
 

@@ -63,7 +63,10 @@ export interface BrokerImage {
   readonly inControlledShutdown: boolean;
   readonly isMigratingZkBroker: boolean;
   readonly logDirs: readonly Uuid[];
-  /** Null if the broker has not reported them, as is the case before metadata.version 4.3-IV0. */
+  /**
+   * The broker's cordoned log directories. Null if the broker has not reported them, which is always the case before
+   * metadata.version 4.3-IV0.
+   */
   readonly cordonedLogDirs: readonly Uuid[] | null;
 }
 

@@ -72,7 +72,8 @@ export class PersistentMap<K extends string | number, V> implements ReadonlyMap<
   /** `value` must not be undefined. */
   set(key: K, value: V): PersistentMap<K, V> {
     const entry: Entry<K, V> = { kind: 'entry', hash: hashOf(key), key, value };
-    const root = insert(this.#root, 0, entry) as Node<K, V>; // a node stays a node
+    // The cast is safe because inserting into a node always returns a node.
+    const root = insert(this.#root, 0, entry) as Node<K, V>;
     return new PersistentMap(root, this.has(key) ? this.size : this.size + 1);
   }
 
@@ -109,7 +110,10 @@ function* entriesBelow<K, V>(slot: Slot<K, V>): Generator<Entry<K, V>, undefined
   else for (const child of slot.slots) yield* entriesBelow(child);
 }
 
-/** FNV-1a over the UTF-16 units, mixed once more so that short names spread over the low digits. */
+/**
+ * Computes FNV-1a over the UTF-16 code units. An extra mixing step spreads short names evenly over the low bits, which
+ * the trie uses first.
+ */
 function hashOf(key: string | number): number {
   let hash = 0x811c9dc5;
   if (typeof key === 'number') hash = Math.imul(hash ^ key, 0x01000193);
@@ -163,7 +167,8 @@ function remove<K, V>(slot: Slot<K, V>, shift: number, hash: number, key: K): Sl
   }
   slots.splice(index, 1);
   if (slots.length === 0) return null;
-  // A single entry moves up, so that equal contents have equal depth. A single node must stay at its digit's level.
+  // If only an entry or a collision list is left, it replaces this node, so that maps with equal contents have the same
+  // depth. A child node cannot move up, because its depth determines which hash bits index its slots.
   if (slots.length === 1 && shift > 0 && slots[0]!.kind !== 'node') return slots[0]!;
   return { kind: 'node', bitmap: slot.bitmap & ~bit, slots };
 }

@@ -29,7 +29,7 @@ export function loadExposition(sources: readonly MetricSource[], timer: Timer): 
     () => requireFrom(import.meta.url)('prom-client') as typeof import('prom-client'),
   );
 
-  /** Gives prom-client a family with the values that were collected, whatever their labels. */
+  /** Passes a family's collected values to prom-client unchanged, whichever labels each value has. */
   class CollectedFamily extends Gauge {
     readonly #family: MetricFamily;
 

@@ -1,11 +1,11 @@
 /**
  * A token bucket that refills at a steady rate, up to a burst size (KIP-599). A request is admitted or rejected as a
- * whole, so the balance can become negative. The client is then throttled until it is back at zero.
+ * whole, so the balance can become negative. The client is then throttled until the balance has returned to zero.
  */
 import type { RateWindow } from './sampled-rate.ts';
 
 export class TokenBucket {
-  /** A full bucket holds the tokens that are refilled in this time. */
+  /** The bucket's capacity, expressed as the number of seconds that it takes to fill an empty bucket. */
   readonly #burstSeconds: number;
   /** Infinite before the first use, so that a new bucket starts full. */
   #tokens = Number.POSITIVE_INFINITY;

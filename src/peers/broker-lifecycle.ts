@@ -3,8 +3,9 @@
  *
  *     register --(epoch)--> fenced --ready()--> serving --shutDown()--> in controlled shutdown --> fenced, may stop
  *
- * A heartbeat goes to the active controller every `broker.heartbeat.interval.ms`. The controller fences a broker that
- * sends none for `broker.session.timeout.ms`, until its next heartbeat. Requests that get no response are retried.
+ * A heartbeat goes to the active controller every `broker.heartbeat.interval.ms`. If the controller receives no
+ * heartbeat for `broker.session.timeout.ms`, it fences the broker until heartbeats resume. Requests that get no
+ * response are retried.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
@@ -37,7 +38,10 @@ const RETRY_MS = 100;
 /** The heartbeat interval while the broker waits to be unfenced or for approval to shut down. */
 const EAGER_INTERVAL_MS = 10;
 const SHUTDOWN_TIMEOUT_MS = 5_000;
-/** The shutdown timeout of the last broker. When a whole cluster stops, its controllers may already be gone. */
+/**
+ * The controlled shutdown timeout of the last active broker in a cluster. It is short because the whole cluster is
+ * probably stopping, and the controllers may already be gone.
+ */
 const LAST_SHUTDOWN_TIMEOUT_MS = 500;
 
 /** Registration errors that a retry cannot fix. */
@@ -171,7 +175,10 @@ export class BrokerLifecycle {
     return true;
   }
 
-  /** The timeout runs separately because a heartbeat can block for long while the controller waits for a commit. */
+  /**
+   * Waits for the controlled shutdown timeout. This runs independently of the heartbeat loop, because one heartbeat can
+   * take a long time while the controller waits for a commit.
+   */
   async #waitForShutdownTimeout(): Promise<false> {
     const { clock, isLast } = this.#options;
     const untilMs = clock.monotonicMs() + SHUTDOWN_TIMEOUT_MS;
@@ -197,7 +204,7 @@ export class BrokerLifecycle {
     });
   }
 
-  /** Returns null if there was no response, or an error response. */
+  /** Sends a heartbeat and returns the reply. Returns null if the request failed or the controller rejected it. */
   async #heartbeat(): Promise<BrokerHeartbeatReply | null> {
     const { channel, registration, metadataOffset, logger } = this.#options;
     try {

@@ -1,7 +1,10 @@
 /**
  * Connections to other brokers, one per broker and purpose. Each is opened on first use and reopened if the broker's
- * address changes. A broker processes a connection's requests in order and marker writes wait for replication, so
- * transaction verification has its own connection to keep producers from waiting behind markers.
+ * address changes.
+ *
+ * Transaction verification and marker writes use separate connections. A broker processes the requests of a connection
+ * in order, and marker writes wait for replication. On a shared connection they would delay verifications, and with
+ * them the producers.
  */
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeClient, NodeClients } from '../wire/node-client.ts';
@@ -55,7 +58,8 @@ export class BrokerPeers {
 
   /**
    * Closes the connections to fenced and unregistered brokers, so that pending requests fail and can be retried on the
-   * new leader. If a machine vanished or a process was paused, they would otherwise wait for the request timeout.
+   * new leader. Without this, requests to a broker that has lost power or is paused would wait for the full request
+   * timeout.
    */
   brokersChanged(): void {
     const { brokers } = this.#options.image();

@@ -1,8 +1,9 @@
 /**
- * Keeps an idle connection from this broker to every other voter of the quorum. Heartbeats reach only the active
- * controller, so a newly elected one would otherwise be unable to tell a killed broker from a live one whose advertised
- * port is down (broker-watch.ts). A connection carries one ApiVersions request, whose client id names this incarnation.
- * Apache Kafka's controllers ignore it.
+ * Keeps an idle "presence" connection from this broker to every other voter of the quorum, which shows the voter that
+ * this broker is alive. Heartbeats go only to the active controller. Without presence connections, a newly elected
+ * controller could not tell a killed broker from a live broker whose advertised port is unreachable (broker-watch.ts).
+ * Each connection carries one ApiVersions request, whose client id identifies this broker incarnation. Apache Kafka's
+ * controllers ignore the client id.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Voter, VoterEndpoint } from '../raft/voter-set.ts';
@@ -20,7 +21,10 @@ export interface BrokerPresenceOptions {
 
 /** A lost connection is reopened after at most this long. */
 export const PRESENCE_CHECK_MS = 200;
-/** The only voter of a quorum has no connection to keep, and checks for new voters less often. */
+/**
+ * The check interval if this node is the only voter. There are then no connections to maintain, and the check only
+ * looks for new voters.
+ */
 const ALONE_CHECK_MS = 2000;
 
 interface VoterConnection {
@@ -68,7 +72,10 @@ export function controllerEndpoint({ endpoints }: Voter, listenerName: string): 
   return endpoints.find(({ name }) => name === listenerName) ?? endpoints[0] ?? null;
 }
 
-/** `versions` sends nothing while the connection is open. A failed attempt is repeated by the next check. */
+/**
+ * Reconnects to the voter if necessary. `versions` opens the connection, and sends nothing if the connection is already
+ * open. If connecting fails, the next periodic check tries again.
+ */
 function connect(connection: VoterConnection): void {
   if (connection.isConnecting) return;
   connection.isConnecting = true;

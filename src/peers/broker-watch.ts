@@ -11,8 +11,9 @@
  * is slow, paused or partitioned, or whose machine lost power, shows neither sign, and is fenced only when its session
  * expires.
  *
- * A secured listener closes connections that do not authenticate. A combined node logs in as its broker. A
- * controller-only node has no identity on that listener, so it sends nothing and renews the connection in time.
+ * A listener that requires authentication closes connections that do not authenticate in time. A node that is both
+ * broker and controller authenticates with its broker credentials. A controller-only node has no credentials for that
+ * listener, so it sends nothing and replaces its connection before the listener would close it.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerConnection, BrokerConnections } from '../controller/broker-connections.ts';
@@ -43,9 +44,15 @@ export interface BrokerWatchOptions {
 
 const RETRY_MS = 20;
 const RETRY_MAX_MS = 1000;
-/** Enough for a live Ottla broker to reopen its presence connection. */
+/**
+ * How long to wait before reporting a broker as down. A live Ottla broker reopens its presence connection within this
+ * time.
+ */
 const RECONNECT_GRACE_MS = 2 * PRESENCE_CHECK_MS;
-/** This is well below the time that a listener allows for authentication. */
+/**
+ * How long an unauthenticated connection is kept before it is replaced. This is well below the time that a listener
+ * allows for authentication.
+ */
 const UNAUTHENTICATED_MS = 3000;
 const PLAINTEXT_PROTOCOL_ID = 0;
 
@@ -128,9 +135,10 @@ class WatchedBroker {
   }
 
   /**
-   * If the port was already refusing connections, the two signs have separate causes, and the broker gets time to
-   * reconnect. A broker without a presence connection reconnects only for its next heartbeat, at an interval unknown
-   * here, so it is left to the session timeout.
+   * Called when a connection from the broker to this controller closes. If the broker's port was already refusing
+   * connections, the two events may be unrelated, so the broker gets time to reconnect before it is reported as down. A
+   * broker without a presence connection reconnects only for its next heartbeat, and this controller does not know its
+   * heartbeat interval. Such a broker is therefore fenced only if its session expires.
    */
   connectionClosed(kind: BrokerConnection['kind']): void {
     if (kind === 'presence') this.#lostPresence = true;
@@ -144,7 +152,8 @@ class WatchedBroker {
   }
 
   controllerActivated(): void {
-    // A live broker closes its heartbeat connection when another controller becomes active.
+    // Disregard heartbeat connections that closed earlier. A live broker closes its heartbeat connection whenever a
+    // different controller becomes active.
     this.#lostHeartbeats = false;
     this.#reportIfDown();
   }
@@ -159,7 +168,10 @@ class WatchedBroker {
     else this.#probeControllerPort();
   }
 
-  /** A node can die before it has connected to a controller that has just started or joined the quorum. */
+  /**
+   * Reports the broker as down if its node's controller port also refuses connections. This check is needed if this
+   * controller has just started or joined the quorum, because the broker may have died before ever connecting to it.
+   */
   #probeControllerPort(): void {
     const { voterAddress, openVoterSocket, timer, isDown } = this.#options;
     const address = voterAddress(this.broker.brokerId);

@@ -1,12 +1,16 @@
 import { microtask } from '../base/microtask.ts';
 
 /**
- * Coalesces items into batched requests to other brokers. The responses wait for replication, and a broker processes a
- * connection's requests in order. So each broker has one request in flight, and items that arrive meanwhile go into the
- * next one. If a request gets no response, the items queued behind it fail too, because they have waited as long.
+ * Coalesces items into batched requests to other brokers. Pipelining these requests would gain nothing, because the
+ * responses wait for replication and a broker processes a connection's requests in order. Each broker therefore has one
+ * request in flight, and items that arrive meanwhile go into the next request. If a request gets no response, the items
+ * that are queued for the next request fail too, because they have been waiting for the same unresponsive broker.
  */
 export interface CoalescedRequestsOptions<Item, Result> {
-  /** The key of an item in the response. Items with the same key share a request only if `unitOf` is the same too. */
+  /**
+   * Returns the key that identifies an item in the response. Two items with the same key can be in the same request
+   * only if `unitOf` returns the same object for both.
+   */
   readonly keyOf: (item: Item) => string | number;
   readonly unitOf: (item: Item) => object;
   /** Sends one request and returns a lookup of each item's result. Rejects if the broker does not respond. */

@@ -181,7 +181,10 @@ export class ControllerChannel {
   }
 }
 
-/** Returns null on success. NOT_CONTROLLER is thrown, because a former controller has not decided the request. */
+/**
+ * Converts a response's error code to a failure, or to null on success. Throws for NOT_CONTROLLER, because that error
+ * does not reject the request itself: the caller should retry with the new controller.
+ */
 function failureOf({ errorCode }: { readonly errorCode: number }): ControlFailure | null {
   const error: ErrorName = errorName(errorCode);
   if (error === 'NOT_CONTROLLER') throw new KafkaError(error);

@@ -24,7 +24,10 @@ export interface DirectoryAssignment {
 export interface DirectoryReportsOptions {
   readonly controller: Pick<Controller, 'assignReplicasToDirs' | 'brokerHeartbeat'>;
   readonly self: () => BrokerOfEpoch;
-  /** Whether a controlled shutdown has begun. A heartbeat that did not say so would unfence the broker again. */
+  /**
+   * Whether a controlled shutdown has begun. The heartbeats that carry directory reports must include this flag, or the
+   * controller would unfence the stopping broker again.
+   */
   readonly isStopping: () => boolean;
   /** The offset of the last record in the broker's metadata image. */
   readonly metadataOffset: () => Offset;
@@ -34,7 +37,10 @@ export interface DirectoryReportsOptions {
   readonly registerAgain: () => void;
   /** Ids of the directories that are cordoned now. */
   readonly cordonedIds: () => readonly Uuid[];
-  /** `log.dir.failure.timeout.ms`. Until a failure is reported, clients are sent to replicas that are offline. */
+  /**
+   * `log.dir.failure.timeout.ms`: the time limit for reporting a failed directory. Until the controller knows of the
+   * failure, clients are still directed to the offline replicas.
+   */
   readonly failureTimeoutMs: number;
   readonly onFailureUnreported: (directoryId: Uuid) => void;
   readonly timer: Timer;
@@ -79,8 +85,9 @@ export class DirectoryReports {
   }
 
   /**
-   * Call this when the broker's registration or metadata.version changes. It resends what an older version could not
-   * store: the broker's directories before 3.7-IV2, and the cordoned directories before 4.3-IV0.
+   * Call this when the broker's registration or metadata.version changes. After an upgrade, it sends the information
+   * that the older metadata.version could not store. The broker's directories are stored from 3.7-IV2 on, and the
+   * cordoned directories from 4.3-IV0 on.
    */
   update({ logDirs, cordonedLogDirs }: BrokerImage, metadataVersion: number): void {
     if (allows.directoryAssignment(metadataVersion) && logDirs.length === 0) this.#options.registerAgain();
@@ -90,7 +97,10 @@ export class DirectoryReports {
     this.#send();
   }
 
-  /** Resolves with whether the controller accepted the assignment, or false if a newer one superseded it. */
+  /**
+   * Reports a replica's directory. Resolves with true if the controller accepted the assignment. Resolves with false if
+   * the controller rejected it or a newer assignment superseded it.
+   */
   assign(assignment: DirectoryAssignment): Promise<boolean> {
     const key = `${assignment.topicId}:${assignment.partition}`;
     return new Promise((resolve) => {

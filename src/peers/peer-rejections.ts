@@ -1,6 +1,7 @@
 /**
- * Reports that another node rejects this one, or the reverse. Every caller retries, because the other node may be
- * corrected, so without this report a wrong password would look like a node that is down.
+ * Logs a warning when security settings make another node reject this node, or make this node reject another node.
+ * Callers keep retrying, because the other node's configuration may still be corrected. Without this warning, a wrong
+ * password would therefore be indistinguishable from a node that is down.
  */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -14,7 +15,7 @@ export interface PeerRejection {
   readonly advice: string;
 }
 
-/** Each node is reported once in this time for each kind of rejection. */
+/** Within this period, each kind of rejection is logged only once per node. */
 const WINDOW_MS = 60_000;
 
 export class PeerRejections {
@@ -29,7 +30,9 @@ export class PeerRejections {
     this.#logger = logger;
   }
 
-  /** Describes the most recent rejection in sentences, for the error of a failed start. It is null if there was none. */
+  /**
+   * A description of the most recent rejection, or null if there was none. It is added to the error if startup fails.
+   */
   get latest(): string | null {
     return this.#latest;
   }

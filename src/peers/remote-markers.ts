@@ -18,7 +18,8 @@ interface Marker {
 export class RemoteMarkers {
   readonly #peers: Pick<BrokerPeers, 'clientOf'>;
   readonly #requests = new CoalescedRequests<Marker, ErrorName>({
-    // A producer can have two markers if this coordinator was re-elected while one from its earlier epoch was pending.
+    // One producer can have two pending markers: this broker may be re-elected as coordinator while a marker from its
+    // earlier epoch is still pending. Responses identify markers only by producer id, so the two are sent separately.
     keyOf: ({ end }) => end.producerId,
     unitOf: ({ end }) => end,
     send: (leaderId, markers) => this.#send(leaderId, markers),

@@ -47,8 +47,8 @@ export class RemoteTransactions implements TransactionVerifier {
     const coordinator = this.#remoteCoordinator(request);
     if (coordinator === null) return this.#options.local.addPartitions(request);
     const results = await this.#resultsOf(coordinator, { producer: request, verifyOnly: false });
-    // If one partition is rejected, the others get OPERATION_NOT_ATTEMPTED. That is not the cause, and producers
-    // cannot recover from it.
+    // If one partition is rejected, the other partitions get OPERATION_NOT_ATTEMPTED. Return the rejected partition's
+    // error instead, because OPERATION_NOT_ATTEMPTED hides the cause and producers cannot recover from it.
     return results.find(({ error }) => error !== 'NONE' && error !== 'OPERATION_NOT_ATTEMPTED')?.error ?? 'NONE';
   }
 
@@ -58,7 +58,11 @@ export class RemoteTransactions implements TransactionVerifier {
     return this.#resultsOf(coordinator, { producer, verifyOnly: true });
   }
 
-  /** Returns null if the coordinator is local, or if there is none: the local one then returns the right error. */
+  /**
+   * Returns the broker id of the remote coordinator. Returns null if this broker is the coordinator, or if no
+   * coordinator is known. The caller then asks the local coordinator, which returns the right error if it does not own
+   * the id.
+   */
   #remoteCoordinator({ transactionalId }: Producer): number | null {
     const { coordinatorOf, brokerId } = this.#options;
     const coordinator = coordinatorOf(transactionalId);
@@ -66,8 +70,9 @@ export class RemoteTransactions implements TransactionVerifier {
   }
 
   #resultsOf(coordinator: number, verification: Verification): Promise<Verified> {
-    // Each invalid UTF-8 byte re-encodes as three bytes, so an id can outgrow a protocol string. Such an id cannot have
-    // been initialized, and sending it would fail the other transactions in the same request.
+    // An id that arrived as invalid UTF-8 can be too long to send, because each invalid byte is re-encoded as three
+    // bytes. No producer can have initialized such an id. Do not send it, because the encoding error would also fail
+    // the other transactions in the same request.
     const isSendable = Buffer.byteLength(verification.producer.transactionalId) <= MAX_STRING_BYTES;
     return isSendable
       ? this.#requests.send(coordinator, verification)

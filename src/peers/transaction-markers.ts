@@ -55,7 +55,7 @@ export class TransactionMarkers implements MarkerWriter {
       case 'TRANSACTION_COORDINATOR_FENCED':
         return 'fenced';
       case 'UNKNOWN_TOPIC_OR_PARTITION':
-        // A partition of a topic that is in the metadata may not be open yet.
+        // If the partition exists in the metadata, its leader may not have opened it yet, so the marker is retried.
         return this.#exists(partition) ? 'retry' : 'gone';
       default:
         return 'retry';

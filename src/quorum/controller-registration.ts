@@ -47,7 +47,8 @@ export class ControllerRegistrations {
     const { send, registration, image, logger } = this.#options;
     if (!allows.controllerRegistration(image().features.get(METADATA_VERSION) ?? 0)) return;
     if (this.#wasRegistered) {
-      // If this one registered again, the two controllers would replace each other forever.
+      // Another controller has replaced this controller's registration. Stop here, because otherwise the two would keep
+      // replacing each other's registration forever.
       this.#stopped = true;
       logger.error(
         `another controller has registered with node.id ${registration.controllerId}: ` +

@@ -15,10 +15,13 @@ import {
 } from '../log/log-files.ts';
 import { BOOTSTRAP_CHECKPOINT } from './format.ts';
 
-/** Marks the directory of a local cluster, as `meta.properties` marks that of one broker. */
+/** The file that marks the directory of a local cluster, just as `meta.properties` marks a broker's directory. */
 export const CLUSTER_FILE = 'cluster.json';
 
-/** The files of `--tls` and `--user`. The second name for the client settings is used if the first is taken. */
+/**
+ * The files that are generated for `--tls` and `--user`. The client settings are written to `client.properties`, or to
+ * `ottla-client.properties` if that name is taken.
+ */
 export const CA_CERTIFICATE_FILE = 'ottla-ca.pem';
 export const CA_KEY_FILE = 'ottla-ca.key';
 export const BROKER_KEY_STORE_FILE = 'ottla-broker.pem';
@@ -38,7 +41,10 @@ const BROKER_FILES: ReadonlySet<string> = new Set([
   RECOVERY_POINT_CHECKPOINT,
   REPLICATION_OFFSET_CHECKPOINT,
 ]);
-/** A directory with only these counts as empty: they come with a new volume, a file manager or a placeholder in git. */
+/**
+ * A directory that contains only these entries counts as empty. They are created by formatting a new volume, by file
+ * managers, or to keep an empty directory in git.
+ */
 const PLACEHOLDERS: ReadonlySet<string> = new Set([
   'lost+found',
   '.DS_Store',
@@ -60,7 +66,7 @@ export function isBrokerEntry(fileSystem: FileSystem, directory: string, name: s
     const names = fileSystem.list(`${directory}/${name}`);
     return parsed.topic === CLUSTER_METADATA_TOPIC || names.length === 0 || holdsLog(names);
   } catch {
-    // It is a file or an unreadable folder whose name only resembles a partition's.
+    // The entry is named like a partition directory, but it is a file or cannot be read.
     return false;
   }
 }
@@ -81,7 +87,10 @@ export function foreignEntries(fileSystem: FileSystem, directory: string, ownPat
 export const NON_EMPTY_WARNING =
   'formatting a directory that is not empty; its files are kept, but the broker writes its own beside them';
 
-/** Call this before `directory` is formatted. Many projects have a `./data` of their own. */
+/**
+ * Warns if `directory` contains files that no broker wrote, because many projects already use `./data` for something
+ * else. Call this before `directory` is formatted.
+ */
 export function warnOfForeignEntries(
   { fileSystem, logger }: { readonly fileSystem: FileSystem; readonly logger: Logger },
   directory: string,

@@ -1,9 +1,10 @@
 /**
- * Undoes a first start that failed, so that the next start finds the directories as they were. Otherwise the leftovers
- * of a single broker would block `--brokers`, and those of a cluster would block a single broker.
+ * Removes the files that a failed first start created, so that the next start finds the directories as they were. Files
+ * left by a single broker would otherwise prevent a later start with `--brokers`, and files left by a cluster would
+ * prevent the start of a single broker.
  *
- * An entry is removed only if it is new and is one that a broker writes. Nothing at all is removed if a directory was
- * formatted before, if another process holds one, or if any partition has a record.
+ * An entry is removed only if it is new and is a file or folder that a broker writes. Nothing at all is removed if any
+ * directory was formatted before, if another process has locked any directory, or if any partition has a record.
  */
 import { dirname, resolve } from 'node:path';
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
@@ -39,12 +40,14 @@ export class FirstStart {
         fileSystem.exists(`${path}/${META_PROPERTIES}`) || fileSystem.exists(`${path}/${CLUSTER_FILE}`);
       return directories.some(isFormatted) ? null : new FirstStart(fileSystem, directories);
     } catch {
-      // The start itself reports a directory that cannot be read.
+      // Ignore an unreadable directory here, because the broker's startup reports it.
       return null;
     }
   }
 
-  /** Call this after a start that held the directories has released them. It never throws. */
+  /**
+   * Removes what the failed start created. Call this after the start has released its directory locks. Never throws.
+   */
   undo(): void {
     const fileSystem = this.#fileSystem;
     const locks: FileLock[] = [];
@@ -73,7 +76,10 @@ export class FirstStart {
     for (const path of [...this.#missing].sort((a, b) => b.length - a.length)) removeEmptyDirectory(path);
   }
 
-  /** A cluster's brokers start serving one by one, so some may have acknowledged records before another failed. */
+  /**
+   * Whether any partition in `directory` has records. Even a failed start can leave records: a cluster's brokers start
+   * one by one, so some may have acknowledged records before another broker failed.
+   */
   #hasRecords(directory: string): boolean {
     const fileSystem = this.#fileSystem;
     return fileSystem.list(directory).some((name) => {
@@ -89,11 +95,12 @@ export class FirstStart {
   #removeNewEntries(directory: string): void {
     const fileSystem = this.#fileSystem;
     const before = this.#before.get(directory)!;
-    // This goes first, so that an interrupted removal leaves an unformatted directory, not one without a metadata log.
+    // Remove `meta.properties` first. If the removal is interrupted, the directory then looks unformatted, and not like
+    // a formatted directory that has lost its metadata log.
     fileSystem.remove(`${directory}/${META_PROPERTIES}`);
     for (const name of fileSystem.list(directory)) {
       if (before.has(name) || name.startsWith(LOCK_FILE) || this.#before.has(`${directory}/${name}`)) continue;
-      // A stray log existed before this start, which only renamed it.
+      // Keep stray logs. They existed before this start, and look new only because the start renamed them.
       if (parseDirectoryName(name).kind === 'stray' || !isBrokerEntry(fileSystem, directory, name)) continue;
       const path = `${directory}/${name}`;
       if (fileSystem.stat(path).isDirectory) fileSystem.removeDirectory(path);

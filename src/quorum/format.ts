@@ -47,7 +47,7 @@ export interface FormatOptions {
   readonly nodeId: number;
   /** `log.dirs`, in order. */
   readonly directories: readonly string[];
-  /** The one of `directories` that holds the metadata log. Defaults to the first. */
+  /** The directory that holds the metadata log. It must be one of `directories`, and defaults to the first. */
   readonly metadataDirectory?: string;
   /** Defaults to a new random id. */
   readonly clusterId?: string;
@@ -134,7 +134,10 @@ function directoryDescription(options: FormatOptions, directory: string): string
   return isVoter ? 'dynamic metadata voter directory' : 'dynamic metadata directory';
 }
 
-/** A crash may leave any file but `meta.properties` incomplete. The next attempt overwrites them. */
+/**
+ * Formats one directory. A crash may leave any file except `meta.properties` incomplete, which is harmless because the
+ * next attempt overwrites those files.
+ */
 function formatDirectory(
   options: FormatOptions,
   target: {
@@ -254,7 +257,10 @@ function featureLevelRecords(levels: ReadonlyMap<string, number>): Buffer[] {
   return [...levels].map(([name, featureLevel]) => encodeMetadataRecord(featureLevelRecord, 0, { name, featureLevel }));
 }
 
-/** Returns the records that the first controller writes. Without a bootstrap file, they set the latest levels. */
+/**
+ * Returns the records that the first controller writes to the empty metadata log. If there is no bootstrap file,
+ * returns records that set the latest feature levels.
+ */
 export function readBootstrapRecords(fileSystem: FileSystem, directory: string): readonly Buffer[] {
   const path = `${directory}/${BOOTSTRAP_CHECKPOINT}`;
   if (fileSystem.exists(path)) return readSnapshotFile(fileSystem.readFile(path)).records;

@@ -103,7 +103,10 @@ export interface ActiveController {
   readonly address: Address;
 }
 
-/** Replaces an ignored record. It cannot be dropped, because offsets are derived from positions in the batch. */
+/**
+ * The NoOpRecord that is substituted for a record that is ignored. An ignored record cannot simply be dropped, because
+ * each record's offset is derived from its position in the batch.
+ */
 const ignoredRecord = decodeMetadataRecord(encodeMetadataRecord(noOpRecord, 0, {}));
 
 /** The longest time that the leader may hold a fetch when it has no new records, as in Kafka. */
@@ -167,7 +170,7 @@ export class MetadataQuorum {
     return this.#loader.image;
   }
 
-  /** Reads the records that `format` left for the first controller. */
+  /** Reads the bootstrap records, which formatting stored for the first controller to write. */
   bootstrapRecords(): readonly Buffer[] {
     return readBootstrapRecords(this.#options.fileSystem, this.#options.directory);
   }
@@ -195,7 +198,7 @@ export class MetadataQuorum {
     return !this.isSoleVoter || [...this.image.brokers.keys()].some((id) => id !== this.#options.nodeId);
   }
 
-  /** It is null while the leader or its address is unknown. */
+  /** The active controller, or null while the quorum leader or its address is unknown. */
   get activeController(): ActiveController | null {
     const { leaderId, leaderAddress, leaderEpoch } = this.#driver;
     return leaderId === null || leaderAddress === null
@@ -227,7 +230,10 @@ export class MetadataQuorum {
     }
   }
 
-  /** Resolves when the image has this epoch's registration, and so the partition changes that came with it. */
+  /**
+   * Resolves when the metadata image contains the broker registration with this epoch. The image then also contains the
+   * partition changes that were written with the registration.
+   */
   async waitForRegistration(brokerEpoch: BrokerEpoch): Promise<void> {
     // The broker epoch is the base offset of the batch that contains the registration.
     while (!this.#stopped && this.image.highestOffset < brokerEpoch) await this.#pause();
@@ -235,8 +241,9 @@ export class MetadataQuorum {
   }
 
   /**
-   * Whether the image has, at some time, contained everything that was committed before this node started. A new leader
-   * reports an old high watermark until it commits a record in its own epoch, so the image must have such a record.
+   * Whether the metadata image has caught up with everything that was committed before this node started. Once true, it
+   * stays true. Reaching the leader's high watermark is not enough, because a new leader reports a stale high watermark
+   * until it commits a record in its own epoch. The image must therefore also contain a record from that epoch.
    */
   get hasCaughtUp(): boolean {
     return this.#noteCatchUp();
@@ -256,7 +263,10 @@ export class MetadataQuorum {
     return leaderHighWatermark !== null && this.image.highestOffset + 1 >= leaderHighWatermark;
   }
 
-  /** The listener is called with each later image, and commands wait for it. Read `image` for the current one. */
+  /**
+   * Registers a listener that is called with each new metadata image. Controller commands complete only after the
+   * listener has finished. It is not called for the current image; read `image` for that.
+   */
   onImage(listener: MetadataListener): void {
     this.#loader.addListener(listener);
   }
@@ -412,7 +422,8 @@ export class MetadataQuorum {
 
   async #handleCommit(batches: readonly RaftBatch[]): Promise<void> {
     const lastOffset: Offset = batches.at(-1)?.lastOffset ?? -1;
-    // The active controller has already applied its own batches, even if it resigns while this method yields.
+    // An active controller has already replayed the batches that it wrote. Check this before the first `await`, because
+    // the controller may resign while this method is suspended.
     const isKnown = this.#controller.active;
     if (isKnown) this.#controller.committed(lastOffset);
     const committed: CommittedBatch[] = [];
@@ -438,7 +449,10 @@ export class MetadataQuorum {
     return decoded;
   }
 
-  /** Ignores configs that this release does not know. They would block all config changes on a topic (KAFKA-19851). */
+  /**
+   * Decodes a metadata record, and ignores a ConfigRecord for a config that this release does not know. Keeping such a
+   * config would make every later config change on its topic fail validation (KAFKA-19851).
+   */
   #decodeRecord(bytes: Buffer): MetadataRecord {
     const record = decodeMetadataRecord(bytes);
     if (record.type !== 'ConfigRecord') return record;
@@ -478,7 +492,8 @@ export class MetadataQuorum {
       this.#driver.clean(snapshots.retention);
     } catch (error) {
       const cause = asError(error);
-      // Nothing is lost, because the log keeps the records until the next snapshot.
+      // Skip the snapshot if disk space or file descriptors have run out. Nothing is lost, because the log keeps the
+      // records until a later snapshot succeeds.
       if (isShortage(cause)) {
         logger
           .child('raft')
@@ -490,7 +505,10 @@ export class MetadataQuorum {
     if (!this.#stopped) this.#scheduleSnapshot();
   }
 
-  /** The Raft driver must not await activation, because it has to commit the records that activation appends. */
+  /**
+   * Activates the controller without waiting for the activation to finish. The Raft driver calls this method and must
+   * keep running, because activation waits for the driver to commit the activation records.
+   */
   #handleLeadership(leaderEpoch: number): void {
     const activation = this.#activation;
     this.#activation = null;

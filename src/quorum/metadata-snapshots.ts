@@ -1,6 +1,7 @@
 /**
- * Decides when to write a metadata snapshot: after `metadata.log.max.record.bytes.between.snapshots` bytes of records,
- * or once a change that is in no snapshot is older than `metadata.log.max.snapshot.interval.ms`.
+ * Decides when to write a metadata snapshot. A snapshot is due after `metadata.log.max.record.bytes.between.snapshots`
+ * bytes of records, or when the oldest change since the last snapshot is older than
+ * `metadata.log.max.snapshot.interval.ms`.
  */
 import type { Clock } from '../base/clock.ts';
 
@@ -33,7 +34,7 @@ export class SnapshotSchedule {
     return this.#bytes >= this.#settings.maxBytesBetween || this.isDue();
   }
 
-  /** Whether there is a change that is older than the interval. */
+  /** Whether the oldest change since the last snapshot is older than `maxIntervalMs`. */
   isDue(): boolean {
     const { maxIntervalMs } = this.#settings;
     if (maxIntervalMs <= 0 || this.#oldestChangeMs === null) return false;

@@ -1,6 +1,6 @@
 /**
- * Checks a node's locked directories as Kafka does, and formats them if needed. They are `log.dirs` and the metadata
- * directory, which may be one of those.
+ * Checks a node's directories as Kafka does, and formats them if needed. The directories are those in `log.dirs` and
+ * the metadata directory, which may also be in `log.dirs`. The caller has already locked them.
  *
  * - The metadata directory must be usable. Any other directory whose disk fails goes offline.
  * - All must belong to the same node and cluster, and each has a unique id. An empty one (a new disk) is given its
@@ -45,7 +45,10 @@ export interface IdentifiedDirectories {
   readonly isNew: boolean;
 }
 
-/** Throws FormatError for a local cluster's directory. Its `broker-N` folders would be mistaken for stray logs. */
+/**
+ * Throws FormatError if a path is the directory of a local cluster. A single broker must not use such a directory,
+ * because it would mistake the `broker-N` folders for stray logs.
+ */
 export function rejectClusterDirectories(fileSystem: FileSystem, paths: readonly string[]): void {
   const path = paths.find((each) => fileSystem.exists(`${each}/${CLUSTER_FILE}`));
   if (path === undefined) return;
@@ -123,7 +126,8 @@ function formatAll(options: NodeDirectoriesOptions) {
     ...(clusterId === undefined ? {} : { clusterId }),
     fileSystem,
     nodeId,
-    // The metadata directory goes first. Otherwise a crash midway would look like a lost metadata log.
+    // Format the metadata directory first. If a crash left only other directories formatted, the next start would
+    // conclude that the metadata log had been lost.
     directories: [...new Set([metadataPath, ...paths])],
     metadataDirectory: metadataPath,
     quorum,

@@ -83,8 +83,9 @@ export class PartitionQuorumLog implements QuorumLog {
     }
     snapshotIds.sort(newestFirst);
     const newest = snapshotIds[0];
-    // A crash may have come between saving a snapshot from the leader and resetting the log. The epochs are compared
-    // too, because uncommitted records of a former leader may extend past the snapshot's end offset.
+    // Reset the log if it is behind the newest snapshot. This happens if the node crashed after saving a snapshot from
+    // the leader but before resetting its log. Epochs are compared as well as offsets, because uncommitted records from
+    // a former leader may extend past the snapshot's end offset.
     const isOlder = newest !== undefined && newest.epoch > Math.max(0, log.latestEpoch);
     if (newest !== undefined && (isOlder || newest.endOffset > log.logEndOffset)) {
       await log.truncateFullyAndStartAt(newest.endOffset);
@@ -159,7 +160,7 @@ export class PartitionQuorumLog implements QuorumLog {
     try {
       writeSynced(this.#fileSystem, part, data);
     } catch (error) {
-      // On a full disk, the partial file would use up the remaining space.
+      // Remove the partial file, because on a full disk it would occupy the last free space.
       this.#fileSystem.remove(part);
       throw error;
     }

@@ -66,7 +66,8 @@ export class NodeRaftTransport implements RaftTransport {
         voterId: voter.voterId,
         voterDirectoryId: voter.directoryId,
         listeners: voter.endpoints,
-        // The commit may need this node's own acknowledgement, so it does not wait. It learns the result from the log.
+        // Ask the leader to respond before the new voter set is committed, because the commit may need this node's own
+        // acknowledgement. This node learns the result from the log.
         ...(apiVersion >= 1 ? { ackWhenCommitted: false } : {}),
       }),
     });

@@ -6,8 +6,9 @@
  *     known   --a request after the subscriptions changed--> known, with a new subscription id and reset intervals
  *     known   --disconnect | no request for three intervals (at least a minute) | too many instances--> unknown
  *
- * A client may request its subscription and push at most once per interval. The first push after a subscription
- * response is accepted immediately, and a final push with `terminating` at any time. The push after that is rejected.
+ * A client may request its subscription once per push interval, and may push once per interval. There are two
+ * exceptions. The first push after a subscription response is accepted immediately. A final push with `terminating` set
+ * is accepted at any time, and a push that follows it is rejected.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
@@ -128,7 +129,8 @@ export class ClientTelemetry {
     if (clientInstanceId === ZERO_UUID || clientInstanceId === ONE_UUID) return 'INVALID_REQUEST';
     const instance = this.#instance(clientInstanceId, client);
     const refusal = this.#refusal(push, instance);
-    // The flag is also stored for a rejected push, so that only one push is rejected after a terminating one.
+    // Store `terminating` even if this push is rejected. As a result, only the first push after a terminating push is
+    // rejected, and later pushes can be accepted again.
     instance.terminating = push.terminating;
     instance.lastError = refusal;
     if (refusal !== 'NONE') {

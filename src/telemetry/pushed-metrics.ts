@@ -26,8 +26,8 @@ const SERIES_PER_CLIENT_MAX = 1000;
 const SERIES_MAX = 50_000;
 const TEXT_LENGTH_MAX = 256;
 /**
- * Counts the characters of names and labels, once for each time they appear in a scrape. A thousand series from Kafka's
- * own clients have 400,000.
+ * The limit on the total length of the names and labels in one push. Each name or label is counted once for every time
+ * that it appears in a scrape. For comparison, a thousand series from Kafka's own clients total 400,000 characters.
  */
 const TEXT_PER_PUSH_MAX = 2 ** 20;
 const TEXT_OF_ALL_MAX = 2 ** 25;
