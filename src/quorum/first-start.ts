@@ -71,7 +71,10 @@ export class FirstStart {
     this.removeEmptyDirectories();
   }
 
-  /** Call this instead of `undo` if the start never locked the directories, since another broker may own their files. */
+  /**
+   * Call this instead of `undo` if the start never locked the directories, because their files may then belong to
+   * another broker.
+   */
   removeEmptyDirectories(): void {
     for (const path of [...this.#missing].sort((a, b) => b.length - a.length)) removeEmptyDirectory(path);
   }

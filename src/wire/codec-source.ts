@@ -222,8 +222,8 @@ function arrayDecoder(file: SourceFile, shape: FieldShape, local: string, versio
   const item =
     element.kind === 'struct'
       ? file.call(structDecoder(file, element.name, element.fields, version, flexible), 'r')
-      // The cast is safe because no schema has an array of arrays.
-      : `r.${methodOf(element.kind as PrimitiveName, false, flexible)}()`;
+      : // The cast is safe because no schema has an array of arrays.
+        `r.${methodOf(element.kind as PrimitiveName, false, flexible)}()`;
   const count = flexible ? 'r.compactArrayCount()' : 'r.arrayCount()';
   const whenNull = nullable ? `${local} = null;` : `runtime.fail('non-nullable array ${name} is null');`;
   return [
@@ -311,8 +311,8 @@ function writeSource(file: SourceFile, owner: string, shape: FieldShape, version
       const item =
         element.kind === 'struct'
           ? file.call(structEncoder(file, element.name, element.fields, version, flexible), 'w, v[i]')
-          // The cast is safe because no schema has an array of arrays.
-          : `w.${methodOf(element.kind as PrimitiveName, false, flexible)}(v[i])`;
+          : // The cast is safe because no schema has an array of arrays.
+            `w.${methodOf(element.kind as PrimitiveName, false, flexible)}(v[i])`;
       const [writeNull, writeCount] = flexible
         ? ['w.int8(0);', 'w.uvarint(v.length + 1);']
         : ['w.int32(-1);', 'w.int32(v.length);'];
