@@ -20,9 +20,11 @@ describe.skipIf(kcat.kind === 'missing')(suiteTitle('the documented commands', k
   let folder: ReturnType<typeof temporaryFolder>;
   let reader: Reader;
 
-  async function follow(page: string, directory: string): Promise<void> {
+  /** Follows the page up to the heading `end`, if one is given. */
+  async function follow(page: string, directory: string, end?: string): Promise<void> {
     reader.directory = join(folder.path, directory);
-    await reader.follow(stepsOf(readFileSync(join(repositoryPath, page), 'utf8')));
+    const text = readFileSync(join(repositoryPath, page), 'utf8');
+    await reader.follow(stepsOf(end === undefined ? text : text.split(end)[0]!));
   }
 
   const outputOf = (command: RegExp) => [...reader.outputs].findLast(([text]) => command.test(text))?.[1];
@@ -69,6 +71,12 @@ describe.skipIf(kcat.kind === 'missing')(suiteTitle('the documented commands', k
   });
 
   test('docs/embedding.md', () => follow('docs/embedding.md', 'my-app'));
+
+  // This secures the README's directory, so Apache Kafka takes over one with certificates and ACLs in the next test.
+  test.skipIf(java.kind === 'missing')(suiteTitle('docs/security.md', java), async () => {
+    await follow('docs/security.md', 'ottla', '## The flags');
+    expect(outputOf(/^kcat -F bob/)).toBe('paid\n');
+  });
 
   test.skipIf(java.kind === 'missing')(suiteTitle('docs/migrating.md', java), async () => {
     await follow('docs/migrating.md', 'ottla');
