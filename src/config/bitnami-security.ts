@@ -112,7 +112,12 @@ function applySasl(context: ImageContext, protocols: ReadonlyMap<string, string>
   const imageFile = findFile(context, JAAS_FILE);
   setDefault(context, JAAS_FILE_SETTING, imageFile);
   const clients = clientLogins(context);
-  const interBroker = setting('inter.broker.listener.name') ?? setting('security.inter.broker.protocol');
+  // The image demands an inter-broker login only for a listener that the user has named for that purpose.
+  const hasInterBrokerLogin =
+    context.given.has('inter.broker.listener.name') || nodeLogin(context, 'INTER_BROKER') !== undefined;
+  const interBroker = hasInterBrokerLogin
+    ? (setting('inter.broker.listener.name') ?? setting('security.inter.broker.protocol'))
+    : undefined;
   for (const [listener, protocol] of protocols) {
     if (!usesSasl(protocol)) continue;
     const isController = controllerNamesOf(settings).includes(listener);

@@ -120,6 +120,11 @@ describe('Bitnami', () => {
     expect(settings['listener.name.controller.sasl.enabled.mechanisms']).toBe('PLAIN');
   });
 
+  test('needs no inter-broker password for a single listener', () => {
+    const environment = { KAFKA_CFG_LISTENERS: 'SASL_PLAINTEXT://:9092', KAFKA_CLIENT_PASSWORDS: 'a' };
+    expect(settingsOf(environment)['listener.name.sasl_plaintext.plain.sasl.jaas.config']).toContain('"user_user"="a"');
+  });
+
   test.each([
     [{ KAFKA_CLIENT_PASSWORDS: 'one' }, /KAFKA_CLIENT_USERS has 2 entries, but KAFKA_CLIENT_PASSWORDS has 1/],
     [{ KAFKA_CONTROLLER_PASSWORD: '' }, /^Listener CONTROLLER uses SASL, but KAFKA_CONTROLLER_PASSWORD is not set/],
