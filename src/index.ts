@@ -41,7 +41,7 @@ import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { LocalCluster } from './local/local-cluster.ts';
 import { LocalSecurity, placeOfNode, type SecurityOptions, securityOptionsProblem } from './local/local-security.ts';
 import { Node } from './node.ts';
-import type { AuthorizerFunction } from './security/authorization/function-authorizer.ts';
+import type { AuthorizerFunction } from './security/authorization/authorization-request.ts';
 
 export type { LogSink } from './base/logger.ts';
 export { OttlaError, type OttlaErrorCode } from './base/ottla-error.ts';
@@ -49,7 +49,7 @@ export { ConfigError } from './config/config-key.ts';
 export type { ChangedConfigs, NewTopic, Policies } from './controller/policies.ts';
 export { ClusterError, StartError, WantedTopicError } from './node/public-errors.ts';
 export type { Operation as AclOperation, ResourceType as AclResourceType } from './security/authorization/acl-types.ts';
-export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/function-authorizer.ts';
+export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/authorization-request.ts';
 
 /**
  * Kafka settings by name, such as `{ 'num.partitions': 3 }`. Numbers and booleans are converted to strings, and entries

@@ -21,7 +21,7 @@ import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
-import type { AuthorizerFunction } from '../security/authorization/function-authorizer.ts';
+import type { AuthorizerFunction } from '../security/authorization/authorization-request.ts';
 import {
   brokerPorts,
   ClusterDirectory,

@@ -5,8 +5,9 @@ import { AUTHORIZER_SETTING_NAMES, assertSuperUsers, authorizerSettings } from '
 import { ConfigError } from '../../config/config-key.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
+import type { AuthorizerFunction } from '../../security/authorization/authorization-request.ts';
 import { Denials } from '../../security/authorization/denials.ts';
-import { type AuthorizerFunction, functionAuthorizer } from '../../security/authorization/function-authorizer.ts';
+import { functionAuthorizer } from '../../security/authorization/function-authorizer.ts';
 import { type Authorizer, NO_AUTHORIZER } from '../../security/authorization/permissions.ts';
 import { StandardAuthorizer } from '../../security/authorization/standard-authorizer.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';

@@ -1,31 +1,10 @@
 /** Authorizes requests with a function that the embedding program supplies in place of a Java class. */
 import { errorMessage } from '../../base/error-text.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
-import type { Operation, ResourceType } from './acl-types.ts';
+import type { AuthorizerFunction } from './authorization-request.ts';
 import type { Action, Caller, Denials } from './denials.ts';
 import { javaHost } from './java-host.ts';
 import { type Authorizer, type Permissions, SUPER_USER_PERMISSIONS } from './permissions.ts';
-
-/** One operation that a client wants to perform on one resource. */
-export interface AuthorizationRequest {
-  /** The authenticated client, such as `User:alice`. It is `User:ANONYMOUS` on a listener without authentication. */
-  readonly principal: string;
-  /** The client's IP address, in the form that ACLs use: `127.0.0.1` or `0:0:0:0:0:0:0:1`. */
-  readonly host: string;
-  /** No operation implies another, so a client that may `READ` or `WRITE` a topic must also be allowed to `DESCRIBE` it. */
-  readonly operation: Operation;
-  readonly resourceType: ResourceType;
-  /** The name of the topic, group or other resource. The cluster's name is `kafka-cluster`. */
-  readonly resourceName: string;
-  /** The listener that received the request. For a request forwarded to the controller, it is the controller listener. */
-  readonly listener: string;
-}
-
-/**
- * Returns `true` to allow the operation. It runs for every resource of every request, so it must be synchronous and
- * fast. If it throws or returns anything but a boolean, the operation is denied and the cause is logged.
- */
-export type AuthorizerFunction = (request: AuthorizationRequest) => boolean;
 
 export interface FunctionAuthorizerOptions {
   readonly authorize: AuthorizerFunction;
