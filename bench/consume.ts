@@ -24,7 +24,12 @@ const LOG_BYTES: Readonly<Record<BenchSize, number>> = { smoke: 1e6, quick: 6.4e
 const TAIL_BYTES: Readonly<Record<BenchSize, number>> = { smoke: 1e6, quick: 1.6e8, full: 1e9 };
 
 /** Records per second while records were fetched, without the time of joining a group. */
-async function consumeRecords(bootstrap: string, topic: string, records: number, run: RunClient): Promise<number> {
+export async function consumeRecords(
+  bootstrap: string,
+  topic: string,
+  records: number,
+  run: RunClient,
+): Promise<number> {
   const output = await run('org.apache.kafka.tools.ConsumerPerformance', [
     ...['--bootstrap-server', bootstrap, '--topic', topic, '--num-records', String(records), '--timeout', '60000'],
     '--hide-header',

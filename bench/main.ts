@@ -122,6 +122,11 @@ const benches: Record<string, Bench> = {
     title: 'transactions: 100 records each, with the Java client',
     run: async (options) => (await import('./transactions.ts')).benchTransactions(options),
   },
+  security: {
+    title: 'security: SASL_SSL, and the cost of 10,000 ACLs (run separately)',
+    run: async (options) => (await import('./security.ts')).benchSecurity(options),
+    isLong: true,
+  },
   wire: {
     title: 'wire: codec, record batches, CRC',
     isInProcess: true,

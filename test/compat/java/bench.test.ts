@@ -68,6 +68,7 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('benches beside Apache Kafka
     'failover',
     'cluster-partitions',
     'stalls',
+    'security',
   ])('%s runs', { timeout: 600_000 }, async (name) => {
     const rows = await smokeRows(name, '--alone');
     expect(rows).not.toEqual([]);
