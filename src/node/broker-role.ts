@@ -15,7 +15,7 @@ import type { SocketServer } from '../net/socket-server.ts';
 import { BrokerLifecycle } from '../peers/broker-lifecycle.ts';
 import { BrokerPresence } from '../peers/broker-presence.ts';
 import type { BrokerWatch } from '../peers/broker-watch.ts';
-import { ControllerChannel } from '../peers/controller-channel.ts';
+import { CONTROLLER_CHANNEL, ControllerChannel } from '../peers/controller-channel.ts';
 import { DirectoryReports } from '../peers/directory-reports.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import type { NodeClients } from '../wire/node-client.ts';
@@ -241,7 +241,7 @@ export class BrokerRole {
     const channel = new ControllerChannel({
       controller: quorum.controller,
       activeController: () => quorum.activeController,
-      clients: this.#clients('controller', 'controller-channel'),
+      clients: this.#clients('controller', CONTROLLER_CHANNEL),
     });
     quorum.onLeaderChange(() => channel.controllerChanged());
     this.#node.started.push({ name: 'controller channel', stop: () => channel.close() });

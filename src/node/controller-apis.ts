@@ -4,11 +4,13 @@ import { LocalClusterController } from '../apis/admin/cluster-service.ts';
 import { LocalTopicController } from '../apis/admin/topic-service.ts';
 import { configsView, createControllerApiTable, createDispatch, createForwardedApiTable } from '../apis/index.ts';
 import { type ClientQuotas, noTimeQuota } from '../apis/pipeline/client-quotas.ts';
+import type { ResponseObserver } from '../apis/pipeline/response-observer.ts';
 import { topicObservers } from '../apis/pipeline/topic-events.ts';
 import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
 import type { Dispatch } from '../net/connection.ts';
 import { addressOf } from '../net/host-lookup.ts';
+import { CONTROLLER_CHANNEL } from '../peers/controller-channel.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
@@ -89,14 +91,20 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
     quorumFetchMaxBytes: config.number('controller.quorum.fetch.max.bytes'),
     quorumFetchSnapshotMaxBytes: config.number('controller.quorum.fetch.snapshot.max.bytes'),
   });
-  // Only for clients of this listener: a forwarded request is reported by the broker that received it.
-  const observers = new Map(topicObservers({ events, image: () => quorum.image }));
-  const dispatch = createDispatch({ ...dispatchOptions, table, observers });
   const mayActAsBroker = (peer: ConnectionContext): boolean =>
     peer.loginPhase === undefined &&
     node.authorizer
       .permissionsOf(peer, 'BrokerHeartbeat')
       .allowsSilently('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME);
+  // Only for clients of this listener: a broker reports the requests that it forwards, and the topics that it creates.
+  const observers = new Map<number, ResponseObserver>();
+  for (const [apiKey, observe] of topicObservers({ events, image: () => quorum.image })) {
+    observers.set(apiKey, (request, response, context) => {
+      const isFromBroker = context.clientId?.startsWith(CONTROLLER_CHANNEL) && mayActAsBroker(context.connection);
+      if (!isFromBroker) observe(request, response, context);
+    });
+  }
+  const dispatch = createDispatch({ ...dispatchOptions, table, observers });
   return (frame, peer) => {
     // A SASL listener passes on one ApiVersions request before the login.
     if (peer.loginPhase === undefined) quorum.brokerConnections.received(frame, peer, mayActAsBroker);

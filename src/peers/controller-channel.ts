@@ -34,6 +34,9 @@ export interface ControllerChannelOptions {
 type Command<K extends keyof CommandTable> = CommandTable[K]['command'];
 type Response<K extends keyof CommandTable> = Promise<CommandTable[K]['response']>;
 
+/** The client id of a channel's connection is this text, followed by the node id. */
+export const CONTROLLER_CHANNEL = 'controller-channel';
+
 const FIRST_VERSION_WITH_BROKER_EPOCHS = 3;
 const FIRST_VERSION_WITH_CORDONED_DIRECTORIES = 2;
 
