@@ -33,7 +33,10 @@ type ErrorOf = (topic: string, partition: number) => ErrorName;
 
 const firstVersionForBrokers = 4;
 const firstVersionWithFenced = 2;
-/** Brokers add partitions for producers that use transaction.version 2. Older producers add their own. */
+/**
+ * The transaction.version that applies to a request from a broker. Brokers add partitions on behalf of producers that
+ * use version 2, whereas older producers send this request themselves.
+ */
 const versionOfBrokers = 2;
 const versionOfProducers = 0;
 

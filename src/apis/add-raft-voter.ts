@@ -12,7 +12,7 @@ import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
 import { clusterProblem, clusterProblemMessage, type QuorumServices } from './shared/quorum-replica.ts';
 
-/** A placeholder. The leader requests the supported range from the new voter. */
+/** This range is only a placeholder, because the leader asks the new voter which kraft.version range it supports. */
 const UNKNOWN_KRAFT_VERSIONS = { min: 0, max: 0 };
 
 export function addRaftVoterHandler(

@@ -17,7 +17,7 @@ import { authorizedOperations, OPERATIONS_OMITTED } from './shared/authorized-op
 
 export interface ConsumerGroupDescribeServices {
   readonly groups: Pick<GroupCoordinator, 'describeConsumerGroups'>;
-  /** The time budget of requests. A response about thousands of groups is time-sliced. */
+  /** The event-loop time budget for handling requests. A response about thousands of groups is time-sliced. */
   readonly timeBudget: SliceBudget;
 }
 

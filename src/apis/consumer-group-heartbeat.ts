@@ -30,7 +30,8 @@ export function consumerGroupHeartbeatHandler(
 
     async handle(request, context) {
       const { apiVersion, permissions } = context;
-      // A regular expression is not checked here. It skips the topics that the client may not describe.
+      // A subscription by regular expression needs no check here, because topics that the client may not describe are
+      // skipped when the expression is resolved.
       if (request.subscribedTopicNames?.some((topic) => !permissions.allows('DESCRIBE', 'TOPIC', topic))) {
         return { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };
       }

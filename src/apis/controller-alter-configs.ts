@@ -1,8 +1,8 @@
 /**
  * AlterConfigs, key 33, versions 0-2, and IncrementalAlterConfigs, key 44, versions 0-1, on the controller listener.
  *
- * A broker that forwards the request has already validated what only it can, such as its own settings. Log level
- * changes apply to the node that receives the request, even if it is a standby controller.
+ * A broker that forwards the request has already done the checks that only a broker can do, such as those of its own
+ * settings. Log level changes apply to the node that receives the request, even if that is a standby controller.
  * Errors: NOT_CONTROLLER; per resource UNSUPPORTED_VERSION (an unknown type), INVALID_REQUEST (a duplicate resource, or
  * a type that this API cannot change), and the errors of the controller's own validation.
  */

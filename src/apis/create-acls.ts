@@ -1,7 +1,7 @@
 /**
  * CreateAcls, key 30, versions 1-3.
  *
- * v2 flexible; v3 user resources. The ACLs are in force on this node before it responds.
+ * v2 flexible; v3 user resources. This node responds only after it has begun to enforce the new ACLs.
  * Errors: per ACL INVALID_REQUEST (an unknown code, an empty name, a principal without a type, a cluster name other than
  * `kafka-cluster`); POLICY_VIOLATION for more than 10,000 new ACLs; UNKNOWN_SERVER_ERROR if an ACL has ANY or MATCH;
  * SECURITY_DISABLED without `authorizer.class.name`.

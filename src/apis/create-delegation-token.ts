@@ -22,7 +22,7 @@ import { joinPrincipal, ownerFields, type TokenHandler, type TokenServices } fro
 
 type Response = InputOf<typeof createDelegationTokenResponse>;
 
-/** Apache Kafka cannot read a metadata record with a longer string. */
+/** The maximum length of a principal, because Apache Kafka cannot read a metadata record with a longer string. */
 const PRINCIPAL_BYTES_MAX = 32_767;
 const ALL_PRINCIPALS_BYTES_MAX = 1024 * 1024;
 const NO_TIMESTAMPS = { issueTimestampMs: -1, expiryTimestampMs: -1, maxTimestampMs: -1 };

@@ -40,7 +40,7 @@ export function createTopicsHandler(services: {
       }
       const { permissions } = context;
       const valid = request.topics.filter(({ name }) => !duplicates.has(name) && name !== CLUSTER_METADATA_TOPIC);
-      // Create on the cluster is enough even if an ACL denies the topic.
+      // The Create permission on the cluster is sufficient, even if an ACL denies Create on the topic.
       const { allowed: topics, denied } = holdsOnCluster(permissions, 'CREATE')
         ? { allowed: valid, denied: [] }
         : splitByAccess(permissions, 'CREATE', 'TOPIC', valid, ({ name }) => name);
@@ -94,7 +94,10 @@ export function containsCreatedTopics(
   });
 }
 
-/** A client without DescribeConfigs creates the topic, but gets an error in place of its settings (KIP-525). */
+/**
+ * A client without the DescribeConfigs permission can create a topic, but the response has an error code in place of
+ * the topic's settings (KIP-525).
+ */
 function withVisibleSettings(result: CreatableTopicResult, permissions: Permissions): CreatableTopicResult {
   const isCreated = (result.errorCode ?? 0) === 0;
   if (!isCreated || permissions.allowsSilently('DESCRIBE_CONFIGS', 'TOPIC', result.name ?? '')) return result;

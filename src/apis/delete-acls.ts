@@ -1,7 +1,7 @@
 /**
  * DeleteAcls, key 31, versions 1-3.
  *
- * v2 flexible; v3 user resources. The deletion is in force on this node before it responds.
+ * v2 flexible; v3 user resources. This node responds only after it has stopped applying the deleted ACLs.
  * Errors: per filter INVALID_REQUEST (an unknown code; for all filters if they match more than 10,000 ACLs);
  * SECURITY_DISABLED without `authorizer.class.name`.
  */

@@ -103,7 +103,7 @@ function resolveTopics(
   for (const name of names.repeated) invalid(name, ZERO_UUID, repeated);
   for (const topicId of ids.repeated) invalid(null, topicId, repeated);
 
-  // Delete on the cluster is enough even if an ACL denies the topic.
+  // The Delete permission on the cluster is sufficient, even if an ACL denies Delete on the topic.
   const mayDeleteAll = holdsOnCluster(permissions, 'DELETE');
   const may = (operation: 'DESCRIBE' | 'DELETE', name: string): boolean =>
     mayDeleteAll || permissions.allows(operation, 'TOPIC', name);

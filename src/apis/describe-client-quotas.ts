@@ -42,9 +42,9 @@ export function describeClientQuotasHandler(services: {
 }
 
 /**
- * Lists types and keys in the iteration order of Java's HashMap, because some programs depend on Apache Kafka's order.
- * Kafka collects the changed values in a map of the default capacity, and copies them into one that grows from the
- * smallest capacity.
+ * Lists entity types and quota keys in the iteration order of Java's HashMap, because some programs depend on Apache
+ * Kafka's order. The keys are ordered twice, because Kafka passes them through two maps: the first has the default
+ * capacity, and the second starts with the smallest capacity.
  */
 function entryOf({ entity, values }: ClientQuotaImage) {
   const types = inJavaHashSetOrder(entity.map(({ entityType }) => entityType));

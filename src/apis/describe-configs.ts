@@ -53,7 +53,7 @@ export interface DescribeConfigsServices {
   readonly brokerConfig: DynamicBrokerConfig;
   readonly configs: ConfigsView;
   readonly loggers: LoggerLevels;
-  /** The time budget of requests. A response about thousands of topics is time-sliced. */
+  /** The event-loop time budget for handling requests. A response about thousands of topics is time-sliced. */
   readonly timeBudget: SliceBudget;
 }
 

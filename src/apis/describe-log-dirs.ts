@@ -19,7 +19,7 @@ import { onCluster } from './pipeline/access.ts';
 
 export interface DescribeLogDirsServices {
   readonly logDirs: Pick<ReplicaMoves, 'describe'>;
-  /** The time budget of requests. A response about thousands of partitions is time-sliced. */
+  /** The event-loop time budget for handling requests. A response about thousands of partitions is time-sliced. */
   readonly timeBudget: SliceBudget;
 }
 

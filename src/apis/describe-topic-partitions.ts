@@ -51,7 +51,7 @@ export function describeTopicPartitionsHandler(
       const page = (nextCursor: Response['nextCursor'] = null) => ({ topics: topics.concat(denied), nextCursor });
       let remaining = limit;
       for (const name of names) {
-        // This check comes first, so that the cursor never names a hidden topic.
+        // Authorization is checked first, so that the cursor never names a topic that the client may not describe.
         if (requestsAll && !permissions.allowsSilently('DESCRIBE', 'TOPIC', name)) continue;
         if (!requestsAll && !permissions.allows('DESCRIBE', 'TOPIC', name)) {
           denied.push({ name, errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') });

@@ -57,7 +57,10 @@ function identityOf(bytes: Buffer | null): { readonly principal: string; readonl
   }
 }
 
-/** ACLs may name hosts, so the broker's address must never stand in for the client's. */
+/**
+ * Decodes the client's address. ACLs can apply to specific hosts, so the forwarding broker's address must never be used
+ * as a fallback.
+ */
 function addressOf(bytes: Buffer): string {
   if (bytes.length === IPV4_BYTES) return bytes.join('.');
   if (bytes.length !== IPV6_BYTES) throw new KafkaError('INVALID_REQUEST');

@@ -1,6 +1,6 @@
 /**
- * ExpireDelegationToken, key 40, versions 1-2 (KIP-48). A negative period removes the token. Any other sets its
- * expiry time, which may be later than before but not later than its maximum.
+ * ExpireDelegationToken, key 40, versions 1-2 (KIP-48). A negative period removes the token. Any other period sets the
+ * token's expiry time, which may be later than before but cannot exceed the token's maximum lifetime.
  *
  * Errors: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION,
  * DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_OWNER_MISMATCH, DELEGATION_TOKEN_EXPIRED.
@@ -33,7 +33,10 @@ export function expireDelegationTokenHandler(
   };
 }
 
-/** Delays a remote controller's response until this broker has stopped accepting the token after its new expiry time. */
+/**
+ * Delays a remote controller's response until this broker's metadata shows that the token was removed, or that it
+ * expires no later than the time in the response.
+ */
 export function tokenExpiryVisible(
   visibility: TopicVisibility,
   tokens: DelegationTokens,

@@ -47,7 +47,7 @@ export interface FetchServices {
   readonly sessions: FetchSessionCache;
   readonly metadata: MetadataView;
   readonly clock: Clock;
-  /** The time budget of requests. A fetch of thousands of partitions is time-sliced. */
+  /** The event-loop time budget for handling requests. A fetch of thousands of partitions is time-sliced. */
   readonly timeBudget: SliceBudget;
   /** `fetch.max.bytes` */
   readonly fetchMaxBytes: () => number;
@@ -141,7 +141,10 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
   };
 }
 
-/** A client that claims a replica id without ClusterAction reads nothing, and has none of a follower's privileges. */
+/**
+ * A client that sends a replica id but lacks the ClusterAction permission is an `unauthorized-follower`. It can read
+ * nothing, and has none of a follower's privileges.
+ */
 type Reader = 'consumer' | 'follower' | 'unauthorized-follower';
 
 function readerOf(replicaId: number, permissions: Permissions): Reader {
@@ -221,7 +224,10 @@ function sessionRequest(
   };
 }
 
-/** A partition that is listed twice is read once, at its first position and with its last parameters. */
+/**
+ * A partition that is listed twice is read once. It keeps the place of its first entry in the request, and uses the
+ * parameters of its last entry.
+ */
 function withoutRepeats(partitions: RequestedPartition[]): readonly RequestedPartition[] {
   if (partitions.length < 2) return partitions;
   const seen = new Map<string, Set<number>>();
@@ -248,7 +254,7 @@ function splitUnreadable(
   const erroneous: FetchResult[] = [];
   let interesting: RequestedPartition[] | null = null;
   const checksTopics = permissions.isEnforced && reader === 'consumer';
-  // Consecutive partitions of a topic share one check.
+  // Consecutive partitions of a topic share one authorization check.
   let checkedTopic: string | null = null;
   let isAllowed = reader !== 'unauthorized-follower';
   for (let index = 0; index < partitions.length; index++) {
@@ -273,7 +279,8 @@ function splitUnreadable(
     }
     // The array is copied only at the first error, because most requests have none.
     interesting ??= partitions.slice(0, index);
-    // As in Kafka, the list of aborted transactions is empty here. It is null only if the log was consulted.
+    // As in Kafka, the list of aborted transactions is empty rather than null here. It can be null only for a partition
+    // whose log was consulted.
     erroneous.push({ ...failedFetch(partition, error), abortedTransactions: noAbortedTransactions });
   }
   // As in Kafka, unknown topic ids come first.
@@ -312,8 +319,8 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
   let last: (typeof responses)[number] | null = null;
   for (const result of selected.results) {
     const { topic, topicId } = result.request;
-    // Consecutive partitions of a topic share an entry, as in Kafka. The session's rotation may split a topic over
-    // several entries.
+    // Consecutive partitions of a topic share a response entry, as in Kafka. A fetch session rotates the order of its
+    // partitions, so one topic may have several entries.
     if (last === null || last.topicId !== topicId || last.topic !== topic) {
       last = { topic, topicId, partitions: [] };
       responses.push(last);

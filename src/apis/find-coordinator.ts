@@ -55,7 +55,7 @@ const keyTypes = { group: 0, transaction: 1, share: 2 } as const;
 const firstVersionWithShare = 6;
 const firstVersionWithKeys = 4;
 const unknownTypeMessage = 'The request has a coordinator type that this broker does not support.';
-/** From v4 on, Kafka reports these for a key with an empty message. */
+/** From v4 on, Kafka leaves the error message empty when it reports one of these errors for a key. */
 const errorsWithoutMessage: readonly ErrorName[] = [
   'COORDINATOR_NOT_AVAILABLE',
   'GROUP_AUTHORIZATION_FAILED',
@@ -124,7 +124,7 @@ function invalid(message: string): Found {
   return { error: 'INVALID_REQUEST', message };
 }
 
-/** A client that may describe none of its keys does not cause the internal topic to be created. */
+/** The internal topic is created only if the client may describe at least one of the requested keys. */
 async function authorizedFinderOf(
   services: FindCoordinatorServices,
   kind: CoordinatorKind,

@@ -64,7 +64,7 @@ export function initProducerIdHandler(
   };
 }
 
-/** Write on any topic is enough, because producers are idempotent by default (KIP-679). */
+/** The Write permission on any topic is sufficient, because producers are idempotent by default (KIP-679). */
 function mayWriteIdempotently(permissions: Permissions): boolean {
   return (
     permissions.allowsOnAny('WRITE', 'TOPIC') ||

@@ -28,7 +28,7 @@ import { perItem } from './pipeline/access.ts';
 
 export interface ListOffsetsServices {
   readonly partitions: Pick<HostedPartitions, 'listOffset'>;
-  /** The time budget of requests. A request for thousands of partitions is time-sliced. */
+  /** The event-loop time budget for handling requests. A request for thousands of partitions is time-sliced. */
   readonly timeBudget: SliceBudget;
 }
 
@@ -103,7 +103,10 @@ export function listOffsetsHandler(
   };
 }
 
-/** Yields wherever the request may pause. The value is the timestamp search in flight, or null if there is none. */
+/**
+ * A generator that yields wherever the request may pause. It yields the timestamp search that is in flight, or null if
+ * there is none.
+ */
 type ResponseSteps = Generator<Promise<void> | null, Response, void>;
 
 /**
@@ -127,7 +130,7 @@ async function respondLater(
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
-    // A search checks the budget itself before it reads.
+    // A timestamp search checks the time budget itself before it reads, so only the other steps need a check here.
     if (step.value !== null) await step.value;
     else if (timeBudget.isSpent()) await timeBudget.nextIteration();
   }

@@ -47,7 +47,7 @@ export interface AutoTopicCreation {
 export interface MetadataServices {
   readonly metadata: MetadataView;
   readonly autoTopicCreation: AutoTopicCreation;
-  /** The time budget of requests. A response with thousands of partitions is time-sliced. */
+  /** The event-loop time budget for handling requests. A response with thousands of partitions is time-sliced. */
   readonly timeBudget: SliceBudget;
 }
 
@@ -134,7 +134,10 @@ function requestsByTopicId(request: MetadataRequest): boolean {
 }
 
 interface RequestedTopics {
-  /** The distinct names that are not denied, in request order. Empty if the request is for all topics or uses ids. */
+  /**
+   * The distinct topic names that passed authorization, in request order. The list is empty if the request is for all
+   * topics or uses topic ids.
+   */
   readonly names: readonly string[];
   /** The unknown topics to create before responding. */
   readonly creatable: readonly string[];

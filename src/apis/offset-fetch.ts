@@ -22,7 +22,7 @@ import type { MetadataView } from './shared/metadata-view.ts';
 export interface OffsetFetchServices {
   readonly groups: Pick<GroupCoordinator, 'fetchOffsets'>;
   readonly metadata: MetadataView;
-  /** The time budget of requests. A response about thousands of groups is time-sliced. */
+  /** The event-loop time budget for handling requests. A response about thousands of groups is time-sliced. */
   readonly timeBudget: SliceBudget;
 }
 
@@ -35,8 +35,8 @@ const firstVersionWithGroupError = 2;
 const firstVersionWithGroups = 8;
 const firstVersionWithTopicIds = 10;
 /**
- * Fetches of stable offsets may have to wait, so this many run concurrently. Their results count towards the response
- * size limit only after the whole batch has finished.
+ * The number of groups that are fetched concurrently, because a fetch with `requireStable` may have to wait. Their
+ * results count towards the response size limit only after all of these fetches have finished.
  */
 const concurrentGroups = 32;
 
@@ -60,8 +60,9 @@ export function offsetFetchHandler(
           if (start + fetched.length > 0 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
           const fetching = fetchGroup(services, group, request.requireStable, context);
           fetched.push(fetching);
-          // `Promise.all` below reports any failure. The await lets a fetch of stable offsets run its microtask, so
-          // that its time counts towards the budget.
+          // A failure is ignored here, because `Promise.all` below reports it. With `requireStable`, the fetch does its
+          // work in a microtask. Awaiting null lets that microtask run, so that the next time budget check includes its
+          // time.
           const settled = fetching.catch(() => {});
           await (request.requireStable ? null : settled);
         }
@@ -96,7 +97,8 @@ async function fetchGroup(
   const topics: { name: string; topicId: Uuid; partitions: readonly number[] }[] = [];
   for (const topic of group.topics ?? []) {
     const name = useTopicIds ? image.topicsById.get(topic.topicId)?.name : topic.name;
-    // A name refers to the current topic, not to an earlier one that was deleted while the group had no coordinator.
+    // The name is resolved to the current topic's id. This excludes the offsets of an earlier topic of the same name,
+    // which remain if that topic was deleted while the group had no coordinator.
     const topicId = useTopicIds ? topic.topicId : (image.topicsByName.get(topic.name)?.topicId ?? ZERO_UUID);
     if (name === undefined) refused.push(failedTopic(topic, 'UNKNOWN_TOPIC_ID'));
     else if (permissions.allows('DESCRIBE', 'TOPIC', name))
@@ -116,7 +118,7 @@ async function fetchGroup(
     group.topics === null ? visibleItems(permissions, 'TOPIC', result.topics, ({ name }) => name) : result.topics;
   for (const topic of visible) {
     const topicId = useTopicIds ? image.topicsByName.get(topic.name)?.topicId : ZERO_UUID;
-    // A request for all topics may find offsets of a deleted topic. It has no id to report, so it is omitted.
+    // A request for all topics may find offsets of a deleted topic. Such a topic has no id to report, so it is omitted.
     if (topicId !== undefined)
       topicResults.push(topicResultOf(topic, useTopicIds ? { name: '', topicId } : { name: topic.name, topicId }));
   }

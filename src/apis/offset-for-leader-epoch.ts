@@ -30,7 +30,7 @@ export function offsetForLeaderEpochHandler(
     access: [perItem('CLUSTER_ACTION', 'CLUSTER'), perItem('DESCRIBE', 'TOPIC')],
 
     handle(request, { permissions }) {
-      // Followers have ClusterAction, and consumers have Describe on their topics.
+      // A follower is authorized by ClusterAction on the cluster, and a consumer by Describe on each topic.
       const { allowed, denied } = holdsOnCluster(permissions, 'CLUSTER_ACTION')
         ? { allowed: request.topics, denied: [] }
         : splitByAccess(permissions, 'DESCRIBE', 'TOPIC', request.topics, ({ topic }) => topic);

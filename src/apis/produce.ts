@@ -41,7 +41,7 @@ import {
 } from './shared/whole-request-rewind.ts';
 
 export interface ProduceServices {
-  /** See new-topic-wait.ts. */
+  /** Briefly delays a request for partitions that this broker does not know yet. See new-topic-wait.ts. */
   readonly waitForNewTopics?: (entries: readonly AppendEntry[]) => Promise<void> | undefined;
   /** Admission control. If it is absent, every batch is admitted. */
   readonly admit?: Admit;
@@ -55,7 +55,7 @@ export interface ProduceServices {
 }
 
 type Topic = ProduceRequest['topicData'][number];
-/** The topics of a request whose batches never reach a partition. */
+/** The topics of a request that are rejected as a whole, each with its error. Their batches are not appended. */
 type RefusedTopics = ReadonlyMap<Topic, 'UNKNOWN_TOPIC_ID' | 'TOPIC_AUTHORIZATION_FAILED'>;
 type Response = InputOf<typeof produceResponse>;
 type PartitionResponse = NonNullable<NonNullable<Response['responses']>[number]['partitionResponses']>[number];
@@ -74,7 +74,8 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
   const waiting = new WeakMap<ConnectionContext, Promise<unknown>>();
   const firstBatches = new RejectedFirstBatches();
   const holdLaterRequests = (connection: ConnectionContext, appended: Promise<unknown>): void => {
-    // The entry is removed a few microtasks after the append. A request that finds it then is only briefly delayed.
+    // The map entry is removed a few microtasks after the append. A request that arrives in between waits for the entry
+    // needlessly, but only briefly.
     const ended = appended
       .catch(() => {})
       .then(() => {
@@ -126,7 +127,8 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
         before === undefined && !(verified instanceof Promise)
           ? append(services, firstBatches, request, context, verified)
           : Promise.all([verified, before]).then(async ([known]) => {
-              // Each pipelined request releases the next one, which bypasses the connection's own time budget check.
+              // A waiting request starts as soon as the previous one is appended, without passing the connection's time
+              // budget check. The budget is therefore checked here.
               if (services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
               return append(services, firstBatches, request, context, known);
             });
@@ -172,8 +174,8 @@ function append(
       onRejected: rewinds ? undefined : (entry, error) => firstBatches.rejected(connection, entry, error),
     });
   if (entries.length <= 1) return [appendSome(entries)];
-  // The size of a batch does not predict its cost. It may decompress to a thousand times its size, or start a leader
-  // epoch and so write files.
+  // The size of a batch does not predict how long its append takes. A batch may decompress to a thousand times its
+  // size, or start a new leader epoch, which requires writing files.
   return runTimeSliced(
     context.usage.charged(slicesInSteps(entries, services.timeBudget, appendSome)),
     services.timeBudget,
@@ -219,7 +221,10 @@ function withoutRepeats(request: ProduceRequest, version: number): ProduceReques
   };
 }
 
-/** Returns the entries of the known topics that the client may write to, in request order, and the other topics. */
+/**
+ * Returns the append entries for the known topics that the client may write to, in request order. It also returns the
+ * topics that are rejected.
+ */
 function entriesOf(
   request: ProduceRequest,
   { apiVersion, permissions }: RequestContext,

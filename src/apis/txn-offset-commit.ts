@@ -119,7 +119,8 @@ async function commit(
   const { groupId, producerId, producerEpoch, generationId, memberId, groupInstanceId } = request;
   const adds = apiVersion >= firstVersionThatAddsPartitions;
   const verifies = !adds && services.transactionSettings.verificationEnabled();
-  // A producer that adds partitions implicitly needs no guard, because its next transaction has a new epoch.
+  // The guard detects a transaction that ends between its verification and the offset commit. A producer that adds
+  // partitions implicitly needs no guard, because each of its transactions has a new epoch.
   const transactionGuard = verifies ? services.groups.guardTransaction(groupId, request) : undefined;
   if (transactionGuard === null) return { error: 'NOT_COORDINATOR', topics: [] };
   const refused = adds || verifies ? await verify(services, request, apiVersion) : 'NONE';

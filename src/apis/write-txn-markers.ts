@@ -43,14 +43,16 @@ export function writeTxnMarkersHandler(
     access: [perItem('ALTER', 'CLUSTER'), perItem('CLUSTER_ACTION', 'CLUSTER')],
 
     async handle(request, { permissions }) {
-      // An operator who aborts a transaction has Alter, and a transaction coordinator has ClusterAction.
+      // Either permission is sufficient: Alter for an operator who aborts a transaction, or ClusterAction for a
+      // transaction coordinator.
       if (
         !holdsOnCluster(permissions, 'ALTER') &&
         !permissions.allows('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME)
       ) {
         throw new KafkaError('CLUSTER_AUTHORIZATION_FAILED');
       }
-      // Such a marker would end no transaction, and would add an invalid entry to the partition's producer state.
+      // A marker without a valid producer id and epoch would end no transaction, and would add an invalid entry to the
+      // partition's producer state.
       if (request.markers.some(({ producerId, producerEpoch }) => producerId === NO_PRODUCER_ID || producerEpoch < 0)) {
         throw new KafkaError('INVALID_REQUEST', 'A transaction marker needs a producer id and a producer epoch');
       }

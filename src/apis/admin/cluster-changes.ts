@@ -1,7 +1,7 @@
 /**
  * Sends topic creations (automatic, internal and startup topics) and clients' config changes to the active controller,
- * whether that is local or remote. As in Kafka, a remote controller authorizes the client that caused a change, and the
- * broker itself if there is no such client.
+ * whether that is local or remote. As in Kafka, a remote controller authorizes the client that caused a change. If no
+ * client caused the change, the controller authorizes this broker.
  */
 
 import type { Timer } from '../../base/clock.ts';
@@ -40,9 +40,11 @@ export interface ClusterChangesOptions {
 
 type CreateTopics = TopicController['createTopics'];
 interface CreateTopicsCommand extends Omit<Parameters<CreateTopics>[0], 'timeoutMs'> {
-  /** If omitted, the search for an active controller takes as long as for any forwarded request. */
+  /** How long to wait for an active controller. The default is the timeout of forwarded requests. */
   readonly timeoutMs?: number;
-  /** The client that `mutationQuota` belongs to. A remote controller authorizes it and tracks its quota usage. */
+  /**
+   * The client that `mutationQuota` belongs to. A remote controller authorizes this client and tracks its quota usage.
+   */
   readonly client?: ForwardedClient;
 }
 
@@ -53,7 +55,7 @@ export class ClusterChanges implements TopicVisibility {
     this.#options = options;
   }
 
-  /** Resolves when this broker's metadata image contains those of the topics that could be created. */
+  /** Resolves when this broker's metadata image contains every topic that was created successfully. */
   async createTopics({ client, ...command }: CreateTopicsCommand): ReturnType<CreateTopics> {
     const { forwarding, events, image } = this.#options;
     const here = (controller: Controller) => controller.createTopics(command);
@@ -63,7 +65,7 @@ export class ClusterChanges implements TopicVisibility {
       const { topics } = await (client === undefined
         ? forwarding.askAsBroker(exchange, body)
         : forwarding.ask(exchange, CREATE_TOPICS_VERSION, body, client));
-      // Without an Envelope, a former controller reports this for each topic.
+      // If the request was sent without an Envelope, a controller that is not active reports NOT_CONTROLLER per topic.
       if (topics.some(({ errorCode }) => errorName(errorCode) === 'NOT_CONTROLLER')) {
         throw new KafkaError('NOT_CONTROLLER');
       }

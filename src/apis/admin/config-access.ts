@@ -1,4 +1,7 @@
-/** Maps config resources to ACL resources. Topics and groups have ACLs of their own, and the rest belong to the cluster. */
+/**
+ * Maps config resources to ACL resources. Topics and groups have ACLs of their own. All other config resources are
+ * covered by the ACLs of the cluster.
+ */
 import { configResourceType } from '../../config/config-resource.ts';
 import { CLUSTER_RESOURCE_NAME, type Operation, type ResourceType } from '../../security/authorization/acl-types.ts';
 import type { Permissions } from '../../security/authorization/permissions.ts';

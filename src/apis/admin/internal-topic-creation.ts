@@ -9,7 +9,7 @@ import type { TopicController } from './topic-controller.ts';
 
 export interface InternalTopicSettings {
   readonly numPartitions: number;
-  /** Evaluated on each attempt, because the developer profile adapts it to the number of brokers. */
+  /** This is evaluated on each attempt, because the developer profile adapts the factor to the number of brokers. */
   readonly replicationFactor: () => number;
   readonly configs: Readonly<Record<string, string>>;
 }

@@ -44,14 +44,17 @@ export interface AutoTopicsOptions {
   readonly enabled: () => boolean;
   readonly changes: Pick<ClusterChanges, 'createTopics'>;
   readonly isInternal: (topic: string) => boolean;
-  /** Internal topics have settings of their own. */
+  /** Creates an internal topic, which has its own settings instead of the broker's defaults. */
   readonly createInternal: (topic: string, context: RequestContext) => Promise<void>;
   readonly quotas: Pick<ClientQuotas, 'mutations'>;
   readonly timer: Timer;
   readonly logger: Logger;
 }
 
-/** This is short because the client also waits for the other topics in its request, up to its `request.timeout.ms`. */
+/**
+ * This timeout is short because automatic creation delays the whole Metadata response, including the existing topics,
+ * and the client waits only for its `request.timeout.ms`.
+ */
 const CREATION_TIMEOUT_MS = 2000;
 const LOGGED_TOPICS_MAX = 10;
 
@@ -72,8 +75,8 @@ export class AutoTopics implements AutoTopicCreation {
     try {
       await withinTimeout(timer, CREATION_TIMEOUT_MS, () => this.#create(topics, context));
     } catch (error) {
-      // The response lists the topics that exist, and the client retries for the others.
-      // A rejection has already been reported as an event that names the setting involved.
+      // The Metadata response lists the topics that exist, and the client asks again for the others. If the controller
+      // rejected a topic, an event that names the setting involved has already been logged, so debug level is enough.
       const level = error instanceof TopicCreationError && !isRetriable(error) ? 'debug' : 'warn';
       logger[level]('topics could not be created automatically', {
         topics: topics.slice(0, LOGGED_TOPICS_MAX),

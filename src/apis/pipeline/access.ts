@@ -1,7 +1,8 @@
 /**
- * What a handler requires of its caller. Every handler has an `access` field, so one without a declaration does not compile.
- * Dispatch enforces the requirements on the request as a whole before the handler runs. Requirements that fail or hide single
- * items of a request are declared here too, and the handler checks them through `context.permissions`.
+ * Declares the permissions that a handler requires of its caller. The `access` field is mandatory, so a handler without
+ * a declaration does not compile. Dispatch enforces the requirements that apply to the whole request before the handler
+ * runs. Requirements that reject or hide individual items of a request are declared here too, but the handler checks
+ * those through `context.permissions`.
  */
 import {
   AUTHORIZATION_ERRORS,
@@ -18,12 +19,15 @@ export interface Requirement<Request> {
   readonly type: ResourceType;
   /**
    * Returns the resource on which the whole request depends, or null if the requirement does not apply to this request.
-   * It is absent if the handler checks the requirement itself.
+   * This function is omitted if the handler checks the requirement itself.
    */
   readonly resourceOf?: (request: Request, apiVersion: number) => string | null;
 }
 
-/** The requirements are checked in order. The list cannot be empty, so an open API has to say `'anyone'`. */
+/**
+ * The requirements are checked in order. The list cannot be empty, so an API that needs no permission must declare
+ * `'anyone'`.
+ */
 export type Access<Request> = 'anyone' | readonly [Requirement<Request>, ...Requirement<Request>[]];
 
 /** Returns the error and the message for a denied operation. Neither reveals whether the resource exists. */
@@ -39,12 +43,12 @@ export function denialOf(
   };
 }
 
-/** The whole request fails without this operation on the cluster. */
+/** The whole request fails unless the client may perform this operation on the cluster. */
 export function onCluster(operation: Operation): Requirement<unknown> {
   return { operation, type: 'CLUSTER', resourceOf: () => CLUSTER_RESOURCE_NAME };
 }
 
-/** The whole request fails without this operation on the resource that it names. */
+/** The whole request fails unless the client may perform this operation on the resource that the request names. */
 export function onResource<Request>(
   operation: Operation,
   type: ResourceType,
@@ -66,7 +70,10 @@ export function deferredAccess<Request>(access: Access<Request>): Access<Request
   return [deferred(first), ...rest.map(deferred)];
 }
 
-/** Throws a KafkaError with the authorization error of the first requirement on the whole request that is not met. */
+/**
+ * Checks the requirements that apply to the whole request. Throws a KafkaError with the authorization error of the
+ * first requirement that is not met.
+ */
 export function enforceAccess<Request>(
   access: Access<Request>,
   request: Request,

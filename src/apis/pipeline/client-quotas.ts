@@ -2,8 +2,8 @@
  * Enforces client quotas (KIP-13, 55, 124, 219, 599). This module finds the quota that applies to a request, records
  * the usage, and computes the throttle time.
  *
- * The first of these entities that has a quota applies. All clients that match it share the quota, except that usage is
- * tracked separately for each value of what is in parentheses:
+ * A request is subject to the quota of the first entity in this list that has one. All clients that match the entity
+ * share its quota. Where parentheses follow, each distinct user or client id named there gets a separate allowance:
  * 1. user and client id
  * 2. user and default client id (client id)
  * 3. user
@@ -76,7 +76,8 @@ export class ClientQuotas {
     if (usage.timeCharged || !this.#request.inUse) return 0;
     usage.timeCharged = true;
     const percentOfSecond = (usage.busyMs() / 1000) * PERCENT;
-    // The throttle time is capped at one quota window, because this quota exists for fairness, not as a budget.
+    // The throttle time is capped at one quota window, because the request time quota is meant to share the broker
+    // fairly, and not to enforce an exact limit.
     return Math.min(this.#charge(this.#request, context, percentOfSecond), this.#options.window.sampleMs);
   }
 
@@ -143,7 +144,8 @@ class Mutations implements RequestMutationQuota {
   take(partitionCount: number): boolean {
     const { usage, limit } = this.#quota;
     const nowMs = this.#nowMs();
-    // A strict quota rejects the mutation while the bucket is in debt. Otherwise the debt keeps growing.
+    // A strict quota rejects the mutation while the token bucket is negative. A non-strict quota takes the tokens
+    // anyway, so the bucket goes further below zero.
     if (!this.#strict) usage.take(partitionCount, limit, nowMs);
     const delayMs = usage.delayMs(limit, nowMs);
     if (delayMs > 0) this.#untilMs = nowMs + delayMs;
@@ -163,10 +165,13 @@ interface Quota<Usage> {
   readonly limit: number;
 }
 
-/** Usage is keyed by name prefixes of this length, because a client id or a user name may be many kilobytes long. */
+/**
+ * Names are truncated to this length when they are used as keys for usage, because a client id or a user name may be
+ * many kilobytes long.
+ */
 const NAME_LENGTH_MAX = 1000;
 const ABSENT = '';
-/** `sanitized` keeps these two characters out of names. */
+/** `sanitized` escapes these two characters, so they never occur in a name. */
 const DEFAULT = '<';
 const SEPARATOR = '|';
 

@@ -10,8 +10,8 @@
  * - A synchronous handler's response is returned synchronously, unless the message is large enough to be decoded or
  *   encoded in time slices (large-messages.ts).
  * - A request that fails with an unexpected exception is logged with its content.
- * - The throttle time in a response is the larger of those from the handler's own quota and from the request time
- *   quota. `net` mutes the connection for that long.
+ * - The throttle time in a response is the larger of two values: the one from the handler's own quota, and the one from
+ *   the request time quota. `net` mutes the connection for that long.
  */
 
 import { inspect } from 'node:util';
@@ -89,7 +89,7 @@ export interface DispatchOptions {
   readonly monitor?: RequestMonitor;
   /** The observers by API key. Each sees the responses of its API before they are encoded. */
   readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
-  /** The time budget of requests, used to time-slice very large messages. */
+  /** The event-loop time budget for handling requests, which is used to time-slice very large messages. */
   readonly timeBudget?: SliceBudget;
   /** Called when an assertion fails in a handler. The node should stop. */
   readonly onBrokenInvariant?: (error: AssertionError) => void;

@@ -113,7 +113,8 @@ export class ForwardedRequests implements Forwarding {
     const exchange = { request: envelopeRequest, response: envelopeResponse };
     const { errorCode, responseData } = await this.askAsBroker(exchange, body);
     const error = errorName(errorCode);
-    // This error is about the broker. Passed on, it would tell the client that it lacks an ACL.
+    // This error means that the broker itself is not authorized. It is not passed on, because the client would conclude
+    // that its own ACLs are missing.
     if (error === 'CLUSTER_AUTHORIZATION_FAILED') throw new KafkaError('UNKNOWN_SERVER_ERROR', BROKER_DENIED);
     if (error !== 'NONE') throw new KafkaError(error);
     if (responseData === null) throw new KafkaError('UNKNOWN_SERVER_ERROR');

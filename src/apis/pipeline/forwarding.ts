@@ -57,14 +57,14 @@ export function forwarded<Req extends MessageSchema, Res extends MessageSchema>(
 }
 
 /**
- * Wraps a handler so that NOT_CONTROLLER anywhere in its response fails the whole request, without a response. That
- * error is meant for the forwarding broker, which retries, and not for the client.
+ * Wraps a handler so that a NOT_CONTROLLER code anywhere in its response discards the response and fails the whole
+ * request. The forwarding broker then retries the request, and the client never sees that error.
  */
 export function ofActiveController<Req extends MessageSchema, Res extends MessageSchema>(
   handler: Handler<Req, Res>,
 ): Handler<Req, Res> {
   const errorCodes = errorCodesOf(handler.response);
-  // DescribeQuorum reports a standby controller with the quorum's error code, NOT_LEADER_OR_FOLLOWER.
+  // On a standby controller, DescribeQuorum fails with NOT_LEADER_OR_FOLLOWER instead of NOT_CONTROLLER.
   const refusal = errorCode(
     handler.request.apiKey === describeQuorumRequest.apiKey ? 'NOT_LEADER_OR_FOLLOWER' : 'NOT_CONTROLLER',
   );

@@ -24,8 +24,8 @@ export function isLargeRequest(usage: RequestUsage): boolean {
 }
 
 /**
- * Estimates the size without traversing the response. Nested elements are inferred from the size of the request, or
- * from the number of entries that the handler has counted.
+ * Estimates whether a response is large, without traversing it. Only its top-level arrays are measured. The size of the
+ * request and the number of entries that the handler has counted serve as estimates for the nested arrays.
  */
 export function isLargeResponse(response: Readonly<Record<string, unknown>>, usage: RequestUsage): boolean {
   if (isLargeRequest(usage) || usage.responseEntryCount >= LARGE_RESPONSE_ELEMENTS) return true;

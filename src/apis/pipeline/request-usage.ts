@@ -20,7 +20,7 @@ export class RequestUsage {
   readonly #clock: Clock | null;
   #busyMs = 0;
   #responseEntries = 0;
-  /** Null while the request waits for something. */
+  /** The start of the current period of work on the request, or null while the handler waits. */
   #busySinceMs: number | null;
 
   constructor(requestSize: number, clock: Clock | null) {

@@ -91,8 +91,8 @@ export function metadataObserver(
 }
 
 /**
- * The cause is `implicit` if a client used a topic that did not exist, and `broker` for an internal topic or one that
- * the configuration lists.
+ * The cause is `implicit` if a client used a topic that did not exist. It is `broker` for an internal topic, and for a
+ * topic that the configuration lists for creation at startup.
  */
 export type CreationOrigin =
   | { readonly cause: 'request' | 'implicit'; readonly client: Client }

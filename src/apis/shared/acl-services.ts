@@ -1,4 +1,4 @@
-/** What the three ACL APIs share. */
+/** The services and checks that CreateAcls, DeleteAcls and DescribeAcls share. */
 import type { Controller } from '../../controller/controller.ts';
 import type { AclView, Authorizer } from '../../security/authorization/permissions.ts';
 import { KafkaError } from '../../wire/errors.ts';

@@ -27,7 +27,7 @@ export function authorizedOperations(
   return bits;
 }
 
-/** A client that may not describe the cluster gets an empty set, whatever else it may do. */
+/** A client that may not describe the cluster gets an empty set, even if it is allowed other cluster operations. */
 export function clusterOperations(permissions: Permissions, isRequested: boolean): number {
   if (!isRequested) return OPERATIONS_OMITTED;
   if (!permissions.allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return 0;

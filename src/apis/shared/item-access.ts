@@ -1,4 +1,4 @@
-/** Checks that several handlers share for their `perItem` requirements. */
+/** Authorization checks that several handlers use for their `perItem` requirements. */
 import { CLUSTER_RESOURCE_NAME, type Operation, type ResourceType } from '../../security/authorization/acl-types.ts';
 import type { Permissions } from '../../security/authorization/permissions.ts';
 
@@ -34,8 +34,8 @@ export function visibleItems<T>(
 }
 
 /**
- * Whether an ACL on the cluster makes the checks of single resources unnecessary. Its absence is not logged as a
- * denial, because those checks may still succeed.
+ * Whether the client may perform the operation on the cluster, which makes the checks of individual resources
+ * unnecessary. A false result is not logged as a denial, because the individual checks may still succeed.
  */
 export function holdsOnCluster(permissions: Permissions, operation: Operation): boolean {
   return permissions.allowsSilently(operation, 'CLUSTER', CLUSTER_RESOURCE_NAME);

@@ -30,8 +30,8 @@ export function endpointFor(broker: BrokerImage, view: MetadataView, connection:
   if (!view.advertisesDialledAddress) return { host, port };
   const { localHost, localPort } = connection;
   if (broker.brokerId === view.brokerId) return { host: localHost, port: localPort };
-  // Every broker must advertise the same address for a given broker. If the address changes, kafkajs and librdkafka
-  // disconnect and abandon their in-flight requests.
+  // All brokers must report the same address for a given broker. If that address differs between responses, kafkajs and
+  // librdkafka disconnect and abandon their in-flight requests.
   const own = view.image.brokers.get(view.brokerId);
   const isOnSameHost = own !== undefined && listenerOf(own, connection.listenerName)?.host === host;
   return { host: isOnSameHost ? localHost : host, port };

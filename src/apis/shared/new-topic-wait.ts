@@ -1,10 +1,11 @@
 /**
  * Briefly delays a Produce request for partitions that this broker does not know yet.
  *
- * In a cluster, a client can learn of a new topic from one broker before the leader has applied it. This happens more
- * often than with Apache Kafka, because the Metadata request that creates a topic already returns it. When kafkajs
- * retries the rejected part of a `send`, it partitions keyless records again and drops those that then belong to a
- * broker that has already responded.
+ * In a cluster, a client can learn of a new topic from one broker before the partition's leader knows the topic. This
+ * happens more often than with Apache Kafka, because the Metadata request that creates a topic already returns it.
+ * Rejecting the Produce request could make kafkajs lose records. When kafkajs retries the rejected part of a `send`, it
+ * assigns keyless records to partitions again, and drops any record whose new partition is on a broker that has already
+ * responded.
  */
 import type { Timer } from '../../base/clock.ts';
 import type { AppendEntry } from '../../replication/append-records.ts';

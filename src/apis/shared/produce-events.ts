@@ -1,4 +1,6 @@
-/** Reports a batch that Produce rejected, with the topic config involved. Accepted batches never come here. */
+/**
+ * Reports a batch that Produce rejected, with the topic config involved. This code does not run for accepted batches.
+ */
 import type { EventSink } from '../../base/event-log.ts';
 import type { EntryResult } from '../../replication/append-records.ts';
 import type { Partition } from '../../replication/partition.ts';
@@ -13,7 +15,7 @@ export interface RejectedBatch {
   readonly result: EntryResult;
 }
 
-/** The client recovers from these by itself, or the broker has already logged the cause. */
+/** These errors are not reported, because the client recovers by itself or the broker has already logged the cause. */
 const unreportedErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'NOT_LEADER_OR_FOLLOWER',
   'UNKNOWN_TOPIC_ID',
@@ -30,7 +32,7 @@ export function reportRejectedBatch(
 ): void {
   const { topic, result } = batch;
   const { error } = result;
-  // With a message, this error stands for a transaction coordinator that is not ready yet.
+  // NOT_ENOUGH_REPLICAS with a message means that the transaction coordinator is not ready yet, which is routine.
   if (unreportedErrors.has(error) || (error === 'NOT_ENOUGH_REPLICAS' && result.message !== null)) return;
   const found = partitions.find(topic, batch.partition);
   const reason = result.recordErrors[0]?.message ?? result.message;
@@ -46,7 +48,8 @@ function explain(
 ): readonly [message: string, details: object] {
   const config = partition?.log.config;
   const bytes = records?.length;
-  // With a reason, the batch is too large only when it is decompressed, and no setting changes that limit.
+  // If this error has a reason, the batch exceeded the limit on decompressed size, which no setting can change. Only
+  // the error without a reason is caused by `max.message.bytes`.
   if (error === 'MESSAGE_TOO_LARGE' && reason === null) {
     const details = { bytes, setting: 'max.message.bytes', limit: config?.maxMessageBytes };
     return ['records rejected: the batch is too large', details];

@@ -6,7 +6,7 @@
  *     Produce v11          the same                               otherwise TRANSACTION_ABORTABLE
  *     Produce v12 and up   the partition is added implicitly
  *
- * Later batches of an open transaction are not checked, because it was verified when it began.
+ * Later batches of an open transaction are not checked, because the transaction was verified with its first batch.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts';
@@ -51,7 +51,7 @@ export class ProduceVerification {
   ): readonly AppendEntry[] | Promise<readonly AppendEntry[]> {
     const { transactionSettings, partitions } = this.#services;
     if (transactionalId === null) return entries;
-    // Adding happens even if verification is disabled, or the partition would never get the transaction's marker.
+    // The partition is added even if verification is disabled. Otherwise it would never get the transaction's marker.
     const adds = produceVersion >= firstVersionThatAddsPartitions;
     if (!adds && !transactionSettings.verificationEnabled()) return entries;
     const starts = partitions.startTransactionVerification(entries, adds);
@@ -133,8 +133,9 @@ function withVerification(
     case 'not-transactional':
       return entry;
     case 'failed':
-      // This broker may become the partition's leader before the append. The batch must still fail, or it would open a
-      // transaction that the coordinator does not know about.
+      // The error is recorded in the entry, because this broker may become the partition's leader before the append.
+      // The unverified batch would then be accepted, and would open a transaction that the coordinator does not know
+      // about.
       return { ...entry, verification: { kind: 'refused', error: start.error, message: null } };
     case 'ongoing':
       return { ...entry, verification: { kind: 'verified', guard: start.guard } };

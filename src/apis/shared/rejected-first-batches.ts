@@ -7,7 +7,8 @@
  * The batches that directly follow a rejected first batch on its connection are therefore rejected too, once each, and
  * the producer retries all of them in order.
  *
- * No other batch may be rejected; see `rewindsWholeRequest`.
+ * This module must reject no other batch, because an extra error can make kafkajs lose records. See
+ * `rewindsWholeRequest`.
  */
 import type { AppendEntry } from '../../replication/append-records.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
@@ -36,7 +37,9 @@ export class RejectedFirstBatches {
   /** The sequence number that follows the last rejected batch, by connection, producer and partition. */
   readonly #nextSequences = new WeakMap<ConnectionContext, Map<string, number>>();
 
-  /** Call this as soon as an entry fails without being appended, before the connection's next request is screened. */
+  /**
+   * Call this as soon as an entry fails without being appended, and before `screen` sees the connection's next request.
+   */
   rejected(connection: ConnectionContext, entry: AppendEntry, error: ErrorName): void {
     const key = RETRIED_ERRORS.has(error) ? keyOf(entry) : null;
     if (key === null) return;
@@ -48,7 +51,7 @@ export class RejectedFirstBatches {
     if (nextSequences.size > PARTITIONS_PER_CONNECTION_MAX) nextSequences.delete(nextSequences.keys().next().value!);
   }
 
-  /** Returns the entries, with a rejection on each that would overtake a rejected first batch. */
+  /** Returns the entries, and marks as rejected each entry that would overtake a rejected first batch. */
   screen(connection: ConnectionContext, entries: readonly AppendEntry[]): readonly AppendEntry[] {
     const nextSequences = this.#nextSequences.get(connection);
     if (nextSequences === undefined || nextSequences.size === 0) return entries;

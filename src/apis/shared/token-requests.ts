@@ -1,4 +1,4 @@
-/** What the handlers of the delegation token APIs share. */
+/** The services and checks that the handlers of the delegation token APIs share. */
 import type { Controller } from '../../controller/controller.ts';
 import type { TokenExpiryChange } from '../../controller/token-control.ts';
 import type { DelegationTokens } from '../../security/tokens/delegation-tokens.ts';
@@ -14,11 +14,17 @@ export interface TokenServices {
 }
 
 export interface TokenHandler<Req extends MessageSchema, Res extends MessageSchema> extends Handler<Req, Res> {
-  /** Returns the response to a client that may not make this request, or null. `handle` must apply it too. */
+  /**
+   * Returns the error response if the client may not make this request, and null otherwise. `handle` must make the same
+   * check.
+   */
   refusal(request: ValueOf<Req>, context: RequestContext): InputOf<Res> | null;
 }
 
-/** Like `forwarded`, but the broker checks the client first, because an Envelope omits the client's protocol. */
+/**
+ * Like `forwarded`, but the broker calls `refusal` before it forwards the request. The controller cannot make that
+ * check, because an Envelope does not carry the client's security protocol.
+ */
 export function forwardedTokenRequest<Req extends MessageSchema, Res extends MessageSchema>(
   handler: TokenHandler<Req, Res>,
   forwarding: Forwarding,

@@ -33,7 +33,10 @@ export function rejectAllIfOneIsTooLarge(entries: readonly AppendEntry[]): reado
 /** Returns a rejection reason (or null) for each batch, or null if the broker has capacity for all of them. */
 export type Admit = (entries: readonly AppendEntry[], isIdempotent: boolean) => readonly (string | null)[] | null;
 
-/** Rejects the entries that are not admitted. If the client may rewind, one such entry rejects all of them. */
+/**
+ * Rejects the entries that admission control refuses. If the client may be kafkajs, which rewinds the sequence numbers
+ * of the whole request, one refused entry causes all entries to be rejected.
+ */
 export function rejectUnadmitted(
   entries: readonly AppendEntry[],
   admit: Admit,
