@@ -1,4 +1,7 @@
-/** The settings of the authorizer. Apart from its class, Kafka defines them in the authorizer and not in the broker. */
+/**
+ * The settings of the authorizer. Kafka defines only `authorizer.class.name` as a broker setting. The others are
+ * defined by the authorizer class itself.
+ */
 import { ConfigError } from './config-key.ts';
 import type { ConfigFindings } from './given-settings.ts';
 
@@ -6,11 +9,14 @@ const CLASS_NAME = 'authorizer.class.name';
 const SUPER_USERS = 'super.users';
 const ALLOW_IF_NO_ACL = 'allow.everyone.if.no.acl.found';
 
-/** The names that are missing from the table of broker settings, and therefore from DescribeConfigs. */
+/** These settings are not in the table of broker settings, so DescribeConfigs does not list them by default. */
 export const AUTHORIZER_SETTING_NAMES: readonly string[] = [SUPER_USERS, ALLOW_IF_NO_ACL];
 
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
-/** The two ZooKeeper authorizers have the same rules and settings, and many configurations still name them. */
+/**
+ * The two ZooKeeper authorizers are accepted too, because many configurations still name them. They have the same rules
+ * and settings as StandardAuthorizer.
+ */
 const AUTHORIZER_CLASSES = [
   STANDARD_AUTHORIZER,
   'kafka.security.authorizer.AclAuthorizer',

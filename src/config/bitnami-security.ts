@@ -108,11 +108,11 @@ function applySasl(context: ImageContext, protocols: ReadonlyMap<string, string>
   const { settings, findings } = context;
   const setting = (name: string): string | undefined => settings.get(name)?.trim();
   setDefault(context, 'sasl.enabled.mechanisms', PASSWORD_MECHANISMS.join(','));
-  // The image's own JAAS file replaces its variables for users and passwords.
+  // If the image's JAAS file exists, it is used instead of the variables for users and passwords.
   const imageFile = findFile(context, JAAS_FILE);
   setDefault(context, JAAS_FILE_SETTING, imageFile);
   const clients = clientLogins(context);
-  // The image demands an inter-broker login only for a listener that the user has named for that purpose.
+  // The image requires an inter-broker login only if the user has explicitly named an inter-broker listener.
   const hasInterBrokerLogin =
     context.given.has('inter.broker.listener.name') || nodeLogin(context, 'INTER_BROKER') !== undefined;
   const interBroker = hasInterBrokerLogin
@@ -132,7 +132,7 @@ function applySasl(context: ImageContext, protocols: ReadonlyMap<string, string>
       if (!PASSWORD_MECHANISMS.includes(mechanism) || settings.has(name)) continue;
       const isMissing = role === 'CLIENT' ? clients.length === 0 : own === undefined;
       if (imageFile !== undefined || (isMissing && settings.has(JAAS_FILE_SETTING))) continue;
-      // Older images fall back to a password that everyone knows.
+      // A missing password is an error here, whereas older images fall back to a publicly known default password.
       if (isMissing) findings.problem(`Listener ${listener} uses SASL, but ${variable} is not set.`, []);
       settings.set(name, loginModuleText(mechanism, { own, users }));
     }

@@ -35,7 +35,8 @@ const synonymGroups: readonly (readonly BrokerConfigName[])[] = [
 
 /** Returns the name and its synonyms, in order of precedence. */
 export function brokerConfigSynonyms(name: string): readonly string[] {
-  // This synonym is one-way: the scheduler interval is the default of the flush interval, but has no synonym itself.
+  // This synonym applies in one direction only. The flush interval defaults to the scheduler interval, but the
+  // scheduler interval has no synonyms.
   if (name === 'log.flush.interval.ms') return [name, 'log.flush.scheduler.interval.ms'];
   return synonymGroups.find((group) => group.some((member) => member === name)) ?? [name];
 }

@@ -37,7 +37,10 @@ export interface NodeConfigSources {
   readonly clusterSize?: number;
   /** Omit this to skip the directory checks, as for an ephemeral broker. */
   readonly isFormatted?: IsFormatted | undefined;
-  /** What `config.providers` and the images' variables read from. Without it, they find no file and no variable. */
+  /**
+   * The access to files and variables for `config.providers` and for the container images' security variables. If it is
+   * omitted, every file and variable appears to be missing.
+   */
   readonly providerAccess?: ProviderAccess;
 }
 

@@ -35,7 +35,8 @@ export function adviseOnNames(
 }
 
 /**
- * Warns about quotes or a trailing comment in a free-text setting such as `broker.rack`, which accepts them silently.
+ * Warns about quotes or a trailing comment in a free-text setting such as `broker.rack`, where they would silently
+ * become part of the value.
  */
 export function adviseOnValues(given: GivenSettings, findings: ConfigFindings): void {
   for (const [name, { text, typed }] of given) {

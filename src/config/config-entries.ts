@@ -157,7 +157,8 @@ function brokerSynonyms(config: DynamicBrokerConfig, name: string): ConfigSynony
   const add = (source: ConfigSource, textOf: (synonym: string) => string | null | undefined) => {
     for (const synonym of names) {
       const text = textOf(synonym);
-      // The dynamic values still have their references, but the static ones are resolved.
+      // A dynamic value shows only its reference to a config provider. A static value has already been resolved, so it
+      // must be hidden.
       const isHidden = sensitive || (source === configSource.STATIC_BROKER && config.node.provided.has(synonym));
       if (text !== null && text !== undefined) found.push({ name: synonym, value: isHidden ? null : text, source });
     }

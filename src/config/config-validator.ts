@@ -81,7 +81,8 @@ export class ConfigValidator {
   }
 
   /**
-   * Whether APPEND and SUBTRACT make sense for the key. Kafka's controller does not know the types of client metrics.
+   * Whether the config is a list, so that APPEND and SUBTRACT apply to it. This is false for all client metrics
+   * configs, because Kafka's controller does not know their types.
    */
   isList(kind: ConfigResourceKind, name: string): boolean {
     return kind !== 'client-metrics' && findKey(configTables[kind], name)?.type === 'LIST';

@@ -173,7 +173,8 @@ const emptyListAllowed = new Set([
 ]);
 
 /**
- * The client metrics lists may contain duplicates. So may the throttled replica lists, which are checked separately.
+ * The client metrics lists may contain duplicates. The throttled replica lists may too, but they are not listed here
+ * because they are validated separately.
  */
 const duplicatesAllowed = new Set(['match', 'metrics']);
 
@@ -265,7 +266,8 @@ function validateList(name: string, configKey: ConfigKey, { value }: ParsedValue
     throw ConfigError.invalid(name, listText(list), `Use '*' for all replicas, or list them as ${throttledReplicas}`);
   }
   if (valid === 'non-empty list') {
-    // This applies to the quorum's two address lists. Whether they may be empty is checked with process.roles.
+    // Only the quorum's two address lists have this constraint. Whether they may be empty depends on process.roles, so
+    // that is checked together with the roles.
     return;
   }
   if (list.length === 0 && configKey.defaultText !== '' && !emptyListAllowed.has(name)) {

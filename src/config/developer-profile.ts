@@ -42,7 +42,8 @@ export function developerSettings(clusterSize: number): Map<string, string> {
 }
 
 /**
- * Returns the defaults of Bitnami's image, which edits Kafka's sample file and so has one replica for internal topics.
+ * Returns the defaults of Bitnami's image. The image starts from Kafka's sample configuration file, so its internal
+ * topics have one replica.
  * The image's data directory exists only in the image, so the default directory is used instead.
  */
 export function bitnamiSettings(given: GivenSettings): Map<string, string> {
@@ -54,7 +55,8 @@ export function bitnamiSettings(given: GivenSettings): Map<string, string> {
   const list = (name: string): string[] => elementsOf(given.get(name)?.text ?? settings.get(name) ?? '');
   const controllerName = list('controller.listener.names')[0]?.toUpperCase();
   if (controllerName !== undefined && ['broker', 'controller'].every((role) => list('process.roles').includes(role))) {
-    // These are the image's ports. They are bound to loopback, as always when no address is given.
+    // These are the image's default ports. They are bound to loopback, which is Ottla's default when no address is
+    // given.
     const controller = `${controllerName}://${DEFAULT_HOST}:${DEFAULT_PORT + 1}`;
     settings.set('listeners', `PLAINTEXT://${DEFAULT_HOST}:${DEFAULT_PORT},${controller}`);
   }

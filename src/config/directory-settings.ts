@@ -25,7 +25,8 @@ export function checkDirectories(given: GivenSettings, isFormatted: IsFormatted,
     const setting = given.get(name);
     if (setting === undefined || (name === 'log.dir' && given.has('log.dirs'))) continue;
     for (const path of name === 'metadata.log.dir' ? [setting.text.trim()] : elementsOf(setting.text)) {
-      // A flag's path has already been through a shell or a program, so only an unexpanded ~ is checked.
+      // A path from a flag comes from a shell or a program, which has already processed quotes and variables. It is
+      // therefore checked only for an unexpanded ~.
       const mistakes = setting.source === 'flag' ? MISTAKES.slice(0, 1) : MISTAKES;
       const advice = mistakes.find(([pattern]) => pattern.test(path))?.[1];
       if (advice === undefined || isFormatted(path)) continue;

@@ -15,7 +15,8 @@ export function givenInEnvironment(environment: Environment): GivenSettings {
   for (const [variable, text] of Object.entries(environment)) {
     if (text === undefined || !variable.startsWith(PREFIX) || isImageVariable(variable)) continue;
     const name = settingName(variable);
-    // In Bitnami's image the plain spelling is only a fallback.
+    // As in Bitnami's image, a `KAFKA_CFG_…` variable takes precedence over the `KAFKA_…` variable for the same
+    // setting.
     if (name === '' || given.get(name)?.typed.startsWith(BITNAMI_PREFIX) === true) continue;
     given.set(name, { text, source: 'environment', typed: variable, place: variable });
   }

@@ -1,4 +1,4 @@
-/** What the translations of the images' security variables share. */
+/** Types and functions shared by the code that translates the container images' security variables into settings. */
 import type { ListenerContext } from './listener-flags.ts';
 import type { ProviderAccess } from './providers/provider.ts';
 import { readFailure } from './read-failure.ts';
@@ -40,7 +40,7 @@ export function readSecret(
   return null;
 }
 
-/** Sets a setting such that an error about it names the variable. */
+/** Sets a setting and records the variable as its origin, so that an error about the setting names the variable. */
 export function setFromVariable(
   { given, settings }: ImageContext,
   { name, variable }: { readonly name: string; readonly variable: string },

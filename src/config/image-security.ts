@@ -1,14 +1,14 @@
 /**
- * The TLS and SASL variables of container images. This file has those of apache/kafka and Confluent, which name files in
- * a secrets folder, and bitnami-security.ts has Bitnami's. The images ignore a variable that no listener uses. Here it
- * stops the start, because the user expects a protection that would not exist.
+ * The TLS and SASL variables of container images. This file handles those of apache/kafka and Confluent, which name
+ * files in a secrets folder, and bitnami-security.ts handles Bitnami's. The images ignore a variable that no listener
+ * uses. Ottla refuses to start instead, because the user expects a protection that would not exist.
  */
 import { applyBitnamiSecurity, BITNAMI_SASL_VARIABLES, BITNAMI_TLS_VARIABLES } from './bitnami-security.ts';
 import { type ImageContext, JAAS_FILE_SETTING, readSecret, setFromVariable } from './image-context.ts';
 import { listenerProtocols, usesSasl, usesTls } from './listener-protocols.ts';
 
 const SECRETS_DIRECTORY = '/etc/kafka/secrets';
-/** Replaces the images' folder, which does not exist outside a container. */
+/** This variable overrides the images' secrets folder, which does not exist outside a container. */
 const SECRETS_DIRECTORY_VARIABLE = 'OTTLA_SECRETS_DIR';
 const JAAS_OPTION = /-Djava\.security\.auth\.login\.config==?["']?(?:file:(?:\/\/)?)?([^\s"']+)/g;
 const STORE_VARIABLES = /^KAFKA_SSL_(KEY|KEYSTORE|TRUSTSTORE)_(FILENAME|CREDENTIALS)$/;
@@ -74,7 +74,8 @@ export function checkPlaintextAllowed({ environment, settings, findings }: Image
 function applySecretFiles(context: ImageContext): void {
   const { environment, given } = context;
   const directory = environment[SECRETS_DIRECTORY_VARIABLE] || SECRETS_DIRECTORY;
-  // The images translate the variables only for such a listener name. Otherwise the user's own settings stay.
+  // The images translate these variables only if an advertised listener's name ends in SSL. Without such a listener, a
+  // setting that the user gave directly takes precedence over its variable.
   const isTranslated = environment['KAFKA_ADVERTISED_LISTENERS']?.includes('SSL://') === true;
   for (const [variable, name] of SECRET_FILES) {
     const fileName = environment[variable];

@@ -62,7 +62,8 @@ function clusterIdOf(environment: Environment, findings: ConfigFindings): string
 /** Parses wurstmeister's KAFKA_CREATE_TOPICS, a comma-separated list of `name:partitions:replicas[:cleanup.policy]`. */
 function topicsOf(environment: Environment, findings: ConfigFindings): StartTopic[] {
   const separator = environment['KAFKA_CREATE_TOPICS_SEPARATOR'] || ',';
-  // The image splits on each character of the separator, and its manual writes a line break in shell syntax.
+  // The image treats each character of the separator as a delimiter. Its manual gives a line break as `$'\n'`, so that
+  // shell syntax is accepted too.
   const characters = [...separator.replace(/^\$+'\\n'$/, '\n'), '\n'];
   const entries = characters
     .reduce(

@@ -48,7 +48,7 @@ export function dropObsolete(given: GivenSettings, findings: ConfigFindings): vo
     const classes = setting?.text.split(',').map((text) => text.trim()) ?? [];
     const foreign = classes.filter((text) => text !== '' && (text !== JMX_REPORTER || name !== 'metric.reporters'));
     if (setting === undefined || foreign.length === 0) continue;
-    // Validation refuses an empty element, as Kafka does.
+    // A list with an empty element is left unchanged, so that validation rejects it later, as Kafka does.
     if (classes.includes('')) continue;
     given.delete(name);
     findings.warn(`${setting.typed} is ignored, because Ottla runs no Java classes; use --metrics-port instead`, {
@@ -58,8 +58,8 @@ export function dropObsolete(given: GivenSettings, findings: ConfigFindings): vo
 }
 
 /**
- * Translates `port`, `host.name`, `advertised.port` and `advertised.host.name`, and a `broker.id` that ZooKeeper would
- * choose.
+ * Translates the legacy settings `port`, `host.name`, `advertised.port` and `advertised.host.name`. It also removes
+ * `broker.id=-1`, which asks ZooKeeper to generate an id.
  */
 export function translateAddresses(given: GivenSettings, findings: ConfigFindings): void {
   if (given.get('broker.id')?.text.trim() === '-1') given.delete('broker.id');
@@ -86,7 +86,7 @@ export function translateAddresses(given: GivenSettings, findings: ConfigFinding
     if (origin === undefined || given.has(name)) return;
     given.set(name, { ...origin, text: `PLAINTEXT://${formatEndpoint({ host: hostText, port: Number(portText) })}` });
   };
-  // As in Kafka, the newer settings win.
+  // As in Kafka, `listeners` and `advertised.listeners` take precedence over the legacy settings.
   if (!given.has('advertised.listeners')) set('listeners', host ?? port, host?.text, port?.text);
   const listenerPort = /PLAINTEXT:\/\/[^,]*:(\d+)/.exec(given.get('listeners')?.text ?? '')?.[1];
   set(
@@ -97,7 +97,10 @@ export function translateAddresses(given: GivenSettings, findings: ConfigFinding
   );
 }
 
-/** Lowers replica counts to 1. A broker configured for a ZooKeeper cluster runs alone here, so it cannot have more. */
+/**
+ * Lowers replica counts to 1. A broker that was configured for a ZooKeeper cluster runs as a single node in Ottla, so a
+ * partition cannot have more than one replica.
+ */
 export function fitToOneBroker(
   given: GivenSettings,
   topics: readonly StartTopic[],

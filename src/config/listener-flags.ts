@@ -117,7 +117,7 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
       `clients are sent to ${advertisedAs(client).host}; if that is not this machine, add --advertise localhost:${port ?? client.port}`,
     );
   }
-  // If the user listed the listeners, their order decides which one is shown.
+  // If the user set `listeners` and gave neither --port nor --advertise, the first candidate in that list is returned.
   return ((port ?? advertise) === null && given.has('listeners') ? candidates[0]! : client).name;
 }
 
@@ -127,7 +127,10 @@ function read(text: string | undefined): NamedEndpoint[] | null {
   return listeners.length === 0 || listeners.includes(null) ? null : (listeners as NamedEndpoint[]);
 }
 
-/** Returns true for a broker-only KRaft node that advertises only PLAINTEXT, which keeps Kafka's default listener. */
+/**
+ * Whether the node keeps Kafka's default value of `listeners`. This is true for a broker-only KRaft node that
+ * advertises only PLAINTEXT.
+ */
 function keepsDefault({ profile, settings }: ListenerContext, advertised: readonly NamedEndpoint[]): boolean {
   const isController = settings.get('process.roles')?.includes('controller') === true;
   return profile === 'kafka' && !isController && advertised.every(({ name }) => name === 'PLAINTEXT');

@@ -28,7 +28,10 @@ export function loginModuleSetting(listenerName: string, mechanism: string): str
   return `listener.name.${listenerName}.${mechanism}.sasl.jaas.config`.toLowerCase();
 }
 
-/** The `$` of `${` is escaped too, because `config.providers` would take it for a reference. */
+/**
+ * Quotes a JAAS option value. The `$` of `${` is escaped too, because `config.providers` would otherwise treat it as
+ * the start of a reference.
+ */
 function quoted(text: string): string {
   const octal = (character: string): string => `\\${character.charCodeAt(0).toString(8).padStart(3, '0')}`;
   return `"${text.replace(/["\\]/g, '\\$&').replace(/\p{Cc}|\$(?=\{)/gu, octal)}"`;

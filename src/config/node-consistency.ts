@@ -30,7 +30,8 @@ export function checkTopology(config: NodeView, findings: ConfigFindings): void 
     findings.problem('node.id and broker.id differ. Remove broker.id, or give both the same value.');
   }
   checkSettings(config, findings);
-  // Each of these stops at its first failed rule, because later failures would only be consequences of it.
+  // Each of these checks stops at its first violated rule, because later violations would only be consequences of the
+  // first.
   findings.attempt(() => assertQuorumIsNamed(config));
   findings.attempt(() => assertQuorum(config));
   findings.attempt(() => assertListeners(config));

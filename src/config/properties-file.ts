@@ -31,8 +31,9 @@ export function givenInFile(file: PropertiesFile | string): GivenSettings {
 }
 
 /**
- * If an inline PEM key lacks the backslashes that continue it, each of its lines becomes the name of an unknown
- * setting. Names are logged, so such a line is named after its place in the file.
+ * Detects a line of Base64 text. If an inline PEM key lacks its line-continuation backslashes, each of its lines is
+ * parsed as the name of an unknown setting. Unknown names are logged, so the caller replaces such a name with the
+ * line's location to keep the key out of the log.
  */
 function isBase64Line(name: string, value: string): boolean {
   return /^[A-Za-z0-9+/]+$/.test(name) && /[^a-z]/.test(name) && /^=?\s*$/.test(value);
@@ -68,16 +69,16 @@ export function checkEncoding(
 }
 
 /**
- * Decodes the bytes in the other encoding. A byte order mark is dropped, or it would hide the setting on the first
- * line.
+ * Decodes a UTF-8 file as ISO-8859-1, and any other file as UTF-8. A byte order mark is dropped, because it would
+ * otherwise become part of the setting name on the first line.
  */
 function misread(bytes: Buffer): string {
   return bytes.toString(isUtf8(bytes) ? 'latin1' : 'utf8').replace(/^(\xef\xbb\xbf|\ufeff)/, '');
 }
 
 /**
- * Rejects an env file or a Compose file. Both parse as properties, but all their settings, even security, would be
- * lost.
+ * Rejects an env file or a Compose file. Both can be parsed as a properties file, but all their settings would be
+ * ignored, including the security settings.
  */
 export function refuseVariablesInFile(given: GivenSettings, findings: ConfigFindings): void {
   if (given.get('services')?.source === 'file') {

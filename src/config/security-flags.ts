@@ -1,6 +1,7 @@
 /**
  * Translates `--tls`, `--user` and `--acl` into Kafka's settings. Every listener gets the same protocol and the same
- * users, including the controller and inter-broker listeners, so that no port is a way around the others.
+ * users, including the controller and inter-broker listeners, so that a client cannot bypass security through another
+ * port.
  */
 import { elementsOf } from './config-value.ts';
 import type { ListenerContext } from './listener-flags.ts';
@@ -58,7 +59,7 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
   if (sasl === null) return;
   const { users, node } = sasl;
   settings.set('sasl.enabled.mechanisms', PASSWORD_MECHANISMS.join(','));
-  // Unlike a SCRAM credential, a PLAIN login cannot be replaced through the admin API.
+  // The nodes log in with PLAIN, because a SCRAM credential could be replaced through the admin API.
   settings.set('sasl.mechanism.inter.broker.protocol', 'PLAIN');
   settings.set('sasl.mechanism.controller.protocol', 'PLAIN');
   for (const mechanism of PASSWORD_MECHANISMS) {
@@ -66,13 +67,13 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
     for (const name of listenerNames) settings.set(loginModuleSetting(name, mechanism), text);
   }
   if (acl) settings.set('authorizer.class.name', STANDARD_AUTHORIZER);
-  // The nodes need their rights under an authorizer that the user configured, too.
+  // The nodes must be super users under any authorizer, including one that the user configured without --acl.
   if (!settings.get('authorizer.class.name')?.trim()) return;
   const superUsers = [...(acl ? users.slice(0, 1) : []), node].map(({ username }) => `User:${username}`);
   settings.set('super.users', [...superUsers, settings.get('super.users')?.trim()].filter(Boolean).join(';'));
 }
 
-/** A listener named PLAINTEXT that is not plaintext would mislead everyone who reads a log line or a metric. */
+/** Renames the PLAINTEXT listener, because that name on a secured listener would be misleading in logs and metrics. */
 function renamePlaintextListener(settings: Map<string, string>, name: string): void {
   for (const setting of ['listeners', 'advertised.listeners', 'inter.broker.listener.name', 'early.start.listeners']) {
     const text = settings.get(setting);

@@ -10,8 +10,8 @@ import { parseBootstrapServers, parseVoters, splitListener } from './listeners.t
 import { ottlaConfigs } from './ottla-configs.ts';
 
 /**
- * Reports missing required settings, and fills in likely values so that validation can continue. Returns true if it
- * did.
+ * Reports missing required settings, and fills in likely values so that validation can continue. Returns true if any
+ * required setting was missing.
  */
 export function completeRequired({ given, settings, findings }: ComposedSettings): boolean {
   const isController = settings.get('process.roles')?.includes('controller') === true;
@@ -42,7 +42,8 @@ function checkValue(name: string, text: string): void {
   try {
     parseConfig(name, configKey, text);
     checkElements(name, text);
-    // Listener settings are parsed together later, where the error could not name the real cause.
+    // Shell or YAML syntax in a listener setting is rejected here, so that the error includes the advice. The later
+    // check of all listener settings together would fail too, but with a message that does not mention the syntax.
     if (advice !== null && /^[a-z.]*listener(s|\.names?|\.security\.protocol\.map)$/.test(name)) {
       throw new ConfigError(`${name} is ${text}`);
     }

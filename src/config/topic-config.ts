@@ -81,7 +81,10 @@ function topicDefault(broker: BrokerSettings, name: TopicConfigName): ParsedValu
   }
 }
 
-/** Keeps the setting's exact text if the value came from it, because a number cannot represent Long.MAX_VALUE. */
+/**
+ * If `value` came from the setting `exact`, this keeps the setting's text, because a JavaScript number cannot represent
+ * Long.MAX_VALUE.
+ */
 function numberValue(value: number, exact: ParsedValue): ParsedValue {
   return exact.value === value ? exact : { value, text: String(value) };
 }
