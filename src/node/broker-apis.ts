@@ -50,7 +50,10 @@ export interface BrokerApisOptions {
   readonly clusterId: string;
   /** If true, no advertised listeners are configured, and each client is given the address that it connected to. */
   readonly advertisesDialledAddress: boolean;
-  /** Returns a size limit for a response, within the bounds. It shrinks as unsent responses accumulate. */
+  /**
+   * Returns a size limit for a response, between `bytesMin` and `bytesMax`. The limit shrinks as unsent responses
+   * accumulate.
+   */
   readonly responseSizeLimit: (bytesMin: number, bytesMax: number) => number;
   readonly logDirectories: LogDirectories;
   readonly controller: Controller;

@@ -52,7 +52,7 @@ export class BrokerRole {
     this.#quorum = options.metadataQuorum;
   }
 
-  /** It is null until the broker's registration is in its metadata image. */
+  /** The broker's lifecycle, or null until the broker's registration appears in its metadata image. */
   get lifecycle(): BrokerLifecycle | null {
     return this.#lifecycle;
   }
@@ -76,7 +76,8 @@ export class BrokerRole {
 
     await Promise.all([quorum.registerController(), lifecycle.register()]);
     this.#startPresence(lifecycle.brokerEpoch);
-    // An earlier image may still show this broker as leader in its old epoch, although its log may have lost its tail.
+    // Wait for an image that contains the new registration. An earlier image may still show this broker as a leader
+    // from before its restart, and the broker must not act on that, because its log may have lost its tail.
     await quorum.waitForRegistration(lifecycle.brokerEpoch);
 
     // Any log that this image does not assign to the broker is marked as stray.
@@ -85,7 +86,8 @@ export class BrokerRole {
     monitoring.state = 'RECOVERY';
     await logDirectories.loadLogs((found) => broker.wantedLog(found));
     storage.onWritesPaused = (log) => broker.writesPaused(log);
-    // This includes the directories that failed during startup, which the controller may have registered as online.
+    // The listener is also called for directories that failed during startup, because the controller may have
+    // registered those as online.
     storage.failures.listen(({ directoryId, error }) => {
       broker.failStorage(error);
       reports.failed(directoryId);
@@ -108,7 +110,10 @@ export class BrokerRole {
     return broker;
   }
 
-  /** Makes a stop run the controlled shutdown before it stops the components started so far. It runs only once. */
+  /**
+   * Adds the controlled shutdown to the stop sequence, ahead of the components that have started so far. The controlled
+   * shutdown runs only once, even if it is added twice.
+   */
   addControlledShutdown(): void {
     const lifecycle = this.#lifecycle;
     if (lifecycle === null) return;

@@ -170,7 +170,7 @@ export class BrokerParts {
     this.#image = image;
     this.#applyConfigs(changes);
     if (changes.clientQuotasChanged) this.#options.quotas.update(image.clientQuotas.values());
-    // Usually there is nothing to await, and the rest runs synchronously.
+    // `apply` usually returns no promise, in which case the rest of this method runs synchronously.
     const applied = this.#partitions.apply(changes);
     if (applied !== undefined) await applied;
     if (changes.changedBrokers.length > 0) {

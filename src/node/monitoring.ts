@@ -60,7 +60,7 @@ export interface WatchedBroker extends Omit<WatchedNode, 'servers'> {
 }
 
 export class Monitoring {
-  /** It is null if metrics are disabled, in which case requests are not measured. */
+  /** The request metrics, or null if metrics are disabled, in which case requests are not measured. */
   readonly requests: RequestMetricsTable | null;
   state: NodeState = 'STARTING';
   readonly #options: MonitoringOptions;
@@ -76,7 +76,7 @@ export class Monitoring {
     if (this.requests !== null) this.#sources.push(this.requests.collect);
   }
 
-  /** It is null while the monitoring port is not open. */
+  /** The monitoring port, or null while it is not open. */
   get port(): number | null {
     return this.#server?.port ?? null;
   }
@@ -110,7 +110,8 @@ export class Monitoring {
         import('../http/process-metrics.ts'),
         import('../http/process-view.ts'),
       ]);
-    // This goes first because it throws if its package is missing, and at this point nothing needs closing.
+    // This is loaded first because it throws if its npm package is missing, and nothing has been opened yet that would
+    // need closing.
     const exposition = loadExposition(this.#sources, timer);
     const telemetry = new ClientTelemetry({ clock, timer, random, logger, maxBytes: telemetryMaxBytes });
     this.#telemetry = telemetry;

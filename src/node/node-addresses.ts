@@ -52,7 +52,10 @@ export class NodeAddresses {
     return this.#config.advertisedBrokerListeners.map((listener) => this.#reachable(listener));
   }
 
-  /** A single-node cluster opens no controller port, but its voter record must name one. */
+  /**
+   * The controller listeners to advertise. A single-node cluster opens no controller port, but still needs an endpoint
+   * for its entry in the voter set.
+   */
   get controllerListeners(): Listener[] {
     const listeners = this.#config.advertisedControllerListeners.map((listener) => this.#reachable(listener));
     if (listeners.length > 0) return listeners;

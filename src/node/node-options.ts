@@ -51,7 +51,10 @@ export interface NodeOptions {
   readonly observer?: NodeObserver;
   /** Called once the data directories are locked and formatted. An error that it throws fails the start. */
   readonly onDirectoriesLocked?: () => void;
-  /** Aborts when nodes that were started together with this one have failed, so that it stops waiting for a quorum. */
+  /**
+   * This signal aborts if nodes that were started together with this node have failed. This node then stops waiting for
+   * a quorum.
+   */
   readonly othersFailed?: AbortSignal;
   /** Called after a fatal error has stopped the node. */
   readonly onFatal?: (error: Error) => void;

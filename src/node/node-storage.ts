@@ -26,7 +26,10 @@ import { initialQuorum } from './settings/quorum-settings.ts';
 const TAIL_CACHE_BYTES_MAX = 32 * 1024 * 1024;
 const TAIL_CACHE_BYTES_MAX_PER_LOG = 8 * 1024 * 1024;
 const OPEN_FILES_MAX = 500;
-/** The memory that a broker under load needs besides its data: code, heap, the tail cache and uncollected requests. */
+/**
+ * The memory that a broker under load needs besides its data: code, heap, the tail cache, and request buffers that have
+ * not been garbage-collected yet.
+ */
 const WORKING_BYTES = 192 * 1024 * 1024;
 const DEFAULT_LIMIT_BYTES_MIN = 16 * 1024 * 1024;
 
@@ -48,7 +51,10 @@ export class NodeStorage {
   readonly #metadataPath: string;
   readonly #memoryLimit: MemoryLimit | undefined;
   #logDirectories: LogDirectories | null = null;
-  /** Null if the directories were formatted before, or belong to a local cluster, which undoes its own start. */
+  /**
+   * Tracks what a first start writes, so that a failed start can be undone. It is null if the directories were already
+   * formatted, or if they belong to a local cluster, which cleans up after a failed start by itself.
+   */
   #firstStart: FirstStart | null = null;
 
   constructor(node: NodeContext, options: NodeStorageOptions) {
@@ -178,7 +184,10 @@ export function newMemoryFileSystem({
   return new MemoryFileSystem({ nowMs: () => clock.nowMs(), nextIteration });
 }
 
-/** By default, the brokers of a local cluster share half of the available memory beyond their working memory. */
+/**
+ * Creates the limit on an ephemeral broker's data. By default, the available memory is divided equally among the
+ * brokers of a local cluster. Each broker may fill half of what remains of its share after WORKING_BYTES.
+ */
 function newMemoryLimit(fileSystem: MemoryFileSystem, { config, logger }: NodeContext): MemoryLimit {
   const defaultBytes = (): number => Math.floor((availableMemoryBytes() / config.clusterSize - WORKING_BYTES) / 2);
   const limitBytes = config.ephemeralMaxBytes ?? Math.max(DEFAULT_LIMIT_BYTES_MIN, defaultBytes());

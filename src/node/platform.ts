@@ -11,7 +11,7 @@ import { type Listen, listenTcp } from '../net/listening-socket.ts';
 import { type NodeSocketFactory, openNodeSocket } from '../net/node-socket.ts';
 import type { Machine } from '../net/request-coalescing.ts';
 
-/** Enough for a few 1 MiB responses in flight at once. */
+/** The capacity of the read buffer pool, which is enough for a few 1 MiB responses in flight at once. */
 const READ_BUFFERS_BYTES_MAX = 8 * 1_048_576;
 
 export interface Platform {

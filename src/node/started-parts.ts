@@ -19,7 +19,10 @@ export class StartedParts {
     this.#logger = logger;
   }
 
-  /** Throws if `end` has already been called, which aborts startup. Call `end` again to stop the part just added. */
+  /**
+   * Adds a component. If `end` has already been called, this throws in order to abort startup, and the caller must call
+   * `end` again to stop the component that it has just added.
+   */
   push(part: StartedPart): void {
     this.#parts.push(part);
     if (this.#hasEnded) throw new Error('the node was stopped during startup');
@@ -32,7 +35,7 @@ export class StartedParts {
       try {
         await (how === 'kill' ? (kill ?? stop) : stop)();
       } catch (error) {
-        // The rest must still be stopped: the next start recovers what could not be closed.
+        // The remaining components must still be stopped. The next start recovers whatever was not closed cleanly.
         this.#logger.error(`failed to stop the ${name}`, { error: errorStack(error) });
       }
     }

@@ -60,7 +60,8 @@ export class NodePeers {
   /** Loads the node's credentials. Rejects with ConfigError if one is missing. */
   async start(): Promise<void> {
     const { isBroker, isController, controllerListeners } = this.#options.config;
-    // No other node can join a controller that has no listener, so this one never opens a connection.
+    // A controller without a controller listener is a single-node cluster. It never connects to another node, so it
+    // needs no credentials.
     if (isController && controllerListeners.length === 0) return;
     await this.loadLogin('controller');
     if (isBroker) await this.loadLogin('interBroker');
@@ -130,7 +131,10 @@ export class NodePeers {
     }
   }
 
-  /** As in Kafka, the stores for an HTTPS endpoint are `ssl.*` options of the login module, and not the listener's. */
+  /**
+   * As in Kafka, the connection to an HTTPS token endpoint uses the `ssl.*` options of the login module, and not the
+   * listener's key store and trust store.
+   */
   async #tokenPoster(url: URL, { options }: LoginModule, settings: ListenerSettings) {
     const { config, readFile } = this.#options;
     const withoutStores = [...config.settings].filter(([name]) => !/(^|\.)ssl\./.test(name));

@@ -44,7 +44,10 @@ export function metadataLogSettings(config: NodeConfig): LogConfig {
   });
 }
 
-/** The quorum to format a new node for. A controller without static voters forms a dynamic quorum by itself. */
+/**
+ * Returns the initial quorum that is written when a new node's directories are formatted. A controller without static
+ * voters becomes the only voter of a dynamic quorum.
+ */
 export function initialQuorum(config: NodeConfig, addresses: NodeAddresses): FormatOptions['quorum'] {
   if (config.quorumVoters.length > 0 || !config.isController) return { kind: 'static' };
   const endpoints = addresses.controllerListeners.map(({ name, host, port }) => ({ name, host, port }));
