@@ -1,6 +1,7 @@
 /**
- * Queues the new connections of one listener. Each waits for the previous one, for the connection rate limits, and for
- * a free slot below `max.connections`. Queued connections are open but not read, as in the kernel's backlog.
+ * Queues the new connections of one listener. A connection is admitted after all earlier ones, once the connection rate
+ * limits allow it and the count is below `max.connections`. Queued connections are open but not read, as in the
+ * kernel's backlog.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { ClientSocket } from './listening-socket.ts';
@@ -40,7 +41,7 @@ export class AcceptQueue {
     if (this.#wait === null && this.#sockets.length === 1) this.#next();
   }
 
-  /** A connection has closed, or the limits have changed. */
+  /** Call this when a connection has closed or the limits have changed, so that queued connections can proceed. */
   resume(): void {
     if (!this.#waitsForCapacity) return;
     this.#waitsForCapacity = false;

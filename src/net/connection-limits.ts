@@ -1,8 +1,9 @@
 /**
  * Limits on the number and the creation rate of connections, per broker, listener and IP address (KIP-402, KIP-612).
  *
- * A new connection is checked first against the rates and then the counts of the broker and the listener, and waits if
- * one is exceeded. It is then checked against the rate and the count of its address, and is closed if one is exceeded.
+ * A new connection is first checked against the rate limits and then the count limits of the broker and the listener.
+ * It waits if one of those is exceeded. It is then checked against the rate and count limits of its IP address, and is
+ * closed if one of those is exceeded.
  *
  * If there are several listeners, the inter-broker listener is subject only to its own limits. Changes to the limits
  * take effect immediately.
@@ -87,7 +88,10 @@ export class ConnectionLimits {
     return Math.max(brokerMs, delayed(rate, ofListener.ratePerSecondMax, nowMs, this.#delayMsMax));
   }
 
-  /** The `max.connections` that keeps new connections of the listener waiting; null while there is capacity. */
+  /**
+   * Returns the `max.connections` limit that currently blocks new connections on this listener, or null if there is
+   * capacity.
+   */
   reachedLimit(listener: string): string | null {
     const { countMax } = this.#settings;
     const ofListener = this.#ofListener(listener).countMax;
@@ -127,8 +131,8 @@ export class ConnectionLimits {
   }
 
   /**
-   * Applies the address's rate quota. A connection that it rejects does not count towards the broker and listener
-   * rates.
+   * Applies the address's rate quota. A connection that this quota rejects does not count towards the rates of the
+   * broker and the listener.
    */
   #delayOfAddress(listener: string, address: string): number {
     const { rateByAddressMax } = this.#settings;

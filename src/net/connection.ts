@@ -15,9 +15,9 @@
  * - The memory of all connections together is limited (server-memory.ts). A request that does not fit stays in the
  *   kernel.
  * - A throttled client gets its response immediately, and its next request waits for the throttle time (KIP-219).
- * - On a SASL listener, every frame passes through the SaslSession. Until the client is authenticated, the next frame is
- *   not examined before the previous one has its reply, frames are small and take no request memory, nothing is
- *   coalesced, and the first login has a deadline.
+ * - On a SASL listener, every frame passes through the SaslSession. Until the client is authenticated, frames are
+ *   handled strictly one at a time and are never coalesced. They must be small, and they reserve no request memory. The
+ *   first login has a deadline.
  * - An invalid frame or request closes the connection with one log line, and does not affect other connections.
  */
 import { type BufferPool, POOLED_SIZE_MIN } from '../base/buffer-pool.ts';
@@ -48,7 +48,10 @@ const SLICE_MS = 2;
 const PIPELINED_REQUESTS_MAX = 256;
 const PIPELINED_BYTES_MAX = 32 * 1024 * 1024;
 const LOGIN_TIMEOUT_MS = 30_000;
-/** kafka-python drops a response that arrives together with the end of the stream, so the client may close first. */
+/**
+ * How long the socket stays open after a failed login, so that the client can close it first. kafka-python drops a
+ * response that arrives together with the end of the stream.
+ */
 const LINGER_MS = 1000;
 
 interface Pending {
@@ -163,7 +166,7 @@ export class Connection implements SlowReader {
 
   /**
    * The monotonic time of the last activity. A connection with a request in flight counts as active, unless the client
-   * has closed its side: the client may be gone, and its request could wait for weeks.
+   * has closed its side. Such a client may be gone, and its request could otherwise keep the connection open for weeks.
    */
   lastActiveMs(): number {
     const waitsForUs =
@@ -238,7 +241,8 @@ export class Connection implements SlowReader {
     const beginsProduce = this.#decoder.betweenFrames && isProduce(chunk, LENGTH_BYTES);
     this.#decoder.push(chunk);
     if (this.#yielding) return;
-    // Only the first chunk is delayed for coalescing. Another chunk or the end of the stream is processed immediately.
+    // Only the first chunk of a Produce request is delayed for coalescing. A later chunk, or the end of the stream, is
+    // processed immediately.
     if (beginsProduce && this.#coalesce !== undefined && !this.#isLoggingIn)
       this.#coalesce(chunk.length, () => this.#pump());
     else this.#pump();
@@ -369,7 +373,8 @@ export class Connection implements SlowReader {
     }
     const times = this.peer.requestTimes ?? null;
     times?.received(this.#waitingSinceMs);
-    // A bare SASL message may start with the same two bytes as a Produce request.
+    // Nothing is pipelined during a login, because a raw SASL message may start with the same two bytes as a Produce
+    // request.
     const mayPipeline = isProduce(frame) && !this.#isLoggingIn;
     if (!(reply instanceof Promise)) {
       if (reservedBytes > 0) this.#memory.releaseRequest(reservedBytes);

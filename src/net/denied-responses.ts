@@ -14,7 +14,7 @@ const CLUSTER_DENIED = errorCode('CLUSTER_AUTHORIZATION_FAILED');
 /** A follower without ClusterAction gets this error for each partition. */
 const TOPIC_DENIED = errorCode('TOPIC_AUTHORIZATION_FAILED');
 
-/** A node is denied every item of a request or none, so the first item is enough. */
+/** Only the first item of a response is examined, because a node is denied either all items of a request or none. */
 export function isDenial(response: object): boolean {
   const { errorCode: code, responses, markers, topics, partitions }: Part = response;
   if (code === CLUSTER_DENIED || code === TOPIC_DENIED) return true;

@@ -8,14 +8,14 @@
  * never larger than INITIAL_CAPACITY or GROWTH times the bytes that have actually arrived.
  */
 export const LENGTH_BYTES = 4;
-/** The most memory that is allocated on the strength of a declared length alone. */
+/** The maximum number of bytes that is allocated for a frame before its content has arrived. */
 const INITIAL_CAPACITY = 64 * 1024;
 const GROWTH = 4;
 /** Larger frames are copied incrementally as they arrive, so that one big copy does not block the event loop. */
 const COPIED_AT_ONCE_MAX = 2 * 1024 * 1024;
 /**
- * Chunks are kept uncopied only if they average this size. Each has a few hundred bytes of overhead, and a client may
- * send one byte at a time.
+ * Chunks are retained without copying only if their average size is at least this. Each retained chunk has a few
+ * hundred bytes of overhead, and a client may send one byte at a time.
  */
 const KEPT_CHUNK_BYTES_MIN = 4096;
 
@@ -65,8 +65,8 @@ export class FrameDecoder {
   }
 
   /**
-   * The next whole frame without its length, or null when more bytes are needed. `saslSizeMax` is a further limit while
-   * the client is not authenticated. Throws FrameError.
+   * Returns the next complete frame without its length prefix, or null if more bytes are needed. `saslSizeMax` is an
+   * additional size limit that applies while the client is not authenticated. Throws FrameError.
    */
   next(saslSizeMax?: number): Buffer | null {
     if (this.#frameSize === -1 && !this.#readLength(saslSizeMax)) return null;

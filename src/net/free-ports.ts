@@ -3,16 +3,17 @@ import { createServer, type Server } from 'node:net';
 import type { Random } from '../base/random.ts';
 
 /**
- * The ports lie below the ephemeral range (from 32768 on Linux and 49152 elsewhere). An outgoing connection could take
- * an ephemeral port before it is bound, or while its owner restarts.
+ * The ports are chosen below the ephemeral range, which starts at 32768 on Linux and at 49152 elsewhere. An ephemeral
+ * port is not safe, because an outgoing connection could take it before the broker binds it, or while the broker
+ * restarts.
  */
 const FIRST_PORT = 20_000;
 const PORT_COUNT = 12_000;
 const ATTEMPTS_MAX = 1_000;
 
 /**
- * Reserves ports on 127.0.0.1 against other FreePorts instances in any process, even before they are bound. Only even
- * ports are handed out, and each is reserved by listening on the odd port above it.
+ * Reserves ports on 127.0.0.1, so that no other FreePorts instance in any process picks them, even before they are
+ * bound. Only even ports are handed out, and each is reserved by listening on the odd port above it.
  */
 export class FreePorts {
   readonly #random: Random;

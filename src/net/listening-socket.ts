@@ -30,8 +30,9 @@ export type Listen = (
 const SOCKET_HIGH_WATER_MARK = 64 * 1024;
 
 /**
- * Whether a server accepts connections at this address. This detects a server that listens on all addresses: Linux then
- * refuses to bind the specific address, but other systems allow it, and the new listener takes the other's clients.
+ * Whether a server accepts connections at this address. This detects another server that listens on the wildcard
+ * address. Linux refuses to bind a specific address on the same port, but other systems allow it, and the new listener
+ * would then take over that server's clients.
  */
 export function isServed(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {

@@ -92,7 +92,10 @@ export class NodeConnection implements NodeClient {
   #versions: NodeVersions | null = null;
   /** When the SASL session stops being usable, on the monotonic clock. It is null if the session does not end. */
   #usableUntilMs: number | null = null;
-  /** A new connection carries at least one request, however short its session is. */
+  /**
+   * True until the connection has sent a request. A new connection may send one request even if its SASL session is
+   * about to end.
+   */
   #isNew = false;
   #waiting: Request[] = [];
   #inFlight: InFlightRequest[] = [];
@@ -173,7 +176,10 @@ export class NodeConnection implements NodeClient {
     if (this.#versions !== null) this.#isNew = false;
   }
 
-  /** Unlike re-authentication (KIP-368), a new connection has no rate limit and also presents a renewed certificate. */
+  /**
+   * Replaces the connection before its SASL session ends. This is used instead of re-authentication (KIP-368), which is
+   * rate-limited and cannot present a renewed TLS certificate.
+   */
   #reconnect(): void {
     this.#socket?.destroy();
     this.#versions = null;

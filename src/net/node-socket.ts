@@ -4,8 +4,8 @@ import { type ClientTls, tlsErrorText, verificationOptions } from './tls-context
 
 export interface SocketEvents {
   /**
-   * With TLS, this is called once the server has been verified, and with SASL after the login. If the SASL session
-   * ends, requests may be sent until `usableUntilMs` on the monotonic clock.
+   * Called when the socket is ready for requests: after the server has been verified (TLS) and after the login (SASL).
+   * If the SASL session has a limited lifetime, requests may be sent until `usableUntilMs` on the monotonic clock.
    */
   connected(usableUntilMs?: number): void;
   data(chunk: Buffer): void;
@@ -44,7 +44,7 @@ export const openNodeSocket: NodeSocketFactory = ({ host, port, tls }, events) =
   socket.on('data', (chunk: Buffer) => events.data(chunk));
   socket.on('error', (error) => {
     failure ??= error;
-    // A TLS socket stays open after a fatal alert.
+    // The socket is destroyed explicitly, because a TLS socket stays open after a fatal alert.
     socket.destroy();
   });
   socket.on('close', () => {

@@ -36,8 +36,8 @@ const CHECK_MS = 250;
 /** The shorter interval used while coalescing is off, so that a burst is detected before it ends. */
 const EARLY_CHECK_MS = 25;
 /**
- * Early checks stop after this many in a row find an idle core. The first says little, because it covers all the time
- * since the previous burst.
+ * The checks at the shorter interval (early checks) stop after this many in a row have found an idle core. One check is
+ * not enough, because the first one measures CPU usage over the whole quiet period since the previous burst.
  */
 const EARLY_CHECKS_MAX = 4;
 /** An event-loop iteration with this many requests or bytes is already efficient, so no sleep follows it. */
@@ -50,8 +50,8 @@ const MANY_CLIENTS_COUNTED = 256;
 const PASS_SHARE_OF_CLIENTS = 0.25;
 const MANY_SLEEP_MS_MAX = 1;
 /**
- * The many-producers mode ends after this many consecutive passes with less than half of the expected producers. The
- * load has gone, and the remaining clients should not be delayed.
+ * The many-producers mode ends after this many consecutive passes with less than half of the expected producers. Such
+ * passes show that the load has dropped, and further sleeps would only delay the remaining clients.
  */
 const SPARSE_PASSES_MAX = 4;
 /**
@@ -63,8 +63,8 @@ const PIPELINE_REQUESTS_PER_MS_MIN = 0.5;
 const PIPELINE_SLEEP_MS_MAX = 0.5;
 const PIPELINE_SLEEP_REQUESTS = 2;
 /**
- * Each request that directly follows one from the same client earns this many sleeps. Sleeps that coalesce nothing
- * therefore stop soon, for example with a client that sends only occasional bursts.
+ * Sleeps are limited by a credit, which grows by this much for each request that directly follows another from the same
+ * client. If sleeping coalesces nothing, as with a client that sends only occasional bursts, the credit soon runs out.
  */
 const SLEEPS_EARNED = 3;
 const SLEEPS_EARNED_MAX = 32;
@@ -72,7 +72,10 @@ const SLEEPS_EARNED_MAX = 32;
 /** The traffic between two checks. */
 class Traffic {
   #requests = 0;
-  /** The number of times that a client sent Produce data. Passes consist only of Produce requests. */
+  /**
+   * The number of times that a client sent Produce data. Other requests are not counted, because the many-producers
+   * mode coalesces only Produce requests.
+   */
   producers = 0;
   readonly #clients = new Map<object, { requests: number; depth: number }>();
 

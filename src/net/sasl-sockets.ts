@@ -39,7 +39,7 @@ const RESPONSE_SIZE_MAX = 64 * 1024;
 const REASON_LENGTH_MAX = 300;
 const HANDSHAKE = { request: saslHandshakeRequest, response: saslHandshakeResponse };
 const AUTHENTICATE = { request: saslAuthenticateRequest, response: saslAuthenticateResponse };
-/** A session is given up after this fraction of its lifetime, so that no request arrives after its end. */
+/** A SASL session is used for only this fraction of its lifetime, so that no request arrives after it has expired. */
 const SESSION_USE_FACTOR = 0.8;
 
 export function saslSockets(options: SaslSocketOptions): NodeSocketFactory {

@@ -25,7 +25,11 @@ export interface SecuredSocketOptions extends ClientSecurity {
   readonly onFailure: (failure: SecurityFailure) => void;
 }
 
-/** A process that dies also resets a handshake, but then refuses the next connection. */
+/**
+ * After this many consecutive resets of the TLS handshake, the remote listener is assumed to be plaintext. A single
+ * reset is not enough, because a process that dies also resets the handshake. A dead process, however, refuses the next
+ * connection.
+ */
 const RESETS_OF_A_PLAINTEXT_LISTENER = 3;
 
 export function securedSockets(options: SecuredSocketOptions): NodeSocketFactory {
@@ -71,7 +75,7 @@ function tlsSockets(tls: () => ClientTls, { openSocket, onFailure }: SecuredSock
   };
 }
 
-/** Tells OpenSSL's errors and failed certificate checks from the errors of the network. */
+/** Whether the error comes from OpenSSL or a failed certificate check, as opposed to the network. */
 function isTlsError(error: NodeJS.ErrnoException): boolean {
   if (error.code === 'EPROTO') return true;
   return error.syscall === undefined && error.code !== 'ECONNRESET' && !(error instanceof AggregateError);

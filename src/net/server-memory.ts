@@ -4,8 +4,9 @@
  * Requests that are being read or handled count against `queued.max.request.bytes`. As in Kafka, a whole request is
  * admitted while any capacity is left, so one request may exceed the limit. The others wait unread, in arrival order.
  *
- * Responses count until the client has read them. Above the limit, connections that have been backed up for
- * SLOW_READER_MS are closed. Below it, responses shrink as the free capacity shrinks (`responseSizeLimit`).
+ * Responses count against a separate limit until the client has read them. Above that limit, connections that have had
+ * unsent bytes for SLOW_READER_MS are closed. Below it, the maximum size of a response shrinks with the free capacity
+ * (`responseSizeLimit`).
  */
 import type { Clock } from '../base/clock.ts';
 
@@ -23,7 +24,7 @@ export interface SlowReader {
   giveUp(): void;
 }
 
-/** How long a connection may stay backed up while response memory is over the limit. */
+/** How long a connection may have unsent bytes while response memory is over the limit. */
 export const SLOW_READER_MS = 30_000;
 /** One response may use the free capacity divided by this number. */
 const FREE_CAPACITY_DIVISOR = 4;
@@ -49,8 +50,8 @@ export class ServerMemory {
   }
 
   /**
-   * Reserves memory for a request. If none is free, it returns false and calls `admitted` when there is some;
-   * `admitted` returns whether the memory is still needed.
+   * Reserves memory for a request. If no memory is free, this returns false, and calls `admitted` later when memory
+   * becomes available. `admitted` returns whether the caller still needs the memory.
    */
   tryReserveRequest(bytes: number, admitted: () => boolean): boolean {
     if (this.limitsRequests && !this.#hasCapacity()) {

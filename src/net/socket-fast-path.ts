@@ -7,8 +7,8 @@
  * also handles everything if Node's internals are not as expected.
  *
  * A TLS socket shares its file descriptor with the TCP socket below it, and a write to that descriptor would send
- * plaintext. The fast paths are therefore added only to a bare TCP socket, at the moment when it is handed to its
- * Connection, so that no layer can be put on top of it afterwards.
+ * plaintext. The fast paths are therefore added only to a bare TCP socket, and only when the socket is handed to its
+ * Connection, after which it can never be wrapped in TLS.
  */
 import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';

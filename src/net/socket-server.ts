@@ -34,7 +34,7 @@ export interface ListenerOptions {
   readonly securityProtocol: ConnectionContext['securityProtocol'];
   /** Addresses to bind; `''` is every address (Kafka's empty host). The first one must be bindable. */
   readonly addresses: readonly string[];
-  /** Bound instead if the first address is unknown or is not one of this machine. */
+  /** The address to bind instead if the first address does not resolve or does not belong to this machine. */
   readonly fallbackAddress?: string | undefined;
   /** With 0, the kernel picks a port, which is then used for all addresses. */
   readonly port: number;
@@ -97,7 +97,7 @@ export class SocketServer {
   readonly #servers = new Map<ListenerOptions, readonly ListeningSocket[]>();
   readonly #connections = new Set<Connection>();
   readonly #queues: AcceptQueue[] = [];
-  /** Refused, and not closed yet. */
+  /** The sockets that were refused but are not closed yet, each with the timer that will close it. */
   readonly #refused = new Map<ClientSocket, TimerHandle>();
   readonly #acceptedByListener = new Map<string, number>();
   readonly #handshakes: PendingHandshakes;
@@ -232,7 +232,7 @@ export class SocketServer {
         }
       } catch (error) {
         await closeAll(servers);
-        // A free port on one address may be taken on the next.
+        // The port that the kernel picked for one address may be in use on the next address, so retry with a new port.
         if (listener.port === 0 && servers.length > 0 && attempt < FREE_PORT_ATTEMPTS && isInUse(error)) continue;
         const { fallbackAddress, ...rest } = listener;
         if (fallbackAddress === undefined || !isForeignHost(error)) throw bindError(listener, port, error);
@@ -409,7 +409,7 @@ export class SocketServer {
     }
   }
 
-  /** Frees a connection's place under the limits. */
+  /** Stops counting a connection towards the connection limits. */
   #release({ listenerName, clientAddress }: ConnectionContext): void {
     this.#options.limits.closed(listenerName, clientAddress);
     for (const queue of this.#queues) queue.resume();
@@ -465,7 +465,10 @@ function isAddressMissing(error: unknown): boolean {
   return ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'].includes(codeOf(error));
 }
 
-/** A resolver without a name server reports EAI_AGAIN for every unknown name. */
+/**
+ * Whether a bind failed because the host is unknown or is not this machine. EAI_AGAIN is included, because a resolver
+ * without a name server reports it for every unknown name.
+ */
 function isForeignHost(error: unknown): boolean {
   return ['ENOTFOUND', 'EAI_AGAIN', 'EADDRNOTAVAIL'].includes(codeOf(error));
 }

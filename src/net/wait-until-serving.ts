@@ -18,14 +18,17 @@ const RESPONSE_SIZE_MAX = 1 << 20;
 /** The TLS alerts with which a running broker refuses a client that has no certificate. */
 const CERTIFICATE_REQUIRED = /^ERR_SSL_.*ALERT_(CERTIFICATE_REQUIRED|BAD_CERTIFICATE|HANDSHAKE_FAILURE)$/;
 
-/** The port accepted the connection and then rejected the request, as one does that expects the other transport. */
+/**
+ * The server accepted the connection but rejected the request. This happens if plaintext is sent to a TLS port, or TLS
+ * to a plaintext port.
+ */
 class RejectedError extends Error {}
 
 export interface WaitOptions {
   readonly host: string;
   readonly port: number;
   readonly timeoutMs: number;
-  /** Pause between attempts; 50 when absent. */
+  /** The pause between attempts. Defaults to 50 ms. */
   readonly retryMs?: number;
   /** Both plaintext and TLS are tried. The default is to start with plaintext. */
   readonly triesTlsFirst?: boolean;
