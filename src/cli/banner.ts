@@ -44,7 +44,10 @@ export function banner({ facts, isPublished }: InstanceRecord, { isBroker, clien
   return ['', `  Ottla ${version}, speaking Apache Kafka ${KAFKA_RELEASE}`, '', ...lines, ''].join('\n');
 }
 
-/** The settings have librdkafka's names, since Java clients and Kafka's tools can use the file. */
+/**
+ * Lists the client settings under librdkafka's names. Java clients and Kafka's tools can use the generated
+ * `client.properties` file instead.
+ */
 function clientRows(client: ClientSettings): (readonly [string, string])[] {
   const settings = [
     ['security.protocol', client.securityProtocol],
@@ -63,7 +66,10 @@ function listTopicsCommand(address: string, { propertiesFile }: ClientSettings):
   return `kafka-topics.sh --bootstrap-server ${address} --command-config ${shellWord(propertiesFile)} --list`;
 }
 
-/** The Kafka protocol does not carry the address that a client connected to, so a port mapping cannot be detected. */
+/**
+ * Returns advice on port mappings. The broker cannot detect a mapping, because the Kafka protocol does not carry the
+ * address that a client connected to.
+ */
 function portMappingAdvice(advertised: readonly string[]): string[] {
   if (advertised.length > 0) return ['Clients must be able to reach this. Change it with --advertise host:port.'];
   return [

@@ -22,7 +22,10 @@ import { Supervisor } from './supervisor.ts';
 
 const DEFAULT_PORT = 9092;
 const DEFAULT_HOST = 'localhost';
-/** Longer than a broker's shutdown takes when no controller is available to approve it. */
+/**
+ * How long to wait for the brokers of a killed supervisor. This is longer than a broker's shutdown takes when no
+ * controller is available to approve the shutdown.
+ */
 const ORPHAN_TIMEOUT_MS = 15_000;
 const ORPHAN_POLL_MS = 50;
 
@@ -119,8 +122,8 @@ export async function startCluster(command: StartCommand): Promise<void> {
 }
 
 /**
- * Waits for brokers whose supervisor was killed. They shut down by themselves, but hold their ports until they have.
- * If one is still running at the deadline, startup fails later with an error that names it.
+ * Waits for brokers whose supervisor was killed. They shut down by themselves, but hold their ports until they exit. If
+ * a broker is still running at the deadline, startup continues and then fails with an error that names that broker.
  */
 async function waitForOrphanedBrokers(directory: ClusterDirectory, logger: Logger): Promise<void> {
   if (!directory.isHeldByMembers) return;

@@ -18,8 +18,8 @@ import { prepareForLoad } from './process-tuning.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';
 
 /**
- * When the supervisor dies, all brokers start a controlled shutdown at once. Each keeps running for this long
- * afterwards, so that the others still have a quorum for theirs.
+ * When the supervisor dies, all brokers start a controlled shutdown at once. Each broker keeps running for this long
+ * after its own controlled shutdown, so that the quorum stays available until the other brokers have finished theirs.
  */
 const OTHERS_LEAVE_MS = 500;
 
@@ -76,8 +76,8 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
       },
     );
   };
-  // Ctrl-C and a closed terminal signal the whole process group. Only the supervisor knows if just this broker is
-  // meant.
+  // Ctrl-C and a closed terminal signal the whole process group. The broker therefore only reports a signal, and the
+  // supervisor decides whether to stop this broker or the whole cluster.
   for (const signal of STOP_SIGNALS) process.on(signal, () => report({ kind: 'signalled' }));
   process.on('disconnect', () => {
     if (node === null) stop();

@@ -251,7 +251,7 @@ export function parseCommandLine(
     const swallowed = flagsSwallowedByNpm(args, flagsOf(target), environment);
     if (swallowed?.isCertain === true) program.error(`error: ${swallowed.message}`);
     else if (swallowed !== null) process.stderr.write(`warning: ${swallowed.message}\n`);
-    // This comes before parsing, which would complain about the options of a mistyped command instead.
+    // A mistyped command is detected before parsing, because the parser would report its options as unknown instead.
     if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseMistypedArgument(first);
     program.parse(args, { from: 'user' });
   } catch (error) {

@@ -7,7 +7,7 @@
  * gets extra headroom, which only buffers may use.
  */
 
-/** Twice the size of young buffers at which V8 collects the young generation. */
+/** This is twice the total size of new buffers that makes V8 collect the young generation. */
 const HEADROOM_BYTES = 64 * 1_048_576;
 /** The old generation may grow by this factor between full collections, however much headroom is left. */
 const OBJECT_GROWTH_MAX = 1.5;
@@ -48,7 +48,8 @@ export function tuneGarbageCollection(): void {
  */
 function useUpHeadroom(): void {
   try {
-    // Exactly HEADROOM_BYTES may not trigger a full collection before the next scavenge frees the buffer.
+    // The buffer is twice the headroom, because one of exactly HEADROOM_BYTES might be freed by the next scavenge
+    // before it has triggered a full collection.
     Buffer.allocUnsafeSlow(2 * HEADROOM_BYTES);
   } catch {
     // The address space is exhausted, in which case V8 has already run a full collection.

@@ -3,7 +3,8 @@ import { openSync, readSync } from 'node:fs';
 import type { Machine } from '../net/request-coalescing.ts';
 
 /**
- * On Linux, the first line is `cpu` and the ticks of all cores since boot: user, nice, system, idle, iowait and more.
+ * On Linux, the first line of this file starts with `cpu`, followed by the ticks that all cores have spent in each
+ * state since boot: user, nice, system, idle, iowait and more.
  */
 const CORE_TIMES_FILE = '/proc/stat';
 const IDLE_COLUMNS = [3, 4];

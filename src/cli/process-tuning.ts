@@ -3,11 +3,12 @@ import { loadNativeCrc32c } from '../wire/crc32c.ts';
 import { tuneGarbageCollection } from './garbage-collection.ts';
 
 /**
- * Call this once, after the broker has started. Startup does not need it, and the first producer should not wait for
- * it.
+ * Call this once, after the broker has started. Startup does not need this work, and doing it ahead of time keeps it
+ * from delaying the first producer.
  */
 export function prepareForLoad(): void {
   tuneGarbageCollection();
-  // Loading takes 6 ms now. Under the first load, when all cores are busy, it would block the event loop for 60 ms.
+  // Loading the native CRC-32C module takes 6 ms while the broker is idle. If it were loaded on first use, when all
+  // cores are busy, it would block the event loop for 60 ms.
   loadNativeCrc32c();
 }

@@ -15,7 +15,7 @@ export interface Address {
 
 export interface BrokerFacts {
   readonly nodeId: number;
-  /** Null while the supervisor waits to restart it. */
+  /** Null while the supervisor waits to restart the broker. */
   readonly pid: number | null;
   /** Null until the broker has started for the first time. */
   readonly bootstrapServers: string | null;
@@ -50,7 +50,8 @@ export interface Instance extends Published {
 }
 
 /**
- * Publishes this process's state. Only the CLI does so, so `ottla stop` never signals a program that embeds a broker.
+ * Publishes this process's state. Only the CLI publishes such a record, so `ottla stop` never signals a program that
+ * embeds a broker.
  */
 export class InstanceRecord {
   readonly #record: OwnRecord | null;
@@ -126,7 +127,10 @@ export function sharesNetwork(instance: Instance): boolean {
   return instance.networkNamespace === networkNamespace();
 }
 
-/** The same port on another machine must not select a local broker, so a wildcard stands for local addresses only. */
+/**
+ * Whether a broker that listens on `listening` is reachable at the host `wanted`. A wildcard address matches only this
+ * machine's addresses, so that the same port on another machine does not select a local broker.
+ */
 function accepts(listening: string, wanted: string | null): boolean {
   if (wanted === null || wanted === listening) return true;
   const loopbacks = ['localhost', '127.0.0.1', '::1'];

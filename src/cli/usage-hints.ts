@@ -23,11 +23,12 @@ export interface Flag {
 }
 
 /**
- * Returns advice for an argument that would be read as the properties file although no `start` precedes it. Returns
- * null if it is a file or looks like a file name, in which case reading the file reports any problem.
+ * Returns advice for a first argument that is not a command, and would therefore be read as the path of a properties
+ * file. Returns null if the argument is a file or looks like a file name, in which case reading the file reports any
+ * problem.
  */
 export function adviceForArgument(word: string, flags: readonly Flag[]): string | null {
-  // A second user without its own --user.
+  // The argument looks like `name:password`, as when a second user is given without repeating --user.
   if (/^[\w.@+-]{2,}:(?!\d+$)/.test(word) && kindOfPath(word) === 'missing') {
     return 'an argument of the form name:value needs an option before it, such as --user or --topic.';
   }
@@ -81,7 +82,7 @@ const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
 
 /** Adds advice to an error message of the option parser, and makes it safe for a terminal. */
 export function withAdvice(message: string, args: readonly string[]): string {
-  // The value of a misspelled option may be a password.
+  // The value of an unknown option is removed from the message, because it may be a password.
   const withoutValue = message.replace(/^(error: unknown option '[^'=]*)=.*'/s, "$1'");
   const [first = '', ...rest] = withoutValue.trimEnd().split('\n');
   const unknownFlag = /^error: unknown option '([^'=]*)/.exec(first)?.[1];
@@ -109,7 +110,7 @@ function kindOfPath(path: string): 'file' | 'directory' | 'missing' {
 export interface SwallowedFlags {
   readonly message: string;
   /**
-   * False if the flags may be meant for another script: npm passes its settings on to the scripts that a script runs.
+   * False if the flags may have been meant for another npm script. npm passes its settings on to nested scripts.
    */
   readonly isCertain: boolean;
 }
