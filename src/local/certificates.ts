@@ -12,7 +12,7 @@ export interface Certificates {
   readonly broker: CertifiedKey;
   /** The files that are new or have changed, in the order in which to write them. */
   readonly unsaved: readonly { readonly name: string; readonly text: string; readonly mode: number }[];
-  /** True if clients trust an earlier authority, which is no longer valid. */
+  /** True if a new certificate authority replaces an earlier one, which clients may still trust. */
   readonly replacesAuthority: boolean;
 }
 
@@ -28,14 +28,17 @@ export interface CertificatesOptions {
 const BROKER_VALIDITY_DAYS = 820;
 const RENEW_BEFORE_MS = 90 * 86_400_000;
 
-/** Loads the stored certificates, and issues those that are missing or unfit. It writes nothing. */
+/**
+ * Loads the stored certificates, and issues new ones in place of those that are missing or unusable. It writes no
+ * files.
+ */
 export async function prepareCertificates({ directory, hosts, nowMs }: CertificatesOptions): Promise<Certificates> {
   const read = (name: string): string | null => (directory === null ? null : readTextIfPresent(`${directory}/${name}`));
   const stored = storedAuthority(read, directory);
   const isKept = stored !== null && isCurrent(parse(stored.certificatePem), nowMs);
   const authority = isKept ? stored : await createAuthority({ commonName: 'Ottla development CA', nowMs });
   const names = certifiedNames(hosts);
-  // Text before the first block is a comment to every PEM reader.
+  // PEM readers ignore any text before the first block, so the heading serves as a comment.
   const heading = `Hosts: ${names.join(' ')}\n`;
   const storedText = read(BROKER_KEY_STORE_FILE);
   const kept = storedText?.startsWith(heading) === true ? usableKeyStore(storedText, authority, nowMs) : null;
@@ -58,7 +61,10 @@ export async function prepareCertificates({ directory, hosts, nowMs }: Certifica
   };
 }
 
-/** A damaged authority is not replaced, because clients trust it and the user may have a copy to restore. */
+/**
+ * Loads the stored certificate authority. A damaged one is not replaced automatically, because clients trust it and the
+ * user may have a backup to restore.
+ */
 function storedAuthority(read: (name: string) => string | null, directory: string | null): CertifiedKey | null {
   const certificatePem = read(CA_CERTIFICATE_FILE);
   if (certificatePem === null) return null;
@@ -86,18 +92,21 @@ function usableKeyStore(text: string, authority: CertifiedKey, nowMs: number): C
     const isSigned = certificate.verify(parse(authority.certificatePem).publicKey);
     return isSigned && isPair(certificate, keyPem) && isCurrent(certificate, nowMs) ? { keyPem, certificatePem } : null;
   } catch {
-    // A new certificate costs the clients nothing.
+    // An unreadable broker certificate is simply reissued. Clients are not affected, because they trust the authority.
     return null;
   }
 }
 
-/** A broker on a wildcard address advertises the address that a client connected to, which may be any of the machine's. */
+/**
+ * Returns the names for the broker certificate. A broker on a wildcard address advertises whichever address a client
+ * connected to, so its certificate must cover all addresses of the machine.
+ */
 function certifiedNames(hosts: readonly string[]): string[] {
   const { hostname, networkInterfaces } = process.getBuiltinModule('node:os');
   const addresses = hosts.some(isWildcardAddress)
     ? Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address))
     : [];
-  // The machine's name is free text on some systems.
+  // The machine's name is included only if it is a valid host name, because some systems allow arbitrary text.
   const machine = [hostname()].filter((name) => /^[\w.-]+$/.test(name) && URL.canParse(`http://${name}`));
   const names = ['localhost', '127.0.0.1', '::1', ...machine, ...hosts, ...addresses];
   return [...new Set(names.filter((name) => !isWildcardAddress(name)).map((name) => name.toLowerCase()))].sort();

@@ -28,7 +28,8 @@ export function checkOptions(subject: string, options: unknown, types: Readonly<
       throw invalidOption(`${subject} has no option '${name}'. Its options are ${Object.keys(types).join(', ')}`);
     }
     if (value !== undefined && (value === null || typeof value !== type)) {
-      // A text in place of `users` or `config` is likely to contain a password.
+      // A string that is given in place of `users` or `config` is not quoted, because it is likely to contain a
+      // password.
       const given = type === 'object' && typeof value === 'string' ? 'a string' : shown(value);
       throw invalidOption(`'${name}' must be of type ${type}, not ${given}`);
     }

@@ -1,4 +1,7 @@
-/** The `client.properties` with which Kafka's tools and Java clients connect to a broker that the flags secured. */
+/**
+ * Writes the `client.properties` file that Kafka's tools and Java clients need to connect to a broker that was started
+ * with `--tls` or `--user`.
+ */
 import { join } from 'node:path';
 import { loginModuleText } from '../config/login-module-text.ts';
 import { protocolOf, type SecurityFlags } from '../config/security-flags.ts';
@@ -32,7 +35,10 @@ function escaped(value: string): string {
     .replaceAll('\n', '\\n\\\n  ');
 }
 
-/** Returns the file's path. If the user has a `client.properties` there, the file gets its second name. */
+/**
+ * Writes the file and returns its path. If the directory already has a `client.properties` that the user wrote, the
+ * second name in CLIENT_PROPERTIES_FILES is used instead.
+ */
 export function writeClientProperties(directory: string, flags: SecurityFlags): string {
   const [usual, second] = CLIENT_PROPERTIES_FILES;
   removeClientProperties(directory);

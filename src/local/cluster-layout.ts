@@ -36,7 +36,7 @@ export interface ClusterController {
   readonly nodeId: number;
   readonly port: number;
   /**
-   * The directory ID that the cluster was bootstrapped with. A directory that is emptied or added later gets another.
+   * The directory ID that the cluster was bootstrapped with. A directory that is emptied or added later gets a new ID.
    */
   readonly directoryId: Uuid;
 }
@@ -56,7 +56,7 @@ export function nodeIdsOf({ brokers }: Pick<ClusterLayout, 'brokers'>): number[]
 }
 
 /**
- * Returns the quorum to format a member's directory with, if it is not formatted yet. `isFormed` means that the initial
+ * Returns the initial quorum that is written when a member's directory is formatted. `isFormed` means that the initial
  * controllers have already been formatted once.
  */
 export function memberQuorum(layout: ClusterLayout, nodeId: number, isFormed: boolean): FormatOptions['quorum'] {
@@ -106,7 +106,7 @@ export function memberSettings(
   ]);
   if (own !== undefined) settings.set('controller.quorum.auto.join.enable', 'true');
   if (advertise !== undefined) {
-    // The advertised address may lead nowhere from inside a container, so the brokers reach each other on loopback.
+    // The advertised address may be unreachable from inside a container, so the brokers reach each other on loopback.
     const internal = `${INTERNAL_LISTENER}://${CONTROLLER_HOST}:0`;
     settings.set('listeners', [...listeners, internal].join(','));
     settings.set('advertised.listeners', `PLAINTEXT://${formatEndpoint(advertise)},${internal}`);
@@ -167,7 +167,10 @@ export interface ClusterDirectoryOptions {
   readonly clusterId?: string | undefined;
   /** The topics to create at startup. */
   readonly topics?: readonly { readonly name: string; readonly replicationFactor: number }[];
-  /** Picks free ports that are not in `except`. Those are reserved, but appear free while the cluster is stopped. */
+  /**
+   * Picks free ports that are not in `except`. The ports in `except` belong to the cluster, although they appear free
+   * while it is stopped.
+   */
   readonly freePorts: (count: number, except: readonly number[]) => Promise<number[]>;
   readonly random: Random;
   readonly logger: Logger;
@@ -181,7 +184,10 @@ export class ClusterDirectory {
   readonly #lock: FileLock;
   #firstStart: FirstStart | null = null;
   #isFormed: boolean;
-  /** The broker count in cluster.json. A growing cluster can return to it until all new brokers have started once. */
+  /**
+   * The broker count in cluster.json. After brokers are added, this keeps the old count until every new broker has
+   * started once, so that the cluster can still be started at its old size.
+   */
   #storedBrokers: number;
 
   private constructor(options: ClusterDirectoryOptions, lock: FileLock, stored: StoredCluster, storedBrokers: number) {
@@ -214,8 +220,8 @@ export class ClusterDirectory {
     try {
       const file = `${path}/${CLUSTER_FILE}`;
       const known = fileSystem.exists(file) ? parseCluster(file, fileSystem.readFile(file).toString('utf8')) : null;
-      // The cluster cannot grow until all initial controllers are formatted: more of them would form a different
-      // quorum.
+      // The cluster cannot grow until all initial controllers are formatted. Otherwise the controllers could be
+      // formatted with different sets of initial voters.
       if (known !== null && (brokers < known.brokers || (brokers > known.brokers && !known.isFormed))) {
         throw new ClusterError(
           `${path} holds a cluster of ${known.brokers} brokers, not ${brokers}. Start it with ${known.brokers}, or choose another ` +
@@ -227,7 +233,8 @@ export class ClusterDirectory {
           `${path} holds the cluster ${known.clusterId}, but cluster ${options.clusterId} is expected.`,
         );
       }
-      // A cluster cannot shrink, so a start that is bound to fail must not grow it.
+      // The topics are checked before the cluster grows. A cluster cannot shrink again, so a start that is certain to
+      // fail must not add brokers.
       const overReplicated = options.topics?.find(({ replicationFactor }) => replicationFactor > brokers);
       if (known !== null && brokers > known.brokers && overReplicated !== undefined) {
         throw new ClusterError(
@@ -290,7 +297,8 @@ export class ClusterDirectory {
   }
 
   /**
-   * Call this after `close` if the start failed. It does nothing for a cluster that existed before or that has records.
+   * Removes what a failed first start wrote. Call this after `close`. It does nothing if the cluster existed before or
+   * already holds records.
    */
   undoFirstStart(): void {
     this.#firstStart?.undo();
@@ -304,7 +312,8 @@ export class ClusterDirectory {
 }
 
 /**
- * Explains why a broker's directory cannot hold a cluster. Omitting --brokers is not advised for ZooKeeper-mode data.
+ * Explains why a single broker's directory cannot hold a cluster. If its meta.properties is unusable, as with
+ * ZooKeeper-mode data, that error is returned instead, because omitting --brokers would not help.
  */
 function notAClusterMessage(fileSystem: FileSystem, path: string): string {
   try {

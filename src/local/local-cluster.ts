@@ -220,7 +220,8 @@ export class LocalCluster {
     await Promise.allSettled(members.map(({ change }) => change));
     for (const member of members) member.network.mend();
     const nodes = members.flatMap(({ node }) => (node === null ? [] : [node]));
-    // All brokers complete their controlled shutdown before any node stops, because it needs a quorum.
+    // All brokers complete their controlled shutdown before any node stops, because a controlled shutdown needs the
+    // controller quorum.
     await Promise.all(nodes.map((node) => node.leaveCluster()));
     await Promise.all(nodes.map((node) => node.stop()));
     for (const { fileSystem } of members) if (fileSystem instanceof MemoryFileSystem) fileSystem.clear();

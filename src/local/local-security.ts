@@ -71,7 +71,10 @@ export class LocalSecurity {
     this.#certificates = certificates;
   }
 
-  /** `place` is called only for TLS. Its directory is null for an ephemeral broker. Rejects with StartError. */
+  /**
+   * Prepares the secrets in memory. `place` is called only if TLS is enabled, and returns a null directory for an
+   * ephemeral broker. Rejects with StartError.
+   */
   static async prepare(
     { tls, users, acl, names }: SecurityOptions,
     place: () => { readonly directory: string | null; readonly hosts: readonly string[] },

@@ -9,7 +9,10 @@ import type { ConnectionContext } from '../wire/connection-context.ts';
 
 export class OwnConnections {
   readonly #open = new Set<string>();
-  /** A node's last requests may be handled after it has closed its end. */
+  /**
+   * Recognized connections are remembered, because a node's last requests may be handled after the node has closed its
+   * socket.
+   */
   readonly #recognized = new WeakSet<ConnectionContext>();
 
   /** Returns a factory that opens the same sockets as `openSocket`, and remembers them. */
