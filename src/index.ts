@@ -175,7 +175,8 @@ const TOPIC_OPTION_TYPES = {
 } satisfies Record<keyof BrokerTopic, OptionType>;
 
 /**
- * The default logger of a single broker. A cluster does not use it, because killing a broker causes expected errors.
+ * The default logger of a single broker. A cluster does not use it, because tests kill a cluster's brokers on purpose,
+ * and the resulting errors should not become process warnings.
  */
 const ERRORS_AS_WARNINGS: LogSink = {
   error: (message, fields) =>
@@ -219,7 +220,7 @@ export class Broker implements AsyncDisposable {
    */
   static start(options?: BrokerOptions): Promise<Broker>;
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
-    // This comes first, because the general check quotes a value of the wrong type.
+    // `users` is checked first, because `checkOptions` quotes a value of the wrong type and could reveal a password.
     checkUsers(options?.users);
     checkOptions('Broker.start', options, OPTION_TYPES);
     if (options.ephemeral === true && options.dataDir !== undefined) {

@@ -59,7 +59,10 @@ function isForUser(error: unknown): error is Error {
 async function startBroker(command: StartCommand): Promise<void> {
   // Logs go directly to the file descriptor, so this avoids creating the `process.stdout` stream.
   const logger = createLogger({ pretty: isatty(STDOUT) });
-  /** Null during startup. A stop signal then waits only briefly, because the quorum may never become available. */
+  /**
+   * The node is null during startup. A stop signal then waits only briefly for startup to finish, because the quorum
+   * may never become available.
+   */
   let node: Node | null = null;
   let record: InstanceRecord | null = null;
   let stopping = false;
@@ -121,7 +124,10 @@ async function startBroker(command: StartCommand): Promise<void> {
   });
 }
 
-/** With an advertised host that does not resolve, clients bootstrap and then hang. It is a very common mistake. */
+/**
+ * Warns about advertised hosts that do not resolve. This common mistake makes clients hang after they have
+ * bootstrapped.
+ */
 async function warnOfUnknownHosts(advertised: readonly Listener[], logger: Logger): Promise<void> {
   for (const listener of advertised) {
     if ((await addressOf(listener.host)) !== null) continue;
@@ -151,7 +157,8 @@ function format(command: FormatCommand): void {
 
 async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
   try {
-    // Plaintext on a TLS port would put a warning into the broker's log.
+    // TLS is tried first if the broker is known to use it, because a plaintext attempt would make the broker log a
+    // warning.
     const triesTlsFirst = runningInstances().some(
       (each) => expectsTls(each) && isSelected(each, { kind: 'address', host, port }),
     );
