@@ -47,11 +47,11 @@ later pushes with \`enable.metrics.push\`.
 The metric \`org.apache.kafka.producer.record.send.total\` is shown as \`org_apache_kafka_producer_record_send_total\`, with the
 labels \`client_id\` and \`client_instance_id\` and the client's own attributes. A name that does not begin with
 \`org.apache.kafka.\` gets the prefix \`client_\`. Gauges, sums and histograms are accepted, and deltas are accumulated. A series
-expires three push intervals, but at least a minute, after its last push.
+expires when it has not been pushed for three push intervals or one minute, whichever is longer.
 
 The broker keeps at most 1,000 clients, 1,000 series per client and 50,000 series in total. Names and labels are limited to
-1 MiB per push and 32 MiB in total; those of a histogram count once per bucket. Series beyond these limits are dropped and
-counted in \`ottla_client_metrics_dropped_series_total\`.`;
+1 MiB per push and 32 MiB in total. A histogram's name and labels count once per bucket. Series beyond these limits are
+dropped and counted in \`ottla_client_metrics_dropped_series_total\`.`;
 
 export function renderMetrics(): string {
   const rows = Object.entries<MetricRow>(metricTable).map(([name, { kind, labels, help }]) =>
