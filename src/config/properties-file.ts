@@ -57,7 +57,8 @@ export function checkEncoding(
         (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
       );
       findings.warn(
-        `Apache Kafka reads this file as ISO-8859-1 and would use another path; to share the file, write ${name}=${escaped}`,
+        `${name} contains non-ASCII characters, which Apache Kafka would decode to a different path because it reads ` +
+          `this UTF-8 file as ISO-8859-1; to get the same path in both Ottla and Kafka, write ${name}=${escaped}`,
       );
     } else if (elementsOf(other).some(isFormatted) && !elementsOf(setting.text).some(isFormatted)) {
       findings.warn(

@@ -225,7 +225,7 @@ describe('directories', () => {
     await expectRoundTrip(port);
     expect(await partitionsOf(port, 'events')).toHaveLength(2);
     expect(isFormatted(project, 'café')).toBe(true);
-    expect(broker.output().includes('would use another path')).toBe(warns);
+    expect(broker.output().includes('would decode to a different path')).toBe(warns);
   });
 
   test.each([
