@@ -1,6 +1,6 @@
 /**
- * The ACLs of a node, indexed for authorization. Adding or removing one takes constant time. A lookup takes one hash
- * probe per distinct prefix length, however many ACLs there are.
+ * The ACLs of a node, indexed for authorization. Adding or removing an ACL takes constant time. The cost of a lookup
+ * depends on the number of distinct prefix lengths, and not on the number of ACLs.
  *
  * A set of operations is a bit field in which the bit index is the operation's code.
  */
@@ -14,19 +14,19 @@ import {
 } from '../../metadata/acl-binding.ts';
 import { OPERATION_CODES } from './acl-types.ts';
 
-/** An authenticated client. The host is in Java's text form. */
+/** A principal and the host from which it connects. The host has the form that `javaHost` returns. */
 export interface Subject {
   readonly principal: string;
   readonly host: string;
 }
 
-/** The ACLs of one resource pattern, by `subjectKey`. A list has at most one ACL per operation and permission type. */
+/** The ACLs of one resource pattern, keyed by `subjectKey`. */
 type PatternAcls = Map<string, AclBinding[]>;
 
 interface TypeIndex {
   readonly literal: Map<string, PatternAcls>;
   readonly prefixed: Map<string, PatternAcls>;
-  /** The number of prefixes of each length. */
+  /** Maps each length to the number of keys of `prefixed` that have this length. */
   readonly prefixLengths: Map<number, number>;
   readonly bySubject: Map<string, Set<AclBinding>>;
 }
@@ -76,7 +76,7 @@ export class AclIndex {
     return matchingKeys(subject).flatMap((key) => found.flatMap((acls) => acls.get(key) ?? []));
   }
 
-  /** Whether every resource of this type has an ACL, because there is one on the wildcard. */
+  /** Whether there is an ACL on the wildcard name, which counts as an ACL on every resource of this type. */
   coversAll(resourceType: number): boolean {
     return this.#types.get(resourceType)?.literal.has(WILDCARD) ?? false;
   }
@@ -148,11 +148,11 @@ export function includes(operations: number, operation: number): boolean {
   return (operations & (1 << operation)) !== 0;
 }
 
-/** Allowing an operation may imply another one. Denying implies nothing. */
+/** The operations that an ACL covers. An Allow ACL may imply a second operation, but a Deny ACL implies none. */
 function operationsOf(acl: AclBinding): number {
   const { operation } = acl;
   if (operation === ALL_OPERATIONS) return EVERY_OPERATION;
-  // A shift wraps around, so the code of a later Kafka release must not turn into a known operation.
+  // JavaScript shifts modulo 32, so a large code from a later Kafka release would select a known operation's bit.
   if (operation < 0 || operation > 31) return 0;
   const own = 1 << operation;
   if (isDeny(acl)) return own;

@@ -1,4 +1,4 @@
-/** The public types of the `authorizer` option. The package ships these declarations, so they import little. */
+/** The public types of the `authorizer` option. Their imports are shipped with the package, so keep them few. */
 import type { Operation, ResourceType } from './acl-types.ts';
 
 /** One operation that a client wants to perform on one resource. */

@@ -1,4 +1,4 @@
-/** Logs and counts denied operations. Each line says what would allow the operation. */
+/** Logs and counts denied operations. If ACLs caused a denial, its log line has the command that would allow it. */
 import type { EventSink } from '../../base/event-log.ts';
 import { type AclBinding, ALL_OPERATIONS, PATTERN_TYPES } from '../../metadata/acl-binding.ts';
 import type { MetricCollection } from '../../metrics/metric-family.ts';
@@ -29,7 +29,7 @@ const RESOURCE_FLAGS = {
   USER: '--user-principal',
 } as const satisfies Record<ResourceType, string>;
 
-/** The event log shortens longer fields, and a command that is cut short would name another resource. */
+/** The event log truncates longer fields. A longer command is omitted, since truncation could change its meaning. */
 const COMMAND_LENGTH_MAX = 500;
 
 export class Denials {
@@ -44,7 +44,8 @@ export class Denials {
   byAcls(caller: Caller, action: Action, denying: AclBinding | undefined): void {
     const command = denying === undefined ? addCommand(caller, action) : removeCommand(denying, action);
     const fix = command.length <= COMMAND_LENGTH_MAX ? command : null;
-    // A node that is denied needs more than this one ACL: it must be let in before the ACLs are loaded.
+    // A caller that needs ClusterAction is usually a node. Nodes should be super users, because they must be able to
+    // reach a controller that has not loaded its ACLs yet.
     const setting = action.operation === 'CLUSTER_ACTION' ? 'super.users' : null;
     this.report(caller, action, denying === undefined ? 'no ACL allows it' : 'an ACL denies it', { fix, setting });
   }
@@ -108,7 +109,7 @@ function resourceFlag(type: ResourceType, name: string): string {
   return `${RESOURCE_FLAGS[type]}${name.startsWith('-') ? '=' : ' '}${quoted(name)}`;
 }
 
-/** Clients choose these texts, and an operator may paste the command into a shell. */
+/** Quotes an argument for a shell. Clients choose the names in a command, and an operator may paste it unread. */
 function quoted(text: string): string {
   return /^[\w.:@/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

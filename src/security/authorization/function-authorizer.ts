@@ -24,14 +24,18 @@ export function functionAuthorizer(options: FunctionAuthorizerOptions): Authoriz
         isEnforced: true,
         allows: (operation, type, name) => decide(options, caller, { operation, type, name }, true),
         allowsSilently: (operation, type, name) => decide(options, caller, { operation, type, name }, false),
-        // A function cannot list the names that it allows. This check only guards producer ids, which give no access.
+        // The function cannot be asked whether it allows any name at all. Allowing is safe, because only InitProducerId
+        // makes this check, and a producer id gives no access to a topic.
         allowsOnAny: () => true,
       };
     },
   };
 }
 
-/** A function that fails is reported even in a silent check, since the program would otherwise never learn of its bug. */
+/**
+ * Calls the function. `logsDenial` applies only if it returns false. A throw or a result of the wrong type is always
+ * logged, because the embedding program would otherwise never learn of its bug.
+ */
 function decide(
   { authorize, denials }: FunctionAuthorizerOptions,
   caller: Caller,

@@ -17,13 +17,13 @@ export interface Permissions {
 
 /** The ACLs that a node enforces. */
 export interface AclView {
-  /** Later changes do not affect an iteration. */
+  /** Returns the current ACLs. An iteration that is in progress does not see later changes. */
   all(): Iterable<AclBinding>;
   has(acl: AclBinding): boolean;
 }
 
 export interface Authorizer {
-  /** It is absent unless the authorizer uses the ACLs in the metadata log. */
+  /** This field is absent unless the authorizer uses the ACLs in the metadata log. */
   readonly acls?: AclView;
   /** Called for every request, so it must be cheap. */
   permissionsOf(connection: ConnectionContext, apiName: string): Permissions;
@@ -36,7 +36,7 @@ export const ALL_PERMISSIONS: Permissions = {
   allowsOnAny: () => true,
 };
 
-/** Every check passes, but the node has an authorizer. */
+/** Every check passes. Unlike in `ALL_PERMISSIONS`, `isEnforced` is true, because the node has an authorizer. */
 export const SUPER_USER_PERMISSIONS: Permissions = { ...ALL_PERMISSIONS, isEnforced: true };
 
 /** Stands in for the authorizer on a node that has none. */

@@ -20,14 +20,14 @@ import { type AclView, type Authorizer, type Permissions, SUPER_USER_PERMISSIONS
 
 export interface StandardAuthorizerOptions extends Pick<AuthorizerSettings, 'superUsers' | 'allowsIfNoAcl'> {
   readonly denials: Denials;
-  /** Whether the ACLs given to `update` have been up to date with the metadata log at any time. */
+  /** Whether the node has caught up with the metadata log since it started, so that its ACLs can be trusted. */
   readonly isLoaded: () => boolean;
 }
 
-/** The cache is emptied when it is full. Clients choose the names, so long ones are never cached. */
+/** The decision cache is emptied when it is full. Long resource names are not cached, because clients choose them. */
 const CACHED_DECISIONS_MAX = 50_000;
 const CACHED_NAME_LENGTH_MAX = 256;
-/** The maps of one principal, address and resource type take about as much memory as this many decisions. */
+/** The first decision for a principal, address and resource type also allocates maps, so it counts as this many. */
 const DECISIONS_PER_MAP = 8;
 
 /** The allowed operations by principal, client address, resource type and resource name. */
@@ -103,7 +103,7 @@ export class StandardAuthorizer implements Authorizer {
     this.#decisionCount = 0;
   }
 
-  /** The error is the one that Kafka sends. An authorization error would make the caller give up instead of retrying. */
+  /** Throws the same error as Kafka does. An authorization error would make the caller give up instead of retrying. */
   #assertLoaded(caller: Caller): void {
     if (this.#options.isLoaded()) return;
     this.#options.denials.beforeLoading(caller);
@@ -111,7 +111,7 @@ export class StandardAuthorizer implements Authorizer {
   }
 }
 
-/** It keeps the principal that sent the request, but checks against the ACLs that are current at each call. */
+/** The permissions of one request. The caller is fixed, but each check uses the ACLs that are current at that time. */
 class AclPermissions implements Permissions {
   readonly isEnforced = true;
   readonly #authorizer: StandardAuthorizer;

@@ -1,7 +1,7 @@
 /**
- * The secret half of delegation tokens (KIP-48). The metadata log holds a token's id, principals and timestamps, but
- * never its HMAC. Every node computes that from the id and `delegation.token.secret.key`, so changing the key
- * invalidates all tokens.
+ * Computes the HMACs and lifetimes of delegation tokens (KIP-48). The metadata log holds a token's id, principals and
+ * timestamps, but never its HMAC. Every node computes the HMAC from the token id and `delegation.token.secret.key`, so
+ * changing the key invalidates all tokens.
  */
 import { assert } from '../../base/assert.ts';
 import type { DelegationTokenRecord } from '../../wire/schema/delegation-token-record.ts';
@@ -18,7 +18,7 @@ export interface DelegationTokenSettings {
 
 export class DelegationTokens {
   readonly #settings: DelegationTokenSettings;
-  /** Renewing a token compares the client's HMAC with that of every token, so each is computed only once. */
+  /** Caches each token's HMAC, because a renewal compares the client's HMAC with the HMAC of every token. */
   readonly #hmacs = new WeakMap<DelegationTokenRecord, Buffer>();
 
   constructor(settings: DelegationTokenSettings) {
@@ -29,7 +29,7 @@ export class DelegationTokens {
     return (this.#settings.secretKey ?? '') !== '';
   }
 
-  /** Returns the lifetime for a new token. A request that is too long or not positive gets the configured one. */
+  /** Returns the lifetime of a new token: the configured maximum, unless the client requests a shorter, positive one. */
   maxLifetimeMs(requestedMs = 0): number {
     return limited(requestedMs, this.#settings.maxLifetimeMs);
   }
@@ -50,7 +50,7 @@ export class DelegationTokens {
     return hmac;
   }
 
-  /** Compares in constant time. Only the length, which is public, ends the comparison early. */
+  /** Compares the HMACs in constant time. A wrong length returns early, which is safe because the length is public. */
   hasHmac(token: DelegationTokenRecord, hmac: Buffer): boolean {
     const expected = this.hmacOf(token);
     return hmac.length === expected.length && process.getBuiltinModule('node:crypto').timingSafeEqual(hmac, expected);

@@ -5,7 +5,8 @@ import type { Permissions } from '../authorization/permissions.ts';
 
 /**
  * Only a client that authenticated without a token may manage tokens. A token's holder could otherwise extend its own
- * access forever. The protocol of a forwarded request is that of the broker, which has already checked the client's.
+ * access forever. For a forwarded request, `securityProtocol` describes the broker's connection and not the client's.
+ * It is not checked, because the broker has checked the client's protocol before forwarding.
  */
 export function mayManageTokens(connection: ConnectionContext): boolean {
   const { isTokenAuthenticated, isForwarded, securityProtocol, principal } = connection;
@@ -19,7 +20,7 @@ export function principalsOf({ owner, requester, renewers }: DelegationTokenReco
   return [owner, requester, ...renewers];
 }
 
-/** A description includes the HMAC, so a client that may see a token can also log in with it. */
+/** DescribeDelegationToken returns the HMAC, so a client that may see a token can also log in with it. */
 export function maySeeToken(token: DelegationTokenRecord, principal: string, permissions: Permissions): boolean {
   return (
     principalsOf(token).includes(principal) ||
