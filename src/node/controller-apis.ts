@@ -13,7 +13,9 @@ import { addressOf } from '../net/host-lookup.ts';
 import { CONTROLLER_CHANNEL } from '../peers/controller-channel.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
+import type { Authorizer } from '../security/authorization/permissions.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
+import { KafkaError } from '../wire/errors.ts';
 import type { NodeContext } from './node-context.ts';
 import { newDelegationTokens } from './security/tokens.ts';
 
@@ -91,11 +93,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
     quorumFetchMaxBytes: config.number('controller.quorum.fetch.max.bytes'),
     quorumFetchSnapshotMaxBytes: config.number('controller.quorum.fetch.snapshot.max.bytes'),
   });
-  const mayActAsBroker = (peer: ConnectionContext): boolean =>
-    peer.loginPhase === undefined &&
-    node.authorizer
-      .permissionsOf(peer, 'BrokerHeartbeat')
-      .allowsSilently('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME);
+  const mayActAsBroker = (peer: ConnectionContext): boolean => hasClusterAction(node.authorizer, peer);
   // Only for clients of this listener: a broker reports the requests that it forwards, and the topics that it creates.
   const observers = new Map<number, ResponseObserver>();
   for (const [apiKey, observe] of topicObservers({ events, image: () => quorum.image })) {
@@ -113,6 +111,18 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
 }
 
 const FRAME_SIZE_BYTES = 4;
+
+/** Returns false while the ACLs are loading. The check also runs when a socket closes, where a throw would be fatal. */
+function hasClusterAction(authorizer: Authorizer, peer: ConnectionContext): boolean {
+  if (peer.loginPhase !== undefined) return false;
+  try {
+    const permissions = authorizer.permissionsOf(peer, 'BrokerHeartbeat');
+    return permissions.allowsSilently('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME);
+  } catch (error) {
+    if (error instanceof KafkaError) return false;
+    throw error;
+  }
+}
 
 /** The controller mutation quotas (KIP-599) for forwarded requests. They share their usage with the node's broker. */
 function mutationQuotas(quotas: ClientQuotas, quorum: MetadataQuorum): Pick<ClientQuotas, 'mutations'> {
