@@ -17,6 +17,13 @@ import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
 import { clusterProblem, type QuorumServices } from './shared/quorum-replica.ts';
 
+/** The errors for a caller that is denied, has not logged in, or cannot be authorized until the ACLs are loaded. */
+const ACCESS_ERRORS: readonly ErrorName[] = [
+  'CLUSTER_AUTHORIZATION_FAILED',
+  'ILLEGAL_SASL_STATE',
+  'UNKNOWN_SERVER_ERROR',
+];
+
 export function updateRaftVoterHandler(
   services: QuorumServices,
 ): Handler<typeof updateRaftVoterRequest, typeof updateRaftVoterResponse> {
@@ -49,7 +56,6 @@ export function updateRaftVoterHandler(
       return responseOf(error);
     },
     // An unauthorized caller does not learn the leader's address.
-    failed: (_request, error) =>
-      error === 'CLUSTER_AUTHORIZATION_FAILED' ? { errorCode: errorCode(error) } : responseOf(error),
+    failed: (_request, error) => (ACCESS_ERRORS.includes(error) ? { errorCode: errorCode(error) } : responseOf(error)),
   };
 }
