@@ -53,7 +53,10 @@ export const nodeConfigs = {
     acts: true,
     doc: 'Whether topics may be deleted.',
   }),
-  'early.start.listeners': key('LIST', null, 'HIGH', 'read-only'),
+  'early.start.listeners': key('LIST', null, 'HIGH', 'read-only', {
+    acts: true,
+    doc: 'Ottla always opens the controller listeners, for super users, before the ACLs are loaded, and the others afterwards. With an authorizer, another list causes a warning.',
+  }),
   'fetch.max.bytes': key('INT', '57671680', 'MEDIUM', 'read-only', {
     valid: '[1024,...]',
     acts: true,

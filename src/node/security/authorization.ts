@@ -3,6 +3,7 @@ import type { EventSink } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
 import { AUTHORIZER_SETTING_NAMES, assertSuperUsers, authorizerSettings } from '../../config/authorizer-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
+import { isLoopback } from '../../config/listeners.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 import type { AuthorizerFunction } from '../../security/authorization/authorization-request.ts';
@@ -42,6 +43,7 @@ export class NodeAuthorization {
       if (names.length > 0) logger.warn('every client has full access: authorizer.class.name is not set', { names });
       return;
     }
+    adviseOnAuthorizer(config, logger);
     const denials = new Denials(events);
     monitoring.addSources((samples) => denials.collect(samples));
     if (embedded === undefined) {
@@ -55,6 +57,12 @@ export class NodeAuthorization {
     if (settings.enforcesAcls || settings.allowsIfNoAcl) {
       const name = settings.enforcesAcls ? 'authorizer.class.name' : 'allow.everyone.if.no.acl.found';
       throw new ConfigError(`The authorizer option replaces ACLs, so it cannot be combined with ${name}. Remove one.`);
+    }
+    if (embedded.isFromNode === undefined && isPartOfLargerCluster(config)) {
+      throw new ConfigError(
+        'The authorizer option cannot protect one node of a larger cluster, because a remote controller would not ' +
+          'call the function. Use authorizer.class.name on every node, or start the whole cluster with the brokers option.',
+      );
     }
     const { superUsers } = settings;
     assertSuperUsers(superUsers);
@@ -72,5 +80,30 @@ export class NodeAuthorization {
       if (changedAcls.length > 0) authorizer.update(acls, changedAcls);
     });
     this.#quorum = quorum;
+  }
+}
+
+function isPartOfLargerCluster({ isBroker, isController, quorumVoters, quorumBootstrapServers }: NodeConfig): boolean {
+  return !isBroker || !isController || quorumVoters.length > 1 || quorumBootstrapServers.length > 1;
+}
+
+/** Warns about settings that do not behave as the operator of a node with an authorizer may expect. */
+export function adviseOnAuthorizer(config: NodeConfig, logger: Logger): void {
+  const early = config.list('early.start.listeners').map((name) => name.toUpperCase());
+  const opensOnlyControllersEarly =
+    config.controllerListeners.every(({ name }) => early.includes(name)) &&
+    !config.brokerListeners.some(({ name }) => early.includes(name));
+  if (early.length > 0 && !opensOnlyControllersEarly) {
+    logger.warn(
+      'early.start.listeners cannot change which listeners open early: until the ACLs are loaded, ' +
+        'controller listeners serve only super users and the other listeners are closed',
+    );
+  }
+  const host = config.metricsEndpoint?.host;
+  if (host !== undefined && !isLoopback(host)) {
+    logger.warn(
+      'ACLs do not apply to the metrics port, which shows topic names, group ids and offsets to anyone who can reach it',
+      { host, setting: 'ottla.metrics.host' },
+    );
   }
 }
