@@ -104,7 +104,8 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
   }
   const dispatch = createDispatch({ ...dispatchOptions, table, observers });
   return (frame, peer) => {
-    // A SASL listener passes on one ApiVersions request before the login.
+    // A SASL listener dispatches one ApiVersions request before the login. That unauthenticated request must not count
+    // as traffic from a broker.
     if (peer.loginPhase === undefined) quorum.brokerConnections.received(frame, peer, mayActAsBroker);
     return dispatch(frame, peer);
   };
