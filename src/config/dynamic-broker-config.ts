@@ -11,6 +11,7 @@ import { brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
 import { BrokerSettings, withOverrides } from './broker-settings.ts';
 import { ConfigError, type ConfigKey, findKey } from './config-key.ts';
 import { listText, parseConfig } from './config-value.ts';
+import { assertLowerCasePrefix } from './listener-prefixes.ts';
 import type { NodeConfig } from './node-config.ts';
 import { assertSettingsConsistent } from './node-consistency.ts';
 import {
@@ -99,6 +100,9 @@ export class DynamicBrokerConfig {
    * settings that would be in effect.
    */
   validate(configs: ReadonlyMap<string, string>, scope: Scope): BrokerSettings {
+    for (const [name, text] of configs) {
+      if (this.#written[scope].get(name) !== text) assertLowerCasePrefix(name, this.node.securityProtocols);
+    }
     const requested = resolveRequested(configs, this.#resolver({ ...this.#written, [scope]: configs }));
     concealing(requested.provided, () => assertDynamic(requested.configs, scope === 'broker'));
     return this.#checked({ ...this.#resolved, [scope]: requested }, (next) => {
