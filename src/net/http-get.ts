@@ -12,7 +12,9 @@ export function httpGet(url: URL, { keyPem, chainPem, trustedPem }: KeyMaterial,
     agent: false,
     signal: stop,
     headers: { accept: 'application/json' },
-    ...(trustedPem === null ? {} : { ca: [...trustedPem] }),
+    // This is explicit so that NODE_TLS_REJECT_UNAUTHORIZED has no effect.
+    rejectUnauthorized: true,
+    ...(trustedPem === null ? {} : { ca: [...trustedPem], allowPartialTrustChain: true }),
     ...(keyPem === null ? {} : { key: keyPem, cert: chainPem.join('') }),
   };
   return new Promise((resolve, reject) => {
@@ -32,7 +34,7 @@ export function httpGet(url: URL, { keyPem, chainPem, trustedPem }: KeyMaterial,
       response.on('end', () => resolve(Buffer.concat(chunks)));
       response.on('error', () => fail(`${url.host} closed the connection during its response`));
     });
-    // The error for a host with several addresses has only a code.
+    // If the host has several addresses, the error has a code but no message.
     request.on('error', (error: NodeJS.ErrnoException) => fail(`${url.host}: ${error.message || error.code}`));
     timeout.onabort = () => fail(`${url.host} did not respond within ${TIMEOUT_MS} ms`);
   });

@@ -8,10 +8,8 @@ import type { Logger } from '../base/logger.ts';
 import { TimeBudget } from '../base/time-budget.ts';
 import { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { readRegularFile } from '../io/regular-file.ts';
 import { type NodeClientSettings, nodeClients } from '../net/node-clients.ts';
 import type { Authorizer } from '../security/authorization/permissions.ts';
-import { MAX_STORE_BYTES } from '../security/tls/key-material.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { Monitoring } from './monitoring.ts';
 import { NodeAddresses } from './node-addresses.ts';
@@ -20,6 +18,7 @@ import { type Platform, systemPlatform } from './platform.ts';
 import { type EmbeddedAuthorizer, NodeAuthorization } from './security/authorization.ts';
 import { NodePeers, type PeerListener } from './security/peers.ts';
 import { NodeSasl } from './security/sasl.ts';
+import { readSettingFile } from './security/setting-files.ts';
 import { NodeTls } from './security/tls.ts';
 import { newClientQuotas } from './settings/quota-settings.ts';
 import { StartedParts } from './started-parts.ts';
@@ -81,8 +80,7 @@ export class NodeContext {
     this.backgroundBudget = new TimeBudget({ clock, nextIteration, limitMs: BACKGROUND_BUDGET_MS });
     this.tls = new NodeTls({
       brokerConfig: this.brokerConfig,
-      // A dynamic config can name any path, including a pipe or a device.
-      readFile: (path) => readRegularFile(path, MAX_STORE_BYTES),
+      readFile: readSettingFile,
       clock,
       logger: this.logger.child('net'),
     });
@@ -91,7 +89,7 @@ export class NodeContext {
       config,
       tls: this.tls,
       jaasFile: () => this.sasl.jaasFile,
-      readFile: (path) => platform.fileSystem.readFile(path),
+      readFile: readSettingFile,
       platform,
       logger: this.logger.child('net'),
     });

@@ -9,6 +9,7 @@ import type { LoginModule } from '../../security/sasl/jaas.ts';
 import { JsonWebKeys } from '../../security/sasl/json-web-keys.ts';
 import { loadKeyMaterial } from '../../security/tls/key-material.ts';
 import type { Platform } from '../platform.ts';
+import { readSettingFile } from './setting-files.ts';
 
 const URL_SETTING = 'sasl.oauthbearer.jwks.endpoint.url';
 
@@ -23,13 +24,13 @@ export class JwksEndpoints {
     this.#logger = logger;
   }
 
-  /** Reads nothing yet. Throws ConfigError if the URL is invalid. */
+  /** Returns the listener's key set without loading it. Throws ConfigError if the URL is invalid. */
   keysOf(settings: ListenerSettings, module: LoginModule): JsonWebKeys {
-    const { clock, timer, fileSystem } = this.#platform;
+    const { clock, timer } = this.#platform;
     const settingName = settings.nameAsSet(URL_SETTING);
     const location = locationOf(settings.text(URL_SETTING), settingName);
     const refreshMs = settings.number('sasl.oauthbearer.jwks.endpoint.refresh.ms');
-    // As in Kafka, the stores for this connection are options of the login module, and not those of the listener.
+    // As in Kafka, the download uses the `ssl.*` options of the login module, not the listener's TLS settings.
     const tlsOptions = [...module.options].filter(([name]) => name.startsWith('ssl.'));
     const id = JSON.stringify([location, refreshMs, tlsOptions]);
     const known = this.#keySets.get(id);
@@ -37,7 +38,7 @@ export class JwksEndpoints {
     const isFile = typeof location === 'string';
     const keys = new JsonWebKeys({
       settingName,
-      read: async () => (isFile ? fileSystem.readFile(location) : await this.#download(location, settings, tlsOptions)),
+      read: async () => (isFile ? readSettingFile(location) : await this.#download(location, settings, tlsOptions)),
       refreshMs,
       backoff: isFile
         ? null
@@ -53,7 +54,7 @@ export class JwksEndpoints {
     return keys;
   }
 
-  /** Loads every key set that has been asked for. Rejects with ConfigError. */
+  /** Loads every key set that `keysOf` has returned. Rejects with ConfigError. */
   async load(): Promise<void> {
     for (const keys of this.#keySets.values()) await keys.load();
   }
@@ -69,7 +70,7 @@ export class JwksEndpoints {
       new BrokerSettings(new Map([...others, ...tlsOptions])),
       listener.listenerName,
     );
-    const material = await loadKeyMaterial(settings, (path) => this.#platform.fileSystem.readFile(path));
+    const material = await loadKeyMaterial(settings, readSettingFile);
     return await httpGet(url, material, this.#downloads.signal);
   }
 }

@@ -8,6 +8,7 @@ import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
+import { readFailure } from '../../config/read-failure.ts';
 import type { MetricSource } from '../../metrics/metric-family.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 import { type JaasFile, jaasSettingName, parseJaasFile } from '../../security/sasl/jaas.ts';
@@ -18,6 +19,7 @@ import { decodeMetadataRecord } from '../../wire/record-framing.ts';
 import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
 import type { Platform } from '../platform.ts';
 import { JwksEndpoints } from './jwks-endpoints.ts';
+import { readSettingFile } from './setting-files.ts';
 import { newDelegationTokens } from './tokens.ts';
 
 export interface NodeSaslOptions {
@@ -86,7 +88,7 @@ export class NodeSasl {
     this.#jwks.stop();
   }
 
-  /** Takes SCRAM credentials from this quorum. No listener is opened before that. */
+  /** Sets the source of SCRAM credentials and delegation tokens. Call it before any listener opens. */
   follow(metadata: Metadata): void {
     this.#metadata = metadata;
   }
@@ -122,13 +124,28 @@ export class NodeSasl {
   }
 
   readonly collect: MetricSource = (samples) => {
-    const prefix = 'kafka_server_socket_server_metrics';
     for (const [listener, { counters }] of this.#listeners) {
-      samples.add(`${prefix}_successful_authentication_total`, counters.successfulAuthentications, { listener });
-      samples.add(`${prefix}_failed_authentication_total`, counters.failedAuthentications, { listener });
-      samples.add(`${prefix}_successful_reauthentication_total`, counters.successfulReauthentications, { listener });
-      samples.add(`${prefix}_failed_reauthentication_total`, counters.failedReauthentications, { listener });
-      samples.add(`${prefix}_expired_connections_killed_total`, counters.expiredSessions, { listener });
+      samples.add(
+        'kafka_server_socket_server_metrics_successful_authentication_total',
+        counters.successfulAuthentications,
+        { listener },
+      );
+      samples.add('kafka_server_socket_server_metrics_failed_authentication_total', counters.failedAuthentications, {
+        listener,
+      });
+      samples.add(
+        'kafka_server_socket_server_metrics_successful_reauthentication_total',
+        counters.successfulReauthentications,
+        { listener },
+      );
+      samples.add(
+        'kafka_server_socket_server_metrics_failed_reauthentication_total',
+        counters.failedReauthentications,
+        { listener },
+      );
+      samples.add('kafka_server_socket_server_metrics_expired_connections_killed_total', counters.expiredSessions, {
+        listener,
+      });
     }
   };
 
@@ -159,15 +176,15 @@ export class NodeSasl {
   }
 
   #readJaasFile(): JaasFile | null {
-    const { brokerConfig, platform } = this.#options;
+    const { brokerConfig } = this.#options;
     const path = brokerConfig.node.settings.get(JAAS_FILE)?.trim();
     if (!path) return null;
     let bytes: Buffer;
     try {
-      bytes = platform.fileSystem.readFile(path);
+      bytes = readSettingFile(path);
     } catch (error) {
       throw new ConfigError(
-        `Cannot read the JAAS file ${path}: ${errorMessage(error)}. Correct its path in KAFKA_OPTS or ${JAAS_FILE}.`,
+        `Cannot read the JAAS file ${path}. ${readFailure(error)} Correct its path in KAFKA_OPTS or ${JAAS_FILE}.`,
       );
     }
     return parseJaasFile(bytes, path);

@@ -1,9 +1,13 @@
 /** OAUTHBEARER with signed JWTs: the checks of a token, and the loading of the keys. */
 import { generateKeyPairSync } from 'node:crypto';
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { SignJWT } from 'jose';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { BrokerSettings } from '../../../../src/config/broker-settings.ts';
 import { ListenerSettings } from '../../../../src/config/listener-settings.ts';
 import { JsonWebKeys } from '../../../../src/security/sasl/json-web-keys.ts';
@@ -115,6 +119,9 @@ test("a broker downloads the keys with retries, trusting the login module's trus
       'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler',
   };
   const untrusting = { ...moduleSetting('OAUTHBEARER'), 'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': '0' };
+  // This variable, which test suites often set, must not turn the verification off.
+  vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
+  onTestFinished(() => void vi.unstubAllEnvs());
   await expect(startSaslBroker({ ...settings, ...untrusting })).rejects.toThrow(/Cannot load the keys.*certificate/);
 
   const trust = Object.entries(trustSettings(certificates)).map(([name, value]) => `${name}="${value}"`);
@@ -125,4 +132,30 @@ test("a broker downloads the keys with retries, trusting the login module's trus
   await good.bearer(await sign({ exp }));
   await bad.bearer(unsecuredToken({ ...CLAIMS, exp }));
   expect([await good.isServed(), await bad.isServed()]).toEqual([true, false]);
+});
+
+test('a broker reads the keys from a file, and limits the size of that file and of the JAAS file', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-jwks-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const path = join(folder, 'keys.json');
+  writeFileSync(path, JSON.stringify({ keys: [one.jwk] }));
+  const settings = {
+    ...EXPECTED,
+    ...moduleSetting('OAUTHBEARER'),
+    'sasl.enabled.mechanisms': 'OAUTHBEARER',
+    'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(path).href,
+    'listener.name.clients.oauthbearer.sasl.server.callback.handler.class':
+      'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler',
+  };
+  const { broker, connect } = await startSaslBroker(settings);
+  onTestFinished(() => broker.stop());
+  const [good, forged] = [await connect(), await connect()];
+  const exp = Date.now() / 1000 + 600;
+  await good.bearer(await sign({ exp }));
+  await forged.bearer(await sign({ exp }, two, { kid: 'one' }));
+  expect([await good.isServed(), await forged.isServed()]).toEqual([true, false]);
+
+  truncateSync(path, 5 * 1024 * 1024);
+  await expect(startSaslBroker(settings)).rejects.toThrow(/Cannot load the keys.*EFBIG/);
+  await expect(startSaslBroker({ ...settings, 'ottla.sasl.jaas.file': path })).rejects.toThrow(/JAAS file.*too large/);
 });
