@@ -22,16 +22,20 @@ export function scramExchange(mechanism: ScramMechanism, accounts: ScramAccounts
     const { userName, authorizationId, extensions, nonce: clientNonce, bare } = parseClientFirst(firstMessage);
     if (authorizationId !== '' && authorizationId !== userName) throw foreignAuthorizationId(userName);
     const isToken = extensions.get(TOKEN_EXTENSION)?.toLowerCase() === 'true';
-    const { credential, identity } = await (isToken ? accounts.token(userName) : accounts.user(userName));
+    const findAccount = () => (isToken ? accounts.token(userName) : accounts.user(userName));
+    const { credential } = await findAccount();
     const nonce = clientNonce + random.bytes(NONCE_BYTES).toString('hex');
     const serverFirst = formatServerFirst({ nonce, salt: credential.salt, iterations: credential.iterations });
 
-    finish = (finalMessage) => {
+    finish = async (finalMessage) => {
       const { nonce: repeatedNonce, proof, withoutProof } = parseClientFinal(finalMessage);
-      // librdkafka before 2.6.1 puts its own nonce in front a second time.
+      // librdkafka before 2.6.1 repeats the client nonce in front of the combined nonce.
       if (!repeatedNonce.endsWith(nonce)) throw new SaslError('the SCRAM client-final message has the wrong nonce');
       const transcript = { clientFirstBare: bare, serverFirst, clientFinalWithoutProof: withoutProof };
-      if (!isClientProofValid(mechanism, { storedKey: credential.storedKey, proof }, transcript)) {
+      // The account is looked up again, because a re-authentication has no deadline. A client could otherwise delay its
+      // final message, and log in long after its credential was changed or deleted.
+      const { credential: current, identity } = await findAccount();
+      if (!isClientProofValid(mechanism, { storedKey: current.storedKey, proof }, transcript)) {
         throw invalidCredentials(`wrong password for ${isToken ? 'delegation token' : 'user'} ${quoted(userName)}`);
       }
       const serverFinal = formatServerFinal(serverSignature(mechanism, credential.serverKey, transcript));

@@ -192,6 +192,12 @@ describe('SCRAM', () => {
     expect(await client.isServed()).toBe(true);
   });
 
+  test('a login cannot be finished with a password that was changed after it began', async () => {
+    await upsert('frank', 'old-secret', 256);
+    const beforeFinal = () => upsert('frank', 'new-secret', 256);
+    expect(await scram(256, 'frank', 'old-secret', { beforeFinal })).toMatchObject(WRONG);
+  });
+
   test('a user of the login module counts only while the metadata has no credential for it', async () => {
     expect(await scram(256, 'a=2Cb=3Dc', 'odd-secret')).toMatchObject(SUCCESS);
     expect(await scram(256, 'carol', 'carol-secret')).toMatchObject(SUCCESS);

@@ -108,7 +108,7 @@ export class SaslClient {
     bits: 256 | 512,
     user: string,
     password: string,
-    { extensions = '', nonceOf = (nonce: string) => nonce } = {},
+    { extensions = '', nonceOf = (nonce: string) => nonce, beforeFinal = async (): Promise<void> => {} } = {},
   ): Promise<Body | null> {
     const hash = `sha${bits}`;
     await this.send(handshake(`SCRAM-SHA-${bits}`));
@@ -124,6 +124,7 @@ export class SaslClient {
     const clientKey = hmac(salted, 'Client Key');
     const signature = hmac(createHash(hash).update(clientKey).digest(), signed);
     const proof = Buffer.from(clientKey.map((byte, index) => byte ^ signature[index]!)).toString('base64');
+    await beforeFinal();
     const last = await this.send(authenticate(`${withoutProof},p=${proof}`));
     const expected = `v=${hmac(hmac(salted, 'Server Key'), signed).toString('base64')}`;
     if (last?.['errorCode'] === 0 && String(last['authBytes']) !== expected) throw new Error('wrong server signature');
