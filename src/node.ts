@@ -142,6 +142,7 @@ export class Node {
     const quorum = await this.#openQuorum(logDirectories);
     monitoring.watchNode({ servers: [brokerServer, controllerServer], quorum, logDirectories });
 
+    await context.tls.follow(quorum);
     controllerGate.open(newControllerDispatch(context, quorum), (peer) => quorum.brokerConnections.closed(peer));
     controllerServer.open();
     started.push({

@@ -12,8 +12,8 @@ import { acceptTls, type HandshakeEvents } from './tls-handshake.ts';
 
 export interface Handshake extends HandshakeEvents {
   readonly socket: ClientSocket;
-  /** Returns the listener's current settings and stores. */
-  readonly tls: () => ServerTls;
+  /** Returns the listener's current settings and stores, or null if it has none that it may use. */
+  readonly tls: () => ServerTls | null;
 }
 
 const HANDSHAKE_TIMEOUT_MS = 30_000;
@@ -25,7 +25,7 @@ export class PendingHandshakes {
   readonly #pending = new Map<Handshake, TimerHandle | null>();
   #isOpen = false;
 
-  /** A positive `idleMs` below the usual deadline shortens it. */
+  /** If `idleMs` is positive and shorter than the default handshake timeout, it replaces that timeout. */
   constructor(timer: Timer, idleMs: number) {
     this.#timer = timer;
     this.#timeoutMs = idleMs > 0 ? Math.min(idleMs, HANDSHAKE_TIMEOUT_MS) : HANDSHAKE_TIMEOUT_MS;
@@ -55,9 +55,14 @@ export class PendingHandshakes {
       this.#fail(handshake, null);
       return;
     }
+    const tls = handshake.tls();
+    if (tls === null) {
+      this.#fail(handshake, "the listener's dynamic TLS settings could not be applied");
+      return;
+    }
     const timedOut = (): void => this.#fail(handshake, `the client did not complete it within ${this.#timeoutMs} ms`);
     this.#pending.set(handshake, this.#timer.schedule(this.#timeoutMs, timedOut));
-    acceptTls(handshake.socket, handshake.tls(), {
+    acceptTls(handshake.socket, tls, {
       secured: (socket, user) => (this.#remove(handshake) ? handshake.secured(socket, user) : discard(socket)),
       failed: (cause) => this.#fail(handshake, cause),
     });

@@ -60,8 +60,8 @@ export interface SocketServerOptions {
   readonly timeBudget: TimeBudget;
   readonly dispatch: Dispatch;
   readonly coalesce?: Coalesce | undefined;
-  /** Returns the current TLS state of an SSL or SASL_SSL listener. Without it, such a listener serves nobody. */
-  readonly tls?: (listenerName: string) => ServerTls;
+  /** Returns the current TLS state of a listener. If this option or its result is missing, connections are refused. */
+  readonly tls?: (listenerName: string) => ServerTls | null;
   /** Returns the SASL state of a listener that uses SASL. Without it, such a listener serves nobody. */
   readonly sasl?: (listenerName: string) => SaslListener | undefined;
   /** Defaults to TCP. */

@@ -85,13 +85,16 @@ export function startControllerTasks(node: NodeContext, quorum: MetadataQuorum):
 
 /** Applies dynamic configs and registers the controller. On a combined node, the broker role does both. */
 export async function startControllerOnly(node: NodeContext, quorum: MetadataQuorum): Promise<void> {
+  let hadCaughtUp = false;
   const update = (image: MetadataImage): void => {
+    hadCaughtUp = quorum.hasCaughtUp;
     updateStoredSettings(node.brokerConfig, image, node.logger);
     node.sockets.update(image);
   };
   update(quorum.image);
   quorum.onImage(({ clientQuotasChanged, changedConfigs }, image) => {
-    if (clientQuotasChanged || changedConfigs.length > 0) update(image);
+    // The TLS settings follow the image only once it has caught up, so that moment needs an update too.
+    if (clientQuotasChanged || changedConfigs.length > 0 || hadCaughtUp !== quorum.hasCaughtUp) update(image);
   });
   await quorum.registerController();
 }

@@ -175,6 +175,16 @@ export class MetadataQuorum {
     return readBootstrapRecords(this.#options.fileSystem, this.#options.directory);
   }
 
+  /**
+   * Resolves with the records in this node's log that the image did not contain at the time of the call, whether or not
+   * they are committed. By then, the image contains all earlier records.
+   */
+  async unappliedRecords(): Promise<MetadataRecord[]> {
+    const records = this.#driver.undeliveredRecords();
+    await this.#driver.delivered();
+    return await this.#decode(records);
+  }
+
   get raft(): RaftDriver {
     return this.#driver;
   }

@@ -92,6 +92,11 @@ export class CommitDelivery {
     return this.#calls;
   }
 
+  /** The batches that are appended but not yet delivered, in log order. Some of them may not be committed. */
+  get undelivered(): readonly RaftBatch[] {
+    return this.#undelivered;
+  }
+
   /** The end offset of the batches delivered to the listener, or null if the whole log has been delivered. */
   get deliveredEndOffset(): Offset | null {
     return this.#undelivered[0]?.baseOffset ?? null;

@@ -281,6 +281,11 @@ export class RaftDriver {
     return { baseOffset, lastOffset, committed };
   }
 
+  /** Returns the records in the log that the listener has not received yet. Some of them may not be committed. */
+  undeliveredRecords(): Buffer[] {
+    return this.#delivery.undelivered.flatMap(({ records }) => records);
+  }
+
   /** Resolves when the listener has received everything that is currently committed. */
   async delivered(): Promise<void> {
     await this.#delivery.delivered;

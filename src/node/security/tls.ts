@@ -1,14 +1,18 @@
 /**
  * The TLS state of a node's listeners, for incoming and outgoing connections. It is loaded at startup and replaced when
  * the dynamic configuration changes. Open connections keep the state with which they began.
+ *
+ * A restart must not undo a dynamic change of which clients are trusted. Therefore no listener opens before its dynamic
+ * configs have been applied, and a listener refuses all connections if such a change cannot be applied at startup.
  */
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
-import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
+import { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import type { ClientTls, ServerTls } from '../../net/tls-context.ts';
+import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 import { validityProblem } from '../../security/tls/store-changes.ts';
 import {
   assertCanReplace,
@@ -17,6 +21,7 @@ import {
   loadListenerTls,
   type TlsListener,
 } from './listener-tls.ts';
+import { loggedConfigs } from './logged-configs.ts';
 
 export interface NodeTlsOptions {
   readonly brokerConfig: DynamicBrokerConfig;
@@ -25,20 +30,37 @@ export interface NodeTlsOptions {
   readonly logger: Logger;
 }
 
+/** The effective settings, together with the dynamic configs from which they result. */
+interface Update {
+  readonly settings: BrokerSettings;
+  /** The names of the node's stored dynamic configs. */
+  readonly names: readonly string[];
+  /** The stored configs that `settings` lacks, for example because a config provider failed. */
+  readonly ignoredNames: readonly string[];
+  /** False for the configs found at startup, which were checked against the previous ones when they were set. */
+  readonly isChange: boolean;
+}
+
+/** The settings, without a listener prefix, that decide which clients are accepted and under which name. */
+const TRUST_SETTING = /^ssl\.(truststore\.|client\.auth$|principal\.mapping\.rules$)/;
+
 export class NodeTls {
   readonly #options: NodeTlsOptions;
   readonly #listeners: readonly TlsListener[];
   readonly #loaded = new Map<string, ListenerTls>();
-  /** The last reload. Reloads run one at a time and never reject. */
+  /** Resolves when the most recent reload has finished. Reloads run one at a time and never reject. */
   #reloading: Promise<void> = Promise.resolve();
   #stored: ReadonlyMap<string, string> | null = null;
+  #quorum: MetadataQuorum | null = null;
+  /** The names of the listeners that refuse all connections. */
+  readonly #refusing = new Set<string>();
 
   constructor(options: NodeTlsOptions) {
     this.#options = options;
     const { listeners, controllerListenerNames, securityProtocols, interBrokerListenerName, isBroker } =
       options.brokerConfig.node;
     const bound = listeners.map(({ name }) => name);
-    // A broker-only node connects to the controller listener without having it.
+    // A broker-only node does not bind the controller listener, but needs its settings to connect to controllers.
     this.#listeners = [...new Set([...bound, ...controllerListenerNames.slice(0, 1)])].flatMap((name) => {
       const securityProtocol = securityProtocols.get(name);
       if (securityProtocol !== 'SSL' && securityProtocol !== 'SASL_SSL') return [];
@@ -61,9 +83,25 @@ export class NodeTls {
     }
   }
 
-  /** Returns what a new incoming connection needs. The listener must use TLS. */
-  serverOptions(listenerName: string): ServerTls {
-    return this.#current(listenerName).server;
+  /**
+   * Applies the dynamic configs in the node's own metadata log to its controller listeners. Call it before those
+   * listeners open. They cannot wait for the metadata to catch up, because the quorum needs them to elect a leader.
+   */
+  async follow(quorum: MetadataQuorum): Promise<void> {
+    this.#quorum = quorum;
+    const { node } = this.#options.brokerConfig;
+    const listeners = this.#listeners.filter(({ name }) => node.controllerListenerNames.includes(name));
+    if (listeners.length === 0) return;
+    const configs = await loggedConfigs(quorum, node.nodeId);
+    const logged = new DynamicBrokerConfig(node);
+    logged.update(configs);
+    this.#enqueue(listeners, updateOf(logged, configs.broker, false));
+    await this.#reloading;
+  }
+
+  /** Returns what a new incoming connection needs, or null if it must be refused. The listener must use TLS. */
+  serverOptions(listenerName: string): ServerTls | null {
+    return this.#refusing.has(listenerName) ? null : this.#current(listenerName).server;
   }
 
   /**
@@ -78,19 +116,15 @@ export class NodeTls {
 
   /**
    * Applies the current settings. `stored` holds this node's dynamic configs and is a new object whenever one of them
-   * was written, even with the same value. That is how an operator has a replaced file read again.
+   * was written, even with the same value. An operator can therefore reload a file by setting its path again.
    */
   update(stored: ReadonlyMap<string, string>): void {
     if (this.#listeners.length === 0 || stored === this.#stored) return;
-    // The configs that are found at startup were checked against their predecessors when they were set.
+    // An image that has not caught up may be older than the configs that `follow` has applied.
+    if (this.#quorum?.hasCaughtUp === false) return;
     const isChange = this.#stored !== null;
     this.#stored = stored;
-    const settings = this.#options.brokerConfig.current;
-    this.#reloading = this.#reloading.then(async () => {
-      for (const listener of this.#listeners) {
-        if (this.#isAffected(listener, settings, [...stored.keys()])) await this.#reload(listener, settings, isChange);
-      }
-    });
+    this.#enqueue(this.#listeners, updateOf(this.#options.brokerConfig, stored, isChange));
   }
 
   /** Resolves when the updates so far have been applied. */
@@ -98,30 +132,46 @@ export class NodeTls {
     return this.#reloading;
   }
 
-  async #reload(listener: TlsListener, settings: BrokerSettings, isChange: boolean): Promise<void> {
+  #enqueue(listeners: readonly TlsListener[], update: Update): void {
+    this.#reloading = this.#reloading.then(async () => {
+      for (const listener of listeners) {
+        const isDue = this.#refusing.has(listener.name) || trustSettingsOf(listener, update.ignoredNames).length > 0;
+        if (isDue || this.#isAffected(listener, update.settings, update.names)) await this.#reload(listener, update);
+      }
+    });
+  }
+
+  async #reload(listener: TlsListener, { settings, names, ignoredNames, isChange }: Update): Promise<void> {
     const { logger } = this.#options;
     const current = this.#current(listener.name);
+    const isServing = isChange && !this.#refusing.has(listener.name);
     try {
+      const [ignored] = trustSettingsOf(listener, ignoredNames);
+      if (ignored !== undefined) throw new ConfigError(`The stored value of ${ignored} cannot be used.`);
       const next = await this.#load(listener, settings);
-      if (hasSameSettings(current, settings) && isSameMaterial(next, current)) return;
-      if (isChange) await assertCanReplace(listener, { current, next });
+      const wasRefusing = this.#refusing.delete(listener.name);
+      if (!wasRefusing && hasSameSettings(current, settings) && isSameMaterial(next, current)) return;
+      if (isServing) await assertCanReplace(listener, { current, next });
       this.#use(listener, next);
       logger.info('reloaded the TLS settings and stores', { listener: listener.name });
     } catch (error) {
+      if (!isServing && trustSettingsOf(listener, names).length > 0) this.#refusing.add(listener.name);
+      const consequence = this.#refusing.has(listener.name)
+        ? 'the listener refuses all connections until they are corrected or can be loaded after a restart'
+        : 'the previous ones stay in use';
       const cause = settings.provided.conceal(errorMessage(error));
-      logger.error(`cannot apply the dynamic TLS settings, so the previous ones stay in use: ${cause}`, {
-        listener: listener.name,
-      });
+      logger.error(`cannot apply the dynamic TLS settings, so ${consequence}: ${cause}`, { listener: listener.name });
     }
   }
 
-  /** Rejects with ConfigError unless every listener can use `settings`, in which a request has set `names`. */
+  /** Rejects with ConfigError unless every listener can use `settings`. `names` are the configs that changed. */
   async #check(settings: BrokerSettings, names: readonly string[]): Promise<void> {
     // A store that has become unreadable must not block unrelated changes.
     if (!names.some((name) => name.includes('ssl.'))) return;
     for (const listener of this.#listeners) {
       if (!this.#isAffected(listener, settings, names)) continue;
       const next = await this.#load(listener, settings);
+      if (this.#refusing.has(listener.name)) continue;
       await assertCanReplace(listener, { current: this.#current(listener.name), next });
     }
   }
@@ -155,6 +205,18 @@ export class NodeTls {
     if (loaded === undefined) throw new ConfigError(`This node has no TLS settings for listener ${listenerName}.`);
     return loaded;
   }
+}
+
+function updateOf(config: DynamicBrokerConfig, stored: ReadonlyMap<string, string>, isChange: boolean): Update {
+  const names = [...stored.keys()];
+  const ignoredNames = names.filter((name) => config.dynamic.broker.get(name) !== stored.get(name));
+  return { settings: config.current, names, ignoredNames, isChange };
+}
+
+/** Returns those of `names` that decide which clients the listener accepts. */
+function trustSettingsOf({ name, isBound }: TlsListener, names: readonly string[]): string[] {
+  const prefix = `listener.name.${name.toLowerCase()}.`;
+  return names.filter((set) => isBound && TRUST_SETTING.test(set.startsWith(prefix) ? set.slice(prefix.length) : set));
 }
 
 function isSameMaterial(a: ListenerTls, b: ListenerTls): boolean {
