@@ -2,8 +2,8 @@
  * The server's side of a TLS handshake on an accepted connection, including the check of the client's certificate.
  *
  * The TLS socket is created directly, because a `tls.Server` can neither trust an intermediate certificate nor leave the
- * refusal to its caller. That takes two undocumented but long-stable parts of TLSSocket: `ssl.verifyError()`, without
- * which every certificate is refused, and the `_tlsError` event.
+ * refusal to its caller. This relies on two undocumented but long-stable parts of TLSSocket: `ssl.verifyError()` and
+ * the `_tlsError` event. If Node.js removes `ssl.verifyError()`, every client certificate is refused.
  */
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -112,7 +112,7 @@ function judge(socket: TLSSocket, { clientAuth, mapPrincipal }: ServerTls): Verd
   return { alert: Alert.ACCESS_DENIED, cause: `no rule in ssl.principal.mapping.rules matches ${quoted(subject)}` };
 }
 
-/** Anyone can choose the subject of an untrusted certificate, so its length and control characters are limited. */
+/** Anyone can choose the subject of an untrusted certificate, so it is truncated and escaped for the log. */
 function quoted(subject: string): string {
   return JSON.stringify(subject.slice(0, 256));
 }

@@ -26,7 +26,8 @@ export class DynamicReferences {
 
   /**
    * Resolves stored configs, reading their files again. A config whose file has become unreadable keeps its previous
-   * value, so that an unrelated change does not revert it. Without one, it is left out and added to `unresolved`.
+   * value, so that an unrelated change does not revert it. If it has no previous value, it is left out and added to
+   * `unresolved`.
    */
   resolveStored(stored: Configs, resolve: Resolve, unresolved: Unresolved[]): ResolvedConfigs {
     const resolved = new Map<string, ResolvedText & { readonly written: string }>();

@@ -65,7 +65,7 @@ export class ProvidedValues {
     return `The configs are invalid with the value of ${names.join(' or ')}. The reason is withheld, because that value comes from a config provider.`;
   }
 
-  /** No message quotes a password. Replacing one that is also a common word would only give it away. */
+  /** Omits passwords, which no message quotes. If a password is a common word, replacing that word would reveal it. */
   #quotable(): [string, readonly ProvidedValue[]][] {
     return [...this.bySetting].filter(([name]) => {
       const base = baseName(name);

@@ -107,7 +107,7 @@ function fileProvider(
   const fileOf = ({ path, key }: Lookup): string => {
     if (path === '') throw new ConfigError('The reference needs both a path and a key, separated by a colon.');
     if (isDirectory && /[/\\]/.test(key)) throw new ConfigError('The key must be the name of a file in the directory.');
-    // Following the links first keeps one from leading out of the allowed paths.
+    // Symbolic links are resolved before the check, so that a link cannot lead out of the allowed paths.
     const file = resolve(isDirectory ? join(path, key) : path);
     return realPath(file) ?? file;
   };

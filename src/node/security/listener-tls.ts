@@ -58,7 +58,7 @@ export async function loadListenerTls(
   const server = { context: contextFor(incoming), clientAuth, mapPrincipal };
   const client = { context: contextFor(outgoing), verifiesHostName };
   if (listener.isBound) {
-    // This finds cipher suites that do not fit the type of the key.
+    // A trial handshake detects cipher suites that do not fit the type of the key.
     const anyServer = { secureContext: server.context, rejectUnauthorized: false };
     const cause = await trialHandshake({ ...server, clientAuth: 'none' }, anyServer);
     if (cause !== null) throw unusable(settings, `a trial handshake failed because ${cause}`);
@@ -82,8 +82,8 @@ export async function assertCanReplace(
   { current, next }: { readonly current: ListenerTls; readonly next: ListenerTls },
 ): Promise<void> {
   assertReplaceable({ current: current.material, next: next.material }, next.settings);
-  // Brokers are updated one at a time, so the old and the new stores must accept each other. Stores that do not even
-  // accept themselves, as after an expiry, set no standard for their replacement.
+  // Brokers are updated one at a time, so the old and the new stores must accept each other. The check is skipped
+  // if two brokers with the current stores cannot connect either, for example because the certificate has expired.
   if (!listener.isInterBroker || (await connectionProblem(current, current)) !== null) return;
   const cause = (await connectionProblem(current, next)) ?? (await connectionProblem(next, current));
   if (cause === null) return;

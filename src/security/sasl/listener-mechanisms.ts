@@ -105,7 +105,7 @@ function exchangeFactory(
   return () => plainExchange(passwords);
 }
 
-/** The first module that names a user decides. An empty password allows no login. */
+/** If several modules name a user, the first password applies. A user with an empty password cannot log in. */
 function passwordsOf(modules: readonly LoginModule[]): Map<string, string> {
   const options = new Map(modules.toReversed().flatMap((module) => [...module.options]));
   const users = [...options].filter(([key, password]) => key.startsWith(USER_PREFIX) && password !== '');

@@ -7,7 +7,7 @@ export interface Identity {
   readonly isToken?: boolean;
   /** The wall-clock time at which the credential expires, which also ends the session. */
   readonly expiresAtMs?: number;
-  /** Set if the credential was provisional. It is checked before every request. */
+  /** Set for a credential from `format --add-scram`, which the metadata may revoke. Called before every request. */
   readonly isRevoked?: () => boolean;
 }
 

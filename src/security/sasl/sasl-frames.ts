@@ -15,7 +15,7 @@ export interface SaslRequest<Req extends MessageSchema, Res extends MessageSchem
 
 const LENGTH_BYTES = 4;
 
-/** Returns -1 if the frame is too short to have one. */
+/** Returns -1 if the frame is too short to contain an API key. */
 export function apiKeyOf(frame: Buffer): number {
   return frame.length < 2 ? -1 : (frame[0]! << 8) | frame[1]!;
 }

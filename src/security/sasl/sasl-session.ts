@@ -1,7 +1,7 @@
 /**
  * The SASL state of one connection. Every frame passes through it on its way to the API dispatch.
  *
- *     versions      ApiVersions                          -> handshake (it stays if the request fails)
+ *     versions      ApiVersions                          -> handshake (versions, if the request fails)
  *     versions,
  *     handshake     SaslHandshake                        -> exchange
  *     exchange      SaslAuthenticate, or a bare message
@@ -11,7 +11,7 @@
  *     any state     anything else, or an expired session -> ended
  *
  * Invariants:
- * - During a login `peer.loginPhase` is set, and dispatch runs no handler but the ApiVersions before the handshake.
+ * - During a login `peer.loginPhase` is set, and dispatch serves only ApiVersions, before the handshake.
  * - Unless the state is `authenticated`, the connection passes on one frame at a time.
  * - A failure is reported to the client only after `connection.failed.authentication.delay.ms`.
  */
@@ -83,7 +83,7 @@ export class SaslSession {
   /** The most recent successful login. */
   #login: Login | null = null;
   #reauthenticatedMs = Number.NEGATIVE_INFINITY;
-  /** The error that the last challenge reported, with which the login is going to fail. */
+  /** The error that the last challenge reported. The login fails with this error at the client's next message. */
   #announcedFailure: SaslError | null = null;
   #isDisconnected = false;
   #endDelay: (() => void) | null = null;
@@ -125,7 +125,7 @@ export class SaslSession {
     }
   }
 
-  /** Counts a failure that the connection found, such as a frame that is too long. */
+  /** Ends a login that is in progress and counts it as failed, for example after a frame that is too long. */
   abandon(): void {
     if (this.#state.kind === 'authenticated' || this.#state.kind === 'ended') return;
     this.#state = { kind: 'ended' };
@@ -133,7 +133,7 @@ export class SaslSession {
     else this.#listener.counters.failedReauthentications++;
   }
 
-  /** Leaves no timer behind. Returns the cause to log if the client left without acknowledging an error. */
+  /** Cancels the failure delay. Returns the cause to log if the client left without acknowledging an error. */
   disconnected(): string | null {
     this.#isDisconnected = true;
     this.#endDelay?.();

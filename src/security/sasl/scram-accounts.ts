@@ -5,7 +5,7 @@
  * 2. the `user_<name>` options of the login module;
  * 3. the credentials from `format --add-scram`, but only until the node has committed metadata. Controllers need them to
  *    log in to each other before they can commit anything. The user may have been changed or deleted in records that
- *    are not replayed yet, so such a session ends as soon as the image disagrees.
+ *    are not replayed yet, so such a session ends if the image turns out to lack that credential.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';

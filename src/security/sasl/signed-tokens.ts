@@ -27,7 +27,7 @@ export function signedTokenValidator(settings: ListenerSettings, keys: JWTVerify
     } catch (error) {
       throw new TokenError(causeOf(error));
     }
-    // A token for some audience must not be accepted by a recipient that does not know its own (RFC 7519).
+    // RFC 7519 requires a recipient to reject a token whose audience does not include it.
     if (audience.length === 0 && claims.aud !== undefined) {
       throw new TokenError('it has an "aud" claim, but sasl.oauthbearer.expected.audience is not set');
     }

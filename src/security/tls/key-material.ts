@@ -71,7 +71,7 @@ async function loadIdentity(
     const file = readStoreFile(source, readFile);
     if (source.isPem) return pair(await readKey(pemText(file)), readPemCertificates(pemText(file)));
     const { keys } = await readBinaryStore(file, source.password);
-    // Java picks among several keys at each handshake. A key of a CA is the least likely to be the intended one.
+    // Java picks among several keys at each handshake. Ottla uses one key, and prefers one that is not a CA's.
     const entry = keys.find(({ chain }) => chain[0]?.ca === false) ?? keys[0];
     if (entry === undefined) throw new StoreError('It contains no private key. Check that it is not a trust store.');
     const key = await withKeyPassword(keyPassword, () => entry.readKey(keyPassword.value ?? source.password.value));

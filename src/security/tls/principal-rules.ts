@@ -17,7 +17,7 @@ type ReplacementPart = string | { readonly group: number | string };
 
 /** One rule, which may be empty, and the comma after it. */
 const RULE = /\s*(?:(DEFAULT)\s*|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?)\s*)?(?:,|$)/y;
-/** Java's `.` excludes all of these and RE2's only the first, so no pattern is applied to a name that has one. */
+/** Java and RE2 disagree on whether `.` matches these characters, so a name that has one matches no pattern. */
 const LINE_TERMINATOR = /[\n\r\u0085\u2028\u2029]/;
 
 /** Throws ConfigError. */
@@ -96,7 +96,7 @@ function parseReplacement(replacement: string, pattern: Pattern): ReplacementPar
         if (token.startsWith('$')) throw new ExpressionError(`${token} in the replacement names no group`);
         return [escaped ?? token];
       }
-      // The longest prefix that is the number of a group counts. Without one, Kafka keeps the reference as text.
+      // The group number is the longest prefix of the digits that names a group. If none does, Kafka keeps the text.
       let length = digits.length;
       while (length > 0 && Number(digits.slice(0, length)) > groupCount) length--;
       return length === 0 ? [token] : [{ group: Number(digits.slice(0, length)) }, digits.slice(length)];
