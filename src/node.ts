@@ -5,9 +5,10 @@
  *     stop:  the reverse order, with a controlled shutdown first and the clean-shutdown marker last
  *
  * A broker port that the kernel picks (port 0) is bound first, because the broker registers it with the cluster. Other
- * broker ports refuse connections until the logs are loaded, as in Apache Kafka. A refused client tries another broker,
- * while one that is accepted and gets no response may wait for a long time, and kafkajs never recovers from that. Once
- * the controller can advertise this broker, connections are accepted and wait for startup to finish.
+ * broker ports refuse connections until the logs are loaded, as in Apache Kafka. A client whose connection is refused
+ * tries another broker. A client that connects but gets no response may wait for a long time, and kafkajs never
+ * recovers from that wait. Once the controller can advertise this broker, connections are accepted and wait for startup
+ * to finish.
  */
 import { logPackageFailures } from './base/packages.ts';
 import { KAFKA_RELEASE } from './base/version.ts';
@@ -59,7 +60,8 @@ export class Node {
       await node.#start();
     } catch (error) {
       await node.stop();
-      // If a fatal error had already stopped the node, startup may have added more components since then.
+      // The components are stopped again, because startup may have added more of them after a fatal error stopped the
+      // node.
       await node.#context.started.end('stop');
       node.#storage.undoFirstStart({ isKnownToOthers: node.#quorum?.hasOtherNodes === true });
       throw startError(node.#context.peers.explained(node.#failure ?? error));
@@ -81,7 +83,7 @@ export class Node {
     return this.#context.monitoring.port;
   }
 
-  /** The advertised listeners. It is empty if each client is given the address that it connected to. */
+  /** The advertised listeners. The list is empty if each client is given the address that it connected to. */
   get advertised(): readonly Listener[] {
     const { addresses } = this.#context;
     return addresses.advertisesDialledAddress ? [] : addresses.advertised;
@@ -159,7 +161,8 @@ export class Node {
     const broker = role === null ? null : await role.start(brokerServer, brokerGate);
     if (broker === null) await startControllerOnly(context, quorum);
 
-    // No client is served with stores that the dynamic configuration has replaced.
+    // Wait for the dynamic TLS configs to be applied, so that no client is served with an outdated key store or trust
+    // store.
     await context.tls.settled();
     brokerServer.open();
     monitoring.state = 'RUNNING';
@@ -171,7 +174,8 @@ export class Node {
       },
       kill: () => brokerServer.stop(0),
     });
-    // Leadership moves to other brokers while this one still serves. A sole voter closes its connections first.
+    // The controlled shutdown runs before the connections close, so that this broker keeps serving while its leadership
+    // moves to other brokers. If this node is the quorum's only voter, it closes its connections first instead.
     if (!quorum.isSoleVoter) role?.addControlledShutdown();
     this.#logServing(startMs);
   }
@@ -198,7 +202,7 @@ export class Node {
   #logConfigNotes(): void {
     const { config } = this.#context;
     const logger = this.#context.logger.child('config');
-    // The brokers of a local cluster share their settings, so only the first one logs the notes.
+    // The brokers of a local cluster share their settings, so only the first broker logs the messages about them.
     if (config.clusterSize > 1 && this.nodeId !== 1) return;
     for (const { level, message, fields } of config.notes) logger[level](message, fields);
   }

@@ -37,8 +37,8 @@ export interface ChangedConfigs {
 }
 
 /**
- * Checks settings that refer to something outside, such as a key store. `names` are the ones that a request changes.
- * Rejects with ConfigError.
+ * Checks settings that refer to an external resource, such as a key store file. `names` lists the settings that the
+ * request changes. Rejects with ConfigError.
  */
 export type ResourceCheck = (next: BrokerSettings, names: readonly string[]) => Promise<void>;
 
@@ -135,7 +135,7 @@ export class DynamicBrokerConfig {
     const { node } = this;
     const provided = providedInEffect([{ configs: node.settings, provided: node.provided }, clusterDefault, broker]);
     const settings = withOverrides(withOverrides(node.settings, clusterDefault.configs), broker.configs);
-    // A message may compare the new value with the current one.
+    // An error message may quote both the new and the current value, so values from providers are concealed in both.
     return concealing(new ProvidedValues([...this.#current.provided.bySetting, ...provided.bySetting]), () => {
       const next = new BrokerSettings(settings, provided);
       check(next);
@@ -143,7 +143,10 @@ export class DynamicBrokerConfig {
     });
   }
 
-  /** As in Kafka, providers may be declared at any level. Throws ConfigError if a declaration is invalid. */
+  /**
+   * As in Kafka, config providers may be declared in the static configuration, in the cluster default or for this
+   * broker. Throws ConfigError if a declaration is invalid.
+   */
   #resolver({ broker, clusterDefault }: DynamicConfigs): Resolve {
     const providers = this.node.providers.forDynamicConfigs(
       new Map([...this.node.settings, ...clusterDefault, ...broker]),
@@ -151,7 +154,10 @@ export class DynamicBrokerConfig {
     return (name, written) => providers.resolve(name, written);
   }
 
-  /** An invalid declaration affects only the stored values that have references. */
+  /**
+   * Like `#resolver`, but if a provider declaration is invalid, only the stored values that contain references fail to
+   * resolve.
+   */
   #resolverOfStored(configs: DynamicConfigs): Resolve {
     try {
       return this.#resolver(configs);
@@ -199,7 +205,8 @@ function findDynamicKey(name: string): ConfigKey | undefined {
 }
 
 function isReadOnly(name: string): boolean {
-  // Kafka stores these with a listener's prefix but does not apply them, which would hide a failed change.
+  // Read-only authentication settings are rejected even with a listener prefix. Kafka stores the prefixed form without
+  // applying it, so the user does not notice that the change had no effect.
   const base = baseName(name);
   const isAuthentication = /^(sasl\.|connections\.max\.reauth\.ms$|connection\.failed\.authentication\.)/.test(base);
   return findKey(brokerConfigs, isAuthentication ? base : name)?.updateMode === 'read-only';

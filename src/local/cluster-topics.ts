@@ -1,4 +1,7 @@
-/** Creates a local cluster's initial topics with CreateTopics requests, as any client would. It logs in as the nodes do. */
+/**
+ * Creates a local cluster's initial topics with CreateTopics requests, as any client would. The connection uses the
+ * same credentials as the nodes.
+ */
 
 import { silentLogger } from '../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
@@ -20,7 +23,10 @@ const CLIENT_ID = 'ottla';
 const TIMEOUT_MS = 30_000;
 const RECONNECT_BACKOFF_MS = 50;
 
-/** Creates the topics that do not exist yet. `config` is that of any of the brokers. Rejects with WantedTopicError. */
+/**
+ * Creates the topics that do not exist yet. `config` is the configuration of any one of the brokers. Rejects with
+ * WantedTopicError.
+ */
 export async function createTopicsAt(
   { host, port }: NodeAddress,
   topics: readonly TopicSpec[],
@@ -64,7 +70,10 @@ export async function createTopicsAt(
   }
 }
 
-/** The brokers have already logged the warnings about these settings. */
+/**
+ * Returns a socket factory with the nodes' TLS and SASL settings. It logs nothing, because the brokers have already
+ * logged any warnings about these settings.
+ */
 async function socketsOf(config: NodeConfig, openSocket: NodeSocketFactory): Promise<NodeSocketFactory> {
   const readFile = (path: string): Buffer => systemPlatform.fileSystem.readFile(path);
   const logger = silentLogger;

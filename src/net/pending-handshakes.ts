@@ -2,7 +2,8 @@
  * The connections of a server that have been admitted but have not completed their TLS handshake. They count towards the
  * connection limits, and each has a deadline.
  *
- * Handshakes begin only when the server opens, because the stores in the dynamic configuration are not known earlier.
+ * Handshakes begin only when the server opens, because the dynamic configuration, which may replace the key store and
+ * the trust store, is not known earlier.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import { discard } from './accept-queue.ts';

@@ -1,4 +1,7 @@
-/** What the two sides of a TLS connection need. node:tls is loaded on first use. */
+/**
+ * The TLS contexts and options for the server side and the client side of a connection. node:tls is loaded on first
+ * use.
+ */
 import type { ConnectionOptions, SecureContext } from 'node:tls';
 import type { KeyMaterial } from '../security/tls/key-material.ts';
 import type { PrincipalMapper } from '../security/tls/principal-rules.ts';
@@ -7,17 +10,17 @@ import type { ClientAuth, TlsOffer } from '../security/tls/tls-settings.ts';
 export interface ServerTls {
   readonly context: SecureContext;
   readonly clientAuth: ClientAuth;
-  /** Null if a client's certificate does not name the principal. */
+  /** Maps a client certificate to a principal. It is null if the principal does not come from the certificate. */
   readonly mapPrincipal: PrincipalMapper | null;
 }
 
 export interface ClientTls {
   readonly context: SecureContext;
-  /** The server's certificate chain is verified in either case. */
+  /** Whether the server's host name is verified. Its certificate chain is always verified. */
   readonly verifiesHostName: boolean;
 }
 
-/** Throws OpenSSL's error if it rejects the key or the offer. */
+/** Throws OpenSSL's error if OpenSSL rejects the key, or the protocol versions or cipher suites in `offer`. */
 export function newTlsContext({ keyPem, chainPem, trustedPem }: KeyMaterial, offer: TlsOffer): SecureContext {
   return process.getBuiltinModule('node:tls').createSecureContext({
     ...(keyPem === null ? {} : { key: keyPem, cert: chainPem.join('\n') }),
@@ -28,7 +31,7 @@ export function newTlsContext({ keyPem, chainPem, trustedPem }: KeyMaterial, off
     maxVersion: offer.maxVersion,
     honorCipherOrder: true,
     dhparam: 'auto',
-    // Kafka does not allow renegotiation either. It would let a client change its certificate after the check.
+    // Renegotiation is disabled, as in Kafka, because it would let a client change its certificate after verification.
     secureOptions: process.getBuiltinModule('node:crypto').constants.SSL_OP_NO_RENEGOTIATION,
     // Without this, OpenSSL fails a handshake that resumes a session with a client certificate.
     sessionIdContext: 'ottla',

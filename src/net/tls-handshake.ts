@@ -72,8 +72,8 @@ export function acceptTls(transport: Duplex, tls: ServerTls, events: HandshakeEv
       events.secured(socket, verdict.user);
       return;
     }
-    // OpenSSL's last flight (Finished in TLS 1.2, session tickets in TLS 1.3) is still unsent during this event. The
-    // alert takes its place, and closing the socket discards it.
+    // OpenSSL's last handshake messages (Finished in TLS 1.2, session tickets in TLS 1.3) are still unsent during this
+    // event. The alert is sent in their place, and closing the socket discards those messages.
     const record =
       secret === null ? plainAlert(verdict.alert) : encryptedAlert(verdict.alert, socket.getCipher().name, secret);
     if (record !== null) transport.write(record);

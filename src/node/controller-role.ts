@@ -43,7 +43,7 @@ export async function openQuorum(
   });
 }
 
-/** Starts the controller's periodic tasks and its detection of dead brokers, and returns the latter. */
+/** Starts the controller's periodic tasks and the BrokerWatch, which detects dead brokers. Returns the BrokerWatch. */
 export function startControllerTasks(node: NodeContext, quorum: MetadataQuorum): BrokerWatch {
   const { config, platform, started, peers } = node;
   const { clock, timer } = platform;
@@ -67,7 +67,7 @@ export function startControllerTasks(node: NodeContext, quorum: MetadataQuorum):
     },
     isDown: (broker) => {
       controller.brokerIsDown(broker).catch((error: unknown) => {
-        // Another controller has become active, and it detects the dead broker too.
+        // This fails if another controller has become active. That controller detects the dead broker by itself.
         logger.debug('could not fence a broker that is down', { ...broker, error: String(error) });
       });
     },

@@ -59,7 +59,7 @@ export class NodeContext {
   readonly authorizer: Authorizer;
   /** Stops the node after an error that it cannot recover from. */
   readonly fatal: (error: Error) => void;
-  /** It is empty until the data directories have been read. */
+  /** The cluster id, which is empty until the data directories have been read. */
   clusterId = '';
 
   constructor(

@@ -1,8 +1,8 @@
 /**
  * Resolves the references `${alias:path:key}` and `${alias:key}` in settings (KIP-297 and KIP-421).
  *
- * Kafka keeps the text of a reference that its provider cannot resolve. Here that is an error, because the text would
- * otherwise become a password that anyone can guess.
+ * If a provider cannot resolve a reference, Kafka uses the text of the reference as the value. Ottla reports an error
+ * instead, because that text could otherwise become a password that anyone can guess.
  */
 import { brokerConfigs } from '../broker-configs.ts';
 import { ConfigError } from '../config-key.ts';
@@ -24,7 +24,7 @@ export interface ResolvedText {
   readonly values: readonly ProvidedValue[];
 }
 
-/** An instance serves one pass over the settings. */
+/** Create a new instance each time the settings are resolved, because the limits above apply per instance. */
 export class ConfigProviders {
   /** An alias that has no class maps to null. */
   readonly #providers = new Map<string, Provider | null>();
@@ -95,7 +95,10 @@ export class ConfigProviders {
     return value;
   }
 
-  /** If the static configuration sets a limit, a client must not escape it by declaring another provider. */
+  /**
+   * Whether a dynamic config may read `target`. If the static configuration restricts its providers to certain paths or
+   * variables, a client must not bypass that restriction by declaring another provider.
+   */
   #allowsDynamicConfigs(target: Target): boolean {
     const providers = [...this.#providers.values()].filter((provider) => provider !== null);
     return providers.every(({ limit }) => limit === null) || providers.some((provider) => provider.allows(target));
@@ -107,7 +110,7 @@ const unavailable = (): never => {
 };
 const NO_ACCESS: ProviderAccess = { readFile: unavailable, realPath: unavailable, variable: () => undefined };
 
-/** The path ends at the first colon, unless that one belongs to a Windows drive letter. */
+/** The path ends at the first colon, unless that colon follows a Windows drive letter. */
 function lookupOf(text: string): Lookup {
   const colon = text.indexOf(':', /^[A-Za-z]:[/\\]/.test(text) ? 2 : 0);
   return { path: text.slice(0, Math.max(0, colon)), key: text.slice(colon + 1) };

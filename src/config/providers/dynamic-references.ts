@@ -17,7 +17,10 @@ export interface Unresolved {
   readonly reason: string;
 }
 
-/** The controller reads these from the metadata log, where a reference would be taken for the value. */
+/**
+ * These settings cannot use config providers. The controller reads them directly from the metadata log, and would treat
+ * a reference as the value itself.
+ */
 const READ_BY_THE_CONTROLLER = ['min.insync.replicas', 'unclean.leader.election.enable'];
 
 export class DynamicReferences {

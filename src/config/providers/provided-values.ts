@@ -50,8 +50,9 @@ export class ProvidedValues {
   }
 
   /**
-   * A client chooses both the file and the setting of a dynamic config, and could pick a message that quotes the value
-   * in a form that `conceal` does not recognize. So a message that may concern such a setting is withheld entirely.
+   * Withholds an error message entirely if it may concern a setting whose value comes from a provider. `conceal` is not
+   * enough here. A client chooses both the file and the setting of a dynamic config, so it could provoke a message that
+   * quotes the file's content in a form that `conceal` does not recognize.
    */
   concealFromClient(message: string): string {
     const quotable = this.#quotable();

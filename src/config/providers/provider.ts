@@ -8,7 +8,7 @@ import { parseProperties } from '../properties.ts';
 import { decodeProperties } from '../properties-encoding.ts';
 import { readFailure } from '../read-failure.ts';
 
-/** The outside world. The file functions throw errors that have a `code`. */
+/** Access to files and environment variables. The file functions throw errors that have a `code`. */
 export interface ProviderAccess {
   readFile(path: string, maxBytes: number): Buffer;
   /** Returns the absolute path without symbolic links. */
@@ -16,17 +16,20 @@ export interface ProviderAccess {
   variable(name: string): string | undefined;
 }
 
-/** What `${alias:path:key}` or `${alias:key}` asks for. */
+/** The parts of a reference, `${alias:path:key}` or `${alias:key}`, that identify the value to look up. */
 export interface Lookup {
   readonly path: string;
   readonly key: string;
 }
 
-/** What a lookup would read. */
+/** The file or environment variable that a lookup would read. */
 export type Target = { readonly file: string } | { readonly variable: string };
 
 export interface Provider {
-  /** The name of the parameter that limits the provider, or null if that is not set. */
+  /**
+   * The name of the parameter that restricts which paths or variables the provider may read, or null if that parameter
+   * is not set.
+   */
   readonly limit: string | null;
   /** Throws ConfigError. */
   targetOf(lookup: Lookup): Target;
@@ -55,7 +58,7 @@ export function createProvider(
     throw ConfigError.invalid(`${prefix}class`, className, advice);
   }
   const limit = `${prefix}param.${className === ENVIRONMENT ? 'allowlist.pattern' : 'allowed.paths'}`;
-  // A misspelled limit would leave the provider unrestricted.
+  // An unknown parameter is an error, because a misspelled restriction would leave the provider unrestricted.
   const unknown = [...settings.keys()].find((name) => name.startsWith(`${prefix}param.`) && name !== limit);
   if (unknown !== undefined) throw new ConfigError(`${unknown} is not known. The only parameter is ${limit}.`);
   const text = settings.get(limit);

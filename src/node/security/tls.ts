@@ -166,7 +166,8 @@ export class NodeTls {
 
   /** Rejects with ConfigError unless every listener can use `settings`. `names` are the configs that changed. */
   async #check(settings: BrokerSettings, names: readonly string[]): Promise<void> {
-    // A store that has become unreadable must not block unrelated changes.
+    // The stores are checked only if the request sets a TLS config, so that an unreadable store does not block
+    // unrelated changes.
     if (!names.some((name) => name.includes('ssl.'))) return;
     for (const listener of this.#listeners) {
       if (!this.#isAffected(listener, settings, names)) continue;
