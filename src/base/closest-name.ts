@@ -11,6 +11,12 @@ export function closestName(name: string, candidates: Iterable<string>): string 
   return best;
 }
 
+/** The candidate with the smallest edit distance, however large; null if there are no candidates. */
+export function nearestName(name: string, candidates: readonly string[]): string | null {
+  const distances = candidates.map((candidate) => editDistance(name, candidate));
+  return candidates[distances.indexOf(Math.min(...distances))] ?? null;
+}
+
 /** Insertions, deletions, substitutions and swaps of neighbours each count as one edit. */
 function editDistance(a: string, b: string): number {
   const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, j) => j)];

@@ -5,13 +5,15 @@ import { findKey } from './config-key.ts';
 import { DIRECTORY_SETTINGS } from './directory-settings.ts';
 import { type ConfigFindings, type GivenSettings, spelledLike } from './given-settings.ts';
 import { formatListener, isLoopback, type Listener } from './listeners.ts';
+import { securityCorrection } from './security-names.ts';
 import { syntaxAdvice } from './setting-checks.ts';
 import { baseName, likelySetting, unknownNames } from './setting-names.ts';
 
 /** Returns a "did you mean" warning for an unknown name, or null if no setting is similar. */
 export function suggestionFor(given: GivenSettings, name: string): string | null {
   const [setting, likely] = [given.get(name)!, likelySetting(name)];
-  if (likely === null) return null;
+  // `checkSecurityNames` reports a misspelled security setting.
+  if (likely === null || securityCorrection(name) !== null) return null;
   return `${setting.typed} is not a broker setting and is ignored; did you mean ${spelledLike(setting, likely)}?`;
 }
 
@@ -25,7 +27,7 @@ export function adviseOnNames(
   const ignored = [...given.keys()].filter((name) => findKey(brokerConfigs, baseName(name))?.acts === false);
   const withoutSuggestion = unknown.filter((name) => {
     const message = suggestionFor(given, name);
-    if (message === null) return true;
+    if (message === null) return securityCorrection(name) === null;
     findings.warn(message, { names: [typed(name)] });
     return false;
   });

@@ -12,14 +12,3 @@ export function assertLowerCasePrefix(name: string, securityProtocols: ReadonlyM
   if (!/(^|\.)(ssl\.|sasl\.|connections\.max\.reauth\.ms$)/.test(rest!)) return;
   throw new ConfigError(`${name} has no effect, because its prefix is not in lower case. Write ${name.toLowerCase()}.`);
 }
-
-/** Returns the TLS and SASL settings whose prefix names a listener that has no security protocol. */
-export function namesOfUnknownListeners(
-  names: Iterable<string>,
-  securityProtocols: ReadonlyMap<string, string>,
-): string[] {
-  return [...names].filter((name) => {
-    const listener = /^listener\.name\.([^.]+)\.(?:[^.]+\.)?(?:ssl|sasl)\./.exec(name)?.[1];
-    return listener !== undefined && !securityProtocols.has(listener.toUpperCase());
-  });
-}

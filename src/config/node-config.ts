@@ -8,7 +8,6 @@ import { type ParsedValue, parseConfig, resolve } from './config-value.ts';
 import type { Profile } from './developer-profile.ts';
 import type { ConfigNote } from './given-settings.ts';
 import type { StartTopic } from './image-variables.ts';
-import { assertLowerCasePrefix, namesOfUnknownListeners } from './listener-prefixes.ts';
 import {
   type Endpoint,
   type Listener,
@@ -24,6 +23,7 @@ import {
 import { checkSettings, checkTopology } from './node-consistency.ts';
 import { type OttlaConfigName, ottlaConfigs } from './ottla-configs.ts';
 import type { ConfigProviders } from './providers/config-providers.ts';
+import { checkSecurityNames } from './security-names.ts';
 import { completeRequired, refuseUnenforced, removeInvalid } from './setting-checks.ts';
 import { baseName, unknownNames } from './setting-names.ts';
 
@@ -183,12 +183,8 @@ export class NodeConfig extends BrokerSettings {
     this.ephemeralMaxBytes = ephemeralMaxBytes === null ? null : Number(ephemeralMaxBytes);
     this.clusterSize = clusterSize;
     checkTopology(this, findings);
+    checkSecurityNames(this, given, findings);
     adviseOnValues(given, findings);
-    const misdirected = namesOfUnknownListeners(given.keys(), this.securityProtocols);
-    if (misdirected.length > 0) {
-      const names = misdirected.map((name) => given.get(name)!.typed);
-      findings.warn('ignoring security settings whose prefix names an unknown listener', { names });
-    }
     adviseOnExposure(this, findings);
     if (this.isBroker && (clusterSize > 1 || isWholeCluster)) adviseOnReplicas(this, given, clusterSize, findings);
   }
@@ -197,7 +193,6 @@ export class NodeConfig extends BrokerSettings {
   #assertListenerSettings(): void {
     const prefixes = this.listeners.map(({ name }) => `listener.name.${name.toLowerCase()}.`);
     for (const [name, text] of this.settings) {
-      assertLowerCasePrefix(name, this.securityProtocols);
       const base = baseName(name);
       const configKey = findKey(brokerConfigs, base);
       if (configKey !== undefined && prefixes.some((prefix) => name.startsWith(prefix))) {

@@ -4,6 +4,7 @@ import { AUTHORIZER_SETTING_NAMES } from './authorizer-settings.ts';
 import { brokerConfigs } from './broker-configs.ts';
 import { findKey } from './config-key.ts';
 import { ottlaConfigs } from './ottla-configs.ts';
+import { securityCorrection } from './security-names.ts';
 import { topicConfigSynonyms } from './topic-configs.ts';
 
 const listenerMechanismConfigs = [
@@ -46,6 +47,7 @@ export function likelySetting(name: string): string | null {
   const ofTopic = Object.entries(topicConfigSynonyms).find(([topicName]) => topicName === name)?.[1][0]?.name;
   return (
     ofTopic ??
+    securityCorrection(name)?.name ??
     closestName(name, [...Object.keys(brokerConfigs), ...Object.keys(ottlaConfigs), ...AUTHORIZER_SETTING_NAMES])
   );
 }

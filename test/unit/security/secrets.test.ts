@@ -83,7 +83,7 @@ test('a secured cluster shows no secret in its logs, metrics, error messages and
       'ottla.metrics.port': '0',
       ...tlsSettings(certificates),
       'listener.name.other.ssl.key.password': output.secret('static-prefixed'),
-      'ssl.keystore.pasword': output.secret('static-misspelled'),
+      'ssl.store.pasword.text': output.secret('static-misspelled'),
       'ssl.truststore.password': `"${output.secret('static-quoted')}"`,
     },
     output.logger,
