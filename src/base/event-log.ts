@@ -26,6 +26,8 @@ const KINDS = {
 
 export interface BrokerEvent {
   readonly kind: keyof typeof KINDS;
+  /** Replaces the level of the event's kind. */
+  readonly level?: 'error';
   readonly message: string;
   /**
    * The fields of the log line. Fields that are null, undefined or empty are left out. `error` must be the name of a
@@ -73,7 +75,7 @@ interface Window {
  */
 interface LineClass {
   readonly name: string;
-  readonly level: 'info' | 'warn';
+  readonly level: 'info' | 'warn' | 'error';
   readonly fields: { readonly event?: string; readonly error?: string | undefined };
 }
 
@@ -86,9 +88,10 @@ export class EventLog implements EventSink {
     this.#options = options;
   }
 
-  report({ kind, message, fields, repeatKey }: BrokerEvent): void {
-    const [name, level] = KINDS[kind];
-    const lineClass = { name, level, fields: { event: kind, error: fields.error } };
+  report({ kind, level: ownLevel, message, fields, repeatKey }: BrokerEvent): void {
+    const [name, usualLevel] = KINDS[kind];
+    const level = ownLevel ?? usualLevel;
+    const lineClass: LineClass = { name, level, fields: { event: kind, error: fields.error } };
     if (!this.#admit(lineClass, repeatKey?.slice(0, 2 * TEXT_LENGTH_MAX))) return;
     this.#options.logger.child(name)[level](message, { event: kind, ...loggable(fields) });
   }

@@ -181,7 +181,7 @@ function recognise(length: number): string | null {
   const first = Buffer.allocUnsafe(LENGTH_BYTES);
   first.writeInt32BE(length);
   if (first[0] === 0x16 && first[1] === 0x03 && first[2]! <= 0x04) {
-    return 'TLS handshake on a PLAINTEXT listener (the client is set to SSL or SASL_SSL, this listener is not)';
+    return 'TLS handshake on a listener without TLS (the client is set to SSL or SASL_SSL, this listener is not)';
   }
   const text = first.toString('latin1');
   if (/^(GET |POST|PUT |HEAD|DELE|OPTI|PATC|CONN|TRAC|PRI )$/.test(text)) return 'looks like an HTTP request';

@@ -50,11 +50,23 @@ export class Denials {
     this.report(caller, action, denying === undefined ? 'no ACL allows it' : 'an ACL denies it', { fix, setting });
   }
 
-  report(caller: Caller, { operation, type, name }: Action, reason: string, details: object = {}): void {
+  /** Reports a denial that a bug in the authorizer function caused. It is logged as an error. */
+  byFailure(caller: Caller, action: Action, reason: string, details: object = {}): void {
+    this.report(caller, action, reason, details, 'error');
+  }
+
+  report(
+    caller: Caller,
+    { operation, type, name }: Action,
+    reason: string,
+    details: object = {},
+    level?: 'error',
+  ): void {
     const counts = entryOf(this.#counts, type, () => new Map<Operation, number>());
     counts.set(operation, (counts.get(operation) ?? 0) + 1);
     this.#events.report({
       kind: 'access-denied',
+      ...(level === undefined ? {} : { level }),
       message: `access denied: ${reason}`,
       fields: {
         ...callerFields(caller),
@@ -91,16 +103,33 @@ function callerFields({ principal, clientAddress, listenerName, apiName }: Calle
   return { principal, host: javaHost(clientAddress), listener: listenerName, api: apiName };
 }
 
-function addCommand({ principal }: Caller, { operation, type, name }: Action): string {
+function addCommand({ principal, apiName }: Caller, action: Action): string {
+  const { operation, comment } = neededOperation(apiName, action);
   const entry = `--allow-principal ${quoted(principal)} --operation ${displayName(operation)}`;
-  return `kafka-acls --add ${entry} ${resourceFlag(type, name)}`;
+  const command = `kafka-acls.sh --add ${entry} ${resourceFlag(action.type, action.name)}`;
+  return comment === undefined ? command : `${command} # ${comment}`;
+}
+
+/**
+ * Producers and consumers describe a resource before they use it, so an ACL for Describe would only lead to the next
+ * denial. The Describe APIs belong to admin clients, which need nothing more.
+ */
+function neededOperation(apiName: string, { operation, type }: Action): { operation: Operation; comment?: string } {
+  if (operation !== 'DESCRIBE' || apiName.startsWith('Describe')) return { operation };
+  if (type === 'TRANSACTIONAL_ID') return { operation: 'WRITE', comment: 'Write implies Describe' };
+  if (type === 'TOPIC' && apiName === 'Metadata') {
+    const comment = 'Write implies Describe and suits a producer; a consumer needs Read instead, and Read on its group';
+    return { operation: 'WRITE', comment };
+  }
+  if (type !== 'TOPIC' && type !== 'GROUP') return { operation };
+  return { operation: 'READ', comment: 'Read implies Describe and suits a consumer' };
 }
 
 function removeCommand(acl: AclBinding, { operation, type }: Action): string {
   const operationName = acl.operation === ALL_OPERATIONS ? 'All' : displayName(operation);
   const entry = `--deny-principal ${quoted(acl.principal)} --deny-host ${quoted(acl.host)} --operation ${operationName}`;
   const pattern = acl.patternType === PATTERN_TYPES.PREFIXED ? ' --resource-pattern-type prefixed' : '';
-  return `kafka-acls --remove ${entry} ${resourceFlag(type, acl.resourceName)}${pattern}`;
+  return `kafka-acls.sh --remove ${entry} ${resourceFlag(type, acl.resourceName)}${pattern}`;
 }
 
 function resourceFlag(type: ResourceType, name: string): string {

@@ -53,16 +53,16 @@ function decide(
       listener: caller.listenerName,
     });
   } catch (error) {
-    denials.report(caller, action, 'the authorizer function threw an error', { reason: errorMessage(error) });
+    denials.byFailure(caller, action, 'the authorizer function threw an error', { reason: errorMessage(error) });
     return false;
   }
   if (result === true) return true;
   if (result instanceof Promise) {
     // An unhandled rejection would end the process.
     result.catch(() => undefined);
-    denials.report(caller, action, 'the authorizer function returned a promise, but it must be synchronous');
+    denials.byFailure(caller, action, 'the authorizer function returned a promise, but it must be synchronous');
   } else if (result !== false) {
-    denials.report(caller, action, 'the authorizer function did not return a boolean', { returned: typeof result });
+    denials.byFailure(caller, action, 'the authorizer function did not return a boolean', { returned: typeof result });
   } else if (logsDenial) denials.report(caller, action, 'the authorizer function returned false');
   return false;
 }

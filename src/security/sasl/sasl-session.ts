@@ -259,7 +259,10 @@ export class SaslSession {
     const what = this.#login === null ? 'authentication' : 're-authentication';
     this.abandon();
     if (this.#announcedFailure === null) await this.#delayFailure();
-    return { close: `SASL ${what} failed: ${cause}`, lastResponse };
+    // kafkajs ignores an error challenge and sends its next request, but the announced error is the real cause.
+    const announced = this.#announcedFailure?.message;
+    const causes = announced === undefined || cause.startsWith(announced) ? cause : `${announced}; then ${cause}`;
+    return { close: `SASL ${what} failed: ${causes}`, lastResponse };
   }
 
   async #delayFailure(): Promise<void> {

@@ -142,7 +142,7 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('ACLs', java), { timeout: 24
     const denied = await listAsAlice();
     expect(denied.stdout + denied.stderr).toContain('ClusterAuthorizationException');
     const fix = '--add --allow-principal User:alice --operation Describe --cluster';
-    expect(ottla.output()).toContain(`kafka-acls ${fix}`);
+    expect(ottla.output()).toContain(`kafka-acls.sh ${fix}`);
     await kafkaAcls(ottla, fix);
     expect((await listAsAlice()).exitCode).toBe(0);
   });

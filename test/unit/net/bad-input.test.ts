@@ -56,7 +56,7 @@ describe('bad input', () => {
     const cases: [Buffer, string][] = [
       [Buffer.from('GET /v1/metadata HTTP/1.1\r\nHost: localhost\r\n\r\n'), 'looks like an HTTP request'],
       [Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), 'looks like an HTTP request'],
-      [Buffer.from('16030100f4010000f00303', 'hex'), 'TLS handshake on a PLAINTEXT listener'],
+      [Buffer.from('16030100f4010000f00303', 'hex'), 'TLS handshake on a listener without TLS'],
       [length(-5), 'frame with a negative length (-5)'],
       [length(104_857_601), 'longer than socket.request.max.bytes'],
       [framed(Buffer.alloc(3)), '3 bytes are too few for a request header'],

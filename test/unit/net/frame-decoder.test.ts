@@ -121,7 +121,7 @@ describe('frames', () => {
     const cases: [Buffer, string][] = [
       [Buffer.from('GET / HTTP/1.1\r\n\r\n'), 'looks like an HTTP request'],
       [Buffer.from('POST /topics HTTP/1.1\r\n'), 'looks like an HTTP request'],
-      [Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01]), 'TLS handshake on a PLAINTEXT listener'],
+      [Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01]), 'TLS handshake on a listener without TLS'],
       [Buffer.from('SSH-2.0-OpenSSH_9.6\r\n'), 'looks like an SSH client'],
     ];
     for (const [bytes, cause] of cases) {

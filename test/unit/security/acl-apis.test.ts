@@ -113,7 +113,7 @@ describe('the ACL APIs', () => {
     await expect(describeAcls(ask)).rejects.toThrow('CLUSTER_AUTHORIZATION_FAILED');
     expect(warnings.filter((line) => 'fix' in line)).toMatchObject([
       { event: 'access-denied', principal: ANONYMOUS, host: '127.0.0.1', operation: 'ALTER', api: 'CreateAcls' },
-      { fix: 'kafka-acls --add --allow-principal User:ANONYMOUS --operation Describe --cluster' },
+      { fix: 'kafka-acls.sh --add --allow-principal User:ANONYMOUS --operation Describe --cluster' },
     ]);
   });
 

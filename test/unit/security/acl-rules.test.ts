@@ -156,9 +156,9 @@ describe('the authorizer', () => {
     as('User:bob').allows('CLUSTER_ACTION', 'CLUSTER', 'kafka-cluster');
     as('User:bob').allows('READ', 'TOPIC', 'x'.repeat(600));
     expect(events.map(({ fields }) => fields['fix'])).toEqual([
-      "kafka-acls --remove --deny-principal User:alice --deny-host '*' --operation All --topic ord --resource-pattern-type prefixed",
-      "kafka-acls --add --allow-principal 'User:CN=a b' --operation DescribeConfigs --group 'it'\\''s'",
-      'kafka-acls --add --allow-principal User:bob --operation ClusterAction --cluster',
+      "kafka-acls.sh --remove --deny-principal User:alice --deny-host '*' --operation All --topic ord --resource-pattern-type prefixed",
+      "kafka-acls.sh --add --allow-principal 'User:CN=a b' --operation DescribeConfigs --group 'it'\\''s'",
+      'kafka-acls.sh --add --allow-principal User:bob --operation ClusterAction --cluster',
       null,
     ]);
     expect(events[1]?.fields).toMatchObject({

@@ -31,7 +31,11 @@ test('only true allows, and every other outcome is logged', async () => {
     return outcomes[request.resourceName]?.() ?? true;
   }) as AuthorizerFunction;
   const warnings: string[] = [];
-  const logger = { warn: (message: string) => warnings.push(message) };
+  const errors: string[] = [];
+  const logger = {
+    warn: (message: string) => warnings.push(message),
+    error: (message: string) => errors.push(message),
+  };
   await using broker = await Broker.start({ ...IN_MEMORY, authorizer, logger, metricsPort: 0 });
   using ask = await askAt(broker.bootstrapServers);
 
@@ -43,9 +47,10 @@ test('only true allows, and every other outcome is logged', async () => {
     },
   ]);
   for (const group of Object.keys(outcomes)) expect(await heartbeat(ask, group)).toBe('GROUP_AUTHORIZATION_FAILED');
-  expect(warnings.filter((message) => message.includes('access denied'))).toEqual(
-    ['returned false', 'a boolean', 'synchronous', 'threw'].map((text) => expect.stringContaining(text)),
-  );
+  expect(warnings.filter((message) => message.includes('access denied'))).toEqual([
+    expect.stringContaining('returned false'),
+  ]);
+  expect(errors).toEqual(['a boolean', 'synchronous', 'threw'].map((text) => expect.stringContaining(text)));
   const metrics = await (await fetch(`http://127.0.0.1:${broker.metricsPort}/metrics`)).text();
   expect(metrics).toContain('ottla_authorizer_denials_total{operation="READ",resource_type="GROUP"} 4');
   expect(await createAcls(ask, [acl()])).toEqual(['SECURITY_DISABLED']);
