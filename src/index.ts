@@ -36,7 +36,7 @@ import { likelySetting, unknownNames } from './config/setting-names.ts';
 import type { TopicSpec } from './config/topic-spec.ts';
 import type { Policies } from './controller/policies.ts';
 import { providerAccess } from './io/regular-file.ts';
-import { checkOptions, invalidOption, type OptionType } from './local/checked-options.ts';
+import { checkOptions, invalidOption, type OptionType, typeName } from './local/checked-options.ts';
 import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { LocalCluster } from './local/local-cluster.ts';
 import { LocalSecurity, placeOfNode, type SecurityOptions, securityOptionsProblem } from './local/local-security.ts';
@@ -183,6 +183,15 @@ const ERRORS_AS_WARNINGS: LogSink = {
     process.emitWarning(message, { type: 'OttlaWarning', detail: fields === undefined ? '' : inspect(fields) }),
 };
 
+/** The default logger of a cluster. It reports only the failures of the program's own authorizer function. */
+const AUTHORIZER_ERRORS_AS_WARNINGS: LogSink = {
+  error: (message, fields) => {
+    if (fields !== undefined && 'event' in fields && fields.event === 'access-denied') {
+      ERRORS_AS_WARNINGS.error?.(message, fields);
+    }
+  },
+};
+
 /** Assigned in a static block of `Cluster`, because that class's constructor is private. */
 let startCluster: (options: ClusterOptions) => Promise<Cluster>;
 
@@ -220,8 +229,9 @@ export class Broker implements AsyncDisposable {
    */
   static start(options?: BrokerOptions): Promise<Broker>;
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
-    // `users` is checked first, because `checkOptions` quotes a value of the wrong type and could reveal a password.
+    // `users` and `tls` are checked first, because `checkOptions` quotes a value of the wrong type and could reveal a password.
     checkUsers(options?.users);
+    checkTls(options?.tls);
     checkOptions('Broker.start', options, OPTION_TYPES);
     if (options.ephemeral === true && options.dataDir !== undefined) {
       throw invalidOption('ephemeral and dataDir cannot be combined, because an ephemeral broker writes no files');
@@ -337,7 +347,7 @@ export class Cluster implements AsyncDisposable {
         topics: topicsOf(options),
         policies,
         authorizer: options.authorizer,
-        logger: loggerTo(options.logger ?? {}),
+        logger: loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
       });
       return new Cluster(cluster);
     };
@@ -428,10 +438,29 @@ export class Cluster implements AsyncDisposable {
 }
 
 function checkUsers(users: unknown): void {
-  const isUser = (user: Partial<BrokerUser> | null): boolean =>
-    typeof user?.username === 'string' && typeof user.password === 'string';
-  if (users === undefined || (Array.isArray(users) && users.every(isUser))) return;
-  throw invalidOption("'users' must be an array, such as [{ username: 'alice', password: '…' }]");
+  if (users === undefined) return;
+  if (!Array.isArray(users) || users.some((user) => typeof user !== 'object' || user === null)) {
+    throw invalidOption("'users' must be an array, such as [{ username: 'alice', password: '…' }]");
+  }
+  if (users.length === 0) {
+    throw invalidOption("'users' is empty. Add a user, or omit the option to start a broker that requires no login");
+  }
+  for (const [index, user] of users.entries()) {
+    for (const field of ['username', 'password']) {
+      const value: unknown = user?.[field];
+      if (typeof value === 'string') continue;
+      const fault = value === undefined || value === null ? `no ${field}` : `a ${field} that is not a string`;
+      throw invalidOption(`user ${index + 1} in 'users' has ${fault}`);
+    }
+  }
+}
+
+function checkTls(tls: unknown): void {
+  if (tls === undefined || typeof tls === 'boolean') return;
+  throw invalidOption(
+    `'tls' must be of type boolean, not ${typeName(tls)}. To use your own certificate, omit 'tls' and give 'config' ` +
+      'an SSL listener and the ssl.* settings, such as ssl.keystore.key and ssl.keystore.certificate.chain',
+  );
 }
 
 function securityOf({ tls = false, users = [], acl = false }: BrokerOptions): SecurityOptions {

@@ -139,7 +139,7 @@ async function warnOfUnknownHosts(advertised: readonly Listener[], logger: Logge
 
 function format(command: FormatCommand): void {
   try {
-    const config = loadFormatConfig(command.propertiesFile);
+    const config = loadFormatConfig(command.propertiesFile, { addsUsers: command.scram.length > 0 });
     const lines = formatNode(command, {
       config,
       fileSystem: new NodeFileSystem(),

@@ -10,7 +10,14 @@ import type { FormatArguments } from './format-command.ts';
 import { configureHelp } from './help-text.ts';
 import type { Selector } from './running-brokers.ts';
 import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
-import { adviceForArgument, COMMAND_NAMES, type Flag, flagsSwallowedByNpm, withAdvice } from './usage-hints.ts';
+import {
+  adviceForArgument,
+  COMMAND_NAMES,
+  type Flag,
+  flagsSwallowedByNpm,
+  SECRET_NAME,
+  withAdvice,
+} from './usage-hints.ts';
 
 export interface StartCommand {
   readonly kind: 'start';
@@ -298,8 +305,11 @@ function refuseBothControllerOptions(formatCommand: Command): void {
 
 function collectOverride(text: string, overrides = new Map<string, string>()): Map<string, string> {
   const equals = text.indexOf('=');
-  if (equals <= 0) throw new InvalidArgumentError('It must be of the form name=value.');
-  return overrides.set(text.slice(0, equals).trim(), text.slice(equals + 1).trim());
+  // In `ssl.key.password:c2VjcmV0==`, the secret would become part of an unknown name, and those are logged.
+  const name = text.slice(0, equals).trim();
+  const hasSecretInName = (SECRET_NAME.exec(name)?.[0] ?? name) !== name;
+  if (equals <= 0 || hasSecretInName) throw new InvalidArgumentError('It must be of the form name=value.');
+  return overrides.set(name, text.slice(equals + 1).trim());
 }
 
 function collectTopic(text: string, topics: TopicSpec[] = []): TopicSpec[] {

@@ -48,10 +48,16 @@ function sourcesOf(command: StartCommand): NodeConfigSources {
 }
 
 /** Loads the configuration for `ottla format`. Like `kafka-storage.sh`, it ignores environment variables. */
-export function loadFormatConfig(path: string): NodeConfig {
+export function loadFormatConfig(path: string, { addsUsers }: { readonly addsUsers: boolean }): NodeConfig {
   const config = loadNodeConfig({ file: readPropertiesFile(path), isFormatted, providerAccess });
   if (config.profile === 'kafka') return config;
-  throw new ConfigError(`${path} does not set process.roles, so it needs no formatting. Run: ottla start ${path}`);
+  const aboutUsers = addsUsers
+    ? '\n--add-scram had no effect, so no user was added. Add user_<name>="<password>" to the sasl.jaas.config of ' +
+      'the listener, or start with --user name:password.'
+    : '';
+  throw new ConfigError(
+    `${path} does not set process.roles, so it needs no formatting. Run: ottla start ${path}${aboutUsers}`,
+  );
 }
 
 /** Returns the topics of `--topic` and KAFKA_CREATE_TOPICS. If both name a topic, the flag wins. */

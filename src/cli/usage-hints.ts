@@ -16,6 +16,9 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['version', 'ottla --version'],
 ]);
 
+/** Matches the name of a setting or a flag whose value is a secret. */
+export const SECRET_NAME = /^(user|[\w.-]*(password|passphrase|secret|\.key|jaas\.config))(?![\w.-])/i;
+
 export interface Flag {
   /** Without the leading dashes. */
   readonly name: string;
@@ -31,6 +34,11 @@ export function adviceForArgument(word: string, flags: readonly Flag[]): string 
   // The argument looks like `name:password`, as when a second user is given without repeating --user.
   if (/^[\w.@+-]{2,}:(?!\d+$)/.test(word) && kindOfPath(word) === 'missing') {
     return 'an argument of the form name:value needs an option before it, such as --user or --topic.';
+  }
+  const secretName = SECRET_NAME.exec(word)?.[0];
+  if (secretName !== undefined && word.startsWith(`${secretName}=`) && kindOfPath(word) === 'missing') {
+    const meant = secretName === 'user' ? '--user name:password' : `--override ${secretName}=<value>`;
+    return `'${secretName}=…' is neither a command nor a properties file. Did you mean: ottla ${meant}`;
   }
   const shown = printable(word);
   if (COMMAND_NAMES.includes(word)) {
@@ -82,8 +90,10 @@ const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
 
 /** Adds advice to an error message of the option parser, and makes it safe for a terminal. */
 export function withAdvice(message: string, args: readonly string[]): string {
-  // The value of an unknown option is removed from the message, because it may be a password.
-  const withoutValue = message.replace(/^(error: unknown option '[^'=]*)=.*'/s, "$1'");
+  // The value of an unknown option or of --override is removed from the message, because it may be a password.
+  const withoutValue = message
+    .replace(/^(error: unknown option '[^'=]*)=.*'/s, "$1'")
+    .replace(/^(error: option '--override [^']*' argument) '.*' (is invalid)/s, '$1 $2');
   const [first = '', ...rest] = withoutValue.trimEnd().split('\n');
   const unknownFlag = /^error: unknown option '([^'=]*)/.exec(first)?.[1];
   let meant = FOREIGN_FLAGS.get(unknownFlag ?? '');

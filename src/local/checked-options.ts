@@ -8,13 +8,17 @@ export function invalidOption(message: string): StartError {
   return new StartError(message, { code: 'OTTLA_INVALID_OPTION' });
 }
 
-/** Formats a value for an error message. `JSON.stringify` throws on a BigInt or a circular object. */
+/** Describes a value by its type alone, as in "an object". */
+export function typeName(value: unknown): string {
+  if (value === null || value === undefined) return String(value);
+  if (typeof value === 'object') return Array.isArray(value) ? 'an array' : 'an object';
+  return `a ${typeof value}`;
+}
+
+/** Formats a value for an error message. An object is never shown, because it may hold a key or a password. */
 function shown(value: unknown): string {
-  try {
-    return JSON.stringify(value);
-  } catch {
-    return inspect(value);
-  }
+  if (typeof value === 'object' || typeof value === 'function') return typeName(value);
+  return typeof value === 'string' ? JSON.stringify(value) : inspect(value);
 }
 
 /** Throws StartError if `options` has a key that is not in `types`, or a defined value of the wrong type. */

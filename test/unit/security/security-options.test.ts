@@ -142,7 +142,7 @@ test.each<[object, RegExp]>([
   [{ users: 'alice:secret' }, /'users' must be an array/],
   [{ users: { alice: 'secret' } }, /'users' must be an array/],
   [{ users: ['alice:secret'] }, /'users' must be an array/],
-  [{ users: [{ username: 'alice' }] }, /'users' must be an array/],
+  [{ users: [{ username: 'alice' }] }, /user 1 in 'users' has no password/],
   [{ users: [{ username: 'a;User:secret', password: 'x' }] }, /name of user 1/],
   [{ users: [{ username: 'ottla-node', password: 'secret' }] }, /reserved/],
   [{ users: [{ username: 'alice', password: '' }] }, /empty password/],
