@@ -25,7 +25,7 @@ const PAGE = 'docs/configuration.md';
 const MARKER = '<!-- The rest of this page is generated from src/config by `npm run docs`. -->';
 
 /** These settings request a feature that Ottla lacks, so enabling one is a configuration error. */
-const STOPS_THE_START = new Set(['client.quota.callback.class', 'remote.log.storage.system.enable']);
+const PREVENTS_STARTUP = new Set(['client.quota.callback.class', 'remote.log.storage.system.enable']);
 /** These settings have Kafka's dynamic update mode, but `dynamic-broker-config.ts` rejects any change to them. */
 const FIXED_AT_RUN_TIME = new Set(['listeners', 'listener.security.protocol.map']);
 
@@ -93,7 +93,7 @@ function section(title: string, table: ConfigTable, brokerName?: (name: string) 
         valueCell(key),
         key.valid === null ? '' : code(key.valid),
         brokerName === undefined ? updateCell(name, key) : from === undefined ? '' : code(from),
-        STOPS_THE_START.has(name) ? 'stops the start' : key.acts ? '✓' : '',
+        PREVENTS_STARTUP.has(name) ? 'prevents startup' : key.acts ? '✓' : '',
         [key.internal ? '(internal)' : '', key.documentation ?? ''].filter((text) => text !== '').join(' '),
       ]);
     });

@@ -80,7 +80,7 @@ export function adviseOnReplicas(
       (name) => `${spelledLike(given.get(name) ?? given.get('process.roles'), name)}=${brokers}`,
     );
     findings.warn(
-      `${what} until the cluster has ${config.number(names[0]!)} brokers; with ${brokers}, set ${lines.join(' and ')}`,
+      `${what} until the cluster has ${config.number(names[0]!)} brokers; because it has only ${brokers}, set ${lines.join(' and ')}`,
     );
   };
   advise('consumer groups cannot work', ['offsets.topic.replication.factor']);

@@ -57,7 +57,7 @@ function applyJaasOption(context: ImageContext, isUsed: boolean): void {
   if (path === undefined || given.get(JAAS_FILE_SETTING)?.source === 'override') return;
   if (isUsed) setFromVariable(context, { name: JAAS_FILE_SETTING, variable: 'KAFKA_OPTS' }, path);
   // Kafka's client tools read this variable too, so it may not be meant for the broker.
-  else findings.warn('KAFKA_OPTS names a JAAS file, which is not used: the settings name no SASL listener');
+  else findings.warn('KAFKA_OPTS names a JAAS file, which is not used because the configuration has no SASL listener');
 }
 
 /** Bitnami's images before 3.5 refuse to start without a secure listener unless this variable allows it. */

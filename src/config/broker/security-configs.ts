@@ -5,7 +5,7 @@ export const securityConfigs = {
   'authorizer.class.name': key('STRING', '', 'LOW', 'read-only', {
     valid: 'non-null string',
     acts: true,
-    doc: 'Enforces ACLs if it is the class name of StandardAuthorizer, AclAuthorizer or SimpleAclAuthorizer. Any other class stops the start. The authorizer also reads super.users and allow.everyone.if.no.acl.found.',
+    doc: 'Enforces ACLs if it is the class name of StandardAuthorizer, AclAuthorizer or SimpleAclAuthorizer. Any other class prevents startup. The authorizer also reads super.users and allow.everyone.if.no.acl.found.',
   }),
   'connections.max.reauth.ms': key('LONG', '0', 'MEDIUM', 'read-only', {
     acts: true,
