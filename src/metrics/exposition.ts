@@ -66,7 +66,7 @@ export function loadExposition(sources: readonly MetricSource[], timer: Timer): 
       for (const family of collection.families()) {
         new CollectedFamily(family, registry);
         texts.push(await registry.getSingleMetricAsString(family.name));
-        // With ten thousand partitions a family is slow to render, so yield to let requests run.
+        // A family with ten thousand partitions is slow to render, so yield to the event loop to let requests run.
         if (family.samples.length >= SAMPLES_PER_SLICE) {
           await sleep(timer, 0);
         }

@@ -62,7 +62,9 @@ export interface RequestPhases {
 
 export interface RequestTimesOptions {
   readonly clock: Clock;
-  /** Empty if the times are needed only for the request log. */
+  /**
+   * The metrics in which the request is recorded. The list is empty if the times are needed only for the request log.
+   */
   readonly metrics: readonly RequestMetrics[];
   readonly apiVersion: number;
   readonly requestBytes: number;
@@ -108,7 +110,7 @@ export class RequestTimes {
     this.#receivedMs = Math.min(atMs, this.#startMs);
   }
 
-  /** The handler has returned, perhaps with a promise. */
+  /** Marks the time at which the handler returned, even if it returned a promise that is still pending. */
   handled(): void {
     this.#localEndMs = this.#clock.monotonicMs();
   }
@@ -148,7 +150,9 @@ export class RequestTimes {
 export class RequestMetricsTable {
   readonly #byName = new Map<string, RequestMetrics>();
 
-  /** `name` must be an API name, which keeps the table bounded. */
+  /**
+   * Returns the metrics of one API. `name` must be an API name and not arbitrary text, so that the table stays bounded.
+   */
   of(name: string): RequestMetrics {
     let metrics = this.#byName.get(name);
     if (metrics === undefined) {

@@ -5,9 +5,9 @@
  *     oldest still in the window         now
  *
  * A sample is complete `sampleMs` after it began, and expires `sampleCount * sampleMs` after its last event. The rate
- * is the sum of the samples divided by the length of the window. A new window is assumed to be at least `sampleCount -
- * 1` samples long, so that one early event does not produce a high rate. With `elapsedOnly`, the length is the time
- * that has really elapsed, but at least `sampleMs`.
+ * is the sum of the samples divided by the length of the window. A new window is assumed to be at least
+ * `sampleCount - 1` samples long, so that one early event does not produce a high rate. With `elapsedOnly`, the length
+ * is the time that has really elapsed, but at least `sampleMs`.
  */
 interface Sample {
   startMs: number;

@@ -1,6 +1,7 @@
 /**
- * Tracks quota usage per key. Clients choose their own ids, so the table is bounded: when it is full, the oldest entry
- * is evicted and its usage restarts at zero. As in Kafka, an entry expires after an hour without use.
+ * Tracks quota usage per key. Clients choose their own ids and could create any number of keys, so the table is
+ * bounded. When it is full, the oldest entry is evicted and its usage restarts at zero. As in Kafka, an entry expires
+ * after an hour without use.
  */
 const USAGES_MAX = 100_000;
 const UNUSED_MS = 3_600_000;

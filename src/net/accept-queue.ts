@@ -8,11 +8,11 @@ import type { ClientSocket } from './listening-socket.ts';
 
 export interface AcceptQueueOptions {
   readonly timer: Timer;
-  /** New connections are closed while the queue has this length. */
+  /** The maximum length of the queue. While the queue is full, new connections are closed. */
   readonly lengthMax: number;
   /** Returns how long the connection that has just reached the head of the queue must wait. */
   readonly delayMs: () => number;
-  /** While this is false the first connection waits, until `resume` is called. */
+  /** Whether another connection may be admitted. If this returns false, the queue waits until `resume` is called. */
   readonly hasCapacity: () => boolean;
   readonly accept: (socket: ClientSocket) => void;
   readonly overflowed: () => void;

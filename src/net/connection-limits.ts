@@ -40,8 +40,8 @@ export const unlimitedConnections: ConnectionLimitSettings = {
 };
 
 /**
- * Why a connection is rejected, or null if it is admitted. Closing is delayed by `delayMs`, so that the client does not
- * reconnect immediately.
+ * Why a connection is rejected, or null if it is admitted. A rejected connection is closed only after `delayMs`, so
+ * that the client does not reconnect immediately.
  */
 export type Refusal = { readonly reason: string; readonly delayMs: number } | null;
 

@@ -4,8 +4,9 @@
  *   socket -> FrameDecoder -> dispatch -> replies (oldest first) -> socket
  *
  * Invariants:
- * - Requests are handled one at a time, except that consecutive Produce requests are pipelined. Each is dispatched, and
- *   so appended, before the next frame is examined. Their number and total size are limited.
+ * - Requests are handled one at a time, except that consecutive Produce requests are pipelined. Each Produce request is
+ *   dispatched, which appends its records, before the next frame is examined. The number and the total size of the
+ *   pipelined requests are limited.
  * - Backpressure: nothing is dispatched while the socket holds responses that the client has not read, and input beyond
  *   READ_AHEAD_BYTES stays in the kernel.
  * - Complete frames are handled even if the client closes its side right after sending them, as an acks=0 producer does
@@ -42,7 +43,7 @@ export type Coalesce = (bytes: number, serve: () => void) => void;
 
 /** While a request is in flight, the connection reads ahead by at most this many bytes plus one chunk. */
 const READ_AHEAD_BYTES = 64 * 1024;
-/** A connection yields to the others after this many requests or this much time. */
+/** A connection yields to the event loop after this many requests or this much time, so that others can run. */
 const SLICE_REQUESTS_MAX = 32;
 const SLICE_MS = 2;
 const PIPELINED_REQUESTS_MAX = 256;
@@ -124,7 +125,7 @@ export class Connection implements SlowReader {
   /** Not null while the client is throttled. */
   #throttle: TimerHandle | null = null;
   #throttledUntilMs = 0;
-  /** Closes the connection if the first login takes too long, or after a failed one. */
+  /** The timer that closes the connection if the first login takes too long, or shortly after a login has failed. */
   #loginDeadline: TimerHandle | null = null;
   /** Whether the socket is open only so that the client can read why its login failed. */
   #lingering = false;
@@ -166,7 +167,8 @@ export class Connection implements SlowReader {
 
   /**
    * The monotonic time of the last activity. A connection with a request in flight counts as active, unless the client
-   * has closed its side. Such a client may be gone, and its request could otherwise keep the connection open for weeks.
+   * has closed its side. That exception lets the idle timeout close the connection of a departed client whose request
+   * could wait for weeks.
    */
   lastActiveMs(): number {
     const waitsForUs =

@@ -11,7 +11,7 @@ interface Part {
 }
 
 const CLUSTER_DENIED = errorCode('CLUSTER_AUTHORIZATION_FAILED');
-/** A follower without ClusterAction gets this error for each partition. */
+/** The error that a follower receives for each partition if it lacks the ClusterAction permission. */
 const TOPIC_DENIED = errorCode('TOPIC_AUTHORIZATION_FAILED');
 
 /** Only the first item of a response is examined, because a node is denied either all items of a request or none. */

@@ -2,8 +2,9 @@ import type { ConnectionContext, Reply } from '../wire/connection-context.ts';
 import type { Dispatch } from './connection.ts';
 
 /**
- * A placeholder for a listener's dispatch, because ports are bound before the components that serve them exist. The
- * socket server reads from no connection until it is opened, so no request arrives before `open`.
+ * A placeholder for a listener's dispatch function. It is needed because ports are bound before the components that
+ * handle requests exist. No request arrives before `open`, because the socket server does not read from its connections
+ * until the server itself is opened.
  */
 export class DispatchGate {
   #dispatch: Dispatch | null = null;

@@ -11,11 +11,14 @@ export const LENGTH_BYTES = 4;
 /** The maximum number of bytes that is allocated for a frame before its content has arrived. */
 const INITIAL_CAPACITY = 64 * 1024;
 const GROWTH = 4;
-/** Larger frames are copied incrementally as they arrive, so that one big copy does not block the event loop. */
+/**
+ * The largest frame that is assembled with a single copy. Larger frames are copied incrementally as they arrive, so
+ * that one big copy does not block the event loop.
+ */
 const COPIED_AT_ONCE_MAX = 2 * 1024 * 1024;
 /**
- * Chunks are retained without copying only if their average size is at least this. Each retained chunk has a few
- * hundred bytes of overhead, and a client may send one byte at a time.
+ * The minimum average size of chunks that are retained without copying. Smaller chunks are copied to bound memory,
+ * because each retained chunk has a few hundred bytes of overhead and a client may send one byte at a time.
  */
 const KEPT_CHUNK_BYTES_MIN = 4096;
 

@@ -1,4 +1,4 @@
-/** Downloads a small document, such as an identity provider's keys. It follows no redirect. */
+/** Downloads a small document, such as an identity provider's keys. Redirects are not followed. */
 import type { KeyMaterial } from '../security/tls/key-material.ts';
 
 const BODY_BYTES_MAX = 1024 * 1024;

@@ -1,11 +1,11 @@
-/** Sends the requests for an OAuth token endpoint. Redirects are not followed, because they could leak the secret. */
+/** Sends requests to an OAuth token endpoint. Redirects are not followed, because they could leak the client secret. */
 import type { PostTokenRequest } from '../security/sasl/client/token-endpoint.ts';
 import type { KeyMaterial } from '../security/tls/key-material.ts';
 
 export interface HttpPosterOptions {
   readonly url: URL;
   readonly stores: KeyMaterial;
-  /** The limit for a whole request. */
+  /** The timeout for a whole request, including its response. */
   readonly timeoutMs: number;
 }
 
@@ -36,7 +36,7 @@ export function httpPoster({ url, stores, timeoutMs }: HttpPosterOptions): PostT
         response.on('error', fail);
         response.on('end', () => resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }));
       });
-      // A request for a node that has stopped must not keep the process alive.
+      // The socket is unreferenced, so that a pending request does not keep the process alive after the node stops.
       request.on('socket', (socket) => socket.unref());
       request.on('error', fail);
       request.end(body);

@@ -26,13 +26,16 @@ export type Listen = (
   events: ListenEvents,
 ) => Promise<ListeningSocket>;
 
-/** Applies to both directions. Above it, responses wait for the client to read. */
+/**
+ * The stream buffer size of an accepted socket, for both reading and writing. When more output than this is buffered,
+ * the connection waits for the client to read.
+ */
 const SOCKET_HIGH_WATER_MARK = 64 * 1024;
 
 /**
- * Whether a server accepts connections at this address. This detects another server that listens on the wildcard
- * address. Linux refuses to bind a specific address on the same port, but other systems allow it, and the new listener
- * would then take over that server's clients.
+ * Whether a server accepts connections at this address. The check detects another server that listens on the wildcard
+ * address with the same port. On Linux, binding a specific address then fails. Other systems allow the bind, so without
+ * this check the new listener would take over the other server's clients.
  */
 export function isServed(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {

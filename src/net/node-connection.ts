@@ -55,7 +55,7 @@ export interface NodeConnectionOptions {
   readonly timer: Timer;
   readonly random: Random;
   readonly logger: Logger;
-  /** Called if the other node's authorizer denies a request, which for a node means that it lacks ClusterAction. */
+  /** Called if the other node's authorizer denies a request, which means that this node lacks ClusterAction. */
   readonly onDenied?:
     | ((address: { readonly host: string; readonly port: number }, apiName: string) => void)
     | undefined;

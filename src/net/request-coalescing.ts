@@ -33,7 +33,7 @@ export interface RequestCoalescingOptions {
 
 /** The interval between checks of the traffic pattern. */
 const CHECK_MS = 250;
-/** The shorter interval used while coalescing is off, so that a burst is detected before it ends. */
+/** The interval between checks while coalescing is off. It is shorter, so that a burst is detected before it ends. */
 const EARLY_CHECK_MS = 25;
 /**
  * The checks at the shorter interval (early checks) stop after this many in a row have found an idle core. One check is
@@ -43,7 +43,10 @@ const EARLY_CHECKS_MAX = 4;
 /** An event-loop iteration with this many requests or bytes is already efficient, so no sleep follows it. */
 const FULL_ITERATION_REQUESTS = 16;
 const FULL_ITERATION_BYTES = 60_000;
-/** The many-producers mode needs this many distinct clients between two checks, and the request rate below. */
+/**
+ * The many-producers mode requires at least this many distinct clients between two checks, and a request rate of at
+ * least MANY_REQUESTS_PER_MS_MIN.
+ */
 const MANY_CLIENTS_MIN = 32;
 const MANY_REQUESTS_PER_MS_MIN = 2;
 const MANY_CLIENTS_COUNTED = 256;
@@ -55,16 +58,17 @@ const MANY_SLEEP_MS_MAX = 1;
  */
 const SPARSE_PASSES_MAX = 4;
 /**
- * A client counts as pipelining if it sends this many consecutive requests in one iteration. Producers have at most
- * five requests in flight, so it can send two more while the broker sleeps.
+ * A client counts as pipelining if it sends this many consecutive requests in one event-loop iteration. A producer has
+ * at most five requests in flight, so such a client can send two more while the broker sleeps.
  */
 const PIPELINE_DEPTH_MIN = 3;
 const PIPELINE_REQUESTS_PER_MS_MIN = 0.5;
 const PIPELINE_SLEEP_MS_MAX = 0.5;
 const PIPELINE_SLEEP_REQUESTS = 2;
 /**
- * Sleeps are limited by a credit, which grows by this much for each request that directly follows another from the same
- * client. If sleeping coalesces nothing, as with a client that sends only occasional bursts, the credit soon runs out.
+ * The number of sleeps that the broker earns whenever a request directly follows another from the same client. Each
+ * sleep for a pipelining producer spends one. If sleeping coalesces nothing, as with a client that sends only
+ * occasional bursts, the earned sleeps soon run out and the broker stops sleeping.
  */
 const SLEEPS_EARNED = 3;
 const SLEEPS_EARNED_MAX = 32;
@@ -130,8 +134,8 @@ export class RequestCoalescing {
   #lastClient: object | null = null;
   #requestsInRow = 0;
   /**
-   * Whether this iteration served a client that is not pipelining. Its next request may follow as soon as it has the
-   * response.
+   * Whether this iteration served a client that is not pipelining. If so, the broker does not sleep, because that
+   * client may send its next request as soon as it has the response.
    */
   #hasOtherClient = false;
   #nextPassMs = 0;
@@ -142,7 +146,7 @@ export class RequestCoalescing {
 
   readonly #endIteration = (): void => {
     this.#checkTraffic();
-    // The sleep is deferred, because this iteration's responses are sent at its end.
+    // The sleep is deferred, so that it does not delay the responses that are sent at the end of this iteration.
     if (this.#isWorthSleeping()) this.#options.nextIteration(this.#sleep);
     this.#requestsOfIteration = 0;
     this.#bytesOfIteration = 0;
@@ -225,8 +229,8 @@ export class RequestCoalescing {
     const plan = this.#traffic.plan(elapsedMs);
     const isCoreIdle = plan.kind !== 'none' && !machine.isBusy();
     if (!isCoreIdle) this.#checksWithIdleCore = 0;
-    // An early check covers only a few kernel ticks and can mistake an idle machine for a busy one. If a full-length
-    // check finds an idle core, early checks therefore stop.
+    // An early check covers only a few kernel ticks and can mistake an idle machine for a busy one. A full-length check
+    // is more reliable, so early checks stop as soon as a full-length check finds an idle core.
     else this.#checksWithIdleCore = isEarly ? this.#checksWithIdleCore + 1 : EARLY_CHECKS_MAX;
     this.#follow(isCoreIdle ? { kind: 'none' } : plan);
   }

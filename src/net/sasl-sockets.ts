@@ -30,7 +30,7 @@ export interface SaslSocketOptions {
   readonly login: SaslLogin;
   readonly clientId: string;
   readonly clock: Clock;
-  /** Called before `closed` if the exchange itself fails, as opposed to the connection. */
+  /** Called before `closed` if the SASL exchange fails. It is not called if the connection itself fails. */
   readonly onFailure: (address: Address, reason: string) => void;
 }
 

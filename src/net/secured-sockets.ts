@@ -6,7 +6,7 @@ import { saslSockets } from './sasl-sockets.ts';
 import type { ClientTls } from './tls-context.ts';
 
 export interface ClientSecurity {
-  /** Called for each connection, because the stores can be replaced. */
+  /** Returns the TLS settings. It is called for each connection, because the key store and trust store can change. */
   readonly tls: (() => ClientTls) | null;
   readonly login: SaslLogin | null;
 }
@@ -27,8 +27,8 @@ export interface SecuredSocketOptions extends ClientSecurity {
 
 /**
  * After this many consecutive resets of the TLS handshake, the remote listener is assumed to be plaintext. A single
- * reset is not enough, because a process that dies also resets the handshake. A dead process, however, refuses the next
- * connection.
+ * reset is not enough, because a process that dies also resets the handshake. A dead process cannot cause repeated
+ * resets, because further connections to it are refused.
  */
 const RESETS_OF_A_PLAINTEXT_LISTENER = 3;
 
@@ -66,7 +66,7 @@ function tlsSockets(tls: () => ClientTls, { openSocket, onFailure }: SecuredSock
           if (resetCount === 0) resetCounts.delete(key);
           else resetCounts.set(key, resetCount);
           if (resetCount >= RESETS_OF_A_PLAINTEXT_LISTENER) fail('it closes every TLS handshake, and may not use TLS');
-          // In TLS 1.3, the server's verdict on a client certificate arrives after the handshake.
+          // In TLS 1.3, a server's rejection of the client certificate arrives only after the handshake has completed.
           else if (error !== undefined && isTlsError(error)) fail(`TLS failed: ${reason}`);
           events.closed(reason, isRefused, error);
         },

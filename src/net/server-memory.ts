@@ -26,7 +26,7 @@ export interface SlowReader {
 
 /** How long a connection may have unsent bytes while response memory is over the limit. */
 export const SLOW_READER_MS = 30_000;
-/** One response may use the free capacity divided by this number. */
+/** The size of one response is limited to the free response memory divided by this number. */
 const FREE_CAPACITY_DIVISOR = 4;
 
 export class ServerMemory {
@@ -80,7 +80,7 @@ export class ServerMemory {
     return Math.min(bytesMax, Math.max(bytesMin, share));
   }
 
-  /** Records that a connection's unsent bytes changed by `delta`. `isLeft` says whether any remain. */
+  /** Called when the number of a connection's unsent bytes changes by `delta`. `isLeft` is true if any remain. */
   unsentChanged(reader: SlowReader, delta: number, isLeft: boolean): void {
     this.#unsentBytes += delta;
     if (isLeft) this.#slowReaders.add(reader);

@@ -1,7 +1,7 @@
 /**
- * Two fast paths that bypass Node's streams for an accepted TCP socket with nothing queued. A stream does bookkeeping
- * and schedules a callback for each chunk in either direction, which is a seventh of the broker's work for a small
- * request. See docs/performance.md.
+ * Two fast paths, one for reads and one for writes, that bypass Node's streams when an accepted TCP socket has nothing
+ * queued. A stream does bookkeeping and schedules a callback for each chunk in either direction. That overhead is a
+ * seventh of the broker's work for a small request. See docs/performance.md.
  *
  * The stream still handles every other case: a pause, buffered bytes, the end of input, an error or a full socket. It
  * also handles everything if Node's internals are not as expected.
@@ -22,7 +22,10 @@ export interface FastPaths {
   writeAtOnce(chunk: Buffer): number;
 }
 
-/** Returns any other stream unchanged, including a subclass of Socket such as TLSSocket. */
+/**
+ * Adds the fast paths to a bare TCP socket. Any other stream is returned unchanged, including a subclass of Socket such
+ * as TLSSocket.
+ */
 export function withFastPaths<Stream extends Duplex>(socket: Stream): Stream & Partial<FastPaths> {
   if (Object.getPrototypeOf(socket) !== Socket.prototype) return socket;
   // `_handle.fd` is undocumented, and is -1 on Windows. It stays valid until the socket is destroyed.

@@ -32,7 +32,7 @@ export interface ListenerOptions {
   /** Kafka's listener name, upper case. */
   readonly name: string;
   readonly securityProtocol: ConnectionContext['securityProtocol'];
-  /** Addresses to bind; `''` is every address (Kafka's empty host). The first one must be bindable. */
+  /** The addresses to bind. `''` means all addresses, like Kafka's empty host. The first address must be bindable. */
   readonly addresses: readonly string[];
   /** The address to bind instead if the first address does not resolve or does not belong to this machine. */
   readonly fallbackAddress?: string | undefined;
@@ -60,9 +60,15 @@ export interface SocketServerOptions {
   readonly timeBudget: TimeBudget;
   readonly dispatch: Dispatch;
   readonly coalesce?: Coalesce | undefined;
-  /** Returns the current TLS state of a listener. If this option or its result is missing, connections are refused. */
+  /**
+   * Returns the current TLS state of a listener. If this option is omitted or returns null, a TLS listener refuses
+   * connections.
+   */
   readonly tls?: (listenerName: string) => ServerTls | null;
-  /** Returns the SASL state of a listener that uses SASL. Without it, such a listener serves nobody. */
+  /**
+   * Returns the SASL state of a listener. If this option is omitted or returns undefined, a SASL listener serves no
+   * clients.
+   */
   readonly sasl?: (listenerName: string) => SaslListener | undefined;
   /** Defaults to TCP. */
   readonly listen?: Listen;
@@ -138,7 +144,7 @@ export class SocketServer {
     return this.#bindAll(listeners.filter(({ port }) => port === 0));
   }
 
-  /** Binds every listener that is not bound yet, or leaves none bound. Throws BindError. */
+  /** Binds every listener that is not bound yet. If one fails, this closes all listeners and throws BindError. */
   bind(): Promise<BoundListener[]> {
     return this.#bindAll(this.#options.listeners.filter((listener) => !this.#servers.has(listener)));
   }
@@ -255,7 +261,8 @@ export class SocketServer {
       { ...address, backlog: BACKLOG },
       {
         connected,
-        // For example EMFILE. New clients wait or fail, and existing connections are not affected.
+        // Accepting a connection failed, for example with EMFILE. New clients wait or fail, and existing connections
+        // are not affected.
         failed: (error) => logger.error(`listener ${listener.name}: ${error.message}`),
       },
     );

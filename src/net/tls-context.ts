@@ -33,7 +33,7 @@ export function newTlsContext({ keyPem, chainPem, trustedPem }: KeyMaterial, off
     dhparam: 'auto',
     // Renegotiation is disabled, as in Kafka, because it would let a client change its certificate after verification.
     secureOptions: process.getBuiltinModule('node:crypto').constants.SSL_OP_NO_RENEGOTIATION,
-    // Without this, OpenSSL fails a handshake that resumes a session with a client certificate.
+    // Without a session id context, OpenSSL fails any handshake that resumes a session with a client certificate.
     sessionIdContext: 'ottla',
   });
 }

@@ -1,9 +1,10 @@
 /**
  * The server's side of a TLS handshake on an accepted connection, including the check of the client's certificate.
  *
- * The TLS socket is created directly, because a `tls.Server` can neither trust an intermediate certificate nor leave the
- * refusal to its caller. This relies on two undocumented but long-stable parts of TLSSocket: `ssl.verifyError()` and
- * the `_tlsError` event. If Node.js removes `ssl.verifyError()`, every client certificate is refused.
+ * The TLS socket is created directly, because a `tls.Server` cannot trust an intermediate certificate, and does not let
+ * its caller control how a client is refused. This module relies on two undocumented but long-stable parts of
+ * TLSSocket: `ssl.verifyError()` and the `_tlsError` event. If Node.js removes `ssl.verifyError()`, every client
+ * certificate is refused.
  */
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -26,7 +27,10 @@ type VerifyError = Error & { readonly code?: string };
 
 const SERVER_SECRET_LABEL = 'SERVER_TRAFFIC_SECRET_0 ';
 
-/** Destroying `transport` aborts the handshake, or closes the TLS socket after it. */
+/**
+ * Runs the handshake on `transport`. Destroying `transport` aborts a handshake that is in progress, and closes the TLS
+ * socket if the handshake has completed.
+ */
 export function acceptTls(transport: Duplex, tls: ServerTls, events: HandshakeEvents): void {
   // The bytes that have already been read must stay in the stream's buffer, from which the TLS socket takes them.
   transport.pause();
@@ -34,7 +38,7 @@ export function acceptTls(transport: Duplex, tls: ServerTls, events: HandshakeEv
     isServer: true,
     secureContext: tls.context,
     requestCert: tls.clientAuth !== 'none',
-    // `judge` refuses the client instead, before any application data is read.
+    // Node does not reject untrusted clients here, because `judge` does so before any application data is read.
     rejectUnauthorized: false,
     ...{ highWaterMark: transport.writableHighWaterMark },
   });

@@ -30,7 +30,9 @@ export interface WaitOptions {
   readonly timeoutMs: number;
   /** The pause between attempts. Defaults to 50 ms. */
   readonly retryMs?: number;
-  /** Both plaintext and TLS are tried. The default is to start with plaintext. */
+  /**
+   * Whether the first attempt uses TLS. Both plaintext and TLS are tried, and the default is to start with plaintext.
+   */
   readonly triesTlsFirst?: boolean;
   readonly clock: Clock;
   readonly timer: Timer;

@@ -26,7 +26,7 @@ type PatternAcls = Map<string, AclBinding[]>;
 interface TypeIndex {
   readonly literal: Map<string, PatternAcls>;
   readonly prefixed: Map<string, PatternAcls>;
-  /** Maps each length to the number of keys of `prefixed` that have this length. */
+  /** Maps each prefix length to the number of prefixes of that length in `prefixed`. */
   readonly prefixLengths: Map<number, number>;
   readonly bySubject: Map<string, Set<AclBinding>>;
 }
@@ -81,7 +81,7 @@ export class AclIndex {
     return this.#types.get(resourceType)?.literal.has(WILDCARD) ?? false;
   }
 
-  /** Whether the ACLs allow the operation on at least one name, which need not be the name of an existing resource. */
+  /** Whether the ACLs allow the operation on at least one resource name. A resource with that name need not exist. */
   allowsOnAny(subject: Subject, resourceType: number, operation: number): boolean {
     const index = this.#types.get(resourceType);
     if (index === undefined) return false;

@@ -1,4 +1,7 @@
-/** The public types of the `authorizer` option. Their imports are shipped with the package, so keep them few. */
+/**
+ * The public types of the `authorizer` option. The type declarations of every file imported here are shipped with the
+ * package, so keep the imports few.
+ */
 import type { Operation, ResourceType } from './acl-types.ts';
 
 /** One operation that a client wants to perform on one resource. */
@@ -7,7 +10,10 @@ export interface AuthorizationRequest {
   readonly principal: string;
   /** The client's IP address, in the form that ACLs use: `127.0.0.1` or `0:0:0:0:0:0:0:1`. */
   readonly host: string;
-  /** No operation implies another, so a client that may `READ` or `WRITE` a topic must also be allowed to `DESCRIBE` it. */
+  /**
+   * No operation implies another. The function must therefore also allow `DESCRIBE` on a topic for which it allows
+   * `READ` or `WRITE`.
+   */
   readonly operation: Operation;
   readonly resourceType: ResourceType;
   /** The name of the topic, group or other resource. The cluster's name is `kafka-cluster`. */

@@ -1,4 +1,7 @@
-/** Logs and counts denied operations. If ACLs caused a denial, its log line has the command that would allow it. */
+/**
+ * Logs and counts denied operations. If ACLs caused a denial, the log line includes the `kafka-acls.sh` command that
+ * would allow the operation.
+ */
 import type { EventSink } from '../../base/event-log.ts';
 import { type AclBinding, ALL_OPERATIONS, PATTERN_TYPES } from '../../metadata/acl-binding.ts';
 import type { MetricCollection } from '../../metrics/metric-family.ts';
@@ -29,7 +32,10 @@ const RESOURCE_FLAGS = {
   USER: '--user-principal',
 } as const satisfies Record<ResourceType, string>;
 
-/** The event log truncates longer fields. A longer command is omitted, since truncation could change its meaning. */
+/**
+ * The maximum length of a suggested `kafka-acls.sh` command. A longer command is omitted, because the event log would
+ * truncate it, which could change its meaning.
+ */
 const COMMAND_LENGTH_MAX = 500;
 
 export class Denials {
@@ -44,13 +50,13 @@ export class Denials {
   byAcls(caller: Caller, action: Action, denying: AclBinding | undefined): void {
     const command = denying === undefined ? addCommand(caller, action) : removeCommand(denying, action);
     const fix = command.length <= COMMAND_LENGTH_MAX ? command : null;
-    // A caller that needs ClusterAction is usually a node. Nodes should be super users, because they must be able to
-    // reach a controller that has not loaded its ACLs yet.
+    // A caller that needs ClusterAction is usually a node, so the log line also suggests `super.users`. Nodes should be
+    // super users, because they must be able to reach a controller that has not loaded its ACLs yet.
     const setting = action.operation === 'CLUSTER_ACTION' ? 'super.users' : null;
     this.report(caller, action, denying === undefined ? 'no ACL allows it' : 'an ACL denies it', { fix, setting });
   }
 
-  /** Reports a denial that a bug in the authorizer function caused. It is logged as an error. */
+  /** Reports a denial that was caused by a bug in the authorizer function. The denial is logged as an error. */
   byFailure(caller: Caller, action: Action, reason: string, details: object = {}): void {
     this.report(caller, action, reason, details, 'error');
   }
@@ -111,8 +117,9 @@ function addCommand({ principal, apiName }: Caller, action: Action): string {
 }
 
 /**
- * Producers and consumers describe a resource before they use it, so an ACL for Describe would only lead to the next
- * denial. The Describe APIs belong to admin clients, which need nothing more.
+ * Returns the operation that the suggested ACL should allow. Producers and consumers describe a resource before they
+ * use it, so allowing only Describe would get their next request denied. Read or Write is suggested for them instead.
+ * APIs whose names start with Describe are called by admin clients, for which Describe is enough.
  */
 function neededOperation(apiName: string, { operation, type }: Action): { operation: Operation; comment?: string } {
   if (operation !== 'DESCRIBE' || apiName.startsWith('Describe')) return { operation };
@@ -138,7 +145,10 @@ function resourceFlag(type: ResourceType, name: string): string {
   return `${RESOURCE_FLAGS[type]}${name.startsWith('-') ? '=' : ' '}${quoted(name)}`;
 }
 
-/** Quotes an argument for a shell. Clients choose the names in a command, and an operator may paste it unread. */
+/**
+ * Quotes an argument for a shell, to prevent command injection. Clients choose the names that appear in a suggested
+ * command, and an operator may paste the command without reading it.
+ */
 function quoted(text: string): string {
   return /^[\w.:@/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

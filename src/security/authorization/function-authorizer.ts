@@ -24,8 +24,8 @@ export function functionAuthorizer(options: FunctionAuthorizerOptions): Authoriz
         isEnforced: true,
         allows: (operation, type, name) => decide(options, caller, { operation, type, name }, true),
         allowsSilently: (operation, type, name) => decide(options, caller, { operation, type, name }, false),
-        // The function cannot be asked whether it allows any name at all. Allowing is safe, because only InitProducerId
-        // makes this check, and a producer id gives no access to a topic.
+        // The authorizer function decides on one resource name at a time, so it cannot perform this check. It is safe
+        // to return true, because only InitProducerId makes this check, and a producer id gives no access to a topic.
         allowsOnAny: () => true,
       };
     },
@@ -33,8 +33,8 @@ export function functionAuthorizer(options: FunctionAuthorizerOptions): Authoriz
 }
 
 /**
- * Calls the function. `logsDenial` applies only if it returns false. A throw or a result of the wrong type is always
- * logged, because the embedding program would otherwise never learn of its bug.
+ * Calls the authorizer function. If the function returns false, the denial is logged only if `logsDenial` is true. An
+ * exception or a result of the wrong type is always logged, so that the author of the function learns of the bug.
  */
 function decide(
   { authorize, denials }: FunctionAuthorizerOptions,

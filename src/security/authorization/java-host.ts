@@ -1,8 +1,9 @@
 const IPV6_GROUPS = 8;
 
 /**
- * Returns an IP address as Java prints it, which is the only form in which the host of an ACL matches: `::1` becomes
- * `0:0:0:0:0:0:0:1`, and an IPv4-mapped address becomes IPv4. A zone is dropped, as it is when a request is forwarded.
+ * Returns an IP address as Java prints it, because the host of an ACL is compared with that form. `::1` becomes
+ * `0:0:0:0:0:0:0:1`, and an IPv4-mapped address becomes IPv4. An IPv6 zone id is dropped, because a forwarded request
+ * does not carry the zone id either.
  */
 export function javaHost(address: string): string {
   if (!address.includes(':')) return address;

@@ -9,9 +9,12 @@ export interface Permissions {
   readonly isEnforced: boolean;
   /** Checks an operation that the client asked for. A denial is logged. */
   allows(operation: Operation, type: ResourceType, name: string): boolean;
-  /** Checks without logging. Use it to filter listings, for authorized-operations fields, and where another ACL may suffice. */
+  /**
+   * Checks an operation without logging a denial. Use this method to filter listings, to fill authorized-operations
+   * fields, and when a different permission could still allow the request.
+   */
   allowsSilently(operation: Operation, type: ResourceType, name: string): boolean;
-  /** Whether the operation is allowed on at least one possible name of this type (KIP-679). */
+  /** Whether the operation is allowed on at least one resource of this type, even one that does not exist (KIP-679). */
   allowsOnAny(operation: Operation, type: ResourceType): boolean;
 }
 

@@ -24,10 +24,16 @@ export interface StandardAuthorizerOptions extends Pick<AuthorizerSettings, 'sup
   readonly isLoaded: () => boolean;
 }
 
-/** The decision cache is emptied when it is full. Long resource names are not cached, because clients choose them. */
+/**
+ * The limits of the decision cache, which is emptied when it is full. Clients choose the resource names, so long names
+ * are not cached, to bound the cache's memory.
+ */
 const CACHED_DECISIONS_MAX = 50_000;
 const CACHED_NAME_LENGTH_MAX = 256;
-/** The first decision for a principal, address and resource type also allocates maps, so it counts as this many. */
+/**
+ * The number of cache entries that the first decision for a principal, address and resource type counts as. That
+ * decision uses more memory than later ones, because it also allocates the nested maps.
+ */
 const DECISIONS_PER_MAP = 8;
 
 /** The allowed operations by principal, client address, resource type and resource name. */
@@ -103,7 +109,10 @@ export class StandardAuthorizer implements Authorizer {
     this.#decisionCount = 0;
   }
 
-  /** Throws the same error as Kafka does. An authorization error would make the caller give up instead of retrying. */
+  /**
+   * Throws UNKNOWN_SERVER_ERROR if the ACLs are not loaded yet, as Kafka does. An authorization error is not used,
+   * because it would make the client give up instead of retrying.
+   */
   #assertLoaded(caller: Caller): void {
     if (this.#options.isLoaded()) return;
     this.#options.denials.beforeLoading(caller);

@@ -1,7 +1,8 @@
 /**
- * Splits JAAS text into words, quoted strings and punctuation. It accepts everything that Java accepts in a working
- * configuration, with the same escapes, and also unquoted values that Java would reject and lines that start with `#`.
- * An error gives a position and never quotes the text, any part of which may be a password.
+ * Splits JAAS text into words, quoted strings and punctuation. The tokenizer accepts every configuration that works in
+ * Java, and interprets escapes in the same way. Unlike Java, it also accepts lines that start with `#` and more kinds
+ * of unquoted values. An error gives a position but never quotes the text, because any part of the text may be a
+ * password.
  */
 import { ConfigError } from '../../config/config-key.ts';
 

@@ -21,7 +21,7 @@ export const LOGIN_MODULE_CLASSES: Readonly<Record<SaslMechanismName, string>> =
 export interface LoginModule {
   readonly className: string;
   readonly options: ReadonlyMap<string, string>;
-  /** The setting, or the section and file, that holds the module, for error messages. */
+  /** Where the module is defined, for use in error messages: either a setting, or a section and its file. */
   readonly source: string;
 }
 
@@ -117,7 +117,8 @@ function assertSupported({ className, options, source }: LoginModule): void {
       `${source} names the login module ${className}. Ottla runs no Java classes, and has only these built in: ${known.join(', ')}.`,
     );
   }
-  // Java would substitute a system property, so the placeholder must not become the password.
+  // Java replaces `${name}` with a system property, but Ottla does not. Such a value is refused, because the
+  // placeholder itself could otherwise become a password.
   for (const [key, value] of options) {
     const start = value.indexOf('${');
     if (start < 0 || !value.includes('}', start)) continue;

@@ -16,7 +16,9 @@ export interface JsonWebKeysOptions {
   readonly settingName: string;
   readonly read: () => Promise<Buffer>;
   readonly refreshMs: number;
-  /** The first and the longest pause between the attempts of `load`, or null for a single attempt. */
+  /**
+   * The initial pause between the attempts of `load` and the total time to keep trying, or null for a single attempt.
+   */
   readonly backoff: { readonly firstMs: number; readonly maxMs: number } | null;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -58,7 +60,7 @@ export class JsonWebKeys {
     const { refreshMs, clock } = this.#options;
     if (clock.monotonicMs() - this.#loadedMs >= refreshMs) {
       const reloading = this.#reload(Math.min(refreshMs, RELOAD_INTERVAL_MS));
-      // While the provider is down, logins with known keys do not wait for it.
+      // If the last reload failed, the provider may be down, so the login uses the cached keys without waiting.
       if (!this.#isFailing || this.#keys === null) await reloading;
     }
     const { JWKSNoMatchingKey } = jose().errors;

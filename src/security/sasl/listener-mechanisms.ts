@@ -70,7 +70,10 @@ function enabledMechanisms(settings: ListenerSettings): SaslMechanismName[] {
   );
 }
 
-/** A handler that is set without the prefix of a mechanism applies only to the mechanism that it is made for. */
+/**
+ * Throws ConfigError if the callback handler that is set with this mechanism's prefix belongs to another mechanism. A
+ * handler that is set without a mechanism prefix is not checked, because the other mechanisms ignore it.
+ */
 function assertHandlerFits(settings: ListenerSettings, mechanism: SaslMechanismName): void {
   const handler = settings.textOrNull(HANDLER);
   const name = settings.nameAsSet(HANDLER);
@@ -129,7 +132,8 @@ function tokenValidator(
     }
     return signedTokenValidator(settings, keysOf(settings, module), clock);
   }
-  // Kafka would ignore these settings and let anyone in.
+  // Without a handler for signed tokens, Kafka ignores the settings for signed tokens and accepts unsigned tokens from
+  // anyone. Ottla refuses that configuration, unless the handler for unsigned tokens is set explicitly.
   const unused = SIGNED_TOKEN_SETTINGS.find((name) => settings.settings.get(name)?.trim());
   if (unused !== undefined && handler !== unsecuredTokens) {
     throw new ConfigError(

@@ -7,7 +7,10 @@ export interface Identity {
   readonly isToken?: boolean;
   /** The wall-clock time at which the credential expires, which also ends the session. */
   readonly expiresAtMs?: number;
-  /** Set for a credential from `format --add-scram`, which the metadata may revoke. Called before every request. */
+  /**
+   * Returns whether the credential has since been changed or deleted in the metadata log. It is set only for a
+   * credential from `format --add-scram`, and is called before every request.
+   */
   readonly isRevoked?: () => boolean;
 }
 

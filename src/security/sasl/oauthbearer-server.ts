@@ -49,7 +49,10 @@ export function oauthBearerExchange(validate: TokenValidator): SaslExchange {
 
 const PAIRS_MAX = 256;
 
-/** Extensions (KIP-342) are checked for syntax and ignored, as by Kafka's own validators. Throws SaslError. */
+/**
+ * Parses the client's first message. Extensions (KIP-342) are checked for syntax and then ignored, as they are by
+ * Kafka's built-in validators. Throws SaslError.
+ */
 export function parseBearerMessage(message: Buffer): BearerMessage {
   const malformed = new SaslError('the OAUTHBEARER message is malformed');
   const [header = '', ...pairs] = message.toString().split(SEPARATOR, PAIRS_MAX + 4);

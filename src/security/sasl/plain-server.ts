@@ -10,7 +10,7 @@ export function plainExchange(passwords: ReadonlyMap<string, string>): SaslExcha
     const [authorizationId = '', userName = '', password = ''] = parts;
     if (userName === '' || password === '') throw new SaslError('the user name or the password is empty');
     const expected = passwords.get(userName);
-    // The comparison also runs for an unknown user, so that both failures take the same time.
+    // The comparison also runs for an unknown user, so that the response time does not reveal which users exist.
     const isMatch = isSameSecret(password, expected ?? '');
     if (expected === undefined) throw invalidCredentials(`unknown user ${quoted(userName)}`);
     if (!isMatch) throw invalidCredentials(`wrong password for user ${quoted(userName)}`);

@@ -5,7 +5,7 @@ const NAME_LENGTH_MAX = 200;
 /** A SASL exchange failed. The message is for the log, and never contains a secret or a whole SASL message. */
 export class SaslError extends Error {
   override name = 'SaslError';
-  /** What the client is told, which may be less than the log says. */
+  /** The error message that is sent to the client. It may contain less detail than the logged message. */
   readonly clientMessage: string;
 
   constructor(message: string, clientMessage = `Authentication failed: ${message}.`) {

@@ -1,4 +1,7 @@
-/** Decodes and encodes the frames of a login, which a session handles without the API dispatch. */
+/**
+ * Decodes and encodes the SASL requests and responses of a login. SaslSession handles them itself, without the API
+ * dispatch.
+ */
 import { decodeFrom, encodeInto } from '../../wire/codec.ts';
 import { Reader } from '../../wire/reader.ts';
 import { requestHeader } from '../../wire/schema/request-header.ts';

@@ -11,8 +11,9 @@
  *     any state     anything else, or an expired session -> ended
  *
  * Invariants:
- * - During a login `peer.loginPhase` is set, and dispatch serves only ApiVersions, before the handshake.
- * - Unless the state is `authenticated`, the connection passes on one frame at a time.
+ * - During a login, `peer.loginPhase` is set. The API dispatch then serves only ApiVersions, and only before the
+ *   SaslHandshake request.
+ * - Unless the state is `authenticated`, the connection hands this session only one frame at a time.
  * - A failure is reported to the client only after `connection.failed.authentication.delay.ms`.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -69,9 +70,12 @@ type State =
   | { readonly kind: 'exchange'; readonly attempt: Attempt }
   | { readonly kind: 'authenticated'; readonly login: Login };
 
-/** As in Kafka, a client can re-authenticate at most once in this time. */
+/** The minimum time between two re-authentications of a connection, as in Kafka. */
 const REAUTHENTICATION_INTERVAL_MS = 1000;
-/** A century. The Java client converts the lifetime to nanoseconds, which overflows at 292 years. */
+/**
+ * The maximum session lifetime, which is a century. The Java client converts the lifetime to a 64-bit number of
+ * nanoseconds, which overflows at 292 years.
+ */
 const LIFETIME_MS_MAX = 100 * 365 * 86_400_000;
 
 export class SaslSession {
@@ -104,7 +108,7 @@ export class SaslSession {
     return this.#login !== null;
   }
 
-  /** Whether the client has not sent a successful request yet. */
+  /** True until the client has sent its first successful request. */
   get isUntouched(): boolean {
     return this.#state.kind === 'versions';
   }
@@ -172,7 +176,7 @@ export class SaslSession {
     }
     const reply = this.#dispatch(frame, this.#peer);
     const response = reply instanceof Promise ? null : responseOf(reply);
-    // A client that asked for an unsupported version tries again with an older one.
+    // After an error the state stays `versions`, because the client retries ApiVersions with an older version.
     if (response === null || isApiVersionsSuccess(response)) this.#state = { kind: 'handshake' };
     return reply;
   }
@@ -259,7 +263,8 @@ export class SaslSession {
     const what = this.#login === null ? 'authentication' : 're-authentication';
     this.abandon();
     if (this.#announcedFailure === null) await this.#delayFailure();
-    // kafkajs ignores an error challenge and sends its next request, but the announced error is the real cause.
+    // kafkajs ignores a challenge that reports an error and sends its next request, which fails here. The error from
+    // the challenge is the real cause, so it is logged first.
     const announced = this.#announcedFailure?.message;
     const causes = announced === undefined || cause.startsWith(announced) ? cause : `${announced}; then ${cause}`;
     return { close: `SASL ${what} failed: ${causes}`, lastResponse };

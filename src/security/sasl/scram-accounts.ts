@@ -3,9 +3,10 @@
  *
  * 1. the metadata image;
  * 2. the `user_<name>` options of the login module;
- * 3. the credentials from `format --add-scram`, but only until the node has committed metadata. Controllers need them to
- *    log in to each other before they can commit anything. The user may have been changed or deleted in records that
- *    are not replayed yet, so such a session ends if the image turns out to lack that credential.
+ * 3. the credentials from `format --add-scram`, but only until the node has committed metadata. Controllers need these
+ *    credentials to log in to each other before they can commit anything. Records that have not been replayed yet may
+ *    have changed or deleted the user, so a session that uses such a credential ends if the credential turns out to be
+ *    missing from the metadata image.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
@@ -40,7 +41,10 @@ export class ScramAccounts {
   readonly #mechanism: ScramMechanism;
   readonly #passwords: ReadonlyMap<string, string>;
   readonly #sources: ScramSources;
-  /** Keys are derived at the first login and then kept, so that a client cannot cause the work repeatedly. */
+  /**
+   * The credentials that were derived from passwords. Each is derived at its first login and then cached, so that a
+   * client cannot make the broker repeat the expensive derivation.
+   */
   readonly #derived = new Map<string, { readonly password: string; readonly credential: Promise<ScramCredential> }>();
 
   constructor(mechanism: ScramMechanism, passwords: ReadonlyMap<string, string>, sources: ScramSources) {

@@ -37,7 +37,7 @@ export interface ClientFinal {
 
 /** The GS2 header of a client without channel binding and without an authorization id. */
 export const GS2_HEADER = 'n,,';
-/** The extension with which a client says that its user name is the id of a delegation token. */
+/** The SCRAM extension that a client sends to indicate that its user name is the id of a delegation token. */
 export const TOKEN_EXTENSION = 'tokenauth';
 
 const MESSAGE_BYTES_MAX = 16 * 1024;

@@ -54,7 +54,10 @@ async function verify(token: string, keys: JWTVerifyGetKey, options: JWTVerifyOp
   }
 }
 
-/** Some of the library's messages quote the token's header, so none of them is passed on. */
+/**
+ * Describes a validation error without using the message from `jose`, because some of those messages quote the token's
+ * header.
+ */
 function causeOf(error: unknown): string {
   const { errors } = jose();
   if (error instanceof errors.JWTExpired) return 'it has expired';

@@ -42,7 +42,7 @@ function decodePart(part: string): object {
   try {
     value = JSON.parse(Buffer.from(part, 'base64url').toString());
   } catch {
-    // The parser's message quotes the token, so it is replaced by the one below.
+    // The JSON parser's error is discarded because it quotes the token. A generic error is thrown below instead.
   }
   if (typeof value !== 'object' || value === null) throw new TokenError('it is not a JWT');
   return value;

@@ -1,6 +1,7 @@
 /**
- * A small certificate authority for development and tests. Keys are EC P-256, which takes about a millisecond to
- * generate. The certificates carry the extensions that RFC 5280 requires, since Python verifies strictly by default.
+ * A small certificate authority for development and tests. It uses EC P-256 keys, which take about a millisecond to
+ * generate. The certificates carry all the extensions that RFC 5280 requires, because Python's TLS client rejects
+ * certificates without them by default.
  */
 import type { KeyObject } from 'node:crypto';
 import { encodeCommonName, encodeHosts, encodeSubject } from './certificate-names.ts';
@@ -14,7 +15,7 @@ export interface CertifiedKey {
 
 interface Validity {
   readonly nowMs: number;
-  /** Counted from `nowMs`. The default is ten years. */
+  /** The number of days from `nowMs` until the certificate expires. The default is ten years. */
   readonly validityDays?: number;
 }
 
@@ -23,7 +24,7 @@ export interface AuthorityRequest extends Validity {
 }
 
 export interface CertificateRequest extends Validity {
-  /** A distinguished name as a principal spells it (`CN=alice,O=Example`), or a common name without `=`. */
+  /** A distinguished name in the form that principals use (`CN=alice,O=Example`). Text without `=` is a common name. */
   readonly subject: string;
   /** DNS names and IP addresses. A client's certificate needs none. */
   readonly hosts: readonly string[];
@@ -31,7 +32,10 @@ export interface CertificateRequest extends Validity {
 
 const DAY_MS = 86_400_000;
 const DEFAULT_VALIDITY_DAYS = 3650;
-/** A certificate is valid from before its creation, because the clock of a container's VM may lag. */
+/**
+ * How long before its creation a certificate becomes valid. The margin is needed because the clock of a VM that runs
+ * containers may lag behind the host's clock.
+ */
 const BACKDATE_MS = DAY_MS;
 
 const Oid = {
@@ -46,7 +50,7 @@ const Oid = {
   CLIENT_AUTH: '1.3.6.1.5.5.7.3.2',
 } as const;
 
-// The first byte of a bit string counts its unused bits.
+// These are the bit strings of the key usage extension. The first byte of each is the number of unused bits.
 const USAGE_SIGN_CERTIFICATES_AND_CRLS = [1, 0b0000_0110];
 const USAGE_DIGITAL_SIGNATURE = [7, 0b1000_0000];
 

@@ -31,7 +31,7 @@ export function encodeSubject(subject: string): Buffer {
     const attributes = (relativeName.match(/(?:\\.|[^\\+])+/gs) ?? []).map(encodeAttribute);
     return encode(Tag.SET, ...attributes.sort(Buffer.compare));
   });
-  // RFC 2253 writes the last relative name first.
+  // The text form (RFC 2253) lists the relative distinguished names in the reverse order of the encoding.
   return encodeSequence(...relativeNames.reverse());
 }
 

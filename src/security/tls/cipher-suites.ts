@@ -11,7 +11,10 @@ const TLS13_SUITE = /^TLS_(AES_128_GCM_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY13
 const AES_SUITE =
   /^TLS_(?:RSA|(ECDHE_ECDSA|ECDHE_RSA|DHE_RSA|DHE_DSS))_WITH_AES_(128_GCM_SHA256|256_GCM_SHA384|(?:128|256)_CBC_SHA(?:256|384)?)$/;
 const CHACHA_SUITE = /^TLS_(ECDHE_ECDSA|ECDHE_RSA|DHE_RSA)_WITH_CHACHA20_POLY1305_SHA256$/;
-/** Java knows these names, but a current JDK does not negotiate them. Leaving them out only narrows the list. */
+/**
+ * Matches the suites that Java accepts by name but that a current JDK does not negotiate. Ignoring them is safe,
+ * because it can only reduce the set of enabled suites.
+ */
 const OBSOLETE_SUITE = /^TLS_EMPTY_RENEGOTIATION_INFO_SCSV$|^TLS_ECDH_(RSA|ECDSA)_WITH_|_WITH_(3DES_EDE_CBC|RC4_128)_/;
 
 /** Returns null for an empty list, which selects the defaults. Throws ConfigError. */
@@ -35,7 +38,8 @@ function openSslName(javaName: string): string | null {
   if (chachaExchange !== undefined) return `${chachaExchange.replace('_', '-')}-CHACHA20-POLY1305`;
   const [, exchange, cipher] = AES_SUITE.exec(javaName) ?? [];
   if (cipher === undefined) return null;
-  // With CBC, only AES-256 with ECDHE uses SHA-384, and it has no SHA-256 variant.
+  // Among the CBC suites with a SHA-2 hash, ECDHE with AES-256 exists only with SHA-384. All the others exist only with
+  // SHA-256.
   const longHash = exchange?.startsWith('ECDHE') === true && cipher.startsWith('256') ? 'SHA384' : 'SHA256';
   if (/CBC_SHA\d/.test(cipher) && !cipher.endsWith(longHash)) return null;
   return `${exchange === undefined ? '' : `${exchange}_`}AES${cipher.replace('_CBC', '')}`.replaceAll('_', '-');

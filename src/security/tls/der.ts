@@ -1,9 +1,10 @@
 /**
  * Reads and writes the ASN.1 encoding of certificates, keys and key stores (X.690).
  *
- * The reader decodes one level at a time and never copies, so its work is bounded by the size of the input. It also
- * accepts BER's indefinite lengths and split octet strings, which some tools write into PKCS12 files. The accessors take
- * `undefined`, so that a missing field of a destructured sequence is a DerError like any other malformed input.
+ * The reader decodes one level at a time and returns views of the input, so its work is bounded by the input's size.
+ * It also accepts BER's indefinite lengths and split octet strings, which some tools write into PKCS12 files. The
+ * accessor functions accept `undefined` and throw DerError for it. A field that is missing from a destructured sequence
+ * is therefore reported like any other malformed input.
  */
 
 export const Tag = {
@@ -23,9 +24,12 @@ export const Tag = {
   BMP_STRING: 0x1e,
   SEQUENCE: 0x30,
   SET: 0x31,
-  /** Add the field's number for a primitive context-specific tag. */
+  /** The base of the primitive context-specific tags. Add a field's number to get the field's tag. */
   CONTEXT: 0x80,
-  /** Add the field's number for a constructed context-specific tag, which every EXPLICIT tag is. */
+  /**
+   * The base of the constructed context-specific tags, which include all EXPLICIT tags. Add a field's number to get the
+   * field's tag.
+   */
   CONTEXT_CONSTRUCTED: 0xa0,
 } as const;
 
@@ -82,7 +86,7 @@ export function expectTag(element: DerElement | undefined, tag: number): DerElem
   return element;
 }
 
-/** Returns the elements of a sequence, or of the set or explicit field that `tag` names. */
+/** Returns the elements of a sequence. Pass `tag` to read a set or an explicitly tagged field instead. */
 export function childrenOf(element: DerElement | undefined, tag: number = Tag.SEQUENCE): DerElement[] {
   const { content } = expectTag(element, tag);
   const children: DerElement[] = [];
@@ -95,7 +99,7 @@ export function childrenOf(element: DerElement | undefined, tag: number = Tag.SE
   return children;
 }
 
-/** Returns the bytes of an octet string, or of the implicitly tagged one that `tag` names. */
+/** Returns the bytes of an octet string. Pass `tag` if the octet string is implicitly tagged. */
 export function octetsOf(element: DerElement | undefined, tag: number = Tag.OCTET_STRING): Buffer {
   if (element?.tag !== (tag | CONSTRUCTED)) return expectTag(element, tag).content;
   return Buffer.concat(childrenOf(element, element.tag).map((part) => expectTag(part, Tag.OCTET_STRING).content));

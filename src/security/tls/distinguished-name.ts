@@ -6,7 +6,10 @@ import { childrenOf, type DerElement, DerError, oidOf, readElement, Tag } from '
 
 const GENERAL_STRING = 0x1b;
 
-/** Every other attribute is written as its object identifier and its encoding in hexadecimal. */
+/**
+ * The attributes that have a keyword. Any other attribute is written as its object identifier, with its encoded value
+ * in hexadecimal.
+ */
 const keywords: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
   '2.5.4.6': 'C',
@@ -43,7 +46,10 @@ function formatAttribute(attribute: DerElement): string {
   return `${keyword ?? oid}=${text === null ? `#${value.bytes.toString('hex')}` : escaped(text)}`;
 }
 
-/** Returns null unless the value is a string that can be decoded without loss, so that two names never become one. */
+/**
+ * Returns the value as text, or null if it is not a string that can be decoded without loss. Lossy decoding could map
+ * two different subjects to the same principal.
+ */
 function textOf({ tag, content }: DerElement): string | null {
   switch (tag) {
     case Tag.UTF8_STRING:

@@ -71,7 +71,8 @@ async function loadIdentity(
     const file = readStoreFile(source, readFile);
     if (source.isPem) return pair(await readKey(pemText(file)), readPemCertificates(pemText(file)));
     const { keys } = await readBinaryStore(file, source.password);
-    // Java picks among several keys at each handshake. Ottla uses one key, and prefers one that is not a CA's.
+    // If a store has several keys, Java picks one at each handshake. Ottla always uses the same key, and prefers a key
+    // whose certificate is not a CA certificate.
     const entry = keys.find(({ chain }) => chain[0]?.ca === false) ?? keys[0];
     if (entry === undefined) throw new StoreError('It contains no private key. Check that it is not a trust store.');
     const key = await withKeyPassword(keyPassword, () => entry.readKey(keyPassword.value ?? source.password.value));
@@ -131,7 +132,10 @@ function formatOf(file: Buffer): 'JKS' | 'JCEKS' | 'PKCS12' | 'DER' | 'PEM' | nu
   return file[0] === Tag.SEQUENCE && file[1]! > 0x80 ? 'DER' : null;
 }
 
-/** As in Java, the content decides between JKS and PKCS12, whichever of the two the type names. */
+/**
+ * Reads a JKS or PKCS12 store. As in Java, the format is detected from the content, regardless of which of the two is
+ * configured as the store type.
+ */
 async function readBinaryStore(file: Buffer, password: Setting): Promise<Store> {
   try {
     return formatOf(file) === 'JKS' ? readJks(file, password.value) : await readPkcs12(file, password.value);

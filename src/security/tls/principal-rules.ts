@@ -3,8 +3,9 @@
  *
  *     RULE:pattern/replacement/[L|U], ..., DEFAULT
  *
- * The first rule whose pattern matches the whole name applies. Patterns run on RE2, in linear time. Java syntax that RE2
- * lacks or would read differently is refused, because a rule that matches differently would name another user.
+ * The first rule whose pattern matches the whole name applies. Patterns run on RE2, in linear time. A pattern is
+ * refused if it uses Java syntax that RE2 lacks or interprets differently, because it could map a certificate to a
+ * different user than it does in Kafka.
  */
 import { compilePattern, ExpressionError, type Pattern } from '../../base/re2.ts';
 import { ConfigError } from '../../config/config-key.ts';
@@ -17,7 +18,10 @@ type ReplacementPart = string | { readonly group: number | string };
 
 /** One rule, which may be empty, and the comma after it. */
 const RULE = /\s*(?:(DEFAULT)\s*|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?)\s*)?(?:,|$)/y;
-/** Java and RE2 disagree on whether `.` matches these characters, so a name that has one matches no pattern. */
+/**
+ * Java and RE2 disagree on whether `.` matches these characters, so a name that contains any of them is treated as
+ * matching no pattern.
+ */
 const LINE_TERMINATOR = /[\n\r\u0085\u2028\u2029]/;
 
 /** Throws ConfigError. */
@@ -59,7 +63,8 @@ function newRule(rule: { pattern: string; replacement: string; letterCase: strin
   const parts = parseReplacement(rule.replacement, pattern);
   return (name) => {
     if (LINE_TERMINATOR.test(name) || !pattern.matches(name)) return null;
-    // Kafka then replaces every occurrence, which differs from the whole match for a lazy or possibly empty pattern.
+    // Like Kafka, this replaces every occurrence of the pattern in the name. The result can differ from a single
+    // replacement of the whole name if the pattern has a lazy quantifier or can match the empty string.
     const matcher = pattern.matcher(name);
     let mapped = '';
     let end = 0;
@@ -74,7 +79,7 @@ function newRule(rule: { pattern: string; replacement: string; letterCase: strin
   };
 }
 
-/** Refuses the constructs that are valid in both dialects but have different meanings. */
+/** Refuses regular expression syntax that is valid in both Java and RE2 but has different meanings in the two. */
 function assertSameInJava(pattern: string): void {
   let inClass = false;
   for (const [token] of pattern.matchAll(/\\Q.*?(?:\\E|$)|\\.|\[\^?\]?|&&|\(\?[a-z-]*U|./gs)) {
@@ -96,7 +101,8 @@ function parseReplacement(replacement: string, pattern: Pattern): ReplacementPar
         if (token.startsWith('$')) throw new ExpressionError(`${token} in the replacement names no group`);
         return [escaped ?? token];
       }
-      // The group number is the longest prefix of the digits that names a group. If none does, Kafka keeps the text.
+      // The group number is the longest prefix of the digits for which a group exists. If there is no such prefix, the
+      // reference is kept as literal text, as in Kafka.
       let length = digits.length;
       while (length > 0 && Number(digits.slice(0, length)) > groupCount) length--;
       return length === 0 ? [token] : [{ group: Number(digits.slice(0, length)) }, digits.slice(length)];

@@ -5,7 +5,7 @@ import type { ListenerSettings } from '../../config/listener-settings.ts';
 import { subjectOf } from './distinguished-name.ts';
 import type { KeyMaterial } from './key-material.ts';
 
-/** Throws ConfigError if clients or ACLs that rely on the current stores could break. */
+/** Throws ConfigError if replacing the stores could break clients or ACLs that rely on the current stores. */
 export function assertReplaceable(
   { current, next }: { readonly current: KeyMaterial; readonly next: KeyMaterial },
   settings: ListenerSettings,

@@ -28,7 +28,10 @@ const VERSIONS: readonly TlsVersion[] = ['TLSv1.2', 'TLSv1.3'];
 /** Java accepts these names but never negotiates them, and many old configurations still list them. */
 const OBSOLETE_VERSIONS = ['TLSv1.1', 'TLSv1', 'SSLv3', 'SSLv2Hello'];
 
-/** These settings select Java implementations. The listed values, in any case, behave as Ottla does. */
+/**
+ * Settings that select Java implementations, each with the values that match Ottla's behaviour. Values are compared
+ * case-insensitively, and any other value is refused.
+ */
 const acceptedValues = [
   ['ssl.provider', ['SunJSSE']],
   ['ssl.protocol', ['TLSv1.3', 'TLSv1.2', 'TLS', 'SSL']],
@@ -43,14 +46,14 @@ export function tlsSettingsOf(settings: ListenerSettings, securityProtocol: 'SSL
   assertAccepted(settings);
   const suites = cipherSuitesOf(settings.nameAsSet('ssl.cipher.suites'), settings.list('ssl.cipher.suites'));
   const versions = usableVersions(settings, suites);
-  // Java's TLSv1.2 context limits only the connections that it opens.
+  // As in Java, `ssl.protocol=TLSv1.2` limits the TLS version of outgoing connections only.
   const isCapped = settings.text('ssl.protocol').toLowerCase() === 'tlsv1.2' && versions.includes('TLSv1.2');
   const rules = 'ssl.principal.mapping.rules';
   const hasSasl = securityProtocol === 'SASL_SSL';
   return {
     incoming: offerOf(versions, suites),
     outgoing: offerOf(isCapped ? ['TLSv1.2'] : versions, suites),
-    // A SASL_SSL listener does not inherit ssl.client.auth (KIP-684).
+    // A SASL_SSL listener uses ssl.client.auth only if it is set with the listener's prefix (KIP-684).
     clientAuth:
       hasSasl && !settings.isPrefixed('ssl.client.auth') ? 'none' : (settings.text('ssl.client.auth') as ClientAuth),
     mapPrincipal: hasSasl ? null : parsePrincipalRules(settings.nameAsSet(rules), settings.text(rules)),

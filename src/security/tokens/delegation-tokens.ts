@@ -56,7 +56,10 @@ export class DelegationTokens {
     return hmac.length === expected.length && process.getBuiltinModule('node:crypto').timingSafeEqual(hmac, expected);
   }
 
-  /** Returns what SCRAM needs to log a client in with the token, or null if there is no token to log in with. */
+  /**
+   * Returns what SCRAM needs to log a client in with the token, or null if the token does not exist or tokens are
+   * disabled.
+   */
   loginOf(token: DelegationTokenRecord | undefined): TokenLogin | null {
     if (token === undefined || !this.isEnabled) return null;
     return {

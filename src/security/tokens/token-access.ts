@@ -5,8 +5,8 @@ import type { Permissions } from '../authorization/permissions.ts';
 
 /**
  * Only a client that authenticated without a token may manage tokens. A token's holder could otherwise extend its own
- * access forever. For a forwarded request, `securityProtocol` describes the broker's connection and not the client's.
- * It is not checked, because the broker has checked the client's protocol before forwarding.
+ * access forever. The security protocol of a forwarded request is not checked, because `securityProtocol` then
+ * describes the forwarding broker's connection. That broker has already checked the client's protocol.
  */
 export function mayManageTokens(connection: ConnectionContext): boolean {
   const { isTokenAuthenticated, isForwarded, securityProtocol, principal } = connection;

@@ -1,4 +1,7 @@
-/** Builds a SASL login from a JAAS login module and the `sasl.*` settings, which a node and a client spell alike. */
+/**
+ * Builds a SASL login from a JAAS login module and the `sasl.*` settings, which have the same names for nodes and
+ * clients.
+ */
 import type { Clock } from '../../../base/clock.ts';
 import type { Random } from '../../../base/random.ts';
 import { ConfigError } from '../../../config/config-key.ts';
@@ -25,7 +28,7 @@ export interface LoginOptions {
 
 const URL_SETTING = 'sasl.oauthbearer.token.endpoint.url';
 
-/** Rejects with ConfigError if a credential is missing. It sends nothing. */
+/** Rejects with ConfigError if a credential is missing. Building the login causes no network traffic. */
 export async function configuredLogin(options: LoginOptions): Promise<SaslLogin> {
   const { mechanism, module, settings, clock, random } = options;
   switch (mechanism) {

@@ -3,7 +3,10 @@
 /** Sends one message to the server and resolves with its challenge. Rejects if the server fails the exchange. */
 export type SendSaslMessage = (message: Buffer) => Promise<Buffer>;
 
-/** One identity. All connections with that identity share the object, and with it the cached keys and tokens. */
+/**
+ * Logs in as one identity. All connections with that identity share this object, so they also share its cached keys and
+ * tokens.
+ */
 export interface SaslLogin {
   readonly mechanism: string;
   /** Runs one exchange. Rejects with SaslError if the server's messages are invalid or no credential is available. */

@@ -27,7 +27,10 @@ const NONCE_BYTES = 24;
 export class ScramLogin implements SaslLogin {
   readonly mechanism: string;
   readonly #options: ScramLoginOptions;
-  /** All nodes of a cluster have the same salt for a user, so one entry is enough. */
+  /**
+   * The keys that were derived for the most recent salt and iteration count. One entry is usually enough, because a
+   * credential in the metadata log has the same salt on every node.
+   */
   #cached: { readonly salt: Buffer; readonly iterations: number; readonly keys: Promise<ScramKeys> } | null = null;
 
   constructor(options: ScramLoginOptions) {

@@ -1,7 +1,7 @@
 /**
- * Gets bearer tokens with the client credentials grant (RFC 6749, section 4.4; KIP-768) and caches them. There is no
- * timer: a token is replaced when a connection needs it late in its lifetime. An outage of the endpoint therefore has no
- * effect until the cached token expires.
+ * Gets bearer tokens with the client credentials grant (RFC 6749, section 4.4; KIP-768) and caches them. No timer
+ * refreshes a token. Instead, a login that happens late in the token's lifetime requests a new token. If the endpoint
+ * is down, logins keep using the cached token until it expires.
  */
 import type { Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/error-text.ts';
@@ -12,7 +12,7 @@ export interface TokenRequest {
   readonly body: string;
 }
 
-/** Sends a POST request to the endpoint. It must limit the duration and the size of the response. */
+/** Sends a POST request to the token endpoint. An implementation must enforce a timeout and a maximum response size. */
 export type PostTokenRequest = (request: TokenRequest) => Promise<{ readonly status: number; readonly body: string }>;
 
 export interface TokenEndpointOptions {
@@ -31,13 +31,13 @@ export interface TokenEndpointOptions {
 interface CachedToken {
   readonly text: string;
   readonly refreshAtMs: number;
-  /** From this time on, a login waits for the replacement. */
+  /** The time from which a login waits for the refresh to finish instead of using this token immediately. */
   readonly staleAtMs: number;
   readonly expiresAtMs: number;
 }
 
 const STALE_FACTOR = 0.9;
-/** The lifetime that is assumed for a token that states none. */
+/** The lifetime that is assumed if neither the token nor the endpoint's response specifies an expiry. */
 const DEFAULT_LIFETIME_MS = 60_000;
 /** The `b64token` of RFC 6750. Other characters could add fields to the SASL message. */
 const TOKEN = /^[\w.~+/-]+=*$/;
@@ -113,7 +113,10 @@ export class TokenEndpoint {
   }
 }
 
-/** Returns no fields unless the text is a JSON object. The parser's error is dropped, because it quotes the text. */
+/**
+ * Parses a JSON object, or returns an empty object if the text is not valid JSON. The parser's error is discarded,
+ * because it quotes the text, which may contain a token.
+ */
 function fieldsOf(json: string): Readonly<Record<string, unknown>> {
   try {
     return { ...JSON.parse(json) };

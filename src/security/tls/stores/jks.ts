@@ -89,7 +89,10 @@ export function readJks(file: Buffer, password: string | null): Store {
   return { keys, trusted };
 }
 
-/** A protected key is a salt, the key XORed with a chain of hashes that starts at the salt, and a digest of the key. */
+/**
+ * Decrypts a private key. The protected form has three parts: a salt, the encrypted key and a digest of the plain key.
+ * The key is encrypted by XOR with a chain of SHA-1 hashes, which is computed from the password and the salt.
+ */
 function recoverKey(protectedKey: Buffer, password: string): KeyObject {
   const [algorithm, data] = childrenOf(readElement(protectedKey));
   const oid = oidOf(childrenOf(algorithm)[0]);

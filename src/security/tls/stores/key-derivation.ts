@@ -21,12 +21,12 @@ export const SHA256: Digest = { name: 'sha256', blockBytes: 64 };
 export const SHA384: Digest = { name: 'sha384', blockBytes: 128 };
 export const SHA512: Digest = { name: 'sha512', blockBytes: 128 };
 
-/** The diversifiers of RFC 7292, appendix B.3. */
+/** The purposes for which `pkcs12Kdf` derives bytes. RFC 7292, appendix B.3, defines these ID values. */
 export const Purpose = { KEY: 1, IV: 2, MAC: 3 } as const;
 
-/** Java has the same limit. Its keytool uses at most 100,000 iterations by default. */
+/** The highest iteration count that is accepted, as in Java. By default, keytool uses at most 100,000 iterations. */
 const MAX_ITERATIONS = 5_000_000;
-/** This many hashes of one block take one or two milliseconds. */
+/** The number of hashes to compute before yielding to the event loop. They take one or two milliseconds. */
 const HASHES_PER_SLICE = 1000;
 
 export function iterationsOf(element: DerElement | undefined): number {
@@ -52,7 +52,7 @@ export function pbkdf2({ digest, password, salt, iterations }: Derivation, lengt
   });
 }
 
-/** RFC 7292, appendix B.2. Node has no binding for it. */
+/** The key derivation function of PKCS12 (RFC 7292, appendix B.2), which Node does not expose. */
 export async function pkcs12Kdf(
   { digest, password, salt, iterations }: Derivation,
   purpose: (typeof Purpose)[keyof typeof Purpose],
@@ -66,7 +66,8 @@ export async function pkcs12Kdf(
   while (output.length < length) {
     const hash = await hashRepeatedly(digest, input, iterations);
     output = Buffer.concat([output, hash]);
-    // Each block of the salt and the password is a big-endian number, to which the repeated hash plus one is added.
+    // Treat each block of the salt and the password as a big-endian number. Repeat the hash to the length of a block,
+    // and add that number plus one to each block.
     for (let block = blockBytes; block < input.length; block += blockBytes) {
       let carry = 1;
       for (let index = blockBytes - 1; index >= 0; index--) {
@@ -83,9 +84,11 @@ async function hashRepeatedly({ name }: Digest, input: Buffer, iterations: numbe
   const { hash, subtle } = process.getBuiltinModule('node:crypto');
   const value = hash(name, input, 'buffer');
   for (let done = 1; done < iterations; done++) {
-    // A store from Java 8 needs 350,000 hashes, and allocating a buffer for each would more than double the time.
+    // The buffer is reused. Opening a store from Java 8 takes 350,000 hashes, and allocating a buffer for each hash
+    // would more than double the time.
     value.write(hash(name, value, 'binary'), 'binary');
-    // A round trip through the thread pool yields to the event loop without a timer, which a user's test may have faked.
+    // This digest is awaited only to yield to the event loop. A timer is not used, because a test that embeds the
+    // broker may have installed fake timers.
     if (done % HASHES_PER_SLICE === 0) await subtle.digest('SHA-256', value);
   }
   return value;

@@ -1,4 +1,4 @@
-/** Decrypts what PKCS8 keys and PKCS12 stores encrypt with a password: PBES1, PBES2 and the schemes of PKCS12. */
+/** Decrypts password-protected PKCS8 keys and PKCS12 content. It supports PBES1, PBES2 and the schemes of PKCS12. */
 import type { KeyObject } from 'node:crypto';
 import { childrenOf, type DerElement, DerError, octetsOf, oidOf, readElement, Tag } from '../der.ts';
 import {
@@ -41,7 +41,10 @@ const PKCS12_CIPHERS: Readonly<Record<string, Cipher>> = {
   '1.2.840.113549.1.12.1.5': { name: RC2, keyBytes: 16, blockBytes: 8 },
   '1.2.840.113549.1.12.1.6': { name: RC2, keyBytes: 5, blockBytes: 8 },
 };
-/** Both schemes encrypt with single DES. The first was the default of `openssl pkcs8` before OpenSSL 1.1. */
+/**
+ * The digests of the two supported PBES1 schemes, by OID. Both schemes encrypt with single DES. The MD5 scheme was the
+ * default of `openssl pkcs8` before OpenSSL 1.1.
+ */
 const PBES1_DIGESTS: Readonly<Record<string, Digest>> = {
   '1.2.840.113549.1.5.3': MD5,
   '1.2.840.113549.1.5.10': SHA1,
@@ -88,7 +91,8 @@ export async function decryptSequence(
     throw new DerError('the encrypted data does not fit its cipher');
   }
   const padded = cipher.name === RC2 ? decryptRc2Cbc({ key, iv, data }) : decryptCbc({ cipher, key, iv }, data);
-  // A wrong password gives valid padding once in 256 times, so the plaintext must also be exactly one sequence.
+  // Padding alone cannot detect a wrong password, which gives valid padding once in 256 times. The plaintext must
+  // therefore also be exactly one ASN.1 sequence.
   const padding = padded.at(-1)!;
   if (padded[0] === Tag.SEQUENCE && padding >= 1 && padding <= cipher.blockBytes) {
     try {
@@ -114,7 +118,7 @@ async function deriveCipher(algorithm: DerElement | undefined, password: string)
   const digest = PBES1_DIGESTS[oid];
   if (digest !== undefined) {
     const derived = await pbkdf1({ digest, password: Buffer.from(password), ...saltAndIterations(parameters) });
-    // OpenSSL 3 disables single DES, which equals Triple DES with three equal keys.
+    // OpenSSL 3 disables single DES, so this uses Triple DES with three equal keys, which gives the same result.
     const key = Buffer.alloc(TRIPLE_DES.keyBytes, derived.subarray(0, 8));
     return { cipher: TRIPLE_DES, key, iv: derived.subarray(8, 16) };
   }

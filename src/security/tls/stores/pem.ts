@@ -1,7 +1,8 @@
 /**
  * Reads certificates and private keys from PEM text (RFC 7468). Text that has passed through a properties file, an
- * environment variable or YAML often has blanks or a literal `\n` for its line breaks, so the reader relies only on the
- * BEGIN and END markers. A damaged block is an error, because skipping it would silently change a chain or the trust.
+ * environment variable or YAML often has spaces or a literal `\n` in place of its line breaks, so the reader relies
+ * only on the BEGIN and END markers. A damaged block is an error, because skipping it would silently change a
+ * certificate chain or the set of trusted certificates.
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { decryptPrivateKey } from './password-encryption.ts';
@@ -57,7 +58,10 @@ export async function readPemKey(text: string, password: string | null): Promise
   }
 }
 
-/** This format derives its key with a single hash, so the synchronous call is quick. */
+/**
+ * Decrypts a key in OpenSSL's traditional encrypted format. That format derives the encryption key with a single hash
+ * iteration, so a synchronous call is fast enough.
+ */
 function decryptTraditionalKey({ label, dekInfo, der }: Block, password: string | null): KeyObject {
   const { createPrivateKey, getCipherInfo } = process.getBuiltinModule('node:crypto');
   const cipher = dekInfo!.split(',')[0]!;
@@ -75,7 +79,7 @@ function decryptTraditionalKey({ label, dekInfo, der }: Block, password: string 
 }
 
 function readBlocks(source: string): Block[] {
-  // Base64 has no backslash, so one always belongs to an escaped line break or a line continuation.
+  // Base64 has no backslashes, so every backslash belongs to an escaped line break or a line continuation.
   const text = source.replace(/\\+[nrt]?/g, ' ');
   const blocks: Block[] = [];
   let open: { readonly label: string; readonly start: number } | null = null;

@@ -1,6 +1,6 @@
 /**
- * Reads PKCS12 stores (RFC 7292). Node's `pfx` option cannot replace this reader: it reads no trust store, no key with
- * a password of its own, and nothing that Java 8 wrote.
+ * Reads PKCS12 stores (RFC 7292). Node's `pfx` option cannot replace this reader, because that option cannot read trust
+ * stores, keys whose password differs from the store's, or stores that Java 8 wrote.
  */
 import type { X509Certificate } from 'node:crypto';
 import { childrenOf, type DerElement, expectTag, octetsOf, oidOf, readElement, Tag } from '../der.ts';
@@ -46,7 +46,10 @@ const MAC_DIGESTS: Readonly<Record<string, Digest>> = {
   '2.16.840.1.101.3.4.2.4': SHA224,
 };
 
-/** Each section may cost a key derivation. Tools write one for the keys and one for the certificates. */
+/**
+ * The maximum number of sections in a store. It is limited because each section may need a slow key derivation. Tools
+ * normally write two sections: one for the keys and one for the certificates.
+ */
 const MAX_SECTIONS = 8;
 const MAX_KEYS = 100;
 const MAX_CHAIN_LENGTH = 10;
@@ -81,7 +84,8 @@ export async function readPkcs12(file: Buffer, password: string | null): Promise
   const keyBags = bags.filter(({ type }) => type === Oid.KEY_BAG || type === Oid.SHROUDED_KEY_BAG);
   if (keyBags.length > MAX_KEYS) throw new StoreError(`It has more than ${MAX_KEYS} private keys.`);
   const marked = certificates.filter(({ attributes }) => attributes.has(Oid.TRUSTED_KEY_USAGE));
-  // `openssl pkcs12 -export -nokeys` marks nothing, but a store of certificates alone can only be a trust store.
+  // `openssl pkcs12 -export -nokeys` marks no certificate as trusted. A store without keys can only be a trust store,
+  // so if it has no marked certificates, all its certificates are trusted.
   const trusted = marked.length === 0 && keyBags.length === 0 ? certificates : marked;
   return {
     keys: keyBags.map((bag) => keyEntry(bag, certificates)),

@@ -8,7 +8,7 @@ export interface Setting<Value = string | null> {
   /** The name as the user typed it, with its listener prefix. */
   readonly name: string;
   readonly value: Value;
-  /** A value from a config provider must not be quoted. */
+  /** Whether the value comes from a config provider. Such a value must not appear in error messages. */
   readonly isProvided: boolean;
 }
 
@@ -82,7 +82,7 @@ function storeFile(settings: ListenerSettings, store: 'keystore' | 'truststore',
   }
   if (!isSet(location)) return null;
   if (location.value === '') throw ConfigError.invalid(location.name, '', 'Name a file, or remove the setting.');
-  // Later errors quote the location, which must not reveal a key that was pasted there.
+  // PEM text is rejected here, because later errors quote the location and would reveal a pasted private key.
   if (looksLikePem(location.value)) {
     throw new ConfigError(`${location.name} must name a file. PEM text belongs in ${inline.name}.`);
   }

@@ -13,7 +13,7 @@ export interface Store {
   readonly trusted: readonly X509Certificate[];
 }
 
-/** The message is a complete sentence that quotes nothing from the store. */
+/** A store cannot be read. The message is a complete sentence and never includes content from the store. */
 export class StoreError extends Error {
   override name = 'StoreError';
 }
@@ -23,7 +23,7 @@ export class PasswordError extends Error {
   override name = 'PasswordError';
 }
 
-/** Java's own cacerts file has about 150 entries. */
+/** The maximum number of entries in a store. For comparison, Java's own cacerts file has about 150 entries. */
 export const MAX_ENTRIES = 2000;
 
 export function checkEntryCount(count: number): void {
@@ -34,7 +34,7 @@ export function parseCertificate(der: Buffer): X509Certificate {
   const { X509Certificate } = process.getBuiltinModule('node:crypto');
   try {
     const certificate = new X509Certificate(der);
-    // The public key is decoded on first use, which must not fail later.
+    // Node decodes the public key on first use. Reading it here detects a damaged key while the store is loaded.
     void certificate.publicKey;
     return certificate;
   } catch {
