@@ -6,11 +6,11 @@ export class CoordinatorCounters {
   loadMs = 0;
   loadMsMax = 0;
   commands = 0;
-  /** Requests refused because a shard's queue was full. */
+  /** The number of requests that were refused because a shard's queue was full. */
   refusedCommands = 0;
   writtenBatches = 0;
   writtenRecords = 0;
   failedWrites = 0;
-  /** Writes that were not committed within the write timeout. */
+  /** The number of writes that were not committed within the write timeout. */
   timedOutWrites = 0;
 }

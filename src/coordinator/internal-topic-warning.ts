@@ -20,8 +20,8 @@ export function reportUnderMinIsr(
   // cluster restart, and clients retry meanwhile.
   if (liveCount >= effectiveMinInsyncReplicas) return;
   const isrSize = state.isr.length;
-  // `transaction.state.log.min.isr` is copied into the topic's config when the topic is created. Changing it later has
-  // no effect, so the message suggests it only for a new cluster.
+  // `transaction.state.log.min.isr` is copied into the topic's config when the topic is created. Changing the setting
+  // later has no effect, so the message suggests this setting only for a new cluster.
   const [users, forNewCluster] =
     topic === TRANSACTION_STATE_TOPIC
       ? ['transactions', ` (transaction.state.log.min.isr=${isrSize} for a new cluster)`]

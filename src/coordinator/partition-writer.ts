@@ -29,7 +29,10 @@ export interface PartitionReadResult {
 export interface PartitionListener {
   /** Everything below `highWatermark` is committed. May be called from inside `append`. */
   highWatermarkAdvanced(highWatermark: Offset): void;
-  /** This replica accepts no more appends: leadership moved, its log directory failed, or the partition was deleted. */
+  /**
+   * Called when this replica stops accepting appends, because leadership moved, the log directory failed, or the
+   * partition was deleted.
+   */
   lostLeadership(): void;
 }
 
@@ -37,10 +40,11 @@ export interface PartitionWriter {
   /**
    * Appends one batch as the leader, with the origin 'coordinator'. The batch's base offset is overwritten.
    *
-   * `leaderEpoch` is the epoch in which the shard was loaded; the append fails with NOT_LEADER_OR_FOLLOWER if it has
-   * changed. A batch larger than the topic's `max.message.bytes` fails with MESSAGE_TOO_LARGE. `transactionVersion` is
-   * the version of the transaction that a marker ends. A batch that would open a transaction fails with
-   * INVALID_TXN_STATE unless `transactionGuard` is still valid.
+   * - `leaderEpoch` is the epoch in which the shard was loaded. If the partition's leader epoch has changed since then,
+   *   the append fails with NOT_LEADER_OR_FOLLOWER.
+   * - A batch larger than the topic's `max.message.bytes` fails with MESSAGE_TOO_LARGE.
+   * - If the batch is a transaction marker, `transactionVersion` is the version of the transaction that it ends.
+   * - A batch that would open a transaction fails with INVALID_TXN_STATE unless `transactionGuard` is still valid.
    */
   append(
     partition: TopicPartition,
@@ -64,7 +68,7 @@ export interface PartitionWriter {
   batchSizeMax(partition: TopicPartition): number;
   /** `null` when this replica does not lead the partition. */
   offsets(partition: TopicPartition): PartitionOffsets | null;
-  /** Also reads above the high watermark, because a leader replays its log to the end. */
+  /** Reads the log, including records above the high watermark, because a new leader must replay its whole log. */
   read(partition: TopicPartition, fetchOffset: Offset, sizeMax: number): Promise<PartitionReadResult>;
   /** Returns a function that removes the listener. */
   watch(partition: TopicPartition, listener: PartitionListener): () => void;

@@ -48,7 +48,7 @@ export interface RuntimeOptions<LogRecord, Reply, Shard> {
   readonly events?: EventSink | undefined;
   /** The compression of written batches (`offsets.topic.compression.codec`). */
   readonly compression: CompressionType;
-  /** Bytes of log read at a time while loading (`offsets.load.buffer.size`). */
+  /** The number of bytes that are read from the log at a time during a load (`offsets.load.buffer.size`). */
   readonly loadBufferSize: number;
   readonly writeTimeoutMs: number;
   /** See `ShardHostOptions`. The default is -1. */
@@ -216,7 +216,8 @@ export class CoordinatorRuntime<
     const offsets = writer.offsets(topicPartition);
     if (offsets === null) throw new Error(`this broker does not lead ${topic}-${partition}`);
     let nextOffset = offsets.logStartOffset;
-    // Reads see only committed state, so take a snapshot at every batch boundary from the high watermark on.
+    // Reads must see only committed state, and the high watermark may advance to any later batch boundary. A snapshot
+    // is therefore taken at every batch boundary at or above the high watermark.
     const writtenEnds: Offset[] = [];
     const snapshotAt = (endOffset: Offset, highWatermark: Offset): void => {
       if (endOffset < highWatermark) return;
@@ -282,7 +283,7 @@ export class CoordinatorRuntime<
     slot.unwatch = unwatch;
     if (isClosed(slot)) return unwatch();
     host.start(writtenEnds, writer.offsets(topicPartition)?.highWatermark ?? 0);
-    // Starting may append records, and an append may discover that leadership is lost.
+    // `host.start` may append records. If an append finds that leadership was lost, the slot is closed.
     if (isClosed(slot)) return;
     slot.state = 'active';
     const ms = Math.round(clock.monotonicMs() - startedMs);
@@ -293,7 +294,10 @@ export class CoordinatorRuntime<
   }
 }
 
-/** This is a function so that TypeScript does not keep `state` narrowed across an `await` or a callback. */
+/**
+ * Whether the slot is closed. The comparison is in a function because TypeScript would otherwise assume that `state`
+ * cannot change during an `await` or a callback.
+ */
 function isClosed(slot: { readonly state: string }): boolean {
   return slot.state === 'closed';
 }

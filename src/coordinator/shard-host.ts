@@ -52,8 +52,8 @@ export interface ShardHostOptions<Command, Response, LogRecord, Reply> {
   /** `offsets.commit.timeout.ms`: a write that is not committed by then fails with REQUEST_TIMED_OUT. */
   readonly writeTimeoutMs: number;
   /**
-   * `group.coordinator.append.linger.ms`: how long records are batched before they are appended. With -1 they are
-   * appended when the queue is empty, and with 0 after every command.
+   * `group.coordinator.append.linger.ms`: how long records are batched before they are appended. If the value is -1,
+   * records are appended when the queue is empty. If it is 0, they are appended after every command.
    */
   readonly appendLingerMs: number;
   /** The capacity of the queue. Further requests fail with COORDINATOR_NOT_AVAILABLE. */
@@ -79,7 +79,7 @@ type Event<Command, Response> =
   | { readonly kind: 'write-timeout' }
   | { readonly kind: 'linger-passed' };
 
-/** A handled command whose records are in the open batch, or that waits for the high watermark. */
+/** A command that has been handled, and is waiting for its records to be appended or for the high watermark. */
 interface Waiting<Command, Response> {
   readonly endOffset: Offset;
   readonly deadlineMs: number;
@@ -145,8 +145,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
   }
 
   /**
-   * The offset at which reads see the state. Everything that was loaded counts as committed, because the previous
-   * leader may have acknowledged all of it and a new leader's high watermark lags.
+   * The log offset as of which reads see the state. All loaded records count as committed, even those above the high
+   * watermark. The previous leader may have acknowledged them, and a new leader's high watermark can lag behind.
    */
   get committedOffset(): Offset {
     return Math.max(this.#committed, this.#loadedEndOffset);
@@ -158,7 +158,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
 
   /**
    * Starts serving. `writtenEnds` are the batch end offsets at which the loader took snapshots, in ascending order. The
-   * first is known to be committed, and the last is the log end offset.
+   * first of these offsets is known to be committed, and the last is the log end offset.
    */
   start(writtenEnds: readonly Offset[], highWatermark: Offset): void {
     const first = writtenEnds[0];
@@ -192,8 +192,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
 
   highWatermarkAdvanced(highWatermark: Offset): void {
     const next = this.#writtenEnds[0];
-    // Ignore the new high watermark only if no write waits for it. This method may be called during an append, when the
-    // batch's end offset is not known yet, so the event is queued without comparing offsets.
+    // The new high watermark can be ignored only if no write is in progress. Comparing offsets would not be enough,
+    // because this method may be called during an append, before the end offset of the batch is known.
     if (next === undefined && this.#batch.length === 0) return;
     this.#enqueue({ kind: 'high-watermark', highWatermark });
   }
@@ -282,7 +282,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     }
   }
 
-  /** Retries a timer's command whose write failed. Unlike a request, it has no client that would retry it. */
+  /** Retries a timer's command if its write failed. A client retries a failed request, but a timer has no client. */
   #maybeRetryTimer(key: string, command: Command, outcome: Outcome<Response>): void {
     if (outcome.kind === 'done' || this.#closed || this.#timers.has(key)) return;
     // Do not retry in these cases. A write that timed out is already in the log, and a write that failed with a server
@@ -322,8 +322,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     if (this.#batch.length > 0) this.#batchWaiting.push(waiting);
     else if (this.#writtenEnds.length > 0) this.#wait(waiting);
     else this.#release(waiting);
-    // Append a transactional batch immediately. The log may reject its producer, and later commands would fail too if
-    // their records were in the same batch.
+    // Append a transactional batch immediately, so that no later command adds records to it. If the log rejected the
+    // batch's producer, those commands would fail too.
     if (decision.transaction !== undefined) this.#flush();
   }
 
@@ -388,8 +388,8 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     readonly transactionGuard?: TransactionGuard | undefined;
   }): ErrorName | null {
     const producer = decision.transaction ?? null;
-    // The open batch is not transactional, so flush it first. If that fails, this decision fails too, because it was
-    // based on the records in that batch.
+    // Transactional records need their own batch, so flush the open batch first. If the flush fails, this decision
+    // fails too, because the decision was based on the records in the open batch.
     if (producer !== null) {
       const flushError = this.#flush();
       if (flushError !== null) return flushError;
@@ -471,7 +471,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     if (this.#closed) return 'NOT_COORDINATOR'; // The append may have discovered that leadership is lost.
     if (result.kind === 'failed') {
       counters.failedWrites++;
-      // The writer already logs that the ISR is too small, and names the setting involved.
+      // NOT_ENOUGH_REPLICAS needs no warning here, because the writer already logs one that names the setting involved.
       const level = result.error === 'NOT_ENOUGH_REPLICAS' ? 'debug' : 'warn';
       this.#options.logger[level]('coordinator append failed', { ...partition, error: result.error });
       this.#dropBatch(result.error);
@@ -495,7 +495,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     return null;
   }
 
-  /** Records that a batch was appended and replayed. Its commands then wait for the high watermark. */
+  /** Updates the state after a batch was appended and replayed. The batch's commands then wait to be committed. */
   #written(endOffset: Offset, waiting: readonly Waiting<Command, Response>[]): void {
     const { writer, partition, registry } = this.#options;
     this.#lastWritten = endOffset;

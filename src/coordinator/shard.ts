@@ -40,7 +40,7 @@ export interface Decision<Command, Response, LogRecord, Reply> {
    * Returns a command to run once the outcome of the write is known. `error` is `null` if the records were committed.
    */
   readonly settled?: (error: ErrorName | null) => Command;
-  /** The records may be split across batches, as when many offsets are deleted. */
+  /** If set, the records may be split across several batches. Commands that delete many offsets need this. */
   readonly divisible?: true;
   /**
    * The records belong to this producer's transaction. They are written in a transactional batch, and take effect when

@@ -11,7 +11,10 @@ import type { PartitionLookup } from '../replication/partition-lookup.ts';
 
 type GroupsView = Pick<GroupCoordinator, 'listGroups' | 'fetchOffsets' | 'describeGroups' | 'describeConsumerGroups'>;
 
-/** Limits on the size of a scrape. Groups and offsets beyond them are omitted, and the affected groups are counted. */
+/**
+ * The limits on the size of a scrape. Groups and offsets beyond these limits are omitted, and
+ * `ottla_metrics_omitted_groups` reports how many groups are affected.
+ */
 export interface GroupMetricsLimits {
   /** `ottla.metrics.max.groups` */
   readonly groups: number;
@@ -19,7 +22,10 @@ export interface GroupMetricsLimits {
   readonly offsets: number;
 }
 
-/** In this DescribeGroups version, an unknown group gives an error instead of a group in the Dead state. */
+/**
+ * The DescribeGroups version that a scrape uses. This version returns an error for an unknown group, whereas older
+ * versions return a group in the Dead state.
+ */
 const DESCRIBE_VERSION = 6;
 
 export function groupMetrics(
@@ -81,7 +87,10 @@ export function coordinatorMetrics(counters: {
   };
 }
 
-/** Adds at most `remaining` offsets. Returns their number, or `remaining + 1` if the group has more. */
+/**
+ * Adds samples for at most `remaining` of the group's committed offsets. Returns the number of offsets added, or
+ * `remaining + 1` if the group has more than `remaining` offsets.
+ */
 async function addOffsets(
   samples: MetricCollection,
   groups: GroupsView,

@@ -52,7 +52,7 @@ export class MonitoringServer {
   /** Rejects with Node's error if the port cannot be bound. */
   static async start(options: MonitoringServerOptions): Promise<MonitoringServer> {
     const { host, port, logger } = options;
-    // Loaded here, because most brokers never serve HTTP.
+    // node:http is loaded on demand, because most brokers never serve HTTP.
     const { createServer } = process.getBuiltinModule('node:http');
     const endpoints = new Endpoints(options);
     const server = createServer(

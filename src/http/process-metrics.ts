@@ -13,7 +13,7 @@ export interface ProcessView {
     readonly arrayBuffers: number;
   };
   eventLoopMs(): { readonly active: number; readonly idle: number };
-  /** Delays since the last call, in milliseconds. */
+  /** Returns statistics on the event-loop delay since the last call, in milliseconds. */
   takeEventLoopDelays(): {
     readonly mean: number;
     readonly max: number;

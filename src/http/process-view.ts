@@ -5,8 +5,8 @@ const RESOLUTION_MS = 10;
 
 /** Measures event-loop delay until `close` is called. */
 export function openProcessView(): ProcessView & { close(): void } {
-  // The module is loaded here so that only brokers with metrics pay for it. The global `performance` is avoided
-  // because a test may have faked it.
+  // node:perf_hooks is loaded on demand, so that only brokers that serve metrics spend time loading it. The global
+  // `performance` is not used, because a test may have replaced it with a fake.
   const { monitorEventLoopDelay, performance } = process.getBuiltinModule('node:perf_hooks');
   const delays = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   delays.enable();

@@ -1,9 +1,11 @@
 import type { FileHandle, FileSystem } from './file-system.ts';
 
 /**
- * Replaces a small file so that a crash at any moment leaves the old or the new content, never a mixture. It writes and
- * fsyncs a temporary file, renames that file into place, and fsyncs the directory. The temporary file has the same name
- * as in Kafka (`<name>.tmp`).
+ * Replaces a small file so that a crash at any moment leaves the old or the new content, never a mixture:
+ *
+ * 1. Write and fsync a temporary file, which has the same name as in Kafka (`<name>.tmp`).
+ * 2. Rename the temporary file to `path`.
+ * 3. Fsync the directory.
  */
 export function atomicWriteFile(fileSystem: FileSystem, path: string, data: Uint8Array | string): void {
   replaceFile(fileSystem, path, data, true);
@@ -26,7 +28,8 @@ export function replaceFileSynced(fileSystem: FileSystem, path: string, data: Ui
 }
 
 /**
- * Like atomicWriteFile, but without fsync. The file survives a process crash, but not a power loss until it is synced.
+ * Like atomicWriteFile, but without fsync. The new content survives a process crash. It survives a power loss only
+ * after it has been synced.
  */
 export function replaceFileUnsynced(fileSystem: FileSystem, path: string, data: Uint8Array | string): void {
   replaceFile(fileSystem, path, data, false);
@@ -91,7 +94,7 @@ const directoryOf = (path: string): string => path.slice(0, path.lastIndexOf('/'
 function openWith(fileSystem: FileSystem, path: string, data: Uint8Array | string): FileHandle {
   const handle = fileSystem.open(path, 'write');
   try {
-    // Avoid a needless truncation: ext4 flushes a file on close after it was truncated to zero, which can block.
+    // Truncate only a non-empty file. After a truncation to zero, ext4 flushes the file on close, which can block.
     if (handle.size() > 0) handle.truncate(0);
     handle.writevSync([typeof data === 'string' ? Buffer.from(data) : data], 0);
     return handle;

@@ -13,10 +13,16 @@ import * as fs from 'node:fs';
 const HELD_MAX = 64;
 
 let heldCount = 0;
-/** Files are closed one at a time, because the thread pool is also needed for reads, writes and fsyncs. */
+/**
+ * Resolves when the last queued file has been closed. Files are closed one at a time, because the thread pool is also
+ * needed for reads, writes and fsyncs.
+ */
 let lastClosed: Promise<void> = Promise.resolve();
 
-/** Calls `replace`, which replaces the file at `path` if there is one, and propagates its errors. */
+/**
+ * Calls `replace`, which must put a new file at `path`, and then frees the old file's blocks in the background. Errors
+ * from `replace` are propagated.
+ */
 export function freeLater(path: string, replace: () => void): void {
   const descriptor = hold(path);
   try {

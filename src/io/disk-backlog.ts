@@ -1,14 +1,14 @@
 /**
  * Detects whether the kernel has a backlog of pages under writeback. A write to the page cache normally takes
- * microseconds. But if it needs a page or a block bitmap that is in the writeback queue or waits for it, the write
+ * microseconds. However, a write may need a page or a block bitmap that is held up by the writeback queue, and it then
  * blocks until the queue drains. Only Linux reports the backlog, and only as a total for all disks.
  */
 import { openSync, readSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
 
 /**
- * The amount of data under writeback that counts as a backlog. A slow disk writes this much in 10 ms. Fsyncs of single
- * batches stay below this threshold.
+ * The minimum amount of data under writeback that counts as a backlog. A slow disk writes this much in 10 ms. An fsync
+ * of a single record batch writes less than this amount, so it does not count as a backlog.
  */
 const BACKLOG_KILOBYTES_MIN = 1024;
 /**
@@ -27,7 +27,7 @@ const POLL_INTERVAL_FACTOR = 100;
  * writing, and can refill the writeback queue between two polls.
  */
 const BACKLOG_LINGER_MS = 250;
-/** Large enough to include the `Writeback` line. */
+/** The number of bytes that are read from /proc/meminfo. It is large enough to include the `Writeback` line. */
 const READ_SIZE = 2048;
 
 /**
@@ -56,7 +56,8 @@ export function watchDiskBacklog(clock: Clock, memoryFile = '/proc/meminfo'): ()
     const nowMs = clock.monotonicMs();
     if (nowMs >= nextPollMs) {
       if (queuedKilobytes() >= BACKLOG_KILOBYTES_MIN) backlogEndMs = nowMs + BACKLOG_LINGER_MS;
-      // The first poll is slow, because it opens the file and runs cold code, so it does not set the interval.
+      // The duration of the first poll does not determine the interval. That poll is unusually slow, because it opens
+      // the file and runs code that is not optimized yet.
       const isFirst = nextPollMs === 0;
       fastestPollMs = Math.min(fastestPollMs, clock.monotonicMs() - nowMs);
       nextPollMs = nowMs + Math.max(POLL_INTERVAL_MS_MIN, isFirst ? 0 : fastestPollMs * POLL_INTERVAL_FACTOR);

@@ -1,6 +1,7 @@
 /**
- * An exclusive file lock that is released when its process exits. Node has no flock, so the file names its holder
- * (lock-holder.ts), and a socket beside it shows whether the holder is alive (lock-socket.ts).
+ * An exclusive file lock that is released when its process exits. Node has no flock, so the lock file records which
+ * process holds the lock (lock-holder.ts). A socket next to the file shows whether that process is alive
+ * (lock-socket.ts).
  *
  * - A process takes the lock by writing a complete draft file and hard-linking it to the lock's name. The link fails if
  *   the name exists, and the lock file is never half-written.
@@ -22,7 +23,10 @@ const LOST_THE_RACE: LockRefusal = { holder: 'another broker that is starting', 
 
 const registryKey = Symbol.for('ottla.file-locks');
 
-/** The registry is on globalThis, because a test runner or a bundler may load this module twice in one process. */
+/**
+ * Returns the paths of the locks that this process holds. The set is stored on globalThis, because a test runner or a
+ * bundler may load this module twice in one process.
+ */
 function heldHere(): Set<string> {
   const holder = globalThis as { [registryKey]?: Set<string> };
   holder[registryKey] ??= new Set();
@@ -139,7 +143,7 @@ function readOrNull(name: string): string | null {
 
 /** Renames a stale lock to `aside`. Returns false if the lock was removed or replaced in the meantime. */
 function takeStale(name: string, expected: string, aside: string): boolean {
-  // Checking the holder takes milliseconds, in which a competitor may have replaced the lock.
+  // Read the lock file again. Checking its holder took milliseconds, and another process may have replaced the file.
   if (readOrNull(name) !== expected) return false;
   try {
     fs.renameSync(name, aside);

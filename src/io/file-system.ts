@@ -18,13 +18,13 @@ export interface FileSystem {
   writeFile(path: string, data: Uint8Array | string): void;
   /** Creates a directory and its missing parents. */
   makeDirectory(path: string): void;
-  /** Renames over an existing file. */
+  /** Renames a file, replacing any existing file at `to`. */
   rename(from: string, to: string, freeing?: Freeing): void;
-  /** Deletes a file; no error when it is absent. */
+  /** Deletes a file. It does nothing if the file does not exist. */
   remove(path: string): void;
   /** Like `remove`, but on the thread pool, because freeing the blocks of a large file can take long. */
   removeAsync(path: string): Promise<void>;
-  /** Deletes a directory and everything below it; no error when it is absent. */
+  /** Deletes a directory and everything below it. It does nothing if the directory does not exist. */
   removeDirectory(path: string): void;
   /** Makes creations, renames and deletions in a directory durable. */
   syncDirectory(path: string): void;
@@ -63,9 +63,9 @@ export interface FileLock {
 }
 
 export interface LockRefusal {
-  /** A noun phrase, such as "Ottla (process 4711)". */
+  /** Describes the process that holds the lock, as a noun phrase such as "Ottla (process 4711)". */
   readonly holder: string;
-  /** False if this process cannot check whether the holder is still running, for example on another machine. */
+  /** False if there is no way to check whether the holder is still running, as when it ran on another machine. */
   readonly isCertain: boolean;
 }
 

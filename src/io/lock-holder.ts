@@ -2,9 +2,11 @@
  * The content of a lock file, and the rules that decide whether the lock's holder is still alive. The first rule that
  * applies decides:
  *
- * 1. A POSIX lock on the file belongs to a running Apache Kafka.
- * 2. The holder is alive if its socket is listening. A closed socket counts only if this kernel would see a listener.
- * 3. The process id is checked if it is from this PID namespace. A lock from an earlier boot of this machine is stale.
+ * 1. If a process holds a POSIX lock on the file, the holder is a running Apache Kafka broker.
+ * 2. If the holder's socket is listening, the holder is alive. If the socket is closed, the holder is gone, provided
+ *    that the socket is on a local disk or on the mount that the holder used.
+ * 3. If the lock is from an earlier boot of this machine, the holder is gone. If the lock is from this PID namespace,
+ *    the holder is looked up by its process id.
  * 4. Otherwise the holder cannot be checked, and the lock stays until the user deletes it.
  */
 import * as fs from 'node:fs';
@@ -23,7 +25,10 @@ export interface LockHolder {
   readonly startTime: string | null;
   /** The name of the holder's socket, in the same directory; null if it has none. */
   readonly socket: string | null;
-  /** Null in a lock written by the first release, which is assumed to come from this PID namespace. */
+  /**
+   * Where the holder runs. The first release did not write this field, so it is null in that release's locks. Such a
+   * holder is assumed to run in this PID namespace.
+   */
   readonly place: Place | null;
 }
 
@@ -39,7 +44,7 @@ interface Place {
   readonly isLocal: boolean;
 }
 
-/** Linux's magic numbers of ext2 to ext4, XFS, Btrfs, ZFS, F2FS, bcachefs, tmpfs and overlayfs. */
+/** The statfs magic numbers on Linux of ext2 to ext4, XFS, Btrfs, ZFS, F2FS, bcachefs, tmpfs and overlayfs. */
 const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
   0xef53, 0x5846_5342, 0x9123_683e, 0x2fc1_2fc1, 0xf2f5_2010, 0xca45_1a4e, 0x0102_1994, 0x794c_7630,
 ]);
@@ -81,7 +86,7 @@ export function parseLockHolder(text: string): LockHolder | null {
   return {
     pid,
     startTime: typeof startTime === 'string' ? startTime : null,
-    // A stale lock's socket gets deleted, so the name must not point outside the directory.
+    // Accept only a plain file name, so that deleting a stale lock's socket cannot delete a file in another directory.
     socket: typeof socket === 'string' && /^[\w.-]+\.sock$/.test(socket) ? socket : null,
     place: isPlace(place) ? place : null,
   };
@@ -92,9 +97,10 @@ function isPlace(value: unknown): value is Place {
   return typeof host === 'string' && typeof kernel === 'string';
 }
 
-/** Returns null if the lock at `path`, whose content is `text`, is stale. */
+/** Returns a description of the lock's holder, or null if the lock is stale. `text` is the lock file's content. */
 export function refusalOf(path: string, text: string): LockRefusal | null {
-  // Apache Kafka locks the file without rewriting it, so the text may still name a broker that was killed before.
+  // Check for a POSIX lock first. Apache Kafka locks the file without rewriting it, so the content may still describe
+  // an Ottla broker that was killed earlier.
   const kafkaPid = posixLockHolder(path);
   if (kafkaPid !== null) return { holder: `Apache Kafka (process ${kafkaPid})`, isCertain: true };
   const holder = parseLockHolder(text);

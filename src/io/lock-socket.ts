@@ -7,7 +7,10 @@ import { createServer } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { removeFile } from './remove-file.ts';
 
-/** `sun_path` holds 104 bytes on macOS and 108 on Linux, and Node silently truncates a longer path. */
+/**
+ * The maximum length of a socket path. `sun_path` holds 104 bytes on macOS and 108 on Linux, and Node silently
+ * truncates a longer path.
+ */
 const SOCKET_PATH_BYTES_MAX = 103;
 const PROBE_TIMEOUT_MS = 10_000;
 
@@ -19,14 +22,14 @@ export interface LockSocket {
 export function listenAt(path: string): LockSocket | null {
   if (process.platform === 'win32') return null;
   const server = createServer((connection) => connection.destroy()).unref();
-  // A failed listen is detected below, and a failed accept leaves the socket listening.
+  // Ignore errors. The code below detects a failed listen, and a failed accept leaves the socket listening.
   server.on('error', () => undefined);
   const close = (): void => {
     server.close();
     removeFile(path);
   };
   try {
-    // With `exclusive`, listening is synchronous in a worker of node:cluster too. Other users must be able to connect.
+    // `exclusive` makes listening synchronous even in a node:cluster worker. `writableAll` lets other users connect.
     withShortPath(path, (short) => server.listen({ path: short, exclusive: true, writableAll: true }));
     if (server.listening && fs.lstatSync(path).isSocket()) return { close };
   } catch {
@@ -36,7 +39,10 @@ export function listenAt(path: string): LockSocket | null {
   return null;
 }
 
-/** Removes the sockets that remain when Apache Kafka, or a release without lock sockets, takes over a stale lock. */
+/**
+ * Removes the closed sockets of earlier lock holders. Such a socket is left behind when a stale lock is taken over by
+ * Apache Kafka, or by an Ottla release that does not use lock sockets.
+ */
 export function removeClosedSockets(lockPath: string, ownPath: string): void {
   try {
     for (const name of fs.readdirSync(dirname(lockPath))) {
@@ -68,7 +74,10 @@ const PROBE_SOURCE = `
     .on('error', ({ code }) => finish(code === 'EAGAIN' ? 1 : code === 'ECONNREFUSED' ? 2 : 0));
 `;
 
-/** Node can only connect asynchronously, so a worker thread connects while this thread blocks for about 20 ms. */
+/**
+ * Checks whether a process is listening on the socket. Node can only connect asynchronously, so a worker thread
+ * connects while this thread blocks for about 20 ms.
+ */
 export function probe(path: string): SocketState {
   try {
     // Linux also reports ECONNREFUSED for a path that is not a socket.
@@ -88,7 +97,10 @@ export function probe(path: string): SocketState {
   }
 }
 
-/** Shortens a long socket path through /proc/self/fd. On systems other than Linux, using that path throws ENOENT. */
+/**
+ * Calls `use` with a path that is short enough for a socket. A long path is replaced with a path through /proc/self/fd.
+ * That directory exists only on Linux, so a long path fails with ENOENT on other systems.
+ */
 function withShortPath<Result>(path: string, use: (short: string) => Result): Result {
   if (Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX) return use(path);
   const directory = fs.openSync(dirname(path), fs.constants.O_RDONLY);

@@ -33,7 +33,10 @@ class MemoryDirectory {
 export interface MemoryFileSystemOptions {
   /** The clock that sets a file's `modifiedMs`. If this option is absent, `modifiedMs` is always 0. */
   readonly nowMs?: () => number;
-  /** Spreads the freeing of large files over event-loop iterations; without it they are freed at once. */
+  /**
+   * Schedules an action for the next event-loop iteration. It is used to free large files gradually. If this option is
+   * absent, files are freed at once.
+   */
   readonly nextIteration?: (action: () => void) => void;
   /** If true, names that differ only in case refer to the same file, as on macOS and Windows. */
   readonly ignoresCase?: boolean;

@@ -1,6 +1,7 @@
 /// <reference lib="es2024.arraybuffer" />
 /**
- * The content of one file in memory, as a list of pages, so that appending never copies more than the first page.
+ * The content of one file in memory, stored as a list of pages. Growing the file copies at most one page, never the
+ * whole file.
  *
  * Small pages are ordinary buffers. Large pages are resizable buffers, because shrinking a resizable buffer returns its
  * memory to the kernel immediately. An ordinary buffer stays resident until the next garbage collection, and an idle

@@ -1,4 +1,4 @@
-/** Implements `FileSystem` with node:fs. Only the entry points and the wiring create an instance. */
+/** Implements `FileSystem` with node:fs. Only entry points and the code that assembles a broker create an instance. */
 import * as fs from 'node:fs';
 import { freeLater } from './deferred-free.ts';
 import { acquireFileLock } from './file-lock.ts';
@@ -22,8 +22,8 @@ const HELD_RETRIES = 50;
 const HELD_RETRY_MS = 20;
 
 /**
- * Retries a rename on Windows, where it fails while a virus scanner or indexer has the file open. Blocks the event
- * loop.
+ * Runs a rename and retries it if the file is busy. On Windows, a rename fails while a virus scanner or indexer has the
+ * file open. The wait between attempts blocks the event loop.
  */
 export function retryWhileHeld(action: () => void): void {
   for (let retry = 0; ; retry++) {

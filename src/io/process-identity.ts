@@ -8,13 +8,17 @@ import * as fs from 'node:fs';
 const CLOCK_DIFFERENCE_MS = 60_000;
 
 /**
- * Identifies the running kernel until its next boot. All containers of a Linux host share it; null on other systems.
+ * Returns the kernel's boot id, which changes on every boot, or null on systems other than Linux. All containers on a
+ * host have the same boot id.
  */
 export function bootId(): string | null {
   return attempt(() => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim());
 }
 
-/** Process ids are comparable only within one PID namespace. Null on systems without namespaces. */
+/**
+ * Identifies this process's PID namespace, or returns null on systems without namespaces. Process ids are comparable
+ * only within one namespace.
+ */
 export function pidNamespace(): string | null {
   return attempt(() => fs.readlinkSync('/proc/self/ns/pid'));
 }
@@ -38,7 +42,8 @@ export interface RecordedProcess {
 export function isRunning({ pid, startTime, seenMs }: RecordedProcess): boolean {
   if (!exists(pid)) return false;
   const status = statusOf(pid);
-  // The main thread becomes a zombie first; other threads may still be finishing a write.
+  // The main thread becomes a zombie while other threads may still be finishing a write. The process therefore counts
+  // as stopped only when no other thread is left.
   if (status !== null && /[ZX]/.test(status.state) && status.threads <= 1) return false;
   const currentStartTime = startTimeOf(pid);
   if (currentStartTime !== null && startTime !== null) return currentStartTime === startTime;
@@ -71,7 +76,8 @@ function exists(pid: number): boolean {
 function statusOf(pid: number): { state: string; threads: number; startTicks: string } | null {
   return attempt(() => {
     const stat = fs.readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The command name in parentheses may contain spaces and parentheses, so fields are counted from the last one.
+    // The command name is enclosed in parentheses and may itself contain spaces and parentheses. The fields are
+    // therefore counted from the last closing parenthesis.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return { state: fields[0]!, threads: Number(fields[17]), startTicks: fields[19]! };
   });

@@ -3,8 +3,8 @@
  * process. It is therefore safe to send a signal to the process id in a record, whereas the id in an ordinary pid file
  * may have been reused.
  *
- * - With /proc, the record is a file that is deleted at once and kept open. Readers find it among the process's file
- *   descriptors, and the kernel frees it however the process exits.
+ * - On systems with /proc, the process creates a file, deletes it at once and keeps it open. Readers find the file
+ *   among the process's file descriptors. The kernel frees the file when the process exits, even after a crash.
  * - Without /proc, the record stays in the temporary directory, and is valid only while the socket beside it is
  *   listening. Readers delete the files that a killed process left behind.
  */
@@ -18,7 +18,7 @@ import { removeFile } from './remove-file.ts';
 const RECORD_NAME = /^ottla-\d+-\w+\.process$/;
 const DELETED_SUFFIX = ' (deleted)';
 const RECORD_BYTES_MAX = 1 << 20;
-/** A reader makes several attempts, because it may see a partly written record during an update. */
+/** The number of attempts to read a record. During an update, a reader may see a partly written record. */
 const READ_ATTEMPTS = 3;
 
 export type RecordPlace = { readonly kind: 'proc' } | { readonly kind: 'directory'; readonly path: string };
@@ -61,7 +61,7 @@ function openDeleted(name: string): number | null {
       fs.unlinkSync(join(directory, name));
       return file;
     } catch {
-      // The next directory may be writable.
+      // Try the next directory, which may be writable.
     }
   }
   return null;

@@ -5,6 +5,6 @@ export function removeEmptyDirectory(path: string): void {
   try {
     rmdirSync(path);
   } catch {
-    // It is not empty, or it does not exist.
+    // The directory is not empty or does not exist.
   }
 }

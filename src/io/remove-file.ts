@@ -1,6 +1,6 @@
 import { unlinkSync } from 'node:fs';
 
-/** Deletes a file if it exists. `rmSync` would stat the file twice first, and load an extra module. */
+/** Deletes a file if it exists. This avoids `rmSync`, which calls stat on the file twice and loads an extra module. */
 export function removeFile(path: string): void {
   try {
     unlinkSync(path);

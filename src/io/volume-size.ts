@@ -2,10 +2,13 @@
 import * as fs from 'node:fs';
 import { UNKNOWN_VOLUME_SIZE, type VolumeSize } from './file-system.ts';
 
-/** If `bsize` is at most this value, a Linux file system can be assumed to count its blocks in units of `bsize`. */
+/**
+ * The usual size of a memory page. If statfs reports a `bsize` of at most this value, a Linux file system can be
+ * assumed to count its blocks in units of `bsize`.
+ */
 const PAGE_SIZE = 4096;
 
-/** Caches the block size by device. An entry is null if `stat` did not report one. */
+/** Caches the block size of each device. An entry is null if the `stat` command did not report a block size. */
 const blockSizes = new Map<number, number | null>();
 
 /** Throws if the path is inaccessible. Returns an unknown size on file systems and sandboxes that lack statfs. */

@@ -140,7 +140,7 @@ export class ClientTelemetry {
     return push.metrics.length === 0 ? 'NONE' : this.#ingest(push, instance, client);
   }
 
-  /** Removes the client instance that registered on this connection. */
+  /** Removes the client instance that was registered through this connection. */
   disconnected(connectionId: string): void {
     const clientInstanceId = this.#instanceByConnection.get(connectionId);
     if (clientInstanceId === undefined) return;
@@ -179,8 +179,8 @@ export class ClientTelemetry {
   }
 
   /**
-   * Records a push, or returns false if it is too early. The first push after a subscription response may come at any
-   * time, because clients add jitter to it.
+   * Stores the time of a push, or returns false if the push arrived too early. The first push after a subscription
+   * response may arrive at any time, because clients delay that push by a random amount.
    */
   #maybePush(instance: Instance): boolean {
     const nowMs = this.#options.clock.monotonicMs();

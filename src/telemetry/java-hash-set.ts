@@ -7,14 +7,14 @@ const CAPACITY_DEFAULT = 16;
 const LOAD_FACTOR = 0.75;
 
 /**
- * Returns the distinct `values` in the order of a HashSet to which they were added one by one. `initialCapacity` is a
- * power of two.
+ * Returns the distinct `values` in the order in which a HashSet would iterate over them after they were added one by
+ * one. `initialCapacity` must be a power of two.
  */
 export function inJavaHashSetOrder(values: readonly string[], initialCapacity = CAPACITY_DEFAULT): string[] {
   const distinct = [...new Set(values)];
   let capacity = initialCapacity;
   while (distinct.length > capacity * LOAD_FACTOR) capacity *= 2;
-  // A bucket keeps the order of insertion, and sort is stable.
+  // Values in the same bucket must stay in insertion order. They do, because `sort` is stable.
   return distinct.sort((a, b) => bucketOf(a, capacity) - bucketOf(b, capacity));
 }
 

@@ -46,7 +46,10 @@ const DELTA = 1;
 const VARINT = 0;
 const FIXED64 = 1;
 const BYTES = 2;
-/** OTLP does not use protobuf's deprecated groups, so a group is rejected instead of being skipped. */
+/**
+ * The maximum nesting depth of protobuf's deprecated groups in a skipped field. OTLP does not use groups, so the limit
+ * is 0 and every group is rejected.
+ */
 const GROUP_DEPTH_MAX = 0;
 
 let loaded: Protobuf | undefined;
@@ -157,7 +160,10 @@ function decodeHistogramPoint(data: Uint8Array, delta: boolean, attributes: Map<
   return { kind: 'histogram', delta, count, sum, bucketCounts, bounds };
 }
 
-/** Adds the `KeyValue` in `field` if the field has this `number`. Only strings, booleans and numbers are kept. */
+/**
+ * If the field number equals `number`, decodes the field as a `KeyValue` and adds it to `attributes`. Only string,
+ * boolean and numeric values are kept.
+ */
 function addAttribute(field: Field, number: number, attributes: Map<string, string>): void {
   if (field.number !== number) return;
   let key = '';
@@ -207,7 +213,7 @@ class Field {
     return this.#expect(FIXED64).double();
   }
 
-  /** The result is rounded beyond 2^53. */
+  /** Reads a signed 64-bit integer. A value whose magnitude exceeds 2^53 is rounded. */
   signed64(): number {
     return Number(this.#expect(FIXED64).sfixed64());
   }
@@ -236,7 +242,7 @@ function readerOf(bytes: Uint8Array): BinaryReader {
   return new (protobuf().BinaryReader)(bytes);
 }
 
-/** Calls `visit` for each field. It may read the value once; a value that it does not read is skipped. */
+/** Calls `visit` for each field. `visit` may read the field's value once. If it does not, the value is skipped. */
 function eachField(message: Uint8Array, visit: (field: Field) => void): void {
   const reader = readerOf(message);
   while (reader.pos < reader.len) {

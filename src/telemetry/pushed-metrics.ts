@@ -6,9 +6,9 @@
  * Prometheus expects cumulative values.
  *
  * Memory and work are bounded for any input. There are limits on the number of clients, the series per client, the
- * series in total, the length of each string, and the scrape text of one push and of all series. Series beyond a limit
- * are counted and dropped, and at the client limit the least recently active client is evicted. Clients and series
- * expire when they stop being pushed.
+ * series in total, and the length of each string. The amount of text in a scrape is also limited, both per push and in
+ * total. Series beyond a limit are dropped and counted. At the client limit, the least recently active client is
+ * evicted. A series expires when its client stops pushing it, and a client expires when it stops pushing altogether.
  */
 import type { Clock } from '../base/clock.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -188,7 +188,8 @@ function* attributesOf({ resource, attributes }: OtlpPoint): Iterable<[string, s
 }
 
 /**
- * Returns the length of the names and labels of the point's samples. A histogram has one sample per bucket, plus two.
+ * Returns the total length of the names and labels that the point adds to a scrape. They are repeated in every sample,
+ * and a histogram has one sample per bucket, plus one each for its sum and its count.
  */
 function textLengthOf(point: OtlpPoint): number {
   let length = Math.min(point.name.length, TEXT_LENGTH_MAX);

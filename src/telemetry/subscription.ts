@@ -17,7 +17,10 @@ export interface Subscription {
   /** Prefixes of metric names; `*` selects all metrics. */
   readonly metrics: readonly string[];
   readonly intervalMs: number;
-  /** Every pattern must match its whole attribute. A subscription without patterns applies to all clients. */
+  /**
+   * The patterns that select clients. Each pattern must match the entire value of its attribute. A subscription without
+   * patterns applies to all clients.
+   */
   readonly match: ReadonlyMap<keyof ClientAttributes, (value: string) => boolean>;
 }
 

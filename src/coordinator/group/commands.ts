@@ -31,7 +31,7 @@ export interface JoinGroupCommand {
   readonly requestId: number;
   readonly input: JoinGroupInput;
   readonly client: GroupClient;
-  /** The random part of the member id, used if a classic group has to create one. */
+  /** The random part of the new member id. It is used only if a classic group has to generate a member id. */
   readonly newMemberIdSuffix: string;
   /** The id for a new member if the group is a KIP-848 group. */
   readonly newMemberId: string;
@@ -43,7 +43,10 @@ export interface SyncGroupCommand {
   readonly input: SyncGroupInput;
 }
 
-/** The result of writing a returning static member's record, with the values to restore if the write failed. */
+/**
+ * Reports the result of writing the group's record after a static member restarted. The command carries the member's
+ * old values, so that they can be restored if the write failed.
+ */
 export interface StaticMemberWrittenCommand {
   readonly kind: 'staticMemberWritten';
   readonly groupId: string;
@@ -86,7 +89,10 @@ export interface ClassicMemberWrittenCommand {
   readonly memberId: string;
   readonly requestId: number;
   readonly sessionTimeoutMs: number;
-  /** The time limit for the SyncGroup request that must follow a JoinGroup; `null` after a SyncGroup. */
+  /**
+   * After a JoinGroup request, this is the time limit within which the member must send SyncGroup. After a SyncGroup
+   * request, it is `null`.
+   */
   readonly syncTimeoutMs: number | null;
   readonly result:
     | { readonly kind: 'joinGroup'; readonly result: JoinGroupResult }
@@ -112,7 +118,7 @@ export type GroupCommand =
   | { readonly kind: 'deleteGroups'; readonly groupIds: readonly string[] }
   | {
       readonly kind: 'topicsDeleted';
-      /** The groups whose offsets are removed; all groups of the shard when absent. */
+      /** The groups whose offsets are removed. If this field is absent, the command covers all groups of the shard. */
       readonly groupIds?: readonly string[];
       readonly topics: readonly {
         readonly name: string;

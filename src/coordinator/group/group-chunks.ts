@@ -19,8 +19,8 @@ export interface ChunkOptions<Result> {
 }
 
 /**
- * Submits the groups in chunks, and resolves with the pending results as soon as the last command is queued. It does
- * not wait for each write to be committed, because that would cost one replication round trip per chunk.
+ * Submits one command for each chunk of groups. Resolves as soon as the last command is queued, with one promise per
+ * command. Waiting for each write to be committed would cost one replication round trip per chunk.
  */
 export async function submitInChunks<Result>(options: ChunkOptions<Result>): Promise<Promise<Result>[]> {
   const { groupIds, offsetCountOf, submit, timeBudget } = options;
@@ -31,7 +31,7 @@ export async function submitInChunks<Result>(options: ChunkOptions<Result>): Pro
     for (let weight = 0; end < groupIds.length && weight < CHUNK_WEIGHT; end++)
       weight += 1 + offsetCountOf(groupIds[end]!);
     results.push(submit(groupIds.slice(start, end)));
-    // The shard drains its queue in a microtask, which must run before the budget is checked again.
+    // Let the shard run the command, which it does in a microtask, so that the next budget check includes that time.
     await null;
   }
   return results;

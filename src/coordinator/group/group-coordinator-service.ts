@@ -160,7 +160,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   async #removeOffsetsOf(topics: DeletedTopics): Promise<void> {
     const early = new Map<string, Promise<Outcome<null>>>();
     this.#deletions.set(topics, early);
-    // Let the commits that are already queued run first, so that their groups are seen below.
+    // Let the offset commits that are already queued run first, so that the code below also finds their groups.
     await null;
     let pending: Promise<Outcome<null>>[] = [];
     for (const partition of [...this.#runtime.activePartitions()]) {
@@ -285,7 +285,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     });
   }
 
-  /** The empty group id is allowed, as old clients used it. */
+  /** Accepts an empty group id, because old clients committed offsets under that id. */
   async commitOffsets(input: OffsetCommitInput): Promise<OffsetCommitResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', topics: [] };
     const outcome = await this.#submit({ kind: 'commitOffsets', input });
@@ -315,7 +315,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
 
   async fetchOffsets(input: OffsetFetchInput): Promise<OffsetFetchResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', topics: [] };
-    // The response must not include offsets of deleted topics, so wait until this group's have been removed.
+    // The response must not include offsets of deleted topics, so wait until they have been removed from this group.
     if (this.#deletions.size > 0) await Promise.all(this.#removeOffsetsEarly(input.groupId));
     if (input.requireStable) {
       // Run the fetch as a command, so that its response waits until all earlier writes are committed.
@@ -424,7 +424,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   #reply(reply: GroupReply): void {
     switch (reply.kind) {
       case 'joinGroup':
-        // The request may already have its response, because a write failed. A second reply is dropped.
+        // If a write failed, the request may already have received an error. This second reply is then dropped.
         this.#joins.get(reply.requestId)?.({ ...reply.result, error: toGroupError(reply.result.error) });
         this.#joins.delete(reply.requestId);
         return;
@@ -487,7 +487,10 @@ export function toGroupError(error: ErrorName): ErrorName {
   }
 }
 
-/** Consumers before 3.9 do not retry on COORDINATOR_NOT_AVAILABLE in an OffsetFetch response. */
+/**
+ * Like `toGroupError`, but replaces COORDINATOR_NOT_AVAILABLE with NOT_COORDINATOR. Consumers before version 3.9 do not
+ * retry an OffsetFetch request that fails with COORDINATOR_NOT_AVAILABLE.
+ */
 function toOffsetFetchError(error: ErrorName): ErrorName {
   const groupError = toGroupError(error);
   return groupError === 'COORDINATOR_NOT_AVAILABLE' ? 'NOT_COORDINATOR' : groupError;

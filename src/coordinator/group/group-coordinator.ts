@@ -164,7 +164,7 @@ export interface OffsetCommitInput {
   readonly generationIdOrMemberEpoch: number;
   readonly memberId: string;
   readonly groupInstanceId: string | null;
-  /** -1 selects the broker's retention. Only OffsetCommit v2-4 can set another value. */
+  /** The value -1 selects the broker's retention time. Only versions 2 to 4 of OffsetCommit can set another value. */
   readonly retentionTimeMs: number;
   /** From v9 on, an unknown group fails with GROUP_ID_NOT_FOUND instead of ILLEGAL_GENERATION. */
   readonly apiVersion: number;
@@ -180,7 +180,10 @@ export interface TransactionalOffsetCommitInput {
   readonly groupId: string;
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** This and the next two fields are -1, '' and null if the producer names no consumer (TxnOffsetCommit v0-2). */
+  /**
+   * Versions 0 to 2 of TxnOffsetCommit do not identify a consumer. If a request identifies none, `generationId` is -1,
+   * `memberId` is '' and `groupInstanceId` is null.
+   */
   readonly generationId: number;
   readonly memberId: string;
   readonly groupInstanceId: string | null;
@@ -288,7 +291,10 @@ export interface GroupCoordinator {
     groupId: string,
     producer: { readonly producerId: number; readonly producerEpoch: number },
   ): TransactionGuard | null;
-  /** The caller has verified that the producer's transaction contains this group's partition. */
+  /**
+   * The caller must have verified that the producer's transaction includes the group's partition of
+   * `__consumer_offsets`.
+   */
   commitTransactionalOffsets(input: TransactionalOffsetCommitInput): Promise<OffsetCommitResult>;
   fetchOffsets(input: OffsetFetchInput): Promise<OffsetFetchResult>;
   deleteOffsets(

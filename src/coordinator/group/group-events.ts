@@ -1,4 +1,4 @@
-/** The events that a group shard returns with its decisions. Classic and KIP-848 groups use the same ones. */
+/** The events that a group shard reports to the broker's event log. Classic and KIP-848 groups use the same events. */
 import type { BrokerEvent } from '../../base/event-log.ts';
 
 export type LeaveCause = 'left' | 'session-timeout' | 'rebalance-timeout';
@@ -26,7 +26,7 @@ export interface RebalanceTrigger {
 
 export interface Departure {
   readonly cause: LeaveCause;
-  /** The timeout that the member missed. */
+  /** The length of the timeout that expired for the member. */
   readonly timeoutMs?: number;
   /** The reason that the client sent (KIP-800). */
   readonly reason?: string | null;

@@ -24,13 +24,15 @@ export class GroupLookup {
   /** Returns the group in its latest state, for a command that may write. */
   forWrite(groupId: string): GroupOperations | undefined {
     const persisted = this.#store.get(groupId);
-    // A classic group whose record could not be written leaves soft state behind. A group that this command creates
-    // under the same id must not inherit it.
+    // If a new classic group's record could not be written, the group's soft state remains in memory. Drop that state,
+    // so that a group that this command creates under the same id does not inherit it.
     if (persisted?.kind !== 'classic') this.#classic.forget(groupId);
     return persisted === undefined ? undefined : this.#operationsOf(groupId, persisted);
   }
 
-  /** Returns the group that exists at `atOffset`, or in the latest state if that is omitted. Changes nothing. */
+  /**
+   * Returns the group as of `atOffset`, or in its latest state if `atOffset` is omitted. It has no side effects.
+   */
   forRead(groupId: string, atOffset?: Offset): GroupOperations | undefined {
     const persisted = this.#store.get(groupId, atOffset);
     return persisted === undefined ? undefined : this.#operationsOf(groupId, persisted);

@@ -25,8 +25,9 @@ export type RetentionStart = (committed: CommittedOffset) => number;
 export const sinceCommit: RetentionStart = (committed) => committed.commitTimestampMs;
 
 /**
- * An instance is bound to one group and is valid for one command or read. Methods that take `atOffset` change nothing
- * and may be used in reads; the others work on the latest state. A `check` method returns 'NONE' to allow the request.
+ * An instance is bound to one group and is valid for one command or read. Methods that take `atOffset` have no side
+ * effects, so read-only requests may use them. The other methods work on the latest state. A `check` method returns
+ * 'NONE' to allow the request.
  */
 export interface GroupOperations {
   /** Returns the group's entry in a ListGroups response. */
@@ -48,7 +49,7 @@ export interface GroupOperations {
   checkTransactionalOffsetCommit(input: TransactionalOffsetCommitInput): ErrorName;
   /** Called when an OffsetCommit request has passed `checkOffsetCommit`. */
   offsetCommitAccepted?(memberId: string, decision: DecisionBuilder): void;
-  /** Checks against the latest state if `atOffset` is omitted. */
+  /** Validates an OffsetFetch request against the group as of `atOffset`, or against its latest state by default. */
   checkOffsetFetch(input: OffsetFetchInput, atOffset?: Offset): ErrorName;
   checkOffsetDelete(): ErrorName;
   /** The offsets of a subscribed topic do not expire, and OffsetDelete refuses to delete them. */

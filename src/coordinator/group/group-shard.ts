@@ -252,7 +252,8 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     decision.scheduleLongWork(EXPIRY_KEY, delayMs, { kind: 'expireOffsets' });
   }
 
-  // Reads see the committed groups and offsets, but the current soft state of a classic group.
+  // The methods below read groups and offsets from the committed state. The exception is a classic group, which is
+  // listed and described from its current soft state.
 
   fetchCommitted(input: OffsetFetchInput, committedOffset: Offset): OffsetFetchResult {
     return this.#groupOffsets.fetch(input, committedOffset);
@@ -278,7 +279,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return [...this.#groups.groupIds(committedOffset)];
   }
 
-  /** Includes groups whose offsets are not committed yet. */
+  /** Returns the ids of the groups that have offsets, including offsets that are not committed yet. */
   groupIdsWithOffsets(): string[] {
     return this.#offsets.groupIds();
   }
@@ -292,7 +293,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return groupIds.flatMap((groupId) => this.#lookup.forRead(groupId, committedOffset)?.list(committedOffset) ?? []);
   }
 
-  /** Returns the records that are not decoded (those of share and streams groups), unchanged. */
+  /** Returns the records that Ottla preserves as bytes without decoding them, such as those of share groups. */
   otherRecords(): readonly OtherGroupRecord[] {
     return this.#groups.otherRecords();
   }

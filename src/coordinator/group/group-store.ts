@@ -1,10 +1,10 @@
 /**
- * The groups of a shard, as replayed from the log. The state can be read at past offsets.
+ * The groups of a shard, as replayed from the log. The state can also be read as of an earlier log offset.
  *
- * A classic group is created by its GroupMetadata record, or by an offset commit; the latter makes a "simple" group,
- * which has no members and no protocol type. KIP-848 groups keep all their state here (consumer-group.ts). The records
- * of share and streams groups are preserved as bytes. Only their type and member count are tracked, so that a classic
- * request cannot take over their group id.
+ * A classic group is created by its GroupMetadata record or by an offset commit. An offset commit creates a "simple"
+ * group, which has no members and no protocol type. KIP-848 groups keep all their state here (consumer-group.ts). The
+ * records of share and streams groups are preserved as bytes. Only the type and member count of such a group are
+ * tracked, so that a classic request cannot take over its group id.
  */
 import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
@@ -53,8 +53,8 @@ const SIMPLE_GROUP: PersistedClassicGroup = {
 };
 
 /**
- * For share groups and streams groups: the record types that create a group and a member, and the order in which Kafka
- * expects the group's tombstones.
+ * Describes the records of share groups and streams groups. `groupType` is the record type that creates a group, and
+ * `memberType` is the record type that creates a member. Kafka expects a group's tombstones in `tombstoneOrder`.
  */
 const otherKinds: Record<
   OtherGroupKind,
@@ -74,7 +74,7 @@ function otherKindOf(recordType: number): OtherGroupKind | null {
 export class GroupStore {
   readonly #registry: SnapshotRegistry;
   readonly #groups: TimelineMap<string, PersistedGroup>;
-  /** Records that are not decoded, keyed by their key bytes as a latin1 string. */
+  /** The records that Ottla does not decode. The map's key is the record's key, converted to a latin1 string. */
   readonly #others: TimelineMap<string, OtherGroupRecord>;
 
   constructor(registry: SnapshotRegistry) {
@@ -96,7 +96,7 @@ export class GroupStore {
     return this.#groups.entries(atOffset);
   }
 
-  /** Returns the records that are not decoded, unchanged. */
+  /** Returns the records that Ottla preserves as bytes without decoding them. */
   otherRecords(): readonly OtherGroupRecord[] {
     return [...this.#others.values()];
   }
@@ -126,7 +126,7 @@ export class GroupStore {
         groupInstanceId: member.groupInstanceId,
         clientId: member.clientId,
         clientHost: member.clientHost,
-        // Records before version 1 have no rebalance timeout.
+        // Version 0 of the record has no rebalance timeout, so the session timeout is used instead.
         rebalanceTimeoutMs: member.rebalanceTimeout === -1 ? member.sessionTimeout : member.rebalanceTimeout,
         sessionTimeoutMs: member.sessionTimeout,
         subscription: Buffer.from(member.subscription),

@@ -32,7 +32,10 @@ export type TransactionCommand =
   // Timers.
   | { readonly kind: 'abortAllTimedOut' }
   | { readonly kind: 'removeExpired' }
-  /** The records that prepare the commit or abort of these transactions were committed, or failed with `error`. */
+  /**
+   * Reports the result of writing the PrepareCommit or PrepareAbort records of these transactions. `error` is null if
+   * the write was committed.
+   */
   | { readonly kind: 'decided'; readonly transactionalIds: readonly string[]; readonly error: ErrorName | null };
 
 export type NeedsProducerId = 'needsProducerId';

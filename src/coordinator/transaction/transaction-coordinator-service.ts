@@ -83,7 +83,10 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     TransactionReply,
     TransactionShard
   >;
-  /** The leader epoch of each state partition that this broker leads. Markers carry it as the coordinator epoch. */
+  /**
+   * The leader epoch of each `__transaction_state` partition that this broker leads. Transaction markers carry this
+   * epoch as their coordinator epoch.
+   */
   readonly #coordinatorEpochs = new Map<number, number>();
   /**
    * The transactions whose markers are being written. A shard that is reloaded in the same leader epoch requests the
@@ -222,7 +225,10 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     return outcome.value ?? describeFailure(transactionalId, 'TRANSACTIONAL_ID_NOT_FOUND');
   }
 
-  /** Most commands need no new producer id, so one is allocated only if the shard asks for it. */
+  /**
+   * Runs a command, and runs it again with a new producer id if the shard asks for one. The id is not allocated in
+   * advance, because most commands do not need it.
+   */
   async #withProducerId(
     submit: (newProducerId: number | null) => Promise<Outcome<ProducerIdResult | NeedsProducerId>>,
   ): Promise<ProducerIdResult> {

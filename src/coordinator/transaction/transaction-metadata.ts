@@ -37,7 +37,8 @@ export interface TopicPartitions {
 export interface TransactionMetadata {
   readonly producerId: number;
   /**
-   * The producer id before the last transition, or -1 if unknown. A producer that missed a response may still use it.
+   * The producer id before the last transition, or -1 if it is unknown. A producer that missed a response may still
+   * send this id.
    */
   readonly previousProducerId: number;
   /** The producer id that takes effect once the markers are written, or -1 if the id does not change. */
@@ -50,7 +51,7 @@ export interface TransactionMetadata {
   readonly lastProducerEpoch: number;
   readonly timeoutMs: number;
   readonly state: TransactionState;
-  /** In the order in which they were added. */
+  /** The transaction's partitions, in the order in which they were added. */
   readonly partitions: readonly TopicPartitions[];
   /** -1 before the first transaction. */
   readonly startTimestampMs: number;
@@ -163,8 +164,8 @@ export function prepared(
 }
 
 /**
- * The transition for an abort by the coordinator, after a timeout or because another producer took the id. It bumps the
- * epoch in every transaction.version, which fences the old producer.
+ * The transition for an abort by the coordinator, after a timeout or because another producer took over the
+ * transactional id. It bumps the producer epoch regardless of transaction.version, which fences the old producer.
  */
 export function fenced(
   metadata: TransactionMetadata,

@@ -1,7 +1,8 @@
 /**
- * The records of `__transaction_state`. The key is the int16 record type 0 and the transactional id. The value is an
- * int16 version and the state; a null value is a tombstone. Version 0 is written if the cluster's transaction.version
- * is 0, and otherwise version 1, which is flexible and has the KIP-890 fields.
+ * The records of `__transaction_state`. The key consists of the int16 record type 0 and the transactional id. The value
+ * consists of an int16 version and the transaction's state, and a null value is a tombstone. If the cluster's
+ * transaction.version is 0, values are written in version 0. Otherwise they are written in version 1, which is flexible
+ * and has the KIP-890 fields.
  */
 import {
   decodeCoordinatorKey,

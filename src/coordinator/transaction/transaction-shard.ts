@@ -3,9 +3,9 @@
  * (KIP-98, KIP-360, KIP-588, KIP-890); transaction-metadata.ts defines the states and transitions.
  *
  * Invariants: a response is sent when its record is committed. Markers are requested only after the decision to commit
- * or abort is committed, and the transaction completes only when every partition has its marker. Between decision and
- * completion, every request for the id fails with CONCURRENT_TRANSACTIONS, so the id never has two transactions at
- * once.
+ * or abort is committed, and the transaction completes only when every partition has its marker. While a transaction is
+ * in PrepareCommit or PrepareAbort, every request for its transactional id fails with CONCURRENT_TRANSACTIONS. An id
+ * therefore never has two transactions at once.
  */
 import { unreachable } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -139,14 +139,18 @@ export class TransactionShard
       const bumped = { ...same, producerEpoch: producerEpoch + 1, lastProducerEpoch: producerEpoch };
       return this.#initialise(transactionalId, initialised(metadata, bumped));
     }
-    // This is a retry after a lost response. No other producer has taken the id since, so return the same epoch.
+    // The producer is retrying after a lost response. No other producer has taken over the transactional id in the
+    // meantime, so return the same epoch as in the lost response.
     if (input.producerEpoch === lastProducerEpoch) {
       return this.#initialise(transactionalId, initialised(metadata, { ...same, producerEpoch, lastProducerEpoch }));
     }
     return refuse('PRODUCER_FENCED');
   }
 
-  /** Whether the caller has the current producer id, or the previous one with an exhausted epoch (KIP-360). */
+  /**
+   * Whether the request comes from the current owner of the transactional id. It must carry either the current producer
+   * id, or the previous producer id together with an exhausted epoch (KIP-360).
+   */
   #isProducerOf(metadata: TransactionMetadata, { producerId, producerEpoch }: InitCommand['input']): boolean {
     if (producerId === metadata.producerId) return true;
     return producerId === metadata.previousProducerId && isEpochExhausted(producerEpoch);
@@ -227,9 +231,9 @@ export class TransactionShard
       case 'CompleteAbort':
         if (retry !== null) {
           if (input.committed !== (metadata.state === 'CompleteCommit')) {
-            // A retry asks for the same result as the original request. If a commit request finds the transaction
-            // aborted, the coordinator must therefore have aborted it. Return PRODUCER_FENCED in that case, because
-            // Kafka Streams recovers from that error but treats INVALID_TXN_STATE as fatal.
+            // A retry asks for the same result as the original request. If a retried commit finds the transaction
+            // aborted, the abort came from the coordinator and not from the producer. Return PRODUCER_FENCED in that
+            // case, because Kafka Streams recovers from that error but treats INVALID_TXN_STATE as fatal.
             return refuse(input.committed ? 'PRODUCER_FENCED' : 'INVALID_TXN_STATE');
           }
           const { producerId, producerEpoch } = metadata;
@@ -238,8 +242,8 @@ export class TransactionShard
         break;
       default:
     }
-    // No transaction is open. The client may not know whether its batches began one, so an abort is allowed, but a
-    // commit is not.
+    // No transaction is open. A client may not know whether the batches that it sent started a transaction, so an abort
+    // is allowed. A commit is not allowed.
     if (input.committed) return refuse('INVALID_TXN_STATE');
     return this.#endWithNextEpoch(input, metadata, newProducerId, true, nowMs);
   }
@@ -376,8 +380,8 @@ export class TransactionShard
   }
 
   /**
-   * Runs one slice of the pass that removes ids unused for `transactional.id.expiration.ms`. An id with an open
-   * transaction never expires.
+   * Runs one slice of the pass that removes transactional ids that have not been used for
+   * `transactional.id.expiration.ms`. An id with an open transaction never expires.
    */
   #removeExpired(nowMs: number): TransactionDecision {
     const records: TransactionLogRecord[] = [];
@@ -431,7 +435,7 @@ export class TransactionShard
         this.#schedule(ABORT_KEY, this.#config.abortTimedOutIntervalMs, { kind: 'abortAllTimedOut' }),
         this.#scheduleExpiry(this.#config.removeExpiredIntervalMs),
       ],
-      // The previous coordinator decided these transactions, but may not have written all of their markers.
+      // The previous coordinator decided to commit or abort these transactions, but may not have written all markers.
       settled: (error) => ({ kind: 'decided', transactionalIds: decided, error }),
     };
   }
@@ -450,7 +454,7 @@ export class TransactionShard
     return [...this.#transactions.keys(committedOffset)];
   }
 
-  /** Lists the given transactional ids that exist and match the filters. */
+  /** Lists the given transactional ids, skipping those that do not exist or do not match the filters. */
   list(
     filters: TransactionFilters,
     committedOffset: Offset,

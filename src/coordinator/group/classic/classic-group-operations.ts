@@ -15,7 +15,10 @@ import type { ClassicGroups } from './classic-groups.ts';
 
 const NO_BYTES = Buffer.alloc(0);
 
-/** `list` and `describeClassic` report the group's soft state, because a rebalance in progress is not in the log. */
+/**
+ * `list` and `describeClassic` report the group's soft (in-memory) state instead of its committed state, because a
+ * rebalance in progress is not recorded in the log.
+ */
 export class ClassicGroupOperations implements GroupOperations {
   readonly hasOffsets = true;
   readonly #groupId: string;
@@ -77,7 +80,10 @@ export class ClassicGroupOperations implements GroupOperations {
     return group.state === 'CompletingRebalance' ? 'REBALANCE_IN_PROGRESS' : 'NONE';
   }
 
-  /** Unlike an ordinary commit, a transactional one is allowed during a rebalance, and need not name a member. */
+  /**
+   * Unlike an ordinary offset commit, a transactional commit is allowed during a rebalance and does not have to include
+   * a member id.
+   */
   checkTransactionalOffsetCommit(input: TransactionalOffsetCommitInput): ErrorName {
     const { generationId, memberId, groupInstanceId } = input;
     if (generationId < 0 && memberId === '' && groupInstanceId === null) return 'NONE';
@@ -115,7 +121,8 @@ export class ClassicGroupOperations implements GroupOperations {
     // A simple group only stores offsets and never has members, so retention is measured from the time of each commit.
     if (group.protocolType === null) return sinceCommit;
     if (group.state === 'Empty') return (committed) => group.currentStateTimestampMs ?? committed.commitTimestampMs;
-    // In an active group only the offsets of unsubscribed topics expire, so the subscriptions must be known.
+    // While a group has members, an offset expires only if no member subscribes to its topic. No offset can expire
+    // unless the subscriptions are known.
     if (group.usesConsumerProtocol && group.subscribedTopics !== null && group.state === 'Stable') return sinceCommit;
     return null;
   }

@@ -68,7 +68,10 @@ export class ClassicGroup {
   protocolType: string | null = null;
   protocolName: string | null = null;
   leaderId: string | null = null;
-  /** When the group entered its current state. It is `null` if the group's record version lacks this field. */
+  /**
+   * The time at which the group entered its current state, or `null` if the group was loaded from a record version that
+   * does not store this time.
+   */
   currentStateTimestampMs: number | null;
   /** The topics that the members subscribe to, or `null` if they are unknown. */
   subscribedTopics: ReadonlySet<string> | null = null;
@@ -179,8 +182,8 @@ export class ClassicGroup {
   }
 
   /**
-   * If the leader has not rejoined, makes a member that has rejoined the new leader. Returns whether the group then has
-   * a leader that has rejoined.
+   * If the leader has not rejoined, elects a new leader from the members that have rejoined. Returns whether the
+   * group ends up with a leader that has rejoined.
    */
   maybeElectNewJoinedLeader(): boolean {
     if (this.leaderId === null) return false;
@@ -342,7 +345,7 @@ export class ClassicGroup {
     };
   }
 
-  /** Returns the record value that creates a new group, before its first generation. */
+  /** Returns the GroupMetadata value that is written for a new group, which has no generation or members yet. */
   emptyMetadataValue(): GroupMetadataValue {
     return {
       protocolType: '',

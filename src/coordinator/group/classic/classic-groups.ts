@@ -1,5 +1,6 @@
 /**
- * The soft state of a shard's classic groups, on top of their replayed state in group-store.ts.
+ * Holds the soft (in-memory) state of a shard's classic groups. group-store.ts holds the part of their state that is
+ * replayed from the log.
  *
  * Invariants: a group has soft state only while it exists in the store. A group without soft state is rebuilt from its
  * record.
@@ -55,10 +56,10 @@ export class ClassicGroups {
   /**
    * Rebuilds a group's soft state from its GroupMetadata record.
    *
-   * Once the shard has loaded, a group with members in its record needs rebuilding only after its upgrade to KIP-848
-   * failed to be written. In that case the group is rebuilt as empty and its members must rejoin, because restored
-   * members would have no session timers. The record's timestamp is dropped too. Offset expiry would otherwise mistake
-   * that timestamp for the time at which the group became empty.
+   * After the shard has loaded, a group whose record lists members is rebuilt in only one case: the records that
+   * upgrade the group to KIP-848 could not be written. The group is then rebuilt as empty and its members must rejoin,
+   * because restored members would have no session timers. The record's timestamp is dropped too, because offset expiry
+   * would mistake it for the time at which the group became empty.
    */
   #fromPersisted(groupId: string, persisted: PersistedClassicGroup): ClassicGroup {
     const empty = this.#loaded && persisted.members.length > 0;
@@ -258,7 +259,8 @@ export class ClassicGroups {
       if (persisted.kind !== 'classic' || persisted.members.length === 0) continue;
       const group = this.get(groupId)!;
       for (const member of group.members.values()) this.rebalance.scheduleSession(group, member, decision);
-      // Rebalance a group that is too large. `group.max.size` may have been lowered since its record was written.
+      // The group may be too large if `group.max.size` was lowered after the group's record was written. A rebalance
+      // enforces the new limit.
       if (group.members.size > this.#config.groupSizeMax)
         this.rebalance.prepare(group, { cause: 'group-too-large' }, decision);
     }

@@ -91,8 +91,8 @@ function joinExisting(
   const { input, requestId } = command;
   const { memberId } = input;
   if (group.pendingJoinMembers.has(memberId)) {
-    // Only dynamic members are asked to rejoin with a new member id (KIP-394). A request that combines such a member id
-    // with an instance id violates the protocol.
+    // This member id was issued to a dynamic member, which was asked to rejoin with it (KIP-394). A dynamic member has
+    // no instance id, so a request that includes an instance id violates the protocol.
     if (input.groupInstanceId !== null) decision.replyToJoin(requestId, joinGroupFailure('', 'UNKNOWN_SERVER_ERROR'));
     else addMember(group, command, memberId, parts, decision);
     return;
@@ -127,8 +127,8 @@ function joinExisting(
   }
   updateMember(group, member, input, decision);
   member.awaitingJoin = requestId;
-  // A change in the member's metadata does not prove that its subscription changed, because the metadata also lists the
-  // partitions that the member owns.
+  // The cause is reported as a rejoin and not as a subscription change. The member's metadata also lists the partitions
+  // that the member owns, so the metadata can change while the subscription stays the same.
   parts.rebalance.maybePrepareOrCompleteJoin(
     group,
     { cause: 'member-rejoined', memberId, reason: input.reason },
@@ -162,7 +162,7 @@ function addMember(
   group.add(member);
   decision.events.push(memberJoined(group.groupId, member));
   // A new member does not know its id and cannot send heartbeats. A client that disconnects and retries would leave a
-  // dead member behind each time, so the first join has its own timeout.
+  // dead member behind each time. A separate timeout for the first join removes such members.
   parts.rebalance.scheduleSession(group, member, decision, parts.config.newMemberJoinTimeoutMs);
   parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-joined', memberId }, decision);
 }
@@ -233,7 +233,10 @@ function returnAsStaticMember(
   }
 }
 
-/** Completes a static member's JoinGroup once the record from `returnAsStaticMember` is committed or has failed. */
+/**
+ * Completes a static member's JoinGroup request once the write that `returnAsStaticMember` started has been committed
+ * or has failed.
+ */
 export function staticMemberWritten(
   group: ClassicGroup,
   command: StaticMemberWrittenCommand,

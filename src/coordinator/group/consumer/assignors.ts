@@ -13,7 +13,7 @@ import type { Assignment } from './consumer-group.ts';
 export interface MemberToAssign {
   readonly memberId: string;
   readonly instanceId: string | null;
-  /** The ids of the topics that the member subscribes to, without topics that do not exist. */
+  /** The ids of the topics that the member subscribes to. Topics that do not exist are omitted. */
   readonly topicIds: ReadonlySet<Uuid>;
   /** The member's previous target assignment. */
   readonly assignment: Assignment;
@@ -114,7 +114,7 @@ function fits(assignment: Assignment, quota: number, topics: ReadonlyMap<Uuid, {
   return count === quota;
 }
 
-/** Balancing repeats over the topics until no partition moves, but for at most this many passes. */
+/** The maximum number of balancing passes over all topics. Balancing ends earlier if a pass moves no partition. */
 const PASSES_MAX = 16;
 
 function assignHeterogeneous({ members, partitionCount }: AssignmentInput): ReadonlyMap<string, Assignment> {

@@ -24,7 +24,10 @@ import { readSubscription, writeAssignment } from './embedded-protocol.ts';
 export class ConsumerClassicMembers {
   readonly #config: ConsumerGroupConfig;
   readonly #groups: ConsumerGroups;
-  /** The timer keys of members that were asked to rejoin. Asking a member again does not extend its deadline. */
+  /**
+   * The keys of the running timers that limit how long a member may take to rejoin. They are tracked so that asking a
+   * member to rejoin a second time does not extend its deadline.
+   */
   readonly #joinTimerKeys = new Set<string>();
 
   constructor(config: ConsumerGroupConfig, groups: ConsumerGroups) {
@@ -202,9 +205,11 @@ export class ConsumerClassicMembers {
   }
 
   /**
-   * Whether the member must rejoin to get a newer assignment. The member must also rejoin if a new target assignment is
-   * due and the group has only classic members, because no KIP-848 heartbeat will trigger the computation. Apache Kafka
-   * instead leaves such a group unchanged until a member joins.
+   * Whether the member must rejoin to get a newer assignment. There are two cases:
+   *
+   * 1. The target assignment is newer than the member's epoch.
+   * 2. A new target assignment is due, and the group has only classic members. No KIP-848 heartbeat will trigger the
+   *    computation, so a JoinGroup request has to. Apache Kafka leaves such a group unchanged until a member joins.
    */
   #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember, decision: DecisionBuilder): boolean {
     const { groupEpoch, assignmentEpoch } = group.epochs();

@@ -1,6 +1,6 @@
 /**
- * Checks that a request comes from a current member of a KIP-848 group. An unknown member, an instance id that belongs
- * to another member, or a wrong epoch throws a KafkaError, which becomes the response.
+ * Checks that a request comes from a current member of a KIP-848 group. The checks throw a KafkaError if the member is
+ * unknown, the instance id belongs to another member, or the epoch is wrong. That error is returned to the client.
  */
 import { KafkaError } from '../../../wire/errors.ts';
 import type { ConsumerGroupHeartbeatInput } from '../group-coordinator.ts';

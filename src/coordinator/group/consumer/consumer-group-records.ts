@@ -151,7 +151,10 @@ export function encodeConsumerGroupRecord(record: ConsumerGroupRecord): KeyValue
   }
 }
 
-/** Returns `null` for other record types. `value` may be a view into a read buffer, so retained bytes are copied. */
+/**
+ * Decodes a record of a KIP-848 group, or returns `null` for any other record type. Bytes that the result keeps are
+ * copied, because `value` may be a view into a read buffer.
+ */
 export function decodeConsumerGroupRecord(type: number, key: Buffer, value: Buffer | null): ConsumerGroupRecord | null {
   switch (type) {
     case 3: {

@@ -1,10 +1,10 @@
 /**
- * The state of a KIP-848 group. All of it is replayed from the log, and it can be read at past offsets.
+ * The state of a KIP-848 group. All of it is replayed from the log, and it can be read as of an earlier log offset.
  *
  *     Empty ──join──▶ Assigning (group epoch > assignment epoch) ──▶ Reconciling (members converge) ──▶ Stable
  *
- * Invariants: a partition has a holder as long as it is assigned to a member or pending revocation, and no other member
- * receives it during that time. `staticMembers` maps each instance id to the member that currently has it.
+ * Invariants: a member holds a partition as long as the partition is assigned to it or is pending revocation. No other
+ * member receives the partition during that time. `staticMembers` maps each instance id to the member that has it.
  */
 import type { Offset } from '../../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
@@ -173,7 +173,8 @@ export class ConsumerGroup {
   }
 
   /**
-   * Returns the member that has the partition assigned or pending revocation, or undefined if the partition is free.
+   * Returns the id of the member that holds the partition, or undefined if the partition is free. A member holds the
+   * partitions that are assigned to it and those that it has yet to revoke.
    */
   holderOf(topicId: Uuid, partition: number): string | undefined {
     return this.#holders.get(partitionKey(topicId, partition));
@@ -330,7 +331,7 @@ export function isReconciledTo(member: ConsumerMember, assignmentEpoch: number):
   return member.state === 'STABLE' && member.memberEpoch === assignmentEpoch;
 }
 
-/** The index of each state is its number in the record. */
+/** A record stores a member's state as an index into this array. */
 const memberStates: readonly MemberState[] = ['STABLE', 'UNREVOKED_PARTITIONS', 'UNRELEASED_PARTITIONS'];
 const UNKNOWN_STATE = 127;
 
@@ -461,7 +462,7 @@ export function groupTombstones(
   for (const memberId of memberIds) records.push({ kind: 'consumerTarget', groupId, memberId, value: null });
   records.push({ kind: 'consumerTargetEpoch', groupId, value: null });
   for (const memberId of memberIds) records.push({ kind: 'consumerMember', groupId, memberId, value: null });
-  // Like Kafka, write this tombstone whether or not the record exists.
+  // Like Kafka, write the tombstone for the partition metadata even if the group has no such record.
   records.push({ kind: 'consumerPartitionMetadata', groupId, value: null });
   for (const regularExpression of group.regexes().keys()) {
     records.push({ kind: 'consumerRegex', groupId, regularExpression, value: null });

@@ -64,13 +64,13 @@ export const syncKey = (groupId: string, memberId: string) => `consumer sync ${g
 export interface Migration {
   /** Returns the records that convert a classic group to a KIP-848 group. Throws if the upgrade is not allowed. */
   upgrade(groupId: string): ConsumerGroupRecord[];
-  /** Fails the classic group's pending requests once the upgrade is certain. */
+  /** Fails the classic group's pending requests. Call this once the request that upgrades the group is accepted. */
   upgraded(groupId: string, decision: DecisionBuilder): void;
   /** Downgrades the group if only classic members remain, and returns whether it did. */
   maybeDowngrade(group: ConsumerGroup, leaving: ReadonlySet<string>, decision: DecisionBuilder): boolean;
   /** Whether the group would be downgraded if these members left. */
   mayDowngrade(group: ConsumerGroup, leaving: ReadonlySet<string>, restCount: number): boolean;
-  /** Downgrades the group when a classic static member replaces its last KIP-848 member. */
+  /** Downgrades the group when a classic static member replaces the group's last KIP-848 member. */
   downgradeReplacing(group: ConsumerGroup, step: Replacement, decision: DecisionBuilder): void;
 }
 
@@ -93,8 +93,8 @@ export interface Step {
   readonly replacedId: string | null;
   readonly owned: OwnedPartitions;
   /**
-   * The static member that a joining classic member replaces. If it was the last KIP-848 member, the group may be
-   * downgraded.
+   * The existing static member, if a joining classic member replaces it. The group may be downgraded if the replaced
+   * member was the last one that used the KIP-848 protocol.
    */
   readonly replacedByClassic: ConsumerMember | null;
 }
@@ -170,7 +170,10 @@ export class ConsumerGroups {
     };
   }
 
-  /** Notifies the classic group that a new KIP-848 group replaces, if any, and starts the members' session timers. */
+  /**
+   * If this KIP-848 group replaces a classic group, fails the classic group's pending requests. Then starts the session
+   * timers of all members.
+   */
   #upgraded(group: ConsumerGroup, decision: DecisionBuilder): void {
     this.#migration.upgraded(group.groupId, decision);
     for (const { memberId, classic } of group.members()) {
@@ -178,7 +181,10 @@ export class ConsumerGroups {
     }
   }
 
-  /** Runs the steps from the member's subscription to its current assignment, and returns the resulting member. */
+  /**
+   * Updates the member's subscription, the group epoch, the target assignment and the member's current assignment, in
+   * that order. Returns the updated member.
+   */
   advance(step: Step, decision: DecisionBuilder): ConsumerMember {
     const { group, before, updated } = step;
     const { groupId } = group;
@@ -272,8 +278,8 @@ export class ConsumerGroups {
   }
 
   /**
-   * Whether the assignment interval delays the next target assignment. Members that join in quick succession then share
-   * one assignment, and partitions do not move for each of them.
+   * Whether the next target assignment must wait until the assignment interval has passed. The delay lets members that
+   * join in quick succession share one new assignment, so that partitions do not move after every join.
    */
   isAssignmentDelayed(group: ConsumerGroup, nowMs: number): boolean {
     const { assignmentTimestampMs } = group.epochs();
@@ -481,8 +487,8 @@ export class ConsumerGroups {
   }
 
   /**
-   * Topics were created, deleted or given more partitions. Groups that subscribe to them check the metadata again on
-   * their next heartbeat.
+   * Handles topics that were created, deleted or given more partitions. Each group that subscribes to one of these
+   * topics checks the metadata again on its next heartbeat.
    */
   topicsChanged(names: readonly string[], createdAtVersion: number | null): void {
     if (createdAtVersion !== null) this.#regexes.topicsCreated(createdAtVersion);

@@ -27,7 +27,7 @@ export function checkConsumerCommit(
   if (transactional && received === -1 && input.memberId === '' && input.groupInstanceId === null) return 'NONE';
   const member = group.member(input.memberId);
   if (member === undefined) return 'UNKNOWN_MEMBER_ID';
-  // The version requirement applies to OffsetCommit only, not to TxnOffsetCommit.
+  // A KIP-848 member must use an OffsetCommit version that supports member epochs. TxnOffsetCommit has no such rule.
   if (!transactional && member.classic === null && (input.apiVersion ?? 0) < FIRST_VERSION_WITH_MEMBER_EPOCH) {
     return 'UNSUPPORTED_VERSION';
   }

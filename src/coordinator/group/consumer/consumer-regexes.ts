@@ -2,8 +2,9 @@
  * Regular-expression subscriptions of KIP-848 groups. The broker resolves an expression to topics in a separate
  * command, right after the heartbeat that needs it, and stores the result in a record of the group.
  *
- * Expressions are resolved again when a member subscribes with a new one, when topics are created, and after
- * `group.consumer.regex.refresh.interval.ms`. This happens at most every ten seconds, because it scans all topics.
+ * Expressions are resolved again when a member subscribes with a new expression, when topics are created, and after
+ * `group.consumer.regex.refresh.interval.ms`. Resolution scans all topics, so it runs at most once every ten seconds
+ * for each group.
  *
  * As in Kafka, resolution uses the permissions of the client whose request triggered it. An expression matches only the
  * topics that this client may describe.
@@ -22,8 +23,8 @@ import { groupMetadataHash } from './metadata-hash.ts';
 const REFRESH_INTERVAL_MS_MIN = 10_000;
 
 /**
- * 'resolved' means that the member's expression changed and its topics are known, so the group epoch must be bumped.
- * 'updated' means that it changed but is not resolved yet.
+ * Describes how a request changed a member's regular expression. 'resolved' means that the expression changed and its
+ * topics are known, so the group epoch must be bumped. 'updated' means that it changed but is not resolved yet.
  */
 export type RegexUpdate = 'unchanged' | 'updated' | 'resolved';
 
@@ -38,7 +39,7 @@ const regexKey = (groupId: string) => `consumer regex ${groupId}`;
 
 export class ConsumerRegexes {
   readonly #config: ConsumerGroupConfig;
-  /** The offset of the newest metadata image that created topics. */
+  /** The offset of the most recent metadata image in which a topic was created. */
   #newestTopicsVersion = -1;
 
   constructor(config: ConsumerGroupConfig) {
@@ -160,7 +161,7 @@ function isAnythingAssignedTo(group: ConsumerGroup, regex: string): boolean {
   return false;
 }
 
-/** Returns the expressions of all members, taking `updated` into account. */
+/** Returns the expressions of all members. If `updated` is set, its expression replaces that member's stored one. */
 function subscribedRegexes(group: ConsumerGroup, updated: ConsumerMember | null): Set<string> {
   const regexes = new Set(group.subscribedRegexes());
   const before = updated === null ? '' : (group.member(updated.memberId)?.subscribedTopicRegex ?? '');

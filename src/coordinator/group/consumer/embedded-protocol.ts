@@ -1,6 +1,7 @@
 /**
- * The consumer protocol that classic clients embed in JoinGroup and SyncGroup, needed for classic members of KIP-848
- * groups. A message is an int16 version followed by the body. Unknown later versions are read as the highest known one.
+ * Encodes and decodes the consumer protocol messages that classic clients embed in JoinGroup and SyncGroup. The broker
+ * needs them to serve the classic members of a KIP-848 group. A message is an int16 version followed by the body. A
+ * message with an unknown later version is decoded as the highest known version.
  */
 
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';

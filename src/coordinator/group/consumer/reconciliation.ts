@@ -22,7 +22,7 @@ export interface ReconciliationInput {
   readonly subscribedTopicIds: ReadonlySet<Uuid>;
   readonly subscriptionChanged: boolean;
   readonly owned: OwnedPartitions;
-  /** Whether no member has the partition assigned or pending revocation. */
+  /** Whether the partition is free, which means that it is neither assigned to a member nor pending revocation. */
   readonly isFree: (topicId: Uuid, partition: number) => boolean;
 }
 

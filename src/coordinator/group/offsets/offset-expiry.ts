@@ -6,8 +6,8 @@
  *
  * A pass scans all groups of the shard in slices, and other commands may run between two slices. A slice therefore does
  * not rely on what earlier slices saw. Each slice looks up the group's expiry rules again, and a group is deleted only
- * if it has no offsets left when its scan ends. If an offset is committed at a position that the pass has already
- * scanned, the next pass checks it.
+ * if it has no offsets left when its scan ends. If a client commits an offset for a group or partition that the pass
+ * has already scanned, the next pass checks that offset.
  */
 import type { DecisionBuilder } from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';
@@ -17,7 +17,7 @@ import type { CommittedOffset, OffsetStore } from './offset-store.ts';
 
 /** The work limit of one slice. Checking a group or an offset costs 1. */
 const SLICE_COST_MAX = 4000;
-/** Writing a tombstone takes as long as checking this many offsets. */
+/** The cost of writing a tombstone, which takes as long as checking this many offsets. */
 const TOMBSTONE_COST = 20;
 
 interface Cursor {

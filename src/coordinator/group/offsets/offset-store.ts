@@ -1,5 +1,6 @@
 /**
- * The committed offsets of all groups of a shard, as replayed from the log. The state can be read at past offsets.
+ * The committed offsets of all groups of a shard, as replayed from the log. The state can also be read as of an earlier
+ * log offset.
  *
  * Transactional offsets are pending until the transaction's marker is replayed. A pending offset then takes effect only
  * if no later record has committed an offset for the same group and partition. The later record must win because
@@ -23,7 +24,7 @@ export interface CommittedOffset {
   readonly commitTimestampMs: number;
   /** Set only if the client specified its own retention (OffsetCommit v2-4). */
   readonly expireTimestampMs: number | null;
-  /** ZERO_UUID in records of older releases. */
+  /** The topic id is ZERO_UUID if the record has none, as in records that older releases wrote. */
   readonly topicId: Uuid;
 }
 
@@ -216,8 +217,8 @@ export class OffsetStore {
 }
 
 /**
- * Whether an offset was committed for another topic of the same name. OffsetCommit and OffsetFetch carry topic ids from
- * v10 on.
+ * Whether an offset was committed for a different topic with the same name, such as a topic that was deleted and then
+ * recreated. Both topic ids must be known. OffsetCommit and OffsetFetch carry topic ids from version 10 on.
  */
 export function isOfOtherTopic(committed: CommittedOffset, topicId: Uuid): boolean {
   return committed.topicId !== ZERO_UUID && topicId !== ZERO_UUID && committed.topicId !== topicId;
