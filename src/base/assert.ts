@@ -6,7 +6,7 @@ export class AssertionError extends Error {
   override name = 'AssertionError';
 }
 
-/** For invariants only; bad input is never an assertion. */
+/** Throws if an invariant is violated. Never use it to validate input. */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }

@@ -1,6 +1,7 @@
 /**
- * A pool of large buffers. V8 counts buffer memory as its own and runs a full garbage collection for every few dozen
- * megabytes allocated, so data that only passes through the broker goes into reused buffers.
+ * A pool of large buffers. V8 counts buffers towards its own memory use, and runs a full garbage collection after every
+ * few dozen megabytes of buffer allocations. To avoid those collections, data that only passes through the broker is
+ * stored in reused buffers.
  *
  *   take -> filled -> returned by its last user (`give`) -> take
  *
@@ -8,11 +9,11 @@
  * being read is unsafe, because its next user overwrites it.
  */
 
-/** Smaller buffers are not worth pooling. */
+/** The size of the smallest buffer that is pooled. Smaller buffers are not worth pooling. */
 export const POOLED_SIZE_MIN = 65_536;
 const SIZE_STEP = 131_072;
 
-/** The owner of a buffer from which views are lent out. */
+/** The owner of a buffer, which lends views of that buffer to other code. */
 export interface Lender {
   /** The number of views that have not been returned. The buffer must not be overwritten while this is above 0. */
   lentParts: number;
@@ -20,7 +21,7 @@ export interface Lender {
 
 export class BufferPool {
   readonly #bytesMax: number;
-  /** Free buffers by size, which is a multiple of SIZE_STEP. */
+  /** The free buffers, keyed by size. Every size is a multiple of SIZE_STEP. */
   readonly #free = new Map<number, ArrayBufferLike[]>();
   #freeBytes = 0;
   readonly #lent = new WeakSet<ArrayBufferLike>();
@@ -47,15 +48,20 @@ export class BufferPool {
     return Buffer.from(memory, 0, size);
   }
 
-  /** Records that `part`, a view created for one borrower, is on loan until the borrower passes it to `give`. */
+  /**
+   * Marks `part` as on loan until the borrower passes it to `give`. `part` is a view that was created for one borrower.
+   */
   lend(part: Buffer, lender: Lender): void {
     lender.lentParts++;
     this.#parts.set(part, lender);
   }
 
   /**
-   * Returns a buffer to the pool. `buffer` is either the same object that was passed to `lend`, or a buffer from `take`
-   * (or a view of one) whose memory is not read any more. Other buffers and repeated calls are ignored.
+   * Returns a buffer to the pool, or ends a loan. `buffer` is one of the following:
+   * - the same object that was passed to `lend`;
+   * - a buffer from `take`, or a view of such a buffer. No code may read its memory afterwards.
+   *
+   * Other buffers and repeated calls are ignored.
    */
   give(buffer: Buffer): void {
     const lender = this.#parts.get(buffer);

@@ -3,13 +3,13 @@
  * one.
  */
 export interface Clock {
-  /** Wall clock, milliseconds since 1970; may jump. */
+  /** Returns the wall-clock time in milliseconds since 1970. This time may jump forwards or backwards. */
   nowMs(): number;
-  /** Monotonic milliseconds from an arbitrary origin, with fractions; for durations. */
+  /** Returns monotonic time in fractional milliseconds from an arbitrary origin. Use it to measure durations. */
   monotonicMs(): number;
 }
 
-/** Cancels a scheduled action; harmless when the action has already run. */
+/** Cancels a scheduled action. Cancelling has no effect if the action has already run. */
 export interface TimerHandle {
   cancel(): void;
 }

@@ -1,4 +1,6 @@
-/** The candidate that a mistyped name most likely means; null if none is close. Case is ignored. */
+/**
+ * Returns the candidate that is most similar to a mistyped name, ignoring case. Returns null if no candidate is close.
+ */
 export function closestName(name: string, candidates: Iterable<string>): string | null {
   const typed = name.toLowerCase();
   let best: string | null = null;
@@ -11,13 +13,16 @@ export function closestName(name: string, candidates: Iterable<string>): string 
   return best;
 }
 
-/** The candidate with the smallest edit distance, however large; null if there are no candidates. */
+/**
+ * Returns the candidate with the smallest edit distance, even if it is not close. Returns null if there are no
+ * candidates.
+ */
 export function nearestName(name: string, candidates: readonly string[]): string | null {
   const distances = candidates.map((candidate) => editDistance(name, candidate));
   return candidates[distances.indexOf(Math.min(...distances))] ?? null;
 }
 
-/** Insertions, deletions, substitutions and swaps of neighbours each count as one edit. */
+/** An insertion, a deletion, a substitution and a swap of two adjacent characters each count as one edit. */
 function editDistance(a: string, b: string): number {
   const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, j) => j)];
   for (let i = 1; i <= a.length; i++) {

@@ -3,14 +3,16 @@
  * at will.
  *
  * Lines are grouped into classes, and each class has its own limit per time window. A window starts with the first line
- * of its class. A line is suppressed if it exceeds the limit, or if a line with the same `repeatKey` was already logged
- * in the window. The number of suppressed lines is logged when the window ends. Memory is bounded because the classes
- * are fixed by the code, never by a client, and a window remembers only the lines that were logged.
+ * of its class. A line is suppressed if its class has reached the limit, or if a line with the same `repeatKey` was
+ * already logged in the window. The number of suppressed lines is logged when the window ends.
+ *
+ * Memory use is bounded for two reasons: clients cannot create new classes, and a window does not store the lines that
+ * it suppresses.
  */
 import type { Clock, Timer, TimerHandle } from './clock.ts';
 import type { Logger } from './logger.ts';
 
-/** For each kind of event: its logger and its level. */
+/** Maps each kind of event to its logger name and its log level. */
 const KINDS = {
   'topic-created': ['apis', 'info'],
   'topic-deleted': ['apis', 'info'],
@@ -26,7 +28,7 @@ const KINDS = {
 
 export interface BrokerEvent {
   readonly kind: keyof typeof KINDS;
-  /** Replaces the level of the event's kind. */
+  /** Overrides the default log level for this kind of event. */
   readonly level?: 'error';
   readonly message: string;
   /**
@@ -70,8 +72,8 @@ interface Window {
 }
 
 /**
- * A class of lines that share one rate limit. It holds the logger name and level of the lines, and the fields that
- * identify the class when the number of suppressed lines is logged.
+ * A class of log lines that share one rate limit. It holds their logger name and level. It also holds the fields that
+ * identify the class in the line that reports how many lines were suppressed.
  */
 interface LineClass {
   readonly name: string;

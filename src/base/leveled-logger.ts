@@ -1,9 +1,9 @@
 /**
  * Wraps a Logger with log levels that can change at run time (the BROKER_LOGGER config resource).
  *
- * The logger names are the source folders, `root`, and `request`, which logs one line per completed request. A logger
- * without its own level inherits that of `root`. `request` defaults to WARN, like Kafka's request log in the
- * configuration that Kafka ships.
+ * There is one logger per source folder, plus `root` and `request`. The `request` logger writes one line per completed
+ * request. A logger without its own level inherits the level of `root`. `request` defaults to WARN, like the request
+ * log in Kafka's default logging configuration.
  */
 import type { Logger } from './logger.ts';
 

@@ -1,4 +1,7 @@
-/** Receives the log lines of embedded brokers; `console` is a valid sink. Levels without a method are dropped. */
+/**
+ * Receives the log lines of embedded brokers. `console` is a valid sink. If the sink has no method for a level, the
+ * lines of that level are dropped.
+ */
 export interface LogSink {
   debug?(message: string, fields?: object): void;
   info?(message: string, fields?: object): void;

@@ -1,6 +1,6 @@
 /**
- * An int64 that is kept exactly, for values that clients really send beyond 2^53: timestamps in nanoseconds, committed
- * offsets that hold an application's own position, and Long.MAX_VALUE in a config.
+ * An int64 that is represented exactly. It is used where clients send values beyond 2^53 in practice: timestamps in
+ * nanoseconds, committed offsets in which an application stores a position of its own, and Long.MAX_VALUE in a config.
  *
  * A Long is a `number` if it is a safe integer and a `bigint` otherwise. Each value therefore has one representation,
  * so `===`, `<` and `>` are exact, and ordinary values never allocate a BigInt. Arithmetic wraps around as Java's does.
@@ -32,7 +32,10 @@ export function subtractLongs(a: Long, b: Long): Long {
   return toLong(BigInt(a) - BigInt(b));
 }
 
-/** The nearest safe integer. Use it to compare with the clock, never for a value that is stored or returned. */
+/**
+ * Returns the safe integer nearest to `value`. Use the result only for comparisons with the clock. It may be inexact,
+ * so never store it or return it to a client.
+ */
 export function clampLong(value: Long): number {
   if (typeof value === 'number') return value;
   return value > 0n ? Number.MAX_SAFE_INTEGER : Number.MIN_SAFE_INTEGER;

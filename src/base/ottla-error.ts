@@ -1,5 +1,6 @@
 /**
- * A code never changes its meaning, and is the same for a broker and a cluster. `docs/embedding.md` lists the codes.
+ * The values of `OttlaError.code`. A code never changes its meaning, and an embedded broker and an embedded cluster use
+ * the same codes. `docs/embedding.md` lists them.
  */
 export type OttlaErrorCode =
   | 'OTTLA_INVALID_CONFIG'
@@ -13,8 +14,8 @@ export type OttlaErrorCode =
   | 'OTTLA_CLUSTER_FAILED';
 
 /**
- * The base class of the errors that the library rejects with. Programs test `code`; the message is for people and may
- * change.
+ * The base class of the errors with which the library's promises reject. Programs should check `code`, because the
+ * message is written for people and may change.
  */
 export abstract class OttlaError extends Error {
   abstract readonly code: OttlaErrorCode;

@@ -8,8 +8,8 @@ import { errorMessage } from './error-text.ts';
 import type { Logger } from './logger.ts';
 
 /**
- * This error has neither `code` nor `syscall`, so it is never mistaken for a disk failure. The message is safe to send
- * to a client.
+ * Thrown if a package cannot be loaded. The error has neither a `code` nor a `syscall` property, so it is never
+ * mistaken for a disk failure. The message is safe to send to a client.
  */
 export class PackageLoadError extends Error {
   override name = 'PackageLoadError';
@@ -24,8 +24,8 @@ export interface OnDemandPackage {
 }
 
 /**
- * The loggers of all nodes in this process, each with the names of the packages whose failure it has logged. The nodes
- * share their packages, so a failure is logged by every node.
+ * Maps the logger of each node in this process to the names of the packages whose load failure it has already logged.
+ * All nodes share the same packages, so every node logs each failure.
  */
 const loggers = new Map<Logger, Set<string>>();
 /**
@@ -43,7 +43,9 @@ export function logPackageFailures(logger: Logger): () => void {
   return () => void loggers.delete(logger);
 }
 
-/** Returns the result of `load`, which the caller keeps. Throws PackageLoadError. */
+/**
+ * Calls `load` and returns its result. The result is not cached, so the caller should keep it. Throws PackageLoadError.
+ */
 export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemandPackage, load: () => Loaded): Loaded {
   let failure = failures.get(name);
   if (failure === undefined) {

@@ -1,4 +1,4 @@
-/** Control characters, line separators, and the characters that reorder the text around them. */
+/** Matches control characters, line and paragraph separators, and Unicode's bidirectional control characters. */
 const UNPRINTABLE = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
 
 /**

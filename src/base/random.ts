@@ -1,4 +1,4 @@
-/** The only source of randomness in domain code; seeded in simulations. */
+/** The only source of randomness in domain code. Simulations use a seeded implementation. */
 export interface Random {
   /** Returns an integer in [0, bound). */
   nextInt(bound: number): number;

@@ -14,9 +14,9 @@ export type Pattern = ReturnType<Re2['RE2JS']['compile']>;
 let loaded: Re2 | null = null;
 
 /**
- * The maximum number of instructions in a compiled expression. It allows an alternation of 500 topic names, which needs
- * 17,000. With 25,000 instructions or more, RE2JS may have no memory left for the states that it caches between
- * matches.
+ * The maximum number of instructions in a compiled expression. The limit is high enough for an alternation of 500 topic
+ * names, which needs 17,000 instructions. It stays below 25,000 because, from that size on, RE2JS may have no memory
+ * left for the states that it caches between matches.
  */
 const PROGRAM_SIZE_MAX = 20_000;
 /**
@@ -44,7 +44,7 @@ export function compilePattern(expression: string): Pattern {
     () => requireFrom(import.meta.url)('re2js') as Re2, // the package's own type
   );
   const { RE2JS, RE2JSSyntaxException } = loaded;
-  // The size is estimated first, because compiling a large program takes as long as matching with it.
+  // Reject an oversized expression before compiling it, because compiling a large program is as slow as running it.
   if (estimatedSize(expression) > PROGRAM_SIZE_MAX) throw new ExpressionError('expression too large');
   try {
     const compiled = RE2JS.compile(expression);

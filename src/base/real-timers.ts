@@ -18,13 +18,14 @@ function isReal<Handle>(start: () => Handle, cancel: (handle: Handle) => void): 
 const nothing = (): void => undefined;
 
 /**
- * Returns the real `scheduler.wait` and `scheduler.yield`. They are used because test runners also fake the functions
- * of `node:timers`. node:test overrides `wait` on the `scheduler` object, so both are taken from its prototype.
+ * Returns the real `scheduler.wait` and `scheduler.yield`. Importing the timers from `node:timers` would not help,
+ * because test runners fake those too. node:test overrides `wait` on the `scheduler` object, so both functions are
+ * taken from the object's prototype.
  */
 function realScheduler() {
   const { scheduler } = process.getBuiltinModule('node:timers/promises');
   const prototype = Object.getPrototypeOf(scheduler) as typeof scheduler;
-  // Bun has these functions on the object itself.
+  // Bun defines these functions on the `scheduler` object, not on its prototype.
   const { wait, yield: yieldOnce } = typeof prototype.wait === 'function' ? prototype : scheduler;
   return { wait: wait.bind(scheduler), yield: yieldOnce.bind(scheduler) };
 }
@@ -70,7 +71,8 @@ export function realMonotonicClock(): () => number {
     const [seconds, nanoseconds] = hrtime();
     return seconds * 1000 + nanoseconds / 1e6;
   };
-  // A fake clock does not advance. Mistaking a coarse real clock for a fake one only costs a little speed.
+  // A clock that does not advance is assumed to be fake. A real clock with a coarse resolution may be mistaken for a
+  // fake, but that only selects the slightly slower fallback.
   const firstMs = monotonicMs();
   return monotonicMs() > firstMs ? monotonicMs : () => uptime() * 1000;
 }

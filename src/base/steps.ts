@@ -42,8 +42,8 @@ export function runTimeSliced<Result>(
 }
 
 /**
- * The number of items to process between two yields if processing one item is cheaper than reading the clock. At each
- * yield, `runTimeSliced` reads the clock and decides whether to pause.
+ * The number of items to process between two yields when the items are cheap. `runTimeSliced` reads the clock at each
+ * yield to decide whether to pause, and reading the clock costs more than processing one cheap item.
  */
 export const CHEAP_ITEMS_PER_STEP = 256;
 
@@ -67,9 +67,9 @@ export function* distinctInSteps<Item>(items: Iterable<Item>): Steps<Item[]> {
 }
 
 /**
- * Time-slices the processing of items whose cost is unknown and that are cheaper to handle in groups. Each step calls
- * `handle` with an iterable that yields at least one item and ends when the time budget is spent. `handle` must consume
- * the whole iterable before it returns.
+ * Processes items in time-sliced groups. Use it if the cost of an item is unknown and handling items in groups is
+ * cheaper than handling them one by one. Each step calls `handle` with an iterable that yields at least one item and
+ * ends when the time budget is spent. `handle` must consume the whole iterable before it returns.
  */
 export function* slicesInSteps<Item, Result>(
   items: readonly Item[],

@@ -1,5 +1,5 @@
-// The real clock, timer and random source. Only the entry points and the wiring import this file
-// (test/unit/tidy.test.ts).
+// The real clock, timer and random source. Only the entry points and the code that assembles a node import this file.
+// See test/unit/tidy.test.ts.
 import { randomBytes, randomInt } from 'node:crypto';
 import type { Clock, Timer } from './clock.ts';
 import type { Random } from './random.ts';
@@ -10,7 +10,7 @@ const startImmediate = realImmediate();
 
 export const systemClock: Clock = { nowMs: realWallClock(), monotonicMs: realMonotonicClock() };
 
-/** `setTimeout` fires immediately if the delay is longer than this. */
+/** The longest delay that `setTimeout` supports. With a longer delay, it fires immediately. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export const systemTimer: Timer = {

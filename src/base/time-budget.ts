@@ -26,8 +26,9 @@ export interface TimeBudgetOptions {
 const CALLBACKS_KEPT_MAX = 256;
 
 /**
- * A task that exceeds the budget by this much is treated as an overrun. Such a task evidently cannot be split, and its
- * caller's next task will probably take as long. See `nextIteration`.
+ * A task that exceeds the budget by at least this much counts as an overrun. Such a task apparently cannot be split,
+ * and the same caller's next task will probably take just as long. `nextIteration` therefore lets pending requests run
+ * first.
  */
 const OVERRUN_MS = 10;
 
@@ -35,7 +36,9 @@ export class TimeBudget {
   readonly #clock: Clock;
   readonly #nextIteration: (action: () => void) => void;
   readonly #limitMs: number;
-  /** When the budget of this iteration ends; null before its first task. */
+  /**
+   * The time at which the budget of this event-loop iteration ends, or null if no task has run in this iteration yet.
+   */
   #endMs: number | null = null;
   readonly #waiting: (() => void)[] = [];
   /** The number of scheduled `#runOne` calls. */
@@ -66,14 +69,15 @@ export class TimeBudget {
   }
 
   /**
-   * Resolves when a caller that found the budget spent may continue. If the last task exceeded the budget by
-   * `OVERRUN_MS` or more, the caller is queued only after the event loop has polled the sockets again. Requests that
-   * arrived during the long task therefore run before the caller's next task.
+   * A caller awaits this method when the budget is spent, and continues when the promise resolves. If the last task
+   * exceeded the budget by `OVERRUN_MS` or more, the caller is queued only after the event loop has polled the sockets
+   * again. Requests that arrived during the long task therefore run before the caller's next task.
    */
   nextIteration(): Promise<void> {
     const isOverrun = this.#endMs !== null && this.#clock.monotonicMs() >= this.#endMs + OVERRUN_MS;
     return new Promise((resolve) => {
-      // The first callback may still run in this iteration; the second always runs after the next poll.
+      // Two nested callbacks are needed. The outer callback may still run in this event-loop iteration, but the inner
+      // callback always runs after the sockets have been polled again.
       if (isOverrun) this.#nextIteration(() => this.#nextIteration(() => this.later(resolve)));
       else this.later(resolve);
     });

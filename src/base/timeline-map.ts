@@ -2,15 +2,16 @@
  * A map that can be read as of a past offset, and reverted to it.
  *
  * `SnapshotRegistry` holds snapshots in ascending order of `epoch`, which is an exclusive end offset. Taking a snapshot
- * is free. Each later change saves the old value in the newest snapshot, once per key:
+ * copies nothing. Instead, the first later change to each key saves the key's old value in the newest snapshot:
  *
  *     snapshot 10 { a: old value of a }   snapshot 20 { b: absent }   current { a, b }
  *
  * To read a key as of epoch E, search the snapshots from E on and take the first saved value. If no snapshot has saved
  * the key, its current value applies.
  *
- * Invariants: values are immutable, or timeline maps of the same registry themselves; reading at an epoch needs a
- * snapshot of exactly that epoch.
+ * Invariants:
+ * - A value is either immutable or another timeline map of the same registry.
+ * - A map can be read at an epoch only if a snapshot with exactly that epoch exists.
  */
 import { assert } from './assert.ts';
 
@@ -117,7 +118,7 @@ export class SnapshotRegistry {
   }
 }
 
-/** Reads take an optional `epoch`. Without it they see the current state. */
+/** The methods that read the map take an optional `epoch`. If it is omitted, they read the current state. */
 export class TimelineMap<K, V> {
   readonly #registry: SnapshotRegistry;
   readonly #current = new Map<K, V>();

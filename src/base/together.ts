@@ -1,9 +1,9 @@
 type Schedule = (action: () => void) => void;
 
 /**
- * Wraps `schedule` so that all pending actions run in order in one callback. Promise continuations therefore run only
- * after the last action. Running similar work back to back keeps its code in the CPU caches. An action that is added
- * during the callback runs in the next callback. Actions must not throw.
+ * Wraps `schedule` so that all pending actions run in order in one callback. This is faster, because running similar
+ * actions consecutively keeps their code in the CPU caches. Promise continuations run only after the last action. An
+ * action that is added during the callback runs in the next callback. Actions must not throw.
  */
 export function together(schedule: Schedule): Schedule {
   let waiting: (() => void)[] = [];

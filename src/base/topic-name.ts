@@ -35,7 +35,10 @@ function reasonInvalid(name: string): string | null {
   return null;
 }
 
-/** Returns the key shared by names that differ only in '.' and '_', or null if the name contains neither. */
+/**
+ * Returns a key that is equal for topic names that differ only by having '.' in place of '_'. Returns null if the name
+ * contains neither character.
+ */
 export function collisionName(name: string): string | null {
   return /[._]/.test(name) ? name.replaceAll('.', '_') : null;
 }

@@ -1,8 +1,8 @@
 import type { Random } from './random.ts';
 
 /**
- * Kafka writes a UUID as 22 characters of unpadded base64url over its 16 bytes; that text is also our in-memory form,
- * because it compares and hashes as a plain string and is what every tool prints.
+ * A UUID in Kafka's text form: its 16 bytes as 22 characters of unpadded base64url. Ottla also uses this form in
+ * memory, because a plain string is easy to compare and hash, and because every tool prints UUIDs this way.
  */
 export type Uuid = string;
 

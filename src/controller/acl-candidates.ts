@@ -2,7 +2,9 @@
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../base/steps.ts';
 import { type AclBinding, type AclFilter, PATTERN_TYPES, WILDCARD } from '../metadata/acl-binding.ts';
 
-/** Up to this number of filters, scanning is cheaper than grouping the ACLs. */
+/**
+ * The largest number of filters for which every ACL is scanned. With more filters, grouping the ACLs first is cheaper.
+ */
 const SCANNED_FILTERS_MAX = 16;
 
 /**

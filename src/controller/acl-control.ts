@@ -46,7 +46,10 @@ const MATCHES_MAX = 10 * RECORDS_PER_USER_OPERATION_MAX;
 
 export class AclControl {
   readonly #acls: TimelineMap<Uuid, AccessControlEntryRecord>;
-  /** The number of ACLs with each `bindingKey`. A log that another controller wrote may hold duplicates. */
+  /**
+   * The number of ACLs with each `bindingKey`. A count can exceed 1, because a log that another controller wrote may
+   * hold duplicate ACLs.
+   */
   readonly #counts: TimelineMap<string, number>;
 
   constructor(registry: SnapshotRegistry) {
@@ -54,7 +57,7 @@ export class AclControl {
     this.#counts = new TimelineMap(registry);
   }
 
-  /** One result per ACL, in order. Creating an ACL that exists succeeds and changes nothing. */
+  /** Returns one result per ACL, in order. Creating an ACL that already exists succeeds and changes nothing. */
   *create({ acls, newId }: CreateAclsCommand): Steps<ControlResult<readonly ControlFailure[]>> {
     const records: ControlRecord[] = [];
     const response: ControlFailure[] = [];

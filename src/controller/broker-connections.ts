@@ -36,7 +36,7 @@ export function presenceClientId({ brokerId, brokerEpoch }: BrokerOfEpoch): stri
 }
 
 export class BrokerConnections {
-  /** The open connections, keyed by the object that identifies each. */
+  /** The open connections, keyed by the `peer` object that is passed to `received`. */
   readonly #open = new Map<object, OpenConnection>();
   /**
    * The connections that have closed. Requests that were fully received are still dispatched after their connection

@@ -1,4 +1,7 @@
-/** Registrations of brokers and controllers, and their state: fenced, unfenced, in controlled shutdown. */
+/**
+ * Holds the registrations of brokers and controllers, and tracks whether each broker is fenced, unfenced or in
+ * controlled shutdown.
+ */
 
 import type { Offset } from '../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
@@ -26,7 +29,7 @@ import type { FeatureControl } from './feature-control.ts';
 export interface BrokerRegistration {
   readonly brokerId: number;
   readonly clusterId: string;
-  /** Changes every time the broker starts. */
+  /** A random id that changes every time the broker starts. */
   readonly incarnationId: Uuid;
   readonly listeners: readonly ListenerImage[];
   readonly supportedFeatures: Readonly<Record<string, SupportedVersions>>;
@@ -113,7 +116,10 @@ export class BrokerControl {
     return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
   }
 
-  /** Checks the broker epoch of a request, so that an earlier incarnation cannot act for the current one. */
+  /**
+   * Returns an error if a request has a stale broker epoch. The check prevents an earlier incarnation of the broker
+   * from acting on behalf of the current incarnation.
+   */
   epochProblem(brokerId: number, brokerEpoch: number): ControlFailure | null {
     const broker = this.#brokers.get(brokerId);
     if (broker === undefined) {
@@ -126,7 +132,10 @@ export class BrokerControl {
     return failure('STALE_BROKER_EPOCH', message);
   }
 
-  /** The directory to record for a new replica on this broker. A broker with several directories chooses one itself. */
+  /**
+   * Returns the log directory to record for a new replica on this broker. If the broker has several directories, the
+   * result is `UNASSIGNED_DIRECTORY`, because the broker chooses the directory itself.
+   */
   defaultDirectory(brokerId: number): Uuid {
     const logDirs = this.#brokers.get(brokerId)?.logDirs;
     // Before metadata.version 3.7-IV2, brokers register no directories.
@@ -139,7 +148,10 @@ export class BrokerControl {
     return logDirs.length === 0 || logDirs.some((directoryId) => cordonedLogDirs?.includes(directoryId) !== true);
   }
 
-  /** `hasValidSession` is true if the session of the currently registered incarnation has not expired. */
+  /**
+   * Returns the reason to reject a registration, or null. `hasValidSession` is true if the session of the currently
+   * registered incarnation has not expired.
+   */
   registrationProblem(registration: BrokerRegistration, hasValidSession: boolean): ControlFailure | null {
     if (registration.clusterId !== this.#clusterId) {
       const message =

@@ -18,8 +18,8 @@ interface Session {
   /** The last metadata offset that the broker has applied, or -1 until it reports one. */
   metadataOffset: Offset;
   /**
-   * The metadata offset that other brokers must reach to know that this broker's partitions have new leaders. Null
-   * unless the broker is in controlled shutdown.
+   * The metadata offset that the other brokers must replay before they know that this broker's partitions have new
+   * leaders. It is null unless this broker is in controlled shutdown.
    */
   shutdownOffset: Offset | null;
 }
@@ -33,7 +33,10 @@ export class BrokerSessions {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Gives every unfenced broker a full session. Called when this controller becomes active or was itself paused. */
+  /**
+   * Restarts the session timeout of every unfenced broker. It is called when this controller becomes active, and when
+   * the controller's process resumes after a pause.
+   */
   restart(brokers: Iterable<BrokerImage>, nowMs: number): void {
     const known = new Set<number>();
     for (const { brokerId, brokerEpoch, fenced } of brokers) {
@@ -68,8 +71,8 @@ export class BrokerSessions {
   }
 
   /**
-   * Keeps the session alive while a heartbeat is being handled. Call the returned function when the response is ready,
-   * which restarts the session timeout.
+   * Keeps the session alive while a heartbeat is being handled. Call the returned function when the response is ready.
+   * That call restarts the session timeout.
    */
   heartbeat(
     broker: { readonly brokerId: number; readonly brokerEpoch: BrokerEpoch },
@@ -104,15 +107,15 @@ export class BrokerSessions {
   }
 
   /**
-   * Records that the metadata records up to `offset` move leadership away from a stopping broker. Repeated calls for
-   * the same session are ignored.
+   * Saves `offset` as the end of the metadata records that move leadership away from a stopping broker. Only the first
+   * call in a session has an effect.
    */
   beginShutdown(brokerId: number, offset: Offset): void {
     const session = this.#sessions.get(brokerId);
     if (session !== undefined) session.shutdownOffset ??= offset;
   }
 
-  /** Whether every other active broker has replayed the records that moved leadership away from this one. */
+  /** Whether every other active broker has replayed the records that moved leadership away from `brokerId`. */
   othersKnowOfShutdown(brokerId: number, isActive: (brokerId: number) => boolean): boolean {
     const offset = this.#sessions.get(brokerId)?.shutdownOffset ?? null;
     if (offset === null) return false;

@@ -1,14 +1,14 @@
 /**
- * Partition folders are named after their topic, so on a case-insensitive file system, the default on macOS and
- * Windows, topics whose names differ only in case cannot both exist.
+ * Detects topic names that differ only in case. Two such topics cannot both exist on a case-insensitive file system,
+ * because partition directories are named after their topic. Such file systems are the default on macOS and Windows.
  */
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import { CLUSTER_METADATA_TOPIC, isInternalTopic } from '../base/topic-name.ts';
 import { type ControlFailure, failure } from './control-record.ts';
 
 /**
- * A fragment of the error message. A broker looks for it to distinguish a case collision from other
- * INVALID_TOPIC_EXCEPTION errors.
+ * A fragment of the error message for a case collision. A broker looks for this text to distinguish a case collision
+ * from other INVALID_TOPIC_EXCEPTION errors.
  */
 export const DIFFERS_IN_CASE = 'only in case';
 

@@ -41,7 +41,7 @@ export interface BrokerOfEpoch {
   readonly brokerEpoch: BrokerEpoch;
 }
 
-/** Each kind of command with its parameters and its response. */
+/** Maps each kind of command to its parameters and its response. */
 export interface CommandTable {
   createTopics: {
     readonly command: CreateTopicsCommand;
@@ -119,7 +119,10 @@ export interface CommandTable {
     readonly command: BrokerOfEpoch & { readonly cordonedLogDirs: readonly Uuid[] };
     readonly response: ControlFailure;
   };
-  /** Begins a controlled shutdown. The broker's partitions get other leaders where possible, or else none. */
+  /**
+   * Begins a controlled shutdown. Each partition that the broker leads gets another leader if possible, and otherwise
+   * becomes leaderless.
+   */
   controlledShutdown: { readonly command: BrokerOfEpoch; readonly response: ControlFailure };
   fenceBroker: { readonly command: BrokerOfEpoch; readonly response: ControlFailure };
   brokerHeartbeat: {
@@ -144,7 +147,7 @@ export interface CommandTable {
   electLeaders: {
     readonly command: {
       readonly election: ElectionKind;
-      /** Null selects every partition. */
+      /** The partitions for which to hold elections. Null selects every partition. */
       readonly topicPartitions: ElectLeadersRequest['topicPartitions'];
     };
     readonly response: readonly ElectionResults[];

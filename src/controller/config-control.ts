@@ -23,7 +23,7 @@ export const configOperation = { set: 0, delete: 1, append: 2, subtract: 3 } as 
 export interface ConfigChange {
   readonly name: string;
   readonly configOperation: number;
-  /** Null for a deletion. */
+  /** The new value, or null to delete the config. */
   readonly value: string | null;
 }
 
@@ -89,7 +89,10 @@ export class ConfigControl {
     );
   }
 
-  /** Applies all changes to one resource, or none. `isNew` is true if the same batch creates the resource. */
+  /**
+   * Applies the changes to one resource atomically. `isNew` is true if the resource is created in the same batch of
+   * records.
+   */
   incrementalAlter(
     resource: ConfigResource,
     changes: readonly ConfigChange[],
@@ -102,8 +105,8 @@ export class ConfigControl {
     for (const change of changes) {
       const value = this.#newValue(kind, current, change);
       if (typeof value === 'object' && value !== null) return value;
-      // A broker config is written even if its value is unchanged. The record makes the broker reload it, which is how
-      // passwords and key stores are refreshed (KAFKA-14136).
+      // A broker config is written even if its value is unchanged. The record makes the broker reload the config, which
+      // is how passwords and key stores are refreshed (KAFKA-14136).
       if (value !== (current.get(change.name) ?? null) || kind === 'broker') altered.set(change.name, value);
     }
     const target = new Map(current);
@@ -189,7 +192,8 @@ export class ConfigControl {
     const records = [...change.altered].map(([name, value]) =>
       newControlRecord(configRecord, 0, { ...resource, name, value }),
     );
-    // The ELR was computed with the old min.insync.replicas, so it must be cleared (KIP-966).
+    // The eligible leader replicas (ELR) were computed with the old min.insync.replicas, so they must be cleared
+    // (KIP-966).
     if (change.altered.has(MIN_INSYNC_REPLICAS) && this.#options.features.eligibleLeaderReplicasEnabled) {
       const topicName = kind === 'topic' ? resource.resourceName : '';
       records.push(newControlRecord(clearElrRecord, 0, { topicName }));
@@ -216,7 +220,8 @@ export class ConfigControl {
     for (const [name, value] of altered) {
       if (resource.resourceType === configResourceType.broker) {
         const isMinimum = name === MIN_INSYNC_REPLICAS && features.eligibleLeaderReplicasEnabled;
-        // With ELR, min.insync.replicas must be set for the cluster and must not be set per broker (KIP-966).
+        // If ELR is enabled, min.insync.replicas must have a cluster-wide value and must not be set per broker
+        // (KIP-966).
         if (isMinimum && resource.resourceName !== CLUSTER_DEFAULT) {
           return invalid(
             'Broker-level values of min.insync.replicas conflict with eligible leader replicas (ELR). ' +

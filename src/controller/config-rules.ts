@@ -4,7 +4,10 @@
  */
 import type { ErrorName } from '../wire/errors.ts';
 
-/** The available quotas depend on the kind of entity: users and client ids, or IP addresses. */
+/**
+ * The kind of a quota entity, which determines the available quotas. `client` covers users and client ids, and `ip`
+ * covers IP addresses.
+ */
 export type QuotaEntityKind = 'client' | 'ip';
 
 export type ConfigResourceKind = 'topic' | 'broker' | 'group' | 'client-metrics';
@@ -28,11 +31,14 @@ export interface ConfigRules {
     configs: ReadonlyMap<string, string | null>,
     existing: ReadonlyMap<string, string>,
   ): { readonly error: ErrorName; readonly message: string } | null;
-  /** False for an obsolete config that old records may contain, such as a topic's `message.format.version`. */
+  /**
+   * Whether the config is defined. Old records may contain obsolete configs that are not, such as a topic's
+   * `message.format.version`.
+   */
   isKnown(resourceType: number, name: string): boolean;
-  /** Whether APPEND and SUBTRACT make sense for the key. */
+  /** Whether the config's value is a list, so that the APPEND and SUBTRACT operations can be applied to it. */
   isList(kind: ConfigResourceKind, name: string): boolean;
-  /** Returns the default value, to which APPEND and SUBTRACT apply if the config is not set. */
+  /** Returns the config's default value. If the config is not set, APPEND and SUBTRACT start from this value. */
   defaultText(kind: ConfigResourceKind, name: string): string | null;
   /** The type of a client quota, or null if there is no such quota. */
   quotaType(kind: QuotaEntityKind, key: string): 'SHORT' | 'INT' | 'LONG' | 'DOUBLE' | null;
@@ -55,6 +61,6 @@ export interface ControllerSettings {
    * brokers use the same kind of file system.
    */
   readonly ignoresCase: boolean;
-  /** Returns all configs of a topic with these overrides, for the CreateTopics response. */
+  /** Returns every config that a topic would have with these overrides. The CreateTopics response reports them. */
   effectiveTopicConfigs(overrides: ReadonlyMap<string, string>): readonly EffectiveTopicConfig[];
 }

@@ -4,8 +4,8 @@ import { decodeMetadataRecord, encodeMetadataRecord, type MetadataRecord } from 
 import type { InputOf, MessageSchema } from '../wire/schema.ts';
 
 /**
- * `record` is decoded from `bytes`, so replaying a new record has exactly the same effect as replaying it from the log
- * after a restart.
+ * A metadata record in both encoded and decoded form. `record` is decoded from `bytes`, so replaying a new record has
+ * exactly the same effect as replaying it from the log after a restart.
  */
 export interface ControlRecord {
   readonly bytes: Buffer;
@@ -62,8 +62,8 @@ export class OperationTooLargeError extends Error {
 }
 
 /**
- * Adds to the records of a user operation. Throws as soon as there are too many, because processing the rest of the
- * request would block all other commands.
+ * Appends `more` to the records of a user operation. Throws as soon as the operation has too many records, because
+ * processing the rest of the request would block all other commands.
  */
 export function addRecords(records: ControlRecord[], more: readonly ControlRecord[]): void {
   if (records.length + more.length > RECORDS_PER_USER_OPERATION_MAX) throw new OperationTooLargeError();

@@ -85,7 +85,7 @@ export class ControllerMachine {
   readonly acls: AclControl;
   readonly scramCredentials: ScramControl;
   readonly tokens: TokenControl;
-  /** Offset of the BeginTransaction record of an open transaction; null when none is open. */
+  /** The offset of the BeginTransactionRecord of the open metadata transaction, or null if no transaction is open. */
   #transactionStartOffset: Offset | null = null;
 
   constructor({ nodeId, clusterId, rules, policies, settings }: ControllerMachineOptions) {
@@ -130,7 +130,10 @@ export class ControllerMachine {
     this.#registry.take(endOffset);
   }
 
-  /** Restores the state at `endOffset`. Since that offset, every replay must have been preceded by `takeSnapshot`. */
+  /**
+   * Restores the state at `endOffset`. This works only if `takeSnapshot` was called before each replay of records from
+   * that offset on.
+   */
   revertTo(endOffset: Offset): void {
     const snapshot = this.#registry.oldestFrom(endOffset);
     // If there is no such snapshot, nothing has been replayed since that offset.
@@ -234,7 +237,7 @@ export class ControllerMachine {
     return problem === null ? null : { records: [], response: problem, append: 'batches' };
   }
 
-  /** Throws if a user operation has more records than fit in its single batch. */
+  /** Throws if a user operation has too many records to be appended as one batch. */
   #limited<R>(result: ControlResult<R>): ControlResult<R> {
     if (result.records.length > RECORDS_PER_USER_OPERATION_MAX) throw new OperationTooLargeError();
     return result;

@@ -74,9 +74,12 @@ export interface ControllerOptions {
   readonly bootstrapRecords: readonly Buffer[];
 }
 
-/** A command with at most this many records is appended in the event-loop iteration that handled it. */
+/**
+ * The threshold for time-slicing an append. A command with at most this many records is appended in the same event-loop
+ * iteration in which it was handled.
+ */
 const RECORDS_PER_ITERATION_MAX = 1000;
-/** The mutation quota for changes that the broker makes on its own behalf. */
+/** An unlimited mutation quota, for changes that the broker makes on its own behalf. */
 const noQuota: MutationQuota = { take: () => true };
 
 /** Hooks that run synchronously around the append of a command's records. */
@@ -102,7 +105,10 @@ export class Controller {
   #publishedOffset: Offset = -1;
   /** The commands that wait for their records to be published, in order of `lastOffset`. */
   #waiting: Waiting[] = [];
-  /** Resolves when the current time-sliced command is appended or fails. Null if there is no such command. */
+  /**
+   * Resolves when the current time-sliced command has appended its records or has failed. It is null if no such command
+   * is running.
+   */
   #handling: Promise<void> | null = null;
 
   constructor(options: ControllerOptions) {
@@ -122,7 +128,7 @@ export class Controller {
 
   // ---- called by the metadata quorum
 
-  /** Notes that the records which this active controller appended are committed up to `lastOffset`. */
+  /** Called when the records that this controller appended are committed up to `lastOffset`. */
   committed(lastOffset: Offset): void {
     this.#machine.forgetBelow(lastOffset + 1);
   }
@@ -194,7 +200,7 @@ export class Controller {
 
   // ---- commands
 
-  /** One result per topic, in the order of `topics`. */
+  /** Returns one result per topic, in the order of `topics`. */
   async createTopics(command: {
     readonly topics: readonly CreatableTopic[];
     readonly validateOnly: boolean;
@@ -208,7 +214,7 @@ export class Controller {
     return this.#run({ kind: 'createTopics', topics, validateOnly, randomValues, mutationQuota });
   }
 
-  /** Returns one result per topic id, which is NONE if the topic was deleted. */
+  /** Returns one result per topic id. The result is NONE if the topic was deleted. */
   async deleteTopics(command: {
     readonly topicIds: readonly Uuid[];
     readonly mutationQuota?: MutationQuota;
@@ -217,7 +223,7 @@ export class Controller {
     return this.#run({ kind: 'deleteTopics', topicIds, mutationQuota });
   }
 
-  /** One result per topic name. */
+  /** Returns one result per topic name. */
   async createPartitions(command: {
     readonly topics: readonly CreatePartitionsTopic[];
     readonly validateOnly: boolean;
@@ -233,7 +239,7 @@ export class Controller {
     });
   }
 
-  /** One result per resource, in order. */
+  /** Returns one result per resource, in order. */
   async incrementalAlterConfigs(
     resources: CommandTable['incrementalAlterConfigs']['command']['resources'],
     options: { readonly validateOnly: boolean },
@@ -241,7 +247,7 @@ export class Controller {
     return this.#run({ kind: 'incrementalAlterConfigs', resources, validateOnly: options.validateOnly });
   }
 
-  /** One result per resource, in order. */
+  /** Returns one result per resource, in order. */
   async alterConfigs(
     resources: CommandTable['alterConfigs']['command']['resources'],
     options: { readonly validateOnly: boolean },
@@ -249,7 +255,7 @@ export class Controller {
     return this.#run({ kind: 'alterConfigs', resources, validateOnly: options.validateOnly });
   }
 
-  /** One result per entity. */
+  /** Returns one result per quota entity. */
   async alterClientQuotas(
     entries: readonly ClientQuotaAlteration[],
     options: { readonly unknownHosts: ReadonlySet<string>; readonly validateOnly: boolean },
@@ -258,7 +264,7 @@ export class Controller {
     return this.#run({ kind: 'alterClientQuotas', entries, ...options });
   }
 
-  /** One result per user. */
+  /** Returns one result per user. */
   async alterScramCredentials({
     deletions,
     upsertions,
@@ -275,12 +281,12 @@ export class Controller {
     return this.#run({ kind: 'changeTokenExpiry', ...change, nowMs: this.#options.clock.nowMs() });
   }
 
-  /** One result per ACL, in order. */
+  /** Returns one result per ACL, in order. */
   async createAcls(acls: readonly AclBinding[]): Promise<readonly ControlFailure[]> {
     return this.#run({ kind: 'createAcls', acls, newId: () => randomUuid(this.#options.random) });
   }
 
-  /** One result per filter, in order. */
+  /** Returns one result per filter, in order. */
   async deleteAcls(filters: readonly AclFilter[]): Promise<readonly DeleteAclsResult[]> {
     return this.#run({ kind: 'deleteAcls', filters });
   }
@@ -312,18 +318,19 @@ export class Controller {
 
   /**
    * Whether the broker's previous incarnation has stopped even though its session is still valid. This happens, for
-   * example, after all nodes were stopped or killed together. Either of two facts shows that it has stopped.
+   * example, after all nodes were stopped or killed together. The previous incarnation counts as stopped in two cases:
    *
-   * First, the new incarnation may present the previous broker epoch, which only a clean shutdown saves.
-   *
-   * Second, the new incarnation may have the same log directories, which a running broker keeps locked. The directories
-   * could also be copies, so this fact counts only if the previous incarnation has not contacted this controller.
+   * 1. The new incarnation presents the previous broker epoch. A broker saves its epoch only during a clean shutdown.
+   * 2. The new incarnation has the same log directories, which a running broker would keep locked. However, the
+   *    directories could be copies, so this case applies only if the previous incarnation has not contacted this
+   *    controller.
    */
   #hasPreviousIncarnationStopped({ brokerId, previousBrokerEpoch, logDirs }: BrokerRegistration): boolean {
     const previous = this.#machine.brokers.broker(brokerId);
     if (previous === undefined || previous.brokerEpoch === previousBrokerEpoch) return true;
     if (this.#sessions.hadContact(brokerId) || previous.logDirs.length === 0) return false;
-    // Check the connections too, because a newly elected controller has not yet had heartbeats even from live brokers.
+    // A newly elected controller may not have received a heartbeat from a live broker yet, so also check whether the
+    // previous incarnation has an open connection.
     if (this.#options.isBrokerConnected(previous)) return false;
     return previous.logDirs.every((directoryId) => logDirs.includes(directoryId));
   }
@@ -332,12 +339,14 @@ export class Controller {
     return this.#run({ kind: 'registerController', registration });
   }
 
-  /** Unfences a broker that is ready, and elects it for the leaderless partitions that it can lead. */
+  /**
+   * Unfences a broker that is ready, and makes it the leader of the leaderless partitions that it is eligible to lead.
+   */
   async unfenceBroker(broker: BrokerOfEpoch & { readonly cordonedLogDirs: readonly Uuid[] }): Promise<ControlFailure> {
     return this.#run({ kind: 'unfenceBroker', ...broker });
   }
 
-  /** Moves leadership away from a broker that wants to stop; `fenceBroker` follows when it has stopped serving. */
+  /** Moves leadership away from a broker that wants to stop. Call `fenceBroker` once the broker has stopped serving. */
   async controlledShutdown(broker: BrokerOfEpoch): Promise<ControlFailure> {
     return this.#run({ kind: 'controlledShutdown', ...broker });
   }
@@ -425,8 +434,8 @@ export class Controller {
   // ---- called by the periodic tasks
 
   /**
-   * Restarts every broker's session timeout. Called when this controller becomes active or its process was paused,
-   * because missed heartbeats are then not the brokers' fault.
+   * Restarts every broker's session timeout. It is called when this controller becomes active, and when its process
+   * resumes after a pause. In both cases, the controller could not receive the heartbeats that live brokers sent.
    */
   restartSessions(): void {
     this.#sessions.restart(this.#machine.brokers.brokers(), this.#nowMs());
@@ -447,8 +456,8 @@ export class Controller {
   }
 
   /**
-   * Fences a broker whose process has exited, without waiting for its session to expire. If the broker sends another
-   * heartbeat after all, it is unfenced.
+   * Fences a broker whose process has exited, without waiting for its session to expire. If the broker turns out to be
+   * alive, its next heartbeat unfences it.
    */
   async brokerIsDown({ brokerId, brokerEpoch }: BrokerOfEpoch): Promise<void> {
     const broker = this.#machine.brokers.broker(brokerId);
@@ -474,8 +483,8 @@ export class Controller {
   }
 
   /**
-   * Appends a NoOpRecord and resolves when it is published. Callers should wait for that, because appending another
-   * NoOpRecord is useless while the previous one is uncommitted.
+   * Appends a NoOpRecord and resolves when the record is published. Callers should await the result before calling
+   * again, because a second NoOpRecord is useless while the first is uncommitted.
    */
   async writeNoOp(): Promise<false> {
     return this.#run({ kind: 'writeNoOp' });
@@ -502,7 +511,7 @@ export class Controller {
     if (!this.active) throw notController();
     const leaderEpoch = this.#leaderEpoch;
     const steps = this.#commandSteps(this.#machine.steps(typeof command === 'function' ? command() : command), around);
-    // Abandon the command if the leadership changes, because the state that it has read may then be reverted.
+    // Abandon the command if the quorum leader changes, because the state that the command has read may be reverted.
     const isWanted = (): boolean => this.active && this.#leaderEpoch === leaderEpoch;
     const handled = runTimeSliced(steps, this.#options.timeBudget, isWanted);
     const appended = handled instanceof Promise ? await this.#exclusively(handled) : handled;
@@ -511,7 +520,7 @@ export class Controller {
     return appended.response;
   }
 
-  /** Blocks other commands until this one is appended or fails. */
+  /** Blocks other commands until the given command has appended its records or has failed. */
   async #exclusively<T>(handled: Promise<T>): Promise<T> {
     let release!: () => void;
     this.#handling = new Promise((resolve) => {
@@ -575,9 +584,9 @@ export class Controller {
       for (const [index, { record }] of records.entries()) this.#machine.replay(record, baseOffset + index);
       const appended = log.append(prepared, leaderEpoch);
       assert(appended.baseOffset === baseOffset, `appended at ${appended.baseOffset}, replayed at ${baseOffset}`);
-      // A lost append needs no handling here. The quorum deactivates this controller, which fails the commands in
-      // `#waiting`. Appends are routinely lost when a leader stops or is replaced, so the log level is debug. If the
-      // quorum itself fails, the code that detects the failure logs it.
+      // An append that fails to commit needs no handling here, because the quorum then deactivates this controller, and
+      // deactivation fails the commands in `#waiting`. Such failures are routine when a leader stops or is replaced, so
+      // they are logged at debug level. A failure of the quorum itself is logged by the code that detects it.
       appended.committed.catch((error: unknown) => {
         this.#options.logger.debug('records were not committed', { baseOffset, error: String(error) });
       });

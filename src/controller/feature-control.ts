@@ -22,7 +22,7 @@ export type UpgradeType = 'upgrade' | 'safe downgrade' | 'unsafe downgrade' | 'u
 
 export interface FeatureUpdate {
   readonly name: string;
-  /** 0 removes the feature. */
+  /** The requested feature level. Level 0 disables the feature. */
   readonly level: number;
   readonly upgradeType: UpgradeType;
 }
@@ -34,7 +34,7 @@ export interface FeatureNode {
   readonly supportedFeatures: ReadonlyMap<string, SupportedVersions>;
 }
 
-/** The cluster state, other than the current feature levels, that an update is validated against. */
+/** The cluster state that is needed, in addition to the current feature levels, to validate an update. */
 export interface FeatureUpdateContext {
   readonly nodeId: number;
   readonly kraft: Omit<KraftVersion, 'raise'>;
@@ -83,8 +83,9 @@ export class FeatureControl {
       const problem = this.#problem(update, proposed, context);
       if (problem !== null) return problem;
       const { name, level: featureLevel, upgradeType } = update;
-      // kraft.version is stored in a control record, not a metadata record. As in Apache Kafka, a NoOpRecord makes the
-      // response wait until that control record is committed.
+      // kraft.version is stored in a control record, not a metadata record. As in Apache Kafka, a NoOpRecord is
+      // appended after the control record. The response waits for the NoOpRecord, so it is sent only after both are
+      // committed.
       if (name !== KRAFT_VERSION) records.push(newControlRecord(featureLevelRecord, 0, { name, featureLevel }));
       else if (upgradeType === 'upgrade') records.push(newControlRecord(noOpRecord, 0, {}));
     }

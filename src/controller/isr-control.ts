@@ -22,7 +22,7 @@ type ResponsePartition = ResponseTopic['partitions'][number];
 
 interface MemberOfIsr {
   readonly brokerId: number;
-  /** -1 if the request does not include it. */
+  /** The member's broker epoch, or -1 if the request does not include it. */
   readonly brokerEpoch: number;
 }
 
@@ -41,7 +41,7 @@ export class IsrControl {
     this.#partitions = options.partitions;
   }
 
-  /** The caller has checked the broker epoch. */
+  /** Handles AlterPartition. The caller has already checked the broker epoch. */
   *alterPartitions(
     brokerId: number,
     topics: readonly RequestedTopic[],

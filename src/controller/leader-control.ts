@@ -1,11 +1,13 @@
-/** Leader elections that a client or a timer triggers: ElectLeaders, leader rebalancing and unclean elections. */
+/** Handles ElectLeaders requests, and holds the periodic preferred and unclean leader elections. */
 import type { Steps } from '../base/steps.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
 import { type ControlFailure, type ControlRecord, type ControlResult, failure, succeeded } from './control-record.ts';
 import type { PartitionControl } from './partition-control.ts';
 import type { TopicControl } from './topic-control.ts';
 
-/** The maximum number of elections in one pass, as in Apache Kafka. The limit lets other commands run in between. */
+/**
+ * The maximum number of elections in one pass, as in Apache Kafka. The limit lets other commands run between passes.
+ */
 export const ELECTIONS_PER_PASS_MAX = 1_000;
 
 const electionNotNeeded = failure('ELECTION_NOT_NEEDED', 'The partition already has a suitable leader.');
@@ -34,7 +36,10 @@ export class LeaderControl {
     this.#partitions = options.partitions;
   }
 
-  /** A null `topicPartitions` selects every partition, and the response then omits those that need no election. */
+  /**
+   * Handles ElectLeaders. If `topicPartitions` is null, every partition is selected, and the response omits the
+   * partitions that need no election.
+   */
   *electLeaders(
     election: ElectionKind,
     topicPartitions: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null,
@@ -74,8 +79,8 @@ export class LeaderControl {
   }
 
   /**
-   * Elects the preferred replica of each partition if that replica is in the ISR. The response is true if more
-   * elections may be needed.
+   * Makes the preferred replica the leader of each partition in which that replica is in the ISR. The response is true
+   * if more elections may be needed.
    */
   balanceLeaders(): ControlResult<boolean> {
     return this.#electionPass((topic, partitionId, partition) => {

@@ -11,7 +11,7 @@ export interface MetadataLog {
    * leader in `leaderEpoch`.
    */
   append(prepared: PreparedMetadata, leaderEpoch: LeaderEpoch): AppendedMetadata;
-  /** Builds the batch for `append`, a few hundred records per step. */
+  /** Builds the batch to pass to `append`. The work is time-sliced, with a few hundred records in each step. */
   prepare(records: readonly Buffer[]): Steps<PreparedMetadata>;
   readonly kraft: KraftVersion;
 }
@@ -42,7 +42,7 @@ export interface KraftVersion {
 
 export interface AppendedMetadata {
   readonly baseOffset: Offset;
-  /** Inclusive. */
+  /** The offset of the last appended record. */
   readonly lastOffset: Offset;
   readonly committed: Promise<void>;
 }

@@ -3,6 +3,9 @@
  * is not part of the replicated state.
  */
 export interface MutationQuota {
-  /** Charges the quota. Returns false if it is exceeded, in which case the change must not be made. */
+  /**
+   * Charges `partitionCount` partitions to the quota. Returns false if the quota is exceeded, in which case the change
+   * must not be made.
+   */
   take(partitionCount: number): boolean;
 }

@@ -17,8 +17,10 @@ import { type ControlRecord, newControlRecord } from './control-record.ts';
 import { completedReassignment } from './reassignment.ts';
 
 /**
- * `online` keeps the current leader if it may still lead. `preferred` chooses the first replica if it may lead.
- * `unclean` falls back to any available replica.
+ * The kind of leader election:
+ * - `online` keeps the current leader if that broker is still eligible to lead.
+ * - `preferred` chooses the first replica in the assignment if that replica is eligible to lead.
+ * - `unclean` elects any available replica if no clean election is possible.
  */
 export type Election = 'online' | 'preferred' | 'unclean';
 
@@ -64,7 +66,7 @@ interface Draft {
   elr: readonly number[];
 }
 
-/** Null when nothing changes. */
+/** Returns the PartitionChangeRecord that applies `target` to the partition, or null if nothing changes. */
 export function partitionChange(situation: PartitionSituation, target: PartitionTarget): ControlRecord | null {
   const { partition, topicId, partitionId, metadataVersion, eligibleLeaderReplicasEnabled } = situation;
   const draft = draftOf(partition, target);
@@ -86,7 +88,7 @@ export function partitionChange(situation: PartitionSituation, target: Partition
   if (!eligibleLeaderReplicasEnabled) draft.elr = [];
 
   // If ELR is disabled, the ISR never becomes empty. Its last members stay in it even when they are offline, because
-  // nothing else records which replicas have all committed data.
+  // the ISR is then the only record of which replicas hold all committed data.
   const mayEmpty = draft.isr.length > 0 || eligibleLeaderReplicasEnabled;
   const isrChanges = mayEmpty && !sameElements(draft.isr, partition.isr);
   const shrinks = isrChanges && partition.isr.some((replica) => !draft.isr.includes(replica));
@@ -113,7 +115,7 @@ export function partitionChange(situation: PartitionSituation, target: Partition
   return newControlRecord(partitionChangeRecord, partitionRecordVersion(metadataVersion), record);
 }
 
-/** A record that changes nothing has only `partitionId`, `topicId` and `leader`. */
+/** The number of fields in a record that changes nothing. Those fields are `partitionId`, `topicId` and `leader`. */
 const FIELDS_OF_NO_CHANGE = 3;
 
 /** Applies the target to the partition, and completes its reassignment if possible. */
@@ -180,9 +182,10 @@ function elect(situation: PartitionSituation, draft: Draft, election: Election):
 }
 
 /**
- * Returns the new `lastKnownElr`, or an empty object if it is unchanged. The last leader is recorded as soon as the
- * partition becomes leaderless, even if the ISR is not empty yet. Replicas that cannot lead may stay in the ISR for a
- * while, and by the time they leave it, the partition state would not show who led last.
+ * Returns the new `lastKnownElr`, or an empty object if it is unchanged. The last leader is saved as soon as the
+ * partition becomes leaderless, even if the ISR is not empty yet. Waiting for an empty ISR would be too late: replicas
+ * that cannot lead may stay in the ISR for a while, and a leaderless partition does not otherwise store its last
+ * leader.
  */
 function lastKnownLeader(
   { partition, eligibleLeaderReplicasEnabled }: PartitionSituation,
@@ -192,7 +195,7 @@ function lastKnownLeader(
   if (!eligibleLeaderReplicasEnabled || leader === partition.leader) return {};
   const isKnown = partition.lastKnownElr.length > 0;
   if (leader !== NO_LEADER) return isKnown ? { lastKnownElr: [] } : {};
-  // Cancelling a reassignment may remove the leader from the replicas.
+  // Cancelling a reassignment may remove the leader from the replicas. Such a broker is not saved as the last leader.
   return isKnown || !replicas.includes(partition.leader) ? {} : { lastKnownElr: [partition.leader] };
 }
 

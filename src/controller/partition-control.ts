@@ -35,7 +35,10 @@ export class PartitionControl {
     this.#isActive = (brokerId) => options.brokers.isActive(brokerId);
   }
 
-  /** Returns null if nothing changes. A leader must satisfy `mayLead` and have its replica in an online directory. */
+  /**
+   * Returns the record that applies `target` to a partition, or null if nothing changes. A broker can be the leader
+   * only if it satisfies `mayLead` and its replica is in an online directory.
+   */
   change(
     topic: TopicState,
     partitionId: number,
@@ -63,7 +66,7 @@ export class PartitionControl {
     );
   }
 
-  /** Returns `unclean` if the topic allows unclean leader elections. */
+  /** Returns the kind of election to hold: `unclean` if the topic allows unclean elections, and otherwise `online`. */
   automaticElection(topicName: string): 'online' | 'unclean' {
     return this.#options.configs.uncleanLeaderElectionEnabled(topicName) ? 'unclean' : 'online';
   }
@@ -104,7 +107,7 @@ export class PartitionControl {
     return records;
   }
 
-  /** Removes the replicas in the broker's failed directories from their ISRs. */
+  /** Removes the broker from the ISR of each partition whose replica is in one of the failed `directories`. */
   *directoriesLeave(brokerId: number, directories: readonly Uuid[]): Steps<ControlRecord[]> {
     return yield* this.#replicasLeave(brokerId, (partition) => {
       const directory = partition.directories[partition.replicas.indexOf(brokerId)];
@@ -161,7 +164,10 @@ export class PartitionControl {
     return records;
   }
 
-  /** Holds elections for leaderless partitions with the broker as a candidate. A preceding record must unfence it. */
+  /**
+   * Holds elections for the leaderless partitions, and treats `brokerId` as active in those elections. The caller must
+   * put the record that unfences the broker before the returned records.
+   */
   *brokerJoins(brokerId: number): Steps<ControlRecord[]> {
     const records: ControlRecord[] = [];
     for (const [topic, partitionId, partition] of this.#partitions()) {

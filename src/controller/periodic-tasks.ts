@@ -37,7 +37,10 @@ export interface ControllerTasksOptions {
   readonly logger: Logger;
 }
 
-/** Sessions are checked this many times per timeout, so a broker is fenced at most an eighth of a timeout late. */
+/**
+ * The number of session checks per session timeout. With 8 checks, a broker is fenced at most an eighth of the timeout
+ * after its session expires.
+ */
 const CHECKS_PER_SESSION = 8;
 
 export class ControllerTasks {

@@ -1,13 +1,13 @@
 /**
- * Hooks with which a program that embeds a broker validates new topics and config changes, like Apache Kafka's
- * CreateTopicPolicy (KIP-108) and AlterConfigPolicy (KIP-133). A policy rejects a request by throwing. The client then
- * gets POLICY_VIOLATION with the error's message.
+ * Hooks that let a program which embeds a broker validate new topics and config changes. They correspond to Apache
+ * Kafka's CreateTopicPolicy (KIP-108) and AlterConfigPolicy (KIP-133). A policy rejects a request by throwing. The
+ * client then gets POLICY_VIOLATION with the error's message.
  */
 import type { ConfigResourceKind } from './config-rules.ts';
 
 export interface NewTopic {
   readonly name: string;
-  /** Null if the client assigns the replicas itself. */
+  /** The number of partitions, or null if the client assigns the replicas itself. */
   readonly partitions: number | null;
   readonly replicationFactor: number | null;
   /** The broker ids of each partition, or null if the controller places the replicas. */

@@ -1,7 +1,8 @@
 /**
  * Client quotas, which limit the load that a client may put on each broker (KIP-546, KIP-612).
  *
- * An entity is a user, a client id, a user with a client id, or an IP address. A null name means that type's default.
+ * A quota applies to an entity, which is a user, a client id, a combination of both, or an IP address. An entity with a
+ * null name is the default for its type.
  */
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import { type ClientQuotaImage, type QuotaEntityPart, quotaEntityKey } from '../metadata/metadata-image.ts';
@@ -23,7 +24,7 @@ export interface AlterClientQuotasResult extends ControlFailure {
   readonly entity: readonly QuotaEntityPart[];
 }
 
-/** The entity types in Java's HashMap order, which is their order in Apache Kafka's records and responses. */
+/** The entity types, in the order in which Apache Kafka lists them in records and responses (Java's HashMap order). */
 const ENTITY_TYPES = ['client-id', 'user', 'ip'];
 const SHORT_MAX = 2 ** 15 - 1;
 const INT_MAX = 2 ** 31 - 1;
@@ -48,7 +49,7 @@ export class QuotaControl {
   }
 
   /**
-   * Returns one result per entity, in request order. All changes to an entity are applied, or none. `unknownHosts`
+   * Returns one result per entity, in request order. The changes to each entity are applied atomically. `unknownHosts`
    * holds the names of ip entities that do not resolve to an address.
    */
   alter(
@@ -66,7 +67,8 @@ export class QuotaControl {
         repeated ||= changes.has(op.key);
         changes.set(op.key, op.remove ? null : op.value);
       }
-      // As in Apache Kafka, the first entry for a repeated entity still takes effect, but the response is an error.
+      // If a request repeats an entity, the response for that entity is an error. As in Apache Kafka, the entity's
+      // first entry still takes effect.
       const altered = repeated
         ? invalid(`The request names the entity ${entityText(entity)}, or one of its quotas, more than once.`)
         : this.#alterEntity(entity, changes, unknownHosts);

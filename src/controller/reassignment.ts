@@ -14,12 +14,13 @@ export interface Reassignment {
 }
 
 /**
- * Starts a reassignment to `target`, replacing any reassignment that is in progress. Replicas that the old reassignment
- * was adding stay in `addingReplicas` if `target` includes them, so a cancellation still restores the original
- * assignment.
+ * Starts a reassignment to `target`, replacing any reassignment that is in progress. If `target` includes a replica
+ * that the old reassignment was adding, that replica stays in `addingReplicas`. A later cancellation therefore still
+ * restores the original assignment.
  *
- * Apache Kafka differs: if the new `addingReplicas` or `removingReplicas` is empty, it keeps the old list. It may then
- * remove a replica that is in the target, or wait for a replica that it is removing to catch up.
+ * Apache Kafka differs: if the new `addingReplicas` or `removingReplicas` is empty, Kafka keeps the old list. As a
+ * result, Kafka may remove a replica that is in the target, or wait for a replica to catch up although that replica is
+ * being removed.
  */
 export function newReassignment(current: Reassignment, target: readonly number[]): Reassignment {
   const ascending = (a: number, b: number): number => a - b;

@@ -1,4 +1,4 @@
-/** The deadline for a starting node to register with the active controller, and the error if it cannot. */
+/** The deadline for a starting node to register with the active controller, and the error for a failed registration. */
 
 /** The controller rejected this node's registration, or no controller responded in time. */
 export class RegistrationError extends Error {

@@ -79,7 +79,7 @@ function placePartition(racks: readonly Rack[], firstRack: number, replicationFa
     }
     leaderRack = (leaderRack + 1) % racks.length;
   }
-  // Skip the leader's rack in the first pass, because it already has a replica.
+  // Skip the leader's rack in the first pass over the racks, because that rack already holds a replica.
   let passedOver = false;
   for (let at = firstRack; replicas.length < replicationFactor; at = (at + 1) % racks.length) {
     if (at === leaderRack && !passedOver) {
@@ -168,7 +168,10 @@ function racksOf(brokers: readonly UsableBroker[], random: SeededRandom): Rack[]
   return sorted.map(([, members]) => new Rack(members, random));
 }
 
-/** A seeded random number generator (mulberry32), because the same command must produce the same records. */
+/**
+ * A seeded random number generator (mulberry32). It is seeded because the same command must always produce the same
+ * records.
+ */
 class SeededRandom {
   #state: number;
 

@@ -23,7 +23,7 @@ export type ScramAlterations = Pick<AlterUserScramCredentialsRequest, 'deletions
 
 export class ScramControl {
   readonly #features: FeatureControl;
-  /** Keys are `scramKey`. */
+  /** The credentials, keyed by `scramKey`. */
   readonly #credentials: TimelineMap<string, UserScramCredentialRecord>;
 
   constructor({ registry, features }: { readonly registry: SnapshotRegistry; readonly features: FeatureControl }) {
@@ -31,7 +31,7 @@ export class ScramControl {
     this.#credentials = new TimelineMap(registry);
   }
 
-  /** One result per user. A user who is named twice is not changed at all. */
+  /** Returns one result per user. If a request names a user twice, none of that user's changes are applied. */
   alter({ deletions, upsertions }: ScramAlterations): ControlResult<ReadonlyMap<string, ControlFailure>> {
     const results = new Map<string, ControlFailure>();
     const records = new Map<string, ControlRecord>();

@@ -18,17 +18,17 @@ export interface NewToken extends Pick<DelegationTokenRecord, 'owner' | 'request
 
 export interface TokenExpiryChange {
   /**
-   * Returns true for the token to change. This is a predicate because clients identify a token by its HMAC, which the
-   * controller does not store.
+   * Selects the token to change. A predicate is used instead of a token id because clients identify a token by its
+   * HMAC, which the controller does not store.
    */
   readonly isToken: (token: DelegationTokenRecord) => boolean;
   readonly principal: string;
-  /** The token expires this long from now. A negative period removes it at once. */
+  /** The time from now until the token expires. A negative period removes the token immediately. */
   readonly periodMs: number;
   /**
-   * True for RenewDelegationToken, false for ExpireDelegationToken. As in Kafka, they return different errors for an
-   * expired token of another user: DELEGATION_TOKEN_EXPIRED for a renewal, and otherwise
-   * DELEGATION_TOKEN_OWNER_MISMATCH.
+   * True for RenewDelegationToken, and false for ExpireDelegationToken. As in Kafka, the two APIs return different
+   * errors if the token has expired and also belongs to another user. RenewDelegationToken returns
+   * DELEGATION_TOKEN_EXPIRED, and ExpireDelegationToken returns DELEGATION_TOKEN_OWNER_MISMATCH.
    */
   readonly isRenewal: boolean;
 }
@@ -40,7 +40,7 @@ const TOKENS_PER_STEP = 256;
 
 export class TokenControl {
   readonly #features: FeatureControl;
-  /** Keys are token ids. */
+  /** The tokens, keyed by token id. */
   readonly #tokens: TimelineMap<string, DelegationTokenRecord>;
 
   constructor({ registry, features }: { readonly registry: SnapshotRegistry; readonly features: FeatureControl }) {

@@ -1,4 +1,4 @@
-/** Creates and deletes topics, adds partitions, and holds the replayed state of both. */
+/** Creates and deletes topics, adds partitions to them, and holds the replayed state of all topics and partitions. */
 
 import type { Steps } from '../base/steps.ts';
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
@@ -236,7 +236,7 @@ export class TopicControl {
           .effectiveTopicConfigs(overrides)
           .map((config) => ({
             name: config.name,
-            // An override is returned exactly as the client wrote it, not in its parsed form.
+            // A config that the client set is returned exactly as the client wrote it, not in its parsed form.
             value: config.sensitive ? null : (overrides.get(config.name) ?? config.value),
             readOnly: config.readOnly,
             configSource: config.source,
@@ -292,7 +292,10 @@ export class TopicControl {
     return [...partitions.values()].sort((a, b) => a.partitionId - b.partitionId);
   }
 
-  /** `replicaCount` is the replica count of the preceding partitions, or null for the first partition. */
+  /**
+   * Validates a partition whose replicas the client assigned. `replicaCount` is the number of replicas that the
+   * preceding partitions have, or null for the first partition.
+   */
   #assignedPartition(
     partitionId: number,
     replicas: readonly number[],
@@ -354,8 +357,8 @@ export class TopicControl {
   ): ControlFailure | NewPartition[] {
     const { brokers } = this.#options;
     const usable = [...brokers.brokers()]
-      // A broker that has stopped is fenced, and may be assigned replicas that it creates when it restarts. A broker
-      // that is still in controlled shutdown is not assigned any.
+      // A stopped broker is fenced, but it may still be assigned replicas, which it creates when it restarts. A broker
+      // that is still in controlled shutdown gets no new replicas.
       .filter((broker) => (broker.fenced || !broker.inControlledShutdown) && brokers.hasUncordonedDirectory(broker))
       .map(({ brokerId, rack, fenced }) => ({ brokerId, rack, fenced }));
     const spec = { topicName, partitionCount, replicationFactor, start: placementStart };
@@ -496,7 +499,7 @@ export class TopicControl {
     partitions.set(record.partitionId, changedPartition(partition, record));
   }
 
-  /** An empty name means every topic. */
+  /** Clears the eligible leader replicas of the topic's partitions. An empty `topicName` selects every topic. */
   replayClearElr(topicName: string): void {
     for (const topic of this.#topics.values()) {
       if (topicName !== '' && topic.name !== topicName) continue;

@@ -1,6 +1,8 @@
-/** An ACL as requests and metadata records describe it, and the filters that select ACLs (KIP-140, KIP-290). */
+/** Defines ACL bindings, as they appear in requests and metadata records, and ACL filters (KIP-140, KIP-290). */
 
-/** The numbers are Kafka's codes. An AccessControlEntryRecord is a binding with an id. */
+/**
+ * One ACL. Its numeric fields hold Kafka's protocol codes. An AccessControlEntryRecord has the same fields and an id.
+ */
 export interface AclBinding {
   readonly resourceType: number;
   readonly resourceName: string;
@@ -40,7 +42,7 @@ const OPERATION_MAX = 15;
 
 type AclCodes = Pick<AclBinding, 'resourceType' | 'patternType' | 'operation' | 'permissionType'>;
 
-/** Describes the first code that Kafka does not define, or returns null. */
+/** Returns an error message for the first code that Kafka does not define, or null if all four codes are valid. */
 export function unknownCodeOf({ resourceType, patternType, operation, permissionType }: AclCodes): string | null {
   if (resourceType < ANY || resourceType > RESOURCE_TYPE_MAX) return `The resource type ${resourceType} is unknown.`;
   if (patternType < ANY || patternType > PATTERN_TYPES.PREFIXED) return `The pattern type ${patternType} is unknown.`;
@@ -76,7 +78,10 @@ export function matchesFilter(filter: AclFilter, acl: AclBinding): boolean {
   );
 }
 
-/** MATCH selects the ACLs that apply to the named resource. The other pattern types compare names exactly. */
+/**
+ * A filter with the pattern type MATCH selects every ACL that applies to the named resource, including prefixed and
+ * wildcard ACLs. Filters with other pattern types compare names exactly.
+ */
 function matchesPattern({ patternTypeFilter, resourceNameFilter: name }: AclFilter, acl: AclBinding): boolean {
   if (patternTypeFilter !== PATTERN_TYPES.MATCH) {
     const isOfType = patternTypeFilter === ANY || patternTypeFilter === acl.patternType;

@@ -16,7 +16,7 @@ export function unfencedBrokerEpoch({ brokers }: MetadataImage, brokerId: number
 
 /**
  * Whether no other broker could take over this broker's partitions. `isDown` identifies brokers that have stopped but
- * are not fenced yet; they cannot take over either.
+ * are not fenced yet. Those brokers do not count as able to take over.
  */
 export function isLastActiveBroker(
   image: MetadataImage,
@@ -26,7 +26,10 @@ export function isLastActiveBroker(
   return [...image.brokers.keys()].every((id) => id === brokerId || !isIsrEligible(image, id) || isDown(id));
 }
 
-/** Returns the broker's rack, or null if it has none or a client of this listener cannot reach it. */
+/**
+ * Returns the broker's rack. Returns null if the broker has no rack, or if clients of this listener cannot reach the
+ * broker.
+ */
 export function reachableRack({ brokers }: MetadataImage, brokerId: number, listenerName: string): string | null {
   const broker = brokers.get(brokerId);
   const isReachable = broker?.listeners.some(({ name }) => name === listenerName) === true && !broker.fenced;

@@ -1,7 +1,7 @@
 /**
  * The features that this release supports, and what each metadata.version allows. The values match Apache Kafka 4.3.1.
  *
- * The metadata.version limits which records may be written. A reader understands the records of every level.
+ * The metadata.version limits only which records may be written. The records of every level can always be read.
  */
 import type { SupportedVersions } from './metadata-image.ts';
 
@@ -25,7 +25,7 @@ export const supportedFeatureRanges: ReadonlyMap<string, SupportedVersions> = ne
   Object.entries(supportedFeatures),
 );
 
-/** Names of the levels from 3.3-IV3 (7) on; index 0 is level 7. */
+/** The names of the metadata.version levels in ascending order. Index 0 is level 7, which is 3.3-IV3. */
 export const metadataVersionNames = [
   ...['3.3-IV3', '3.4-IV0', '3.5-IV0', '3.5-IV1', '3.5-IV2', '3.6-IV0', '3.6-IV1', '3.6-IV2', '3.7-IV0', '3.7-IV1'],
   ...['3.7-IV2', '3.7-IV3', '3.7-IV4', '3.8-IV0', '3.9-IV0', '4.0-IV0', '4.0-IV1', '4.0-IV2', '4.0-IV3', '4.1-IV0'],
@@ -50,7 +50,10 @@ export function metadataVersionName(level: number): string {
   return metadataVersionNames[level - FIRST_LEVEL] ?? String(level);
 }
 
-/** The feature levels that formatting enables by default, each with the lowest metadata.version that enables it. */
+/**
+ * The feature levels that are enabled by default when storage is formatted. Each row applies from its `metadataVersion`
+ * on.
+ */
 const bootstrapLevels: readonly { readonly name: string; readonly level: number; readonly metadataVersion: number }[] =
   [
     { name: 'eligible.leader.replicas.version', level: 1, metadataVersion: 26 },
@@ -61,7 +64,10 @@ const bootstrapLevels: readonly { readonly name: string; readonly level: number;
     { name: 'transaction.version', level: 2, metadataVersion: 24 },
   ];
 
-/** The nonzero feature levels that formatting at `metadataVersion` finalises, excluding metadata.version itself. */
+/**
+ * Returns the nonzero feature levels that are finalised when storage is formatted with `metadataVersion`. The result
+ * excludes metadata.version itself.
+ */
 export function bootstrapFeatureLevels(metadataVersion: number): ReadonlyMap<string, number> {
   return new Map(
     bootstrapLevels.filter((row) => row.metadataVersion <= metadataVersion).map(({ name, level }) => [name, level]),
@@ -111,7 +117,7 @@ export function registerBrokerRecordVersion(metadataVersion: number): number {
   return metadataVersion >= 8 ? 2 : 1;
 }
 
-/** PartitionRecord and PartitionChangeRecord always use the same version. */
+/** Returns the record version to write for both PartitionRecord and PartitionChangeRecord. */
 export function partitionRecordVersion(metadataVersion: number): number {
   if (metadataVersion >= 23) return 2;
   return metadataVersion >= 17 ? 1 : 0;

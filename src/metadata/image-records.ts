@@ -1,6 +1,6 @@
 /**
- * Converts a metadata image to the records of a snapshot (KIP-630). Replaying them on an empty image restores it. The
- * records are in Apache Kafka's order, followed by any unknown records, unchanged.
+ * Converts a metadata image to the records of a snapshot (KIP-630). Replaying these records on an empty image restores
+ * the original image. Known records come first, in Apache Kafka's order. Records of unknown types follow unchanged.
  *
  * `kraft.version` is omitted because the quorum stores it in control records.
  */
@@ -29,7 +29,7 @@ import {
 import type { BrokerImage, MetadataImage, SupportedVersions } from './metadata-image.ts';
 import { newPartitionRecord } from './partition-records.ts';
 
-/** Encodes the records lazily, one per iteration. */
+/** Yields the image's records. Each record is encoded only when the caller requests it. */
 export function* imageRecords(image: MetadataImage): Generator<Buffer, void, undefined> {
   const metadataVersion = image.features.get(METADATA_VERSION) ?? METADATA_VERSION_MIN;
   yield* featureRecords(image);

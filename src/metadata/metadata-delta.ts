@@ -2,7 +2,8 @@
  * Applies metadata records on top of an image to build the next image.
  *
  * The partitions of a changed topic and the configs of a changed resource are copied once per batch, however many
- * records change them. The two topic maps and the ACLs are persistent data structures and are never copied.
+ * records change them. The maps of topics by name and by id, and the map of ACLs, are persistent data structures and
+ * are never copied.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -34,7 +35,7 @@ export interface PartitionChange {
   /** The topic in the new image. */
   readonly topic: TopicImage;
   readonly partition: number;
-  /** Null for a new partition. */
+  /** The partition in the previous image, or null if the partition is new. */
   readonly previous: PartitionImage | null;
   readonly current: PartitionImage;
 }
@@ -45,7 +46,7 @@ export interface MetadataChanges {
   readonly createdTopics: readonly TopicImage[];
   /** The topics as they were in the previous image. */
   readonly deletedTopics: readonly TopicImage[];
-  /** New and changed partitions. Includes those of created topics, but not those of deleted topics. */
+  /** The new and changed partitions. The list includes the partitions of created topics, but not of deleted topics. */
   readonly changedPartitions: readonly PartitionChange[];
   readonly changedConfigs: readonly { readonly resourceType: number; readonly resourceName: string }[];
   /** The ids of brokers that were registered, changed or unregistered. */
@@ -69,7 +70,7 @@ export interface Provenance {
 interface TopicDraft {
   readonly name: string;
   readonly topicId: Uuid;
-  /** Null if this batch created the topic. */
+  /** The topic in the previous image, or null if this batch created the topic. */
   readonly previous: TopicImage | null;
   readonly partitions: Map<number, PartitionImage>;
   readonly changed: Set<number>;
@@ -101,7 +102,10 @@ export class MetadataDelta {
     this.#unknownRecords = base.unknownRecords;
   }
 
-  /** Transaction markers are ignored here. `MetadataLoader` uses them to decide which records are published. */
+  /**
+   * Applies one record. Records that begin, end or abort a metadata transaction are ignored here, because
+   * `MetadataLoader` handles them when it decides which records to publish.
+   */
   replay(record: MetadataRecord): void {
     switch (record.type) {
       case 'RegisterBrokerRecord':
@@ -319,7 +323,7 @@ export class MetadataDelta {
     return [...ids];
   }
 
-  /** An empty name means every topic. */
+  /** Clears the eligible leader replicas of the topic's partitions. An empty `topicName` selects every topic. */
   #clearElr(topicName: string): void {
     for (const topicId of this.#topicIds(topicName)) {
       const { partitions } = this.#topics.get(topicId) ?? this.#base.topicsById.get(topicId)!;

@@ -26,7 +26,7 @@ export interface PartitionImage {
   readonly lastKnownElr: readonly number[];
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
-  /** -1 when there is none. */
+  /** The broker id of the leader, or -1 if the partition has no leader. */
   readonly leader: number;
   readonly leaderRecoveryState: LeaderRecoveryState;
   readonly leaderEpoch: LeaderEpoch;
@@ -43,7 +43,7 @@ export interface ListenerImage {
   readonly name: string;
   readonly host: string;
   readonly port: number;
-  /** 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL. */
+  /** The protocol's id: 0 is PLAINTEXT, 1 is SSL, 2 is SASL_PLAINTEXT and 3 is SASL_SSL. */
   readonly securityProtocol: number;
 }
 
@@ -88,7 +88,7 @@ const NO_CONFIGS: ReadonlyMap<string, string> = new Map();
 
 /** The dynamic configs set by ConfigRecords. Defaults and static configs are not included. */
 export class ConfigsImage {
-  /** Keys are `resourceKey(type, name)`. */
+  /** The configs of each resource, keyed by `resourceKey(type, name)`. */
   readonly resources: PersistentMap<string, ReadonlyMap<string, string>>;
 
   constructor(resources: PersistentMap<string, ReadonlyMap<string, string>> = PersistentMap.empty()) {
@@ -99,7 +99,7 @@ export class ConfigsImage {
     return this.resources.get(resourceKey(resourceType, resourceName)) ?? NO_CONFIGS;
   }
 
-  /** Resources of one type that have configs. */
+  /** Returns the names of the resources of this type that have dynamic configs. */
   namesOf(resourceType: number): string[] {
     const prefix = resourceKey(resourceType, '');
     return [...this.resources.keys()].filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
@@ -155,16 +155,16 @@ export interface MetadataImage {
   readonly configs: ConfigsImage;
   /** The first producer id that has not been allocated to a broker, starting at 0. */
   readonly nextProducerId: number;
-  /** Keys are `quotaEntityKey`. */
+  /** The client quotas, keyed by `quotaEntityKey`. */
   readonly clientQuotas: ReadonlyMap<string, ClientQuotaImage>;
-  /** Keys are `scramKey`. */
+  /** The SCRAM credentials, keyed by `scramKey`. */
   readonly scramCredentials: ReadonlyMap<string, UserScramCredentialRecord>;
   readonly acls: ReadonlyMap<Uuid, AccessControlEntryRecord>;
-  /** Keys are token ids. */
+  /** The delegation tokens, keyed by token id. */
   readonly delegationTokens: ReadonlyMap<string, DelegationTokenRecord>;
-  /** -1 when no ZkMigrationState record was seen. */
+  /** The state from the last ZkMigrationStateRecord, or -1 if no such record has been replayed. */
   readonly zkMigrationState: number;
-  /** Records of types that this release does not know, in log order. They are kept so that snapshots include them. */
+  /** The records whose types this release does not know, in log order. They are kept so that snapshots include them. */
   readonly unknownRecords: readonly UnknownMetadataRecord[];
 }
 

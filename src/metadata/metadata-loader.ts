@@ -1,8 +1,9 @@
 /**
  * Turns committed batches of the metadata log into images, and notifies listeners of the changes.
  *
- * The records of a metadata transaction (KIP-868) become visible together, or never if it is aborted. A snapshot
- * replaces the whole image, and listeners receive its difference from the previous one.
+ * The records of a metadata transaction (KIP-868) become visible together. If the transaction is aborted, they never
+ * become visible. A snapshot replaces the whole image, and listeners receive the differences between the old image and
+ * the new image.
  *
  * Loading thousands of records is time-sliced. The previous image stays current until loading finishes.
  */
@@ -12,10 +13,13 @@ import type { MetadataRecord } from '../wire/record-framing.ts';
 import { type MetadataChanges, MetadataDelta, MetadataError } from './metadata-delta.ts';
 import { emptyImage, type MetadataImage, type PartitionImage, type TopicImage } from './metadata-image.ts';
 
-/** A batch of committed metadata records. Control records are omitted, apart from their effect on `kraftVersion`. */
+/**
+ * A batch of committed metadata records. It omits control records, but `kraftVersion` reports a `kraft.version` that a
+ * control record sets.
+ */
 export interface CommittedBatch {
   readonly baseOffset: Offset;
-  /** Inclusive. */
+  /** The offset of the last record in the batch. */
   readonly lastOffset: Offset;
   readonly leaderEpoch: LeaderEpoch;
   readonly appendTimestampMs: number;
@@ -135,7 +139,10 @@ export class MetadataLoader {
   }
 }
 
-/** Computes what a snapshot changed by comparing the whole images, which is acceptable because it is rare. */
+/**
+ * Computes what a snapshot changed by comparing the two images in full. The cost is acceptable because snapshots are
+ * rarely loaded.
+ */
 function differences(previous: MetadataImage, image: MetadataImage): MetadataChanges {
   const createdTopics: TopicImage[] = [];
   const changedPartitions: MetadataChanges['changedPartitions'][number][] = [];

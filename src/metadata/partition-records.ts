@@ -34,7 +34,7 @@ export function newPartitionImage(record: PartitionRecord): PartitionImage {
   };
 }
 
-/** Empty ELR fields are not written, as in Kafka's own snapshots. */
+/** Builds the PartitionRecord for a partition. Empty ELR fields are omitted, as in Kafka's own snapshots. */
 export function newPartitionRecord(
   topicId: Uuid,
   partitionId: number,

@@ -150,7 +150,7 @@ function insert<K, V>(slot: Slot<K, V>, shift: number, entry: Entry<K, V>): Slot
   return insert({ kind: 'node', bitmap: bit, slots: [slot] }, shift, entry);
 }
 
-/** Null when nothing is left. */
+/** Returns `slot` without `key`, or null if the slot becomes empty. */
 function remove<K, V>(slot: Slot<K, V>, shift: number, hash: number, key: K): Slot<K, V> | null {
   if (slot.kind === 'entry') return null;
   if (slot.kind === 'collision') {
@@ -167,8 +167,9 @@ function remove<K, V>(slot: Slot<K, V>, shift: number, hash: number, key: K): Sl
   }
   slots.splice(index, 1);
   if (slots.length === 0) return null;
-  // If only an entry or a collision list is left, it replaces this node, so that maps with equal contents have the same
-  // depth. A child node cannot move up, because its depth determines which hash bits index its slots.
+  // If only one entry or one collision list is left, it replaces this node, so that maps with equal contents have the
+  // same depth. A remaining child node cannot replace its parent, because a node's depth determines which bits of the
+  // hash index its slots.
   if (slots.length === 1 && shift > 0 && slots[0]!.kind !== 'node') return slots[0]!;
   return { kind: 'node', bitmap: slot.bitmap & ~bit, slots };
 }

@@ -4,7 +4,9 @@ import type { RegisterBrokerRecord } from '../wire/schema/register-broker-record
 import type { RegisterControllerRecord } from '../wire/schema/register-controller-record.ts';
 import type { BrokerImage, ControllerImage, ListenerImage, SupportedVersions } from './metadata-image.ts';
 
-/** The three-valued flags of BrokerRegistrationChangeRecord. */
+/**
+ * The values of the `fenced` and `inControlledShutdown` fields of BrokerRegistrationChangeRecord. 0 means no change.
+ */
 export const fencingChange = { fence: 1, none: 0, unfence: -1 } as const;
 export const controlledShutdownChange = { none: 0, inControlledShutdown: 1 } as const;
 

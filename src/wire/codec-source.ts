@@ -2,8 +2,9 @@
  * Generates the JavaScript source of a decoder or encoder for one message version, with one function per struct and one
  * statement per field.
  *
- * The source is built only from our own schemas, never from received data. A field that the version lacks is decoded as
- * its default. Encoding any other value for such a field fails, unless the field is ignorable.
+ * The source is built only from Ottla's own schemas, never from received data. If a field does not exist in the message
+ * version, decoding returns the field's default. Encoding a non-default value for such a field fails, unless the field
+ * is ignorable.
  *
  * For very large messages the same code is emitted as generators, which yield every few array elements (base/steps.ts).
  */
@@ -41,7 +42,7 @@ class SourceFile {
     return this.inSteps ? `(yield* ${name}(${args}, s))` : `${name}(${args})`;
   }
 
-  /** The body of a loop over an array's elements. */
+  /** Returns the source of a loop body that processes one array element. */
   loopBody(statement: string): string {
     return this.inSteps ? `{ ${statement} if (++s.count % ${CHEAP_ITEMS_PER_STEP} === 0) yield; }` : statement;
   }
@@ -52,7 +53,10 @@ class SourceFile {
     return `c[${this.constants.length - 1}]`;
   }
 
-  /** Returns the name of a struct's function, which is generated only once even if several fields share the struct. */
+  /**
+   * Returns the name of the function that decodes or encodes a struct. The function is generated only once, even if
+   * several fields share the struct.
+   */
   functionOf(fields: Fields, write: () => string): string {
     let name = this.#byStruct.get(fields);
     if (name === undefined) {
@@ -196,14 +200,15 @@ return unknown === undefined ? { ${object} } : { ${object === '' ? '' : `${objec
   });
 }
 
-/** An expression that reads one value. */
+/** Returns the source of an expression that reads one value. */
 function readSource(file: SourceFile, shape: FieldShape, version: number): string {
   const { field, nullable, flexible } = shape;
   const type = field.type;
   if (type.kind === 'struct') {
     const call = file.call(structDecoder(file, type.name, type.fields, version, flexible), 'r');
     if (!nullable) return call;
-    // A tagged nullable struct has a varint as its presence marker; an untagged one has a signed byte.
+    // A nullable struct starts with a marker that says whether it is null. The marker is a varint in a tagged field,
+    // and a signed byte otherwise.
     return shape.tag === undefined ? `(r.int8() < 0 ? null : ${call})` : `(r.uvarint() === 0 ? null : ${call})`;
   }
   if (type.kind === 'array') {
@@ -214,7 +219,7 @@ function readSource(file: SourceFile, shape: FieldShape, version: number): strin
   return `r.${methodOf(type.kind, nullable, flexible)}()`;
 }
 
-/** Statements that leave an array (or null) in `local`. */
+/** Returns the source of statements that decode an array, or null, into the variable named by `local`. */
 function arrayDecoder(file: SourceFile, shape: FieldShape, local: string, version: number): string[] {
   const { field, nullable, flexible, name } = shape;
   const type = field.type as Type & { kind: 'array' }; // The callers have checked the kind.
@@ -297,7 +302,7 @@ function structEncoder(file: SourceFile, name: string, fields: Fields, version: 
   });
 }
 
-/** Statements that write `v`. */
+/** Returns the source of statements that encode the value in the variable `v`. */
 function writeSource(file: SourceFile, owner: string, shape: FieldShape, version: number): string {
   const { field, nullable, flexible } = shape;
   const type = field.type;

@@ -40,7 +40,10 @@ export interface ConnectionContext {
   requestTimes?: SocketTimes | null;
 }
 
-/** The points in a request's life that `net` records. `RequestTimes` in `metrics` implements this interface. */
+/**
+ * Receives the times at which a request passes each stage in `net`. `RequestTimes` in `metrics` implements this
+ * interface.
+ */
 export interface SocketTimes {
   /** The request was ready for dispatch at `atMs`, on the monotonic clock. */
   received(atMs: number): void;

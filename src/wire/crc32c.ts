@@ -5,8 +5,8 @@ import { requireFrom } from '../base/require.ts';
  * CRC-32C (Castagnoli), the checksum of record batches.
  *
  * For inputs shorter than `NATIVE_SIZE_MIN`, JavaScript is faster than a call into the native library. Loading the
- * library takes time, so it is loaded only after `NATIVE_AFTER_BYTES` of longer inputs, or when the CLI requests it.
- * JavaScript handles all input until then, and on platforms without the library.
+ * library takes time, so it is loaded only when the longer inputs add up to `NATIVE_AFTER_BYTES`, or when the CLI
+ * requests it. The JavaScript version handles all input until then, and on platforms without the library.
  *
  * The JavaScript version uses slicing-by-16. Each step depends on the previous step, so a long input is split into
  * lanes of 256 bytes, and three lanes are processed in parallel. Their results are then combined: to get crc(A + B),
@@ -14,11 +14,12 @@ import { requireFrom } from '../base/require.ts';
  * looked up in three parts of 11, 11 and 10 bits. That needs one lookup fewer than using the word's four bytes, and the
  * tables still fit in the L1 cache.
  *
- * The tables share one constant array, so that V8 keeps its address and length in registers. The array is therefore
- * allocated at load time, although it is filled only when the first long input arrives.
+ * Each group of lookup tables is stored in one constant array, so that V8 keeps the array's address and length in
+ * registers. Because the arrays are constants, they are allocated when the module loads. The tables for the lanes are
+ * filled only when the first long input arrives.
  */
 
-/** From this size on the native library is faster, measured by bench/wire-records.ts. */
+/** The smallest input size for which the native library is faster, as measured by bench/wire-records.ts. */
 export const NATIVE_SIZE_MIN = 256;
 /**
  * The native library is loaded once JavaScript has processed this many bytes in inputs of at least `NATIVE_SIZE_MIN`.
@@ -39,13 +40,19 @@ const tables = buildTables();
  * bits, index 2048 for the next 11 bits, and index 4096 for the high 10 bits.
  */
 const wordTable = new Int32Array(5 * 1024);
-/** Advances a CRC over one lane of zero bytes. The part for byte n of the CRC starts at index 256 * n. */
+/**
+ * The lookup table that advances a CRC over one lane of zero bytes. Its section for byte n of the CRC starts at index
+ * 256 * n.
+ */
 const laneTable = new Int32Array(4 * 256);
 let laneTablesFilled = false;
 type NativeCrc = (input: Uint8Array, initial?: number) => number;
 /** The native function: undefined before the attempt to load it, and null if it is unavailable. */
 let native: NativeCrc | null | undefined;
-/** The bytes of long input that JavaScript has processed before the attempt to load the library. */
+/**
+ * The total size of the inputs of at least `NATIVE_SIZE_MIN` bytes so far. Counting stops at the attempt to load the
+ * native library.
+ */
 let scriptedBytes = 0;
 
 /** CRC-32C of `buffer[start, end)`, unsigned. */
@@ -97,7 +104,7 @@ export function scriptCrc32c(buffer: Uint8Array, start: number, end: number): nu
   return ~crc >>> 0;
 }
 
-/** Processes three lanes at a time, one word of each per step. Words are assumed to be little-endian. */
+/** Processes three lanes at a time. Each step reads one word from each lane. Words are assumed to be little-endian. */
 function crcOfBlocks(initial: number, words: Int32Array): number {
   if (!laneTablesFilled) fillLaneTables();
   const t = wordTable;
@@ -188,8 +195,9 @@ function moveOverZeros(crc: number, bytes: number): number {
 }
 
 /**
- * Builds a lookup table from the effect of each single bit. The CRC is linear, so an entry is the XOR of the entries
- * for its lowest bit and for its remaining bits.
+ * Builds a lookup table. `effect` returns the entry for an index that has a single bit set. The CRC is linear, so every
+ * other entry is the XOR of two entries: the entry for the index's lowest set bit, and the entry for its remaining
+ * bits.
  */
 function linearTable(bits: number, effect: (bit: number) => number): Int32Array {
   const table = new Int32Array(1 << bits);

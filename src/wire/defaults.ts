@@ -4,8 +4,8 @@ const NO_BYTES = Buffer.alloc(0);
 const ZERO_UUID_TEXT = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 /**
- * Returns a field's default value. Decoding uses the default if the message version lacks the field, and encoding uses
- * it if the caller omits the field.
+ * Returns a field's default value. Decoding uses the default if the field does not exist in the message version.
+ * Encoding uses the default if the caller omits the field.
  */
 export function defaultOf(field: Field): unknown {
   return field.options.default !== undefined ? field.options.default : defaultOfType(field.type);

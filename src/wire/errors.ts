@@ -1,8 +1,10 @@
 /**
  * The table of Kafka's error codes. No other file writes a code as a number.
  *
- * `retriable`: a client may send the same request again. `refreshesMetadata`: a client fetches Metadata first.
- * Source: Apache Kafka 4.3.1, compared with the repository's own copy of `errors.json` by a test.
+ * `retriable` means that a client may send the same request again. `refreshesMetadata` means that the client refreshes
+ * its metadata before it retries.
+ *
+ * The table matches Apache Kafka 4.3.1. A test compares it with this repository's copy of `errors.json`.
  */
 interface ErrorRow {
   readonly code: number;

@@ -1,8 +1,8 @@
 /**
  * Only this file handles an int64 as two 32-bit halves. Everywhere else it is a `number` or a `Long` (base/long.ts).
  *
- * `readInt64` saturates at ±(2^53-1), so a client's Long.MAX_VALUE still compares correctly with an offset or the
- * clock. `readLong` is exact. Writing never rounds.
+ * `readInt64` clamps values to ±(2^53-1), so a client's Long.MAX_VALUE still compares correctly with an offset or the
+ * current time. `readLong` returns the exact value. Writing never rounds a value.
  */
 import { type Long, toLong } from '../base/long.ts';
 
@@ -12,8 +12,9 @@ const HIGH_MAX = 0x1f_ffff;
 const HIGH_MIN = -0x20_0000;
 
 /**
- * Represents Kafka's Long.MAX_VALUE as a field default. It is greater than any decoded value, so a peer that really
- * sends 2^53-1 can be distinguished from one that omits the field. It is the only unsafe integer that may be written.
+ * Represents Kafka's Long.MAX_VALUE as a field default. This constant is greater than any decoded value, so an omitted
+ * field can be distinguished from a field in which the peer sent 2^53-1. It is the only `number` outside the safe
+ * integer range that may be encoded.
  */
 export const INT64_MAX = 2 ** 63;
 

@@ -10,7 +10,10 @@ import { WireError } from './wire-error.ts';
 export const MAX_COLLECTION_ELEMENTS = 1_000_000;
 export const MAX_TAGGED_FIELDS = 10_000;
 
-/** Caches the last UUID read, so that loading a million offsets of one topic shares one string for the topic id. */
+/**
+ * Caches the last UUID that was read, so that repeated UUIDs share one string. This saves memory when, for example, a
+ * million committed offsets with the same topic id are loaded.
+ */
 let lastUuid = { a: 0, b: 0, c: 0, d: 0, text: ZERO_UUID };
 
 /**

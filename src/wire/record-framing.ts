@@ -1,8 +1,10 @@
 /**
  * The framing of records in the metadata log and in the coordinators' logs.
  *
- * Metadata record value: frame version (1), record type, record version as unsigned varints, then the body.
- * Coordinator key: int16 record type, then the body in version 0. Coordinator value: int16 version, then the body.
+ * - The value of a metadata record starts with three unsigned varints: the frame version (always 1), the record type
+ *   and the record version. The body follows.
+ * - The key of a coordinator record is an int16 record type, followed by the body in version 0.
+ * - The value of a coordinator record is an int16 version, followed by the body.
  */
 import { decode, encodeInto, type InputOf, type ValueOf } from './codec.ts';
 import { metadataRecordSchemas } from './metadata-records.ts';

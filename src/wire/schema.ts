@@ -1,10 +1,12 @@
 /**
  * The building blocks of message schemas. `schema/` holds one file per API or record type.
  *
- * A schema is plain data. `ValueOf` is the type of a decoded message, in which every field is present; a field that the
- * version lacks has its default. `InputOf` is the type of a message to encode, in which any field may be omitted and
- * then takes its default. Names, versions, tags and defaults are Kafka's, and a test compares them with
- * test/golden/protocol/messages.json.
+ * A schema is plain data, from which two types are derived:
+ * - `ValueOf` is the type of a decoded message. Every field is present. A field that does not exist in the decoded
+ *   version holds its default.
+ * - `InputOf` is the type of a message to encode. Any field may be omitted, and then takes its default.
+ *
+ * Names, versions, tags and defaults match Kafka's, and a test compares them with test/golden/protocol/messages.json.
  *
  * Version ranges use Kafka's notation: '3+', '0-12', '5', 'none'.
  */
@@ -44,8 +46,8 @@ export interface FieldOptions {
   readonly flexible?: string;
   readonly default?: string | number | boolean | null;
   /**
-   * If set, encoding a version that lacks the field drops the value. If not set, a non-default value is an error in
-   * such a version.
+   * Controls what happens when a message is encoded in a version that does not have this field. If `ignorable` is set,
+   * the field's value is dropped. Otherwise a non-default value is an error.
    */
   readonly ignorable?: true;
   /** Whether the field is part of its struct's key in the enclosing collection. */
@@ -91,15 +93,18 @@ export const int16: Type<number, number> = { kind: 'int16' };
 export const uint16: Type<number, number> = { kind: 'uint16' };
 export const int32: Type<number, number> = { kind: 'int32' };
 export const uint32: Type<number, number> = { kind: 'uint32' };
-/** A `number`: decoding saturates at ±(2^53-1), encoding asserts a safe integer. See int64.ts. */
+/**
+ * An int64 that is held in a `number`. Decoding clamps the value to ±(2^53-1), and encoding requires a safe integer.
+ * See int64.ts.
+ */
 export const int64: Type<number, number> = { kind: 'int64' };
 /** An int64 that is decoded exactly, without saturation. See base/long.ts. */
 export const exactInt64: Type<Long, Long> = { kind: 'int64', exact: true };
 export const float64: Type<number, number> = { kind: 'float64' };
 export const string: Type<string, string> = { kind: 'string' };
-/** 22 characters of base64url, see base/uuid.ts. */
+/** A UUID, which is decoded to 22 characters of base64url. See base/uuid.ts. */
 export const uuid: Type<string, string> = { kind: 'uuid' };
-/** A view into the received buffer, not a copy. */
+/** A byte array. The decoded value is a view into the received buffer, not a copy. */
 export const bytes: Type<Buffer, Buffer> = { kind: 'bytes' };
 /** Record batches in their wire and disk format, as an undecoded view. The field is nullable in every version. */
 export const records: Type<Buffer | null, Buffer | null> = { kind: 'records' };
@@ -108,7 +113,10 @@ export function array<V, I>(element: Type<V, I>): Type<readonly V[], readonly I[
   return { kind: 'array', element };
 }
 
-/** `versions` is given only for a common struct, which is declared outside the message and shared by several fields. */
+/**
+ * Defines a struct. Pass `versions` only for what Kafka calls a common struct, which is declared separately from the
+ * message's fields and is shared by several of them.
+ */
 export function struct<const F extends Fields>(
   name: string,
   fields: F,
@@ -143,18 +151,24 @@ export type MessageKind =
 export interface MessageSchema<F extends Fields = Fields> {
   readonly name: string;
   readonly kind: MessageKind;
-  /** API key of a request or response; record type of a record. */
+  /** For a request or response, this is the API key. For a record, it is the record type. */
   readonly apiKey?: number;
   /** Listeners that offer the API. */
   readonly listeners?: readonly ('broker' | 'controller')[];
   readonly versions: string;
   readonly flexibleVersions: string;
-  /** The newest version may still change; Kafka offers it only with `unstable.api.versions.enable`. */
+  /**
+   * Set if the newest version may still change. Kafka then offers that version only if `unstable.api.versions.enable`
+   * is true.
+   */
   readonly latestVersionUnstable?: true;
   readonly fields: F;
 }
 
-/** This is a class because V8 puts an object literal with a getter into slow dictionary mode. */
+/**
+ * Builds a message's fields on first access. It is a class rather than an object literal, because V8 puts an object
+ * literal with a getter into slow dictionary mode.
+ */
 class LazyFields<F extends Fields> {
   readonly #make: () => F;
   #fields: F | undefined;

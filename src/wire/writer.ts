@@ -12,12 +12,15 @@ const MAX_CHUNK_SIZE = 65_536;
 const REFERENCE_SIZE = 2048;
 export const MAX_STRING_BYTES = 32_767;
 
-/** Caches the last UUID written, because most responses name the same single topic as the previous one. */
+/**
+ * Caches the last UUID that was written, because most responses contain just one topic id, and usually the same id as
+ * the previous response.
+ */
 const lastUuid = { text: ZERO_UUID as string, bytes: new Uint8Array(16) };
 
 /**
- * Writes Kafka's primitive types into a growing list of chunks, ready for one `writev`. Large byte values are taken by
- * reference: their owner must not change them until the chunks are sent.
+ * Writes Kafka's primitive types into a growing list of chunks that can be sent with one `writev`. Large byte arrays
+ * are appended by reference, so their owner must not change them until the chunks have been sent.
  */
 export class Writer {
   #chunk: Buffer;

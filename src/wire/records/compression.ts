@@ -12,9 +12,9 @@ import { compressZstd, decompressZstd } from './zstd.ts';
 const zlib = () => process.getBuiltinModule('node:zlib');
 
 /**
- * The limit on the decompressed size of one batch. It equals the default of `socket.request.max.bytes`, the most that
- * an uncompressed request may carry. Apache Kafka decompresses as a stream and has no such limit; this is a listed
- * deviation.
+ * The limit on the decompressed size of one batch. It equals the default of `socket.request.max.bytes`, which limits
+ * the size of an uncompressed batch. Apache Kafka decompresses as a stream and has no such limit. docs/deviations.md
+ * lists this difference.
  */
 export const DECOMPRESSED_SIZE_MAX = 100 * 1024 * 1024;
 

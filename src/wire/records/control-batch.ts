@@ -40,8 +40,8 @@ export function controlRecordKey(type: ControlRecordType): Buffer {
 }
 
 /**
- * From this transaction.version on, ending a transaction bumps the producer epoch. The marker and the next transaction
- * use the new epoch (KIP-890).
+ * The first transaction.version in which ending a transaction bumps the producer epoch. The transaction marker and the
+ * next transaction use the new epoch (KIP-890).
  */
 const EPOCH_BUMP_VERSION = 2;
 

@@ -9,8 +9,8 @@
 
 const HASH_BITS = 13;
 /**
- * Maps the hash of a byte sequence to the last position in the block at which it occurred, plus one. A block has at
- * most 2^16 bytes.
+ * Maps the hash of a byte sequence to the last position in the block at which that hash occurred. Positions are stored
+ * plus one, so that 0 marks an empty slot. A block has at most 2^16 bytes.
  */
 const hashTable = new Int32Array(1 << HASH_BITS);
 /**
@@ -53,7 +53,7 @@ export function compressBlock(
       source[match + 3] !== source[from + 3] ||
       from - match > 0xffff
     ) {
-      // Skip ahead faster the longer no match is found, because the data is probably incompressible.
+      // The step grows with the number of consecutive misses, because data without matches is probably incompressible.
       from += 1 + (misses++ >>> 6);
       continue;
     }
@@ -80,8 +80,9 @@ export function compressBlock(
 
 const CHAIN_HASH_BITS = 15;
 /**
- * The hash chains of `compressBlockThoroughly`. One array holds the last position of each hash. The other links each
- * position to the previous position with the same hash. Both are rarely needed, so they are allocated on first use.
+ * The hash chains of `compressBlockThoroughly`. `chainHeads` holds the last position of each hash. `chainNext` links
+ * each position to the previous position with the same hash. The arrays are rarely needed, so they are allocated on
+ * first use.
  */
 let chainHeads = new Int32Array(0);
 let chainNext = new Int32Array(0);

@@ -3,8 +3,9 @@ import { RecordError } from './record-error.ts';
 import { xxHash32 } from './xx-hash32.ts';
 
 /**
- * LZ4 frames as Kafka reads and writes them: independent blocks and no dictionary. Ottla has its own implementation
- * because no prebuilt binding enforces an output limit or tolerates the same input as Kafka; see docs/dependencies.md.
+ * Reads and writes LZ4 frames as Kafka does, with independent blocks and no dictionary. Ottla has its own
+ * implementation because no prebuilt binding enforces an output limit or accepts the same input as Kafka; see
+ * docs/dependencies.md.
  *
  *     magic 0x184D2204 LE | FLG | BD | [content size 8] | header checksum | blocks | end mark 0 | [content checksum 4]
  *     block: size LE, highest bit set where stored uncompressed | bytes | [block checksum 4]
@@ -13,17 +14,20 @@ import { xxHash32 } from './xx-hash32.ts';
  */
 const MAGIC = 0x184d2204;
 const INCOMPRESSIBLE = 0x8000_0000;
-/** Selects 64 KiB blocks, which Kafka writes. A producer may use blocks of up to 4 MiB. */
+/** The block size id of written frames. It selects 64 KiB blocks, as Kafka does. A producer may use up to 4 MiB. */
 const BLOCK_SIZE_ID = 4;
 const BLOCK_SIZE = 1 << 16;
 /** The FLG byte of written frames, which selects format version 1 and independent blocks. */
 const FLG = 0x60;
 const HEADER_SIZE = 7;
-/** Kafka uses LZ4's fast compressor at this level, and its high-compression mode at every other level (KIP-390). */
+/**
+ * The default compression level. Kafka uses LZ4's fast compressor at this level, and LZ4's high-compression mode at
+ * every other level (KIP-390).
+ */
 const DEFAULT_LEVEL = 9;
 /**
- * The most earlier positions that are tried for one match. Trying more barely improves the compression, and blocks the
- * event loop for longer.
+ * The maximum number of earlier positions that the compressor tries when it searches for a match. Trying more barely
+ * improves the compression, and blocks the event loop for longer.
  */
 const SEARCH_DEPTH_MAX = 256;
 
@@ -154,7 +158,7 @@ function decompressBlock(
 export function compressLz4(source: Buffer, level: number | null = null): Buffer {
   const depth = level === null || level === DEFAULT_LEVEL ? 0 : Math.min(SEARCH_DEPTH_MAX, 2 ** (level - 1));
   const blocks = Math.ceil(source.length / BLOCK_SIZE);
-  // A block that does not shrink is stored as it is.
+  // This size is always enough, because a block that compression does not shrink is stored uncompressed.
   const target = Buffer.allocUnsafe(HEADER_SIZE + blocks * 4 + source.length + 4);
   target.writeUInt32LE(MAGIC, 0);
   target[4] = FLG;

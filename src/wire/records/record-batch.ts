@@ -25,7 +25,7 @@ import { readInt64, readLong, writeInt64 } from '../int64.ts';
  * Source: KIP-98, KIP-534 (delete horizon).
  */
 
-/** The size of the base offset and length fields, which start a batch of any magic. */
+/** The combined size of the base offset and length fields. These two fields start a batch in every format version. */
 export const LOG_OVERHEAD = 12;
 /** The size of the header of a v2 batch. */
 export const RECORD_BATCH_OVERHEAD = 61;
@@ -115,7 +115,10 @@ export function nextOffset(buffer: Buffer, position: number): number {
   return lastOffset(buffer, position) + 1;
 }
 
-/** The time in milliseconds that record timestamps are relative to. If `hasDeleteHorizon`, it is the delete horizon. */
+/**
+ * The base timestamp in milliseconds, to which each record's timestamp delta is added. If `hasDeleteHorizon` is true,
+ * the base timestamp is also the delete horizon.
+ */
 export function baseTimestamp(buffer: Buffer, position: number): Long {
   return readLong(buffer, position + BASE_TIMESTAMP_POSITION);
 }
@@ -172,7 +175,7 @@ export function recordCount(buffer: Buffer, position: number): number {
   return readInt32(buffer, position + RECORD_COUNT_POSITION);
 }
 
-/** Where the records begin. */
+/** Returns the position of the first record in the batch at `position`. */
 export function recordsPosition(position: number): number {
   return position + RECORD_BATCH_OVERHEAD;
 }
@@ -227,9 +230,7 @@ export function setPartitionLeaderEpoch(buffer: Buffer, position: number, value:
   writeInt32(buffer, position + PARTITION_LEADER_EPOCH_POSITION, value);
 }
 
-/**
- * The CRC covers the attributes and the fields that the setters below change. Call `updateCrc` after the last change.
- */
+/** This setter and the setters below change fields that the CRC covers. Call `updateCrc` after the last change. */
 export function setAttributes(buffer: Buffer, position: number, value: number): void {
   buffer[position + ATTRIBUTES_POSITION] = value >>> 8;
   buffer[position + ATTRIBUTES_POSITION + 1] = value;

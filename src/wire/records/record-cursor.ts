@@ -10,7 +10,7 @@ import { RecordError } from './record-error.ts';
  *     | key length varint (negative: null) | key | value length varint (negative: null) | value
  *     | header count varint | per header: key length varint | key | value length varint (negative: null) | value
  *
- * varint: zigzag, at most 5 bytes; varlong: zigzag, at most 10. Source: KIP-98.
+ * A varint takes at most 5 bytes and a varlong at most 10. Both use zigzag encoding. Source: KIP-98.
  */
 export class RecordCursor {
   timestampDelta: Long = 0;
@@ -52,7 +52,8 @@ export class RecordCursor {
     this.#at = this.end;
     const size = this.#varint(this.#limit);
     const end = this.#at + size;
-    // One byte for each of: attributes, timestamp, offset, key length, value length, header count.
+    // A record has at least 6 bytes: one each for the attributes, timestamp delta, offset delta, key length, value
+    // length and header count.
     if (size < 6 || end > this.#limit) throw invalid(`its size is ${size}, with ${this.#limit - this.#at} bytes left`);
     this.end = end;
     this.#at++;

@@ -28,7 +28,7 @@ interface HeaderInput {
   readonly value: Buffer | null;
 }
 
-/** Builds a batch by appending records after space that is reserved for the header. */
+/** Builds a batch. It reserves space for the batch header, and appends the records after that space. */
 export class RecordWriter {
   recordCount = 0;
   #buffer: Buffer;
@@ -116,7 +116,7 @@ export class RecordWriter {
     }
     this.recordCount++;
     this.#varint(size);
-    // Record attributes: none are defined.
+    // The record's attributes byte is always 0, because no record attributes are defined.
     this.#buffer[this.#position++] = 0;
     this.#varlong(timestampDelta);
     this.#varint(offsetDelta);
@@ -166,7 +166,7 @@ function bytesSize(bytes: Buffer | null): number {
 
 function varintSize(value: number): number {
   const rest = ((value << 1) ^ (value >> 31)) >>> 0;
-  // Each byte holds seven bits, and zero also takes one byte.
+  // Each byte of a varint holds seven bits. The `| 1` makes the value 0 count as one byte.
   return Math.ceil((32 - Math.clz32(rest | 1)) / 7);
 }
 

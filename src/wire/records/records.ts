@@ -201,7 +201,10 @@ export interface BatchOptions {
   /** Overrides the largest record timestamp. Compaction uses it to preserve the original value. */
   readonly maxTimestamp?: Long;
   readonly nowMs: number;
-  /** Empty for a batch that compaction has emptied; `lastOffset` and `maxTimestamp` then describe what it covered. */
+  /**
+   * The records of the batch. The list is empty if compaction has removed them all. `lastOffset` and `maxTimestamp`
+   * then keep their values from the original batch.
+   */
   readonly records: readonly RecordInput[];
 }
 

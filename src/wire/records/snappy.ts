@@ -4,8 +4,8 @@ import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
 
 /**
- * Snappy in the two framings that Kafka's clients use. librdkafka, franz-go and others send one raw block; Java sends
- * the stream of snappy-java, which is what Kafka itself writes:
+ * Reads and writes Snappy data. Kafka's clients use two framings. librdkafka, franz-go and others send one raw block.
+ * Java clients send snappy-java's stream format, which Kafka itself also writes:
  *
  *     0x82 "SNAPPY" 0x00 | version int32 | lowest compatible version int32 | chunks
  *     chunk: size int32 | raw block (32 KiB of input)
@@ -81,7 +81,7 @@ function decompressStream(source: Buffer, maxSize: number): Buffer {
 }
 
 function decompressBlock(block: Buffer, maxSize: number): Buffer {
-  // The library allocates the size that the block declares, so the size is validated first.
+  // The library allocates as many bytes as the block declares, so the declared size is validated first.
   const size = announcedSize(block);
   if (size < 0 || size > block.length * EXPANSION_MAX) throw corrupt('invalid uncompressed size');
   if (size > maxSize) throw new RecordError('too-large', `The decompressed records exceed ${maxSize} bytes`);

@@ -4,7 +4,7 @@ const PRIME_3 = 0xc2b2ae3d;
 const PRIME_4 = 0x27d4eb2f;
 const PRIME_5 = 0x165667b1;
 
-/** xxHash32 with seed 0 of `buffer[start, end)`, unsigned: the checksum of LZ4 frames. */
+/** Returns the unsigned xxHash32 of `buffer[start, end)` with seed 0. LZ4 frames use this hash as their checksum. */
 export function xxHash32(buffer: Uint8Array, start: number, end: number): number {
   let position = start;
   let hash: number;

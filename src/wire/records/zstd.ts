@@ -39,7 +39,8 @@ export function decompressZstd(source: Buffer, maxSize: number): Buffer {
     const frame = readFrame(source, position);
     if (!frame.skippable) {
       if (frame.sizeMin > maxSize - written) throw tooLarge(maxSize);
-      // One extra byte distinguishes output that is too large from output of exactly the maximum size.
+      // Allow one byte more than the maximum, so that oversized output can be distinguished from output of exactly the
+      // maximum size.
       const limit = Math.min(frame.sizeMax, maxSize - written + 1);
       const part = decompressFrame(loaded, source.subarray(position, frame.end), limit, frame.sizeMax > limit, maxSize);
       written += part.length;
@@ -176,10 +177,11 @@ interface WebAssemblyConstructors {
 }
 
 function loadWasm(): Zstd {
-  // The package exports only its entry point, so its other files are resolved relative to that.
+  // The package exports only its entry point, so its other files are resolved relative to the entry point.
   const require = requireFrom(requireFrom(import.meta.url).resolve('@bokuweb/zstd-wasm'));
   const { Module: wasm } = require('./zstd.js') as { Module: WasmModule };
-  // `require` cannot load a .wasm file, so it is read directly. This is module loading, not the broker's disk I/O.
+  // `require` cannot load a .wasm file, so the file is read with `node:fs`. This read is part of loading a module, so
+  // it does not go through the broker's disk interface.
   const { readFileSync } = require('node:fs') as { readFileSync(path: string): Buffer };
   const bytes = readFileSync(require.resolve('./zstd.wasm'));
   const { Module, Instance } = (globalThis as unknown as { WebAssembly: WebAssemblyConstructors }).WebAssembly;
@@ -194,7 +196,7 @@ function loadWasm(): Zstd {
       wasm.HEAPU8.set(source, from);
       const size = action(target, from);
       if (size === DST_SIZE_TOO_SMALL) throw new OutputTooSmall();
-      // Errors are small negative numbers.
+      // The library reports an error as a small negative size.
       if (size < 0) throw new Error(`zstd error ${-size}`);
       return Buffer.from(wasm.HEAPU8.subarray(target, target + size));
     } finally {
