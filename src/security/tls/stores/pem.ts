@@ -15,7 +15,7 @@ interface Block {
   readonly der: Buffer;
 }
 
-const CERTIFICATE_LABELS = ['CERTIFICATE', 'X509 CERTIFICATE', 'TRUSTED CERTIFICATE'];
+const CERTIFICATE_LABELS = ['CERTIFICATE', 'X509 CERTIFICATE'];
 const MARKER = /---(BEGIN|END)\s([A-Z0-9\s]{1,80})---/g;
 const ENCRYPTION_HEADERS = /^[-\s]*Proc-Type:\s*4,ENCRYPTED\s*DEK-Info:\s*([\w-]{1,32},[0-9A-Fa-f]{16,32})\s/;
 
@@ -33,7 +33,14 @@ export function looksLikePem(text: string): boolean {
 
 /** Returns at least one certificate, in the order of the text. */
 export function readPemCertificates(text: string): X509Certificate[] {
-  const blocks = readBlocks(text).filter(({ label }) => CERTIFICATE_LABELS.includes(label));
+  const allBlocks = readBlocks(text);
+  // OpenSSL's trust settings can mark a certificate as rejected, so reading only the certificate could trust too much.
+  if (allBlocks.some(({ label }) => label === 'TRUSTED CERTIFICATE')) {
+    throw new StoreError(
+      "It has a TRUSTED CERTIFICATE block, whose trust settings are not supported. Convert it with 'openssl x509'.",
+    );
+  }
+  const blocks = allBlocks.filter(({ label }) => CERTIFICATE_LABELS.includes(label));
   if (blocks.length === 0) throw new StoreError('It contains no certificate ("-----BEGIN CERTIFICATE-----").');
   return blocks.map(({ der }) => parseCertificate(der));
 }
