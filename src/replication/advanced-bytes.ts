@@ -1,5 +1,5 @@
 /**
- * Counts the bytes that the high watermark has passed, which a waiting fetch compares with its `min.bytes`.
+ * Counts the bytes that the high watermark has passed. A waiting fetch compares this count with its `min.bytes`.
  *
  * The class tracks the size of each batch between the high watermark and the log end. If a slow follower lets too many
  * batches accumulate, adjacent batches share one entry. Their bytes are then counted slightly late, when the high
@@ -33,7 +33,7 @@ export class AdvancedBytes {
     }
   }
 
-  /** The bytes of the batches that end at or before `offset` and were not counted before. */
+  /** Returns the total size of the batches that end at or before `offset`. Each batch is counted only once. */
   advanceTo(offset: Offset): number {
     let bytes = 0;
     while (this.#first < this.#endOffsets.length && this.#endOffsets[this.#first]! <= offset) {

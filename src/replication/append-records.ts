@@ -2,12 +2,12 @@
  * The Produce path. Batches are appended synchronously in call order, and the response then waits as `acks` requires
  * (Kafka's appendRecords and DelayedProduce).
  *
- *   acks=0   does not wait, unless the disk lags. It then waits like acks=1, its only source of backpressure.
+ *   acks=0   does not wait, unless disk writes lag. It then waits like acks=1, because nothing else slows the producer.
  *   acks=1   waits until the batch is in the leader's file, so an acknowledged record survives a process kill.
  *   acks=-1  waits until the high watermark has passed the batch, so every ISR member has it.
  *
- * A request waits once for all its partitions together. The number of waiting requests is bounded by each connection's
- * limit on in-flight requests. A request waits for replicas no longer than its timeout.
+ * A request waits once for all its partitions together, and it waits for replicas no longer than its timeout. The
+ * number of waiting requests is bounded, because each connection has a limit on in-flight requests.
  */
 
 import type { Timer } from '../base/clock.ts';
@@ -26,7 +26,7 @@ import type { TransactionGuard, TransactionOptions } from './replica-log.ts';
 
 export interface AppendEntry {
   readonly topic: string;
-  /** Null if the request identifies the topic by name. An id that does not match gives UNKNOWN_TOPIC_ID. */
+  /** The topic id, or null if the request names the topic. An id that is not the topic's causes UNKNOWN_TOPIC_ID. */
   readonly topicId: Uuid | null;
   readonly partition: number;
   /** The bytes as the client sent them. A valid request has exactly one batch. */
@@ -34,31 +34,31 @@ export interface AppendEntry {
   /** The transaction coordinator's verdict on a transactional batch. Absent if no verification was requested. */
   readonly verification?: TransactionVerification;
   /**
-   * Set if the caller has decided that the batch must not be appended. If the batch is invalid or the partition has an
-   * error, that error is returned instead of this one.
+   * The error to return if the caller has decided that the batch must not be appended. An error for an invalid batch or
+   * an error of the partition takes precedence over this error.
    */
   readonly rejection?: { readonly error: ErrorName; readonly message: string } | undefined;
 }
 
 /**
  * The result of verifying a transactional batch with the coordinator (KIP-890). `guard` is a token that the log checks
- * during the append. If the transaction was already open, `guard` is a token that the log never issued, so the append
- * fails if the transaction has ended in the meantime.
+ * during the append. If the transaction was already open, `guard` is a placeholder that the log never issued. The log
+ * accepts that placeholder only while the transaction is open, so the append fails if the transaction has since ended.
  */
 export type TransactionVerification =
   | { readonly kind: 'verified'; readonly guard: TransactionGuard }
   | { readonly kind: 'refused'; readonly error: ErrorName; readonly message: string | null };
 
 export interface AppendRequest {
-  /** As the client sent it; INVALID_REQUIRED_ACKS unless 0, 1 or -1. */
+  /** The value that the client sent. Any value other than 0, 1 or -1 causes INVALID_REQUIRED_ACKS. */
   readonly acks: number;
   /** The version of the Produce request, which determines the batch formats that the client may send. */
   readonly produceVersion: number;
   readonly timeoutMs: number;
-  /** Only tools that repair a cluster may write to internal topics. */
+  /** Whether the client may write to internal topics. This is meant only for tools that repair a cluster. */
   readonly internalTopicsAllowed: boolean;
   readonly nowMs: number;
-  /** Iterated once, and each entry is appended before the next is taken. */
+  /** The entries are iterated once, and each entry is appended before the iterator is advanced. */
   readonly entries: Iterable<AppendEntry>;
   /**
    * Called immediately for an entry that fails without being appended, even if the request still waits for other
@@ -90,7 +90,7 @@ export function failedEntry(error: ErrorName, message: string | null = null): En
   return { error, message, recordErrors: noRecordErrors, baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1 };
 }
 
-/** All appends are done when this returns. It returns a promise if any acknowledgement is still pending. */
+/** Appends all entries before it returns. The result is a promise if any acknowledgement is still pending. */
 export function appendRecords(
   services: AppendServices,
   request: AppendRequest,
@@ -121,12 +121,12 @@ export function appendRecords(
       // The ISR may have shrunk below min.insync.replicas while the batch was being replicated.
       const tooFew = acks === -1 && error === 'NONE' && !partition.hasEnoughInSyncReplicas;
       if (tooFew) appended.result.error = 'NOT_ENOUGH_REPLICAS_AFTER_APPEND';
-      // Do not overwrite the error code with which a duplicate batch is acknowledged.
+      // A duplicate batch may already have an error code as its result, so a successful wait must not set NONE.
       else if (error !== 'NONE') appended.result.error = error;
     });
   }
   if (waits === null) return results;
-  // The timeout applies only to replication. Apache Kafka's write to the local log has no timeout either.
+  // The timeout applies only to the wait for replicas. As in Apache Kafka, a write to the local log has no timeout.
   return waits.whenSettled(services.timer, waitsForReplicas ? request.timeoutMs : null);
 }
 
@@ -139,7 +139,7 @@ function admit(
   const { records } = entry;
   const partition = partitions.find(entry.topic, entry.partition);
   if (partition === 'UNKNOWN_TOPIC_OR_PARTITION') return failedEntry(partition);
-  // Apache Kafka sends no response at all if the records are null.
+  // In this case Apache Kafka sends no response at all, whereas this broker returns an error.
   if (records === null) return failedEntry('INVALID_RECORD', 'a partition to produce to has null records');
   const invalid = validateProduceRecords(records, request.produceVersion);
   if (invalid !== null) return { ...failedEntry(invalid.error, invalid.message), recordErrors: invalid.recordErrors };
@@ -177,7 +177,7 @@ function countFailure(partition: Partition, error: ErrorName, records: Buffer): 
   if (!expectedErrors.has(error)) partition.metrics.produceFailed();
 }
 
-/** Errors for which Apache Kafka's response has no log start offset. It has one for all other errors. */
+/** Apache Kafka's response omits the log start offset for these errors, and includes it for all other errors. */
 const withoutLogStartOffset: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'MESSAGE_TOO_LARGE',
   'RECORD_LIST_TOO_LARGE',
@@ -185,7 +185,7 @@ const withoutLogStartOffset: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'KAFKA_STORAGE_ERROR',
 ]);
 
-/** Errors for which Apache Kafka logs a message but sends none to the client. */
+/** Errors for which Apache Kafka logs the error message but does not send that message to the client. */
 const withoutMessage: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'DUPLICATE_SEQUENCE_NUMBER',
   'RECORD_LIST_TOO_LARGE',

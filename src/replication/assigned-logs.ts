@@ -10,8 +10,8 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 export type LogIdentity = Pick<FoundLog, 'topic' | 'partition' | 'topicId'>;
 
 /**
- * Returns the id of the directory to which the metadata assigns the log, or ZERO_UUID if the metadata names no
- * directory. Returns null if the log is stray, which means that its topic was deleted or recreated, or that the broker
+ * Returns the id of the directory to which the metadata assigns the log, or ZERO_UUID if the metadata does not specify
+ * a directory. Returns null if the log is stray. A log is stray if its topic was deleted or recreated, or if the broker
  * is not a replica of the partition.
  */
 export function assignedDirectoryId(
@@ -25,7 +25,7 @@ export function assignedDirectoryId(
   return state.directories[state.replicas.indexOf(brokerId)] ?? ZERO_UUID;
 }
 
-/** Deletes the open logs whose topics were deleted, or reassigned to other brokers, while the logs were loading. */
+/** Deletes any open log whose topic was deleted, or whose replica was reassigned, while the logs were loading. */
 export function deleteUnassignedLogs(image: MetadataImage, brokerId: number, directories: LogDirectories): void {
   for (const { topicPartition, topicId } of [...directories.logs()]) {
     if (assignedDirectoryId(image, brokerId, { ...topicPartition, topicId }) !== null) continue;

@@ -1,7 +1,7 @@
 /**
  * Gives coordinators access to the partitions of internal topics: appending as the leader, watching the high watermark,
- * and reading a partition to load it. It structurally implements the `PartitionWriter` of `coordinator/`, and the
- * node's wiring connects the two.
+ * and reading a partition to load it. The class matches the `PartitionWriter` interface of `coordinator/` without
+ * importing it, and the node's wiring passes the class to the coordinators.
  */
 import type { Clock } from '../base/clock.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
@@ -56,14 +56,14 @@ export class CoordinatorPartitions {
     }
   }
 
-  /** Null when this broker does not lead the partition. */
+  /** Returns the guard for a transactional append (KIP-890), or null if this broker does not lead the partition. */
   guardTransaction(
     topicPartition: TopicPartition,
     { producerId, producerEpoch }: { readonly producerId: number; readonly producerEpoch: number },
   ): TransactionGuard | null {
     const partition = this.#partitions.find(topicPartition.topic, topicPartition.partition);
     if (typeof partition === 'string' || !partition.isLeader) return null;
-    // Coordinators write sequence 0 into each batch.
+    // Coordinators use 0 as the base sequence number of every batch.
     const producer = { producerId, producerEpoch, baseSequence: 0, bumpsEpoch: false };
     return partition.log.startTransactionVerification(producer) ?? NEVER_VERIFIED;
   }
@@ -74,7 +74,7 @@ export class CoordinatorPartitions {
     return typeof partition === 'string' ? 0 : partition.log.config.maxMessageBytes;
   }
 
-  /** Null when this broker does not lead the partition. */
+  /** Returns the partition's offsets, or null if this broker does not lead the partition. */
   offsets(topicPartition: TopicPartition): {
     readonly logStartOffset: Offset;
     readonly logEndOffset: Offset;

@@ -1,8 +1,8 @@
 /**
- * DeleteRecords (KIP-107). The leader's log start offset moves at once. The request succeeds only when the leader, and
- * every replica that is alive or can be elected, has checkpointed the new offset, so no crash or clean election brings
- * the records back. A follower learns the offset from a fetch response, and reports it in the first fetch after its
- * checkpoint.
+ * Implements DeleteRecords (KIP-107). The leader's log start offset moves at once, but the request succeeds only after
+ * the new offset has been checkpointed. The leader must checkpoint it, and so must every replica that is alive or can
+ * be elected. As a result, no crash or clean election brings the records back. A follower learns the offset from a
+ * fetch response, checkpoints it, and reports it to the leader in the next fetch.
  */
 
 import type { Timer } from '../base/clock.ts';
@@ -28,7 +28,7 @@ export interface DeletedRecords {
   readonly lowWatermark: Offset;
 }
 
-/** One result per deletion, in order. */
+/** Returns one result for each deletion, in the order of `deletions`. */
 export function deleteRecords(
   { partitions, timer }: { readonly partitions: PartitionLookup; readonly timer: Timer },
   deletions: readonly RecordDeletion[],

@@ -2,17 +2,17 @@
  * The Fetch path. It reads the available records and waits if there are too few (Kafka's fetchMessages and
  * DelayedFetch).
  *
- * The response is immediate if the client does not want to wait, if `minBytes` are available, or if there is anything
- * to report other than a lack of data. Otherwise the request registers with each of its partitions and waits until
- * enough bytes are readable, a leadership changes or `maxWaitMs` passes. All partitions are then read again. There is
- * no polling.
+ * The response is immediate if the client does not want to wait, if `minBytes` are available, or if there is something
+ * else to report, such as an error. Otherwise the request registers with each of its partitions and waits until enough
+ * bytes are readable, a partition's leadership changes or `maxWaitMs` passes. All partitions are then read again. There
+ * is no polling.
  *
  * Size limits (KIP-74): the first partition with data returns its first batch whole, however large. All further bytes
  * respect the partition and request limits.
  *
  * Requests with thousands of partitions, or with reads from files, are time-sliced. Each partition is then read at a
  * different moment, which Kafka's guarantees allow. A request starts to wait only after all its partitions have been
- * read, and it first checks whether any offsets advanced during the reads.
+ * read. Before it waits, it checks whether any offsets advanced during the reads.
  *
  * Hot path: data in the log's tail cache is served without a promise or a copy. Results refer to the log's buffers.
  */
@@ -38,7 +38,7 @@ export interface FetchPartition {
   readonly partitionMaxBytes: number;
   /** -1 if the client does not know the leader epoch. */
   readonly currentLeaderEpoch: LeaderEpoch;
-  /** -1 skips the check for log divergence. */
+  /** The epoch of the last record that the fetcher has. A value of -1 skips the check for log divergence. */
   readonly lastFetchedEpoch: LeaderEpoch;
   /** The follower's log start offset, or -1 for a consumer. */
   readonly fetcherLogStartOffset: Offset;
@@ -47,11 +47,11 @@ export interface FetchPartition {
 export type FetchIsolation = 'log-end' | 'high-watermark' | 'transactions-committed';
 
 export interface FetchRequest {
-  /** -1 for a consumer, -2 for a debugging tool; else the broker id of a follower. */
+  /** The broker id of a follower, -1 for a consumer, or -2 for a debugging tool. */
   readonly replicaId: number;
   /** The follower's broker epoch, or -1 if the request does not include it. */
   readonly replicaEpoch: number;
-  /** Consumers from v11 on may read from followers (KIP-392). */
+  /** Whether only the leader may serve the fetch. From version 11 on, consumers may read from followers (KIP-392). */
   readonly leaderOnly: boolean;
   readonly isolation: FetchIsolation;
   readonly maxWaitMs: number;
@@ -59,8 +59,8 @@ export interface FetchRequest {
   readonly maxBytes: number;
   readonly partitions: readonly FetchPartition[];
   /**
-   * Returns the replica that a consumer should fetch from instead, or null for this broker. Absent if consumers are
-   * never redirected.
+   * Returns the replica that a consumer should be redirected to, or null if this broker should serve the consumer. The
+   * function is absent if consumers are never redirected.
    */
   readonly preferredReplica?: (partition: Partition, fetchOffset: Offset) => number | null;
 }
@@ -94,7 +94,7 @@ export interface FetchServices {
    * the pool.
    */
   readonly readBuffers?: BufferPool | undefined;
-  /** False if the limit of waiting fetches is reached. The request then returns the available data immediately. */
+  /** Returns false if too many fetches are already waiting. The request then returns the available data immediately. */
   mayWait(): boolean;
   waitBegan(waiter: FetchWaiter): void;
   waitEnded(waiter: FetchWaiter): void;
@@ -158,9 +158,9 @@ class FetchRead {
   readonly #recordProgress: boolean;
   #index = 0;
   /**
-   * True once this pass has read from a file. From then on, the time budget is checked for every partition, because a
-   * read from the page cache may finish in the same event-loop iteration and costs as much as hundreds of idle
-   * partitions.
+   * True once this pass has read from a file. From then on, the time budget is checked before every partition. A file
+   * read costs as much as hundreds of idle partitions, and if the page cache serves it, it may finish without yielding
+   * to the event loop.
    */
   #hasReadFile = false;
   /** The partitions that returned records, in result order. */
@@ -184,7 +184,7 @@ class FetchRead {
     this.urgent = request.partitions.length === 0;
   }
 
-  /** Returns the results for the response, and counts their bytes as sent in the metrics and the throttle. */
+  /** Returns the results for the response. The size of their records is added to the metrics and to the throttle. */
   takeResults(): FetchResult[] {
     const byFollower = this.#request.replicaId >= 0;
     if (byFollower) this.#throttle.responded();
@@ -215,7 +215,7 @@ class FetchRead {
       const pending = this.#readNext();
       if (pending !== null) await pending;
     }
-    // The caller iterates over all results too, so yield first if the time budget is spent.
+    // The caller will also iterate over all results, so first yield to the event loop if the time budget is spent.
     if (length >= PARTITIONS_PER_BUDGET_CHECK && this.#timeBudget.isSpent()) await this.#timeBudget.nextIteration();
   }
 
@@ -295,8 +295,8 @@ class FetchRead {
     if (read instanceof Promise) {
       this.#hasReadFile = true;
       return read.then((result) => {
-        // During the read, this log may have been truncated and refilled from another leader. A follower would append
-        // those records after records of a different history, so check the leadership again.
+        // During the read, this log may have been truncated and refilled from another leader. A follower must not
+        // append the new leader's records after the old leader's diverging records, so check the leadership again.
         const error = partition.checkLeadership(fetch.currentLeaderEpoch, request.leaderOnly);
         if (error === 'NONE') this.#add(fetch, partition, offsets, result);
         else this.#fail(fetch, error);
@@ -372,8 +372,8 @@ class FetchRead {
 }
 
 /**
- * A partition's offsets as they were before it was read. A request that goes on to wait for data compares them with the
- * current offsets to detect changes.
+ * A partition's offsets as they were before the partition was read. Before a request waits for data, it compares these
+ * offsets with the current offsets to detect changes.
  */
 interface PartitionOffsets {
   readonly highWatermark: Offset;

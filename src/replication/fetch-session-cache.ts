@@ -2,9 +2,9 @@
  * A broker's cache of fetch sessions, and its eviction policy (KIP-227).
  *
  * When the cache is full, a new session evicts the least recently used session if that session has been idle for longer
- * than `evictionMs`. Otherwise the new session may evict a session that does not rank higher than itself. Followers
- * rank above consumers, and sessions with more partitions rank above those with fewer. The evicted session must be
- * older than `evictionMs`, unless a follower evicts a consumer.
+ * than `evictionMs`. Otherwise the new session may evict a session of equal or lower rank. Followers rank above
+ * consumers, and sessions with more partitions rank above those with fewer. An eviction by rank requires that the
+ * evicted session is older than `evictionMs`, except when a follower evicts a consumer.
  *
  * It is not an error if no session can be created. The client then continues with full fetch requests.
  */
@@ -25,7 +25,7 @@ export interface FetchSessionCacheOptions {
   readonly random: Random;
   /** `max.incremental.fetch.session.cache.slots`; 0 turns sessions off. */
   readonly sessionsMax: number;
-  /** `min.incremental.fetch.session.eviction.ms`, Kafka's constant of two minutes. */
+  /** `min.incremental.fetch.session.eviction.ms`, which Kafka fixes at two minutes. */
   readonly evictionMs: number;
 }
 
@@ -43,7 +43,7 @@ export interface SessionRequest {
 
 export class FetchSessionCache {
   readonly #options: FetchSessionCacheOptions;
-  /** Least recently used first. */
+  /** The sessions by id, ordered from the least recently used to the most recently used. */
   readonly #sessions = new Map<number, FetchSession>();
 
   constructor(options: FetchSessionCacheOptions) {
@@ -163,7 +163,8 @@ function withoutSession(partitions: readonly RequestedPartition[]): FetchContext
 function incrementalContext(session: FetchSession): FetchContext {
   const expectedEpoch = session.sessionEpoch;
   const respond = (results: () => SessionResponse['results']): SessionResponse => {
-    // Another connection used the session meanwhile, so one of the two requests is a duplicate.
+    // If the epoch has changed, a request on another connection used the session meanwhile. One of the two requests is
+    // then a duplicate.
     if (session.sessionEpoch !== expectedEpoch) {
       return { error: 'INVALID_FETCH_SESSION_EPOCH', sessionId: session.sessionId, results: [] };
     }

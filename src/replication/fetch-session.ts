@@ -3,7 +3,7 @@
  *
  *   full request (session epoch 0)  -> returns all partitions, and creates a session unless the cache is full
  *   incremental (epoch n = 1, 2 …)  -> updates the session's partitions, and returns only those that changed
- *   epoch -1                        -> closes the session, and responds without one
+ *   epoch -1                        -> closes the session, and responds without a session
  *
  * A session stores the epoch that the next request must carry, so that a duplicate or lost request is detected. A
  * partition that returned data moves to the end of the read order, so that the response size limit does not starve any
@@ -23,7 +23,7 @@ export function nextSessionEpoch(sessionEpoch: number): number {
   return sessionEpoch === 0x7fffffff ? 1 : sessionEpoch + 1;
 }
 
-/** The topic name is '' while the topic id is unknown. */
+/** A partition in a Fetch request. The topic name is '' if the broker does not know the requested topic id. */
 export type RequestedPartition = FetchPartition;
 
 /** Returns a key that identifies a partition, whether the request refers to the topic by name or by id. */
@@ -67,7 +67,7 @@ export class SessionPartition implements RequestedPartition {
     this.fetcherLogStartOffset = requested.fetcherLogStartOffset;
   }
 
-  /** Records the offsets that `result` sends to the client. Returns false if the result has nothing new. */
+  /** Remembers the offsets that `result` sends to the client. Returns false if the result has nothing new. */
   recordSent(result: FetchResult): boolean {
     const news =
       result.records.length > 0 ||
@@ -76,8 +76,8 @@ export class SessionPartition implements RequestedPartition {
       result.preferredReadReplica !== noPreferredReplica ||
       this.#highWatermark !== result.highWatermark ||
       this.#logStartOffset !== result.logStartOffset;
-    // Storing -1 forces the partition into the next response. That is needed after an error, and after a divergence,
-    // because the follower truncates first and applies the high watermark only when it is sent again.
+    // After an error or a diverging epoch, store -1 so that the next response includes the partition again. A follower
+    // that has diverged truncates its log and ignores this high watermark, so the high watermark must be sent again.
     const isApplied = result.error === 'NONE' && result.divergingEpoch === null;
     this.#highWatermark = isApplied ? result.highWatermark : -1;
     this.#logStartOffset = result.logStartOffset;
@@ -96,7 +96,7 @@ export class FetchSession {
   /** The epoch that the next request must carry. */
   sessionEpoch = nextSessionEpoch(initialSessionEpoch);
   lastUsedMs: number;
-  /** The number of partitions when the session was last used, which ranks it for eviction. */
+  /** The number of partitions that the session had when it was last used. It determines the rank for eviction. */
   rankedSize = 0;
   evictableByAll = false;
   evictableByPrivileged = false;
@@ -145,12 +145,13 @@ export class FetchSession {
     if (this.#partitions.delete(partitionKey(partition))) this.#ordered = null;
   }
 
-  /** Returns the results that are new to the client, and moves partitions that returned data to the end. */
+  /** Returns the results that are new to the client. Partitions that returned data are read last in the next fetch. */
   changedResults(results: readonly FetchResult[]): FetchResult[] {
     const news: FetchResult[] = [];
     for (const result of results) {
       const { request } = result;
-      // An incremental fetch uses the session's own objects, which avoids building a key for each idle partition.
+      // In an incremental fetch, `request` is already the session's entry. Using it directly avoids building a lookup
+      // key for each idle partition.
       const partition = request instanceof SessionPartition ? request : this.#partitions.get(partitionKey(request));
       if (partition === undefined || !partition.recordSent(result)) continue;
       news.push(result);
@@ -167,12 +168,13 @@ export class FetchSession {
 
 /** The session state of one Fetch request. `respond` is called once, after its partitions have been read. */
 export interface FetchContext {
-  /** NONE, or a session error, in which case `partitions` is empty. */
+  /** NONE or a session error. If there is an error, `partitions` is empty. */
   readonly error: ErrorName;
   readonly partitions: readonly RequestedPartition[];
   respond(results: readonly FetchResult[], nowMs: number): SessionResponse;
   /**
-   * Replaces `respond` for a throttled client (KIP-219). Returns an empty response and leaves the session unchanged.
+   * Called instead of `respond` if the client is throttled (KIP-219). Returns an empty response and leaves the session
+   * unchanged.
    */
   throttled(): SessionResponse;
 }

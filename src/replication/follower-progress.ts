@@ -1,16 +1,19 @@
 /**
  * The leader's view of one follower, derived from its fetch requests (Kafka's Replica).
  *
- * If a follower fetches from the leader's log end offset, it counts as caught up at the time of that fetch. If it
- * fetches from the offset that was the leader's log end at its previous fetch, it counts as caught up at the time of
- * the previous fetch. A follower that always reads everything available therefore counts as caught up even while the
- * log grows.
+ * A follower counts as caught up in two cases:
+ *
+ * 1. It fetches from the leader's current log end offset. It is then caught up as of this fetch.
+ * 2. It fetches from the log end offset that the leader had at the follower's previous fetch. It is then caught up as
+ *    of that previous fetch.
+ *
+ * A follower that always reads everything available therefore counts as caught up even while the log grows.
  */
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 
 export interface FollowerFetch {
   readonly replicaId: number;
-  /** -1 before Fetch v15, which added the field. */
+  /** The follower's broker epoch. It is -1 in Fetch versions before 15, which do not have the field. */
   readonly brokerEpoch: BrokerEpoch;
   readonly fetchOffset: Offset;
   readonly logStartOffset: Offset;
@@ -19,7 +22,7 @@ export interface FollowerFetch {
 const NEVER = Number.NEGATIVE_INFINITY;
 
 export class FollowerProgress {
-  /** The follower has all records below this offset. It is -1 until its first fetch in this leader epoch. */
+  /** The follower has all records below this offset. The value is -1 until the first fetch in this leader epoch. */
   logEndOffset: Offset = -1;
   logStartOffset: Offset = -1;
   brokerEpoch: BrokerEpoch = -1;

@@ -1,6 +1,6 @@
 /**
- * The follower's side of a fetch session (KIP-227). It lists all partitions once, and then only the changes.
- * `fetch-session.ts` is the leader's side.
+ * The follower's side of a fetch session (KIP-227). The first request lists all partitions, and later requests list
+ * only the changes. `fetch-session.ts` is the leader's side.
  *
  *   full (epoch 0) --session created--> incremental (epoch 1, 2 …) --any error--> full, closing the old session
  */
@@ -15,7 +15,7 @@ export interface FollowedPosition {
   readonly partition: number;
   readonly currentLeaderEpoch: LeaderEpoch;
   readonly fetchOffset: Offset;
-  /** The leader epoch of the last record in this log, or -1 if it is empty. */
+  /** The leader epoch of the last record in the follower's log, or -1 if the log is empty. */
   readonly lastFetchedEpoch: LeaderEpoch;
   /** The checkpointed log start offset. The leader relies on it to acknowledge DeleteRecords and to expand the ISR. */
   readonly logStartOffset: Offset;
@@ -39,7 +39,10 @@ export class FollowerSession {
     return this.#sessionEpoch === initialSessionEpoch;
   }
 
-  /** Whether the leader is believed to keep a session, so that partitions can be added over several requests. */
+  /**
+   * Whether the leader is assumed to keep a session for this follower. Only then can the follower add its partitions
+   * gradually, over several requests.
+   */
   get isKept(): boolean {
     return this.#isKept;
   }
@@ -47,7 +50,7 @@ export class FollowerSession {
   responded(sessionId: number): void {
     this.#sessionId = sessionId;
     this.#isKept = sessionId !== noSessionId;
-    // A leader with a full session cache creates no session. Every request is then a full one.
+    // If the leader's session cache has no free slot, no session is created, and every request lists all partitions.
     this.#sessionEpoch = sessionId === noSessionId ? initialSessionEpoch : nextSessionEpoch(this.#sessionEpoch);
   }
 

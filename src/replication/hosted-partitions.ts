@@ -8,8 +8,8 @@
  * The metadata log decides what is hosted. Only `apply` adds and removes partitions, and it is called in log order.
  *
  * High watermarks are written to `replication-offset-checkpoint` periodically and at shutdown, because a restarted
- * follower that becomes the leader must not report a lower high watermark than before. Only a leader without followers
- * could recompute its high watermark from the log.
+ * follower that becomes the leader must not report a lower high watermark than before. The log alone does not reveal
+ * the high watermark, unless the partition has no other replicas.
  */
 import { AssertionError, assert } from '../base/assert.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
@@ -53,7 +53,7 @@ import {
 /** The topic changes since the last call of `apply`. This is a subset of `MetadataChanges`. */
 export interface TopicChanges {
   readonly deletedTopics: Iterable<TopicIdentity>;
-  /** New and changed partitions as they are now. */
+  /** The current state of each partition that was created or changed. */
   readonly changedPartitions: Iterable<{
     readonly topic: TopicIdentity;
     readonly partition: number;
@@ -78,7 +78,7 @@ export interface HostedPartitionsOptions {
   readonly requestBudget: SliceBudget;
   readonly logs: ReplicaLogs;
   readonly logger: Logger;
-  /** Returns the log options that follow from the topic's current configs. */
+  /** Returns the log options, which are derived from the topic's current configs. */
   readonly logConfig: (topic: string) => LogConfig;
   /** Returns the topic's current `min.insync.replicas`. */
   readonly minInsyncReplicas: (topic: string) => number;
@@ -106,7 +106,7 @@ export interface HostedPartitionsOptions {
    */
   readonly onLeadershipChange: (partition: Partition, leads: boolean) => void;
   /**
-   * Called when a log is not in the directory that the metadata assigns to it, or the metadata assigns no directory.
+   * Called when a log is not in the directory that the metadata assigns to it, or when it has no assigned directory.
    */
   readonly onMisplaced: (replica: {
     readonly topicId: Uuid;
@@ -118,7 +118,7 @@ export interface HostedPartitionsOptions {
 export interface FollowerRoles {
   /** Starts replicating the partition from its leader, in its current leader epoch. */
   follow(partition: Partition): void;
-  /** Stops replicating a partition that became leader or was removed. Does nothing if it was not being replicated. */
+  /** Stops replicating a partition, if it is being replicated. Called when this broker starts leading or removes it. */
   unfollow(partition: Partition): void;
 }
 
@@ -128,7 +128,7 @@ const PARTITIONS_PER_STEP = 1000;
 interface HostedTopic {
   readonly topicId: Uuid;
   readonly minInsyncReplicas: () => number;
-  /** Every partition of the topic that the metadata names. */
+  /** An entry for every partition that the topic has in the metadata, including those hosted only by other brokers. */
   readonly partitions: Map<number, Partition | 'elsewhere' | 'offline'>;
 }
 
@@ -151,7 +151,7 @@ export class HostedPartitions implements PartitionLookup {
   #stopped = false;
   #checkpointTimer: TimerHandle | null = null;
   #isrTimer: TimerHandle | null = null;
-  /** The high watermarks last checkpointed by this process, so that an idle broker does not rebuild the checkpoint. */
+  /** The high watermarks that this process last checkpointed. If they are unchanged, the next checkpoint is skipped. */
   #checkpointedPartitions: ReadonlyMap<Partition, Offset> = new Map();
 
   constructor(options: HostedPartitionsOptions) {
@@ -257,12 +257,12 @@ export class HostedPartitions implements PartitionLookup {
     }
   }
 
-  /** Fetch requests that wait for data. */
+  /** The number of Fetch requests that are waiting for data. */
   get waitingFetchCount(): number {
     return this.#waitingFetches.size;
   }
 
-  /** The number of ISR shrinks and expansions of the partitions that this broker leads. */
+  /** How many times the ISR has shrunk and expanded, summed over the partitions that this broker leads. */
   get isrChanges(): { readonly shrinks: number; readonly expands: number } {
     return { shrinks: this.#isrShrinks, expands: this.#isrExpands };
   }
@@ -296,8 +296,8 @@ export class HostedPartitions implements PartitionLookup {
   }
 
   /**
-   * Appends a transaction marker to a partition that no coordinator owns. Resolves to NONE once the marker is
-   * replicated.
+   * Appends a transaction marker and resolves to NONE once the marker is replicated. Markers for the group
+   * coordinator's topic do not use this method, because that coordinator writes them itself.
    */
   endTransaction(partition: { readonly topic: string; readonly partition: number }, end: TransactionEnd) {
     const { clock, timer } = this.#options;
@@ -324,7 +324,7 @@ export class HostedPartitions implements PartitionLookup {
     return leadership === 'NONE' ? found.log.activeProducers() : leadership;
   }
 
-  /** One result per deletion, in order. */
+  /** Handles a DeleteRecords request. Returns one result for each deletion, in the order of `deletions`. */
   deleteRecords(deletions: readonly RecordDeletion[], timeoutMs: number): DeletedRecords[] | Promise<DeletedRecords[]> {
     return deleteRecords({ partitions: this, timer: this.#options.timer }, deletions, timeoutMs);
   }
@@ -376,8 +376,8 @@ export class HostedPartitions implements PartitionLookup {
   }
 
   /**
-   * Whether any high watermark has moved or any partition was added or removed. This check avoids building thousands of
-   * checkpoint keys.
+   * Whether any high watermark has moved or any partition was added or removed. If nothing has changed, the caller
+   * skips the checkpoint, which would require building a key for each of thousands of partitions.
    */
   #highWatermarksMoved(): boolean {
     const checkpointed = this.#checkpointedPartitions;
@@ -427,7 +427,7 @@ export class HostedPartitions implements PartitionLookup {
     } else if (known instanceof Partition) {
       this.#applyState(known, state);
     } else if (known === 'offline') {
-      // If the log is waiting to be opened, the retry must use the latest state.
+      // If opening the log failed and will be retried, the retry must use the latest partition state.
       const key = `${topic.topicId}:${index}`;
       if (this.#unopened.has(key)) this.#unopened.set(key, { topic, index, state });
     } else {
@@ -530,7 +530,7 @@ export class HostedPartitions implements PartitionLookup {
 
   /**
    * Retries opening a log until it succeeds or the partition is removed. This is used when the disk is full, file
-   * descriptors have run out, or the partition's folder belongs to something else (FolderTakenError).
+   * descriptors have run out, or the name of the partition's folder is already in use (FolderTakenError).
    */
   #openLater(topic: TopicIdentity, index: number, state: PartitionState): void {
     this.#unopened.set(`${topic.topicId}:${index}`, { topic, index, state });
@@ -552,7 +552,7 @@ export class HostedPartitions implements PartitionLookup {
   *#deleteTopic(name: string): Steps<void> {
     const hosted = this.#topics.get(name);
     if (hosted === undefined) return;
-    // Remove the topic first, so that a waiter which is notified below cannot find it again.
+    // Remove the topic first, so that the waiting requests that are notified below cannot look it up again.
     this.#topics.delete(name);
     this.topicMetrics.forget(name);
     for (const partition of hosted.partitions.values()) {

@@ -26,14 +26,14 @@ export interface IsrChangesOptions {
   readonly logger: Logger;
 }
 
-/** Limits the request size, because a restarted broker rejoins thousands of ISRs at once. */
+/** The maximum number of partitions in one request. A restarted broker may rejoin thousands of ISRs at once. */
 const PARTITIONS_PER_REQUEST_MAX = 1000;
 const RETRY_MS = 50;
 const RECOVERED = 0;
 
-/** Errors which guarantee that the controller made no change, and that an immediate retry would fail too. */
+/** After these errors, it is certain that the controller made no change and that an immediate retry would fail. */
 const refusals: ReadonlySet<ErrorName> = new Set<ErrorName>(['INELIGIBLE_REPLICA', 'OPERATION_NOT_ATTEMPTED']);
-/** Errors which show that this broker's metadata is stale. A metadata update will resolve the change. */
+/** These errors mean that this broker's metadata is stale. The change stays pending until newer metadata arrives. */
 const outdated: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'UNKNOWN_TOPIC_OR_PARTITION',
   'UNKNOWN_TOPIC_ID',
@@ -129,7 +129,7 @@ export class IsrChanges {
       this.#wanted.delete(partition);
       if (response !== undefined && this.#applyResponse(partition, isr, response, outcomes)) continue;
       again = true;
-      // Requeue it after the changes that have not been sent yet.
+      // Put the change back in the queue, after the changes that have not been sent yet.
       this.#wanted.set(partition, wanted);
     }
     outcomes.log(this.#options.logger);
@@ -201,7 +201,7 @@ class OutcomeLog {
 
   log(logger: Logger): void {
     for (const { message, fields, partitions } of this.#lines.values()) {
-      // A rejected change is a routine race with the controller.
+      // A rejected change results from a routine race with the controller, so it is logged only at debug level.
       const level = isInternalTopic(fields.topic) || 'error' in fields ? 'debug' : 'info';
       logger[level](message, { ...fields, partitions });
     }

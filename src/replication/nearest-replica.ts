@@ -10,7 +10,7 @@ export interface NearestReplicaQuery {
   /** The consumer's rack. */
   readonly rack: string;
   readonly fetchOffset: Offset;
-  /** Null for a broker without a rack, or one that this consumer cannot reach. */
+  /** Returns a broker's rack, or null if the broker has no rack or this consumer cannot reach the broker. */
   readonly rackOf: (brokerId: number) => string | null;
 }
 

@@ -57,8 +57,8 @@ export class OffsetWaits<Results> {
   }
 
   /**
-   * Returns the results, or a promise if any wait is open. Call it once, after the last `add`. A null `timeoutMs` waits
-   * indefinitely.
+   * Returns the results, or a promise of them if any wait is still pending. Call it once, after the last `add`. If
+   * `timeoutMs` is null, there is no timeout.
    */
   whenSettled(timer: Timer, timeoutMs: number | null): Results | Promise<Results> {
     if (this.#openCount === 0) return this.#results;

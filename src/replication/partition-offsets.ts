@@ -18,7 +18,7 @@ export const maxTimestamp = -3;
 export const earliestLocalTimestamp = -4;
 /** The last offset in tiered storage (KIP-1005). */
 export const latestTieredTimestamp = -5;
-/** The first offset that tiered storage lacks (KIP-1023). */
+/** The first offset that has not been uploaded to tiered storage (KIP-1023). */
 export const earliestPendingUploadTimestamp = -6;
 
 export interface ListOffsetQuery {
@@ -56,7 +56,7 @@ export function listOffset(
   if (leadership !== 'NONE') return unlistedOffset(leadership);
 
   const { log } = partition;
-  // This is a function because the offset may advance during a timestamp search, which waits for pending writes.
+  // The end offset is computed on demand, because it may advance while a timestamp search waits for pending writes.
   const fetchableEndOffset = (): Offset => {
     if (query.visibility === 'replica') return log.logEndOffset;
     return query.visibility === 'committed' ? partition.lastStableOffset : partition.highWatermark;
@@ -97,7 +97,7 @@ export function listOffset(
   }
 }
 
-/** A storage error fails only this partition, because others in the request may be in other directories. */
+/** A storage error fails only this partition, because the request's other partitions may be on healthy disks. */
 async function findRecord(
   partition: Partition,
   timestamp: Long,
@@ -109,7 +109,7 @@ async function findRecord(
       ? log.maxTimestampOffset(timeBudget)
       : log.offsetForTimestamp(timestamp, timeBudget));
   } catch (error) {
-    // The log was moved to another directory during the search.
+    // If the log was moved to another directory during the search, repeat the search on the new log.
     if (log !== partition.log) return findRecord(partition, timestamp, timeBudget);
     if (error instanceof StorageError) return 'KAFKA_STORAGE_ERROR';
     throw error;
@@ -123,7 +123,7 @@ export interface LeaderEpochQuery {
   readonly leaderEpoch: LeaderEpoch;
 }
 
-/** The epoch and the offset are -1 if the requested epoch is older than the log or newer than any it knows. */
+/** The epoch and the offset are -1 if the requested epoch is -1 or is newer than every epoch that the log knows. */
 export interface LeaderEpochEnd {
   readonly error: ErrorName;
   readonly leaderEpoch: LeaderEpoch;

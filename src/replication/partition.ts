@@ -6,8 +6,8 @@
  *
  * The high watermark is the smallest written end offset in the ISR, and never decreases while this broker leads. After
  * a leader change it may lag until every ISR member has fetched. Consumers see only records below it, so they never
- * read a record that a process kill could lose. A replica that is joining the ISR, or about to, already counts as a
- * member, although only the controller can add it.
+ * read a record that a process kill could lose. Only the controller can add a replica to the ISR, but the high
+ * watermark already waits for a replica that has been proposed for the ISR or that qualifies to join it.
  *
  *   follower --applyState(leader = me)--> leader --applyState(leader = other)--> follower
  *   either --close(error)--> closed: all waiters are notified, and `HostedPartitions` drops the object
@@ -38,7 +38,7 @@ export interface PartitionState {
   readonly leaderEpoch: LeaderEpoch;
   readonly partitionEpoch: PartitionEpoch;
   readonly isr: readonly number[];
-  /** Eligible leader replicas (KIP-966); absent means none. */
+  /** The eligible leader replicas (KIP-966). An absent field is equivalent to an empty list. */
   readonly elr?: readonly number[];
   readonly replicas: readonly number[];
   /** The log directory of each replica, in the order of `replicas` (KIP-858). Absent if the metadata has none. */
@@ -80,7 +80,7 @@ export interface PartitionEvents {
   isIsrEligible(brokerId: number): boolean;
   /** Returns the epoch of the broker's active incarnation, or null if there is none. */
   brokerEpochOf(brokerId: number): BrokerEpoch | null;
-  /** A write or read failed in the file system: the log directory can no longer be trusted. */
+  /** Called when a write or read has failed in the file system, so that the log directory cannot be trusted. */
   storageFailed(error: unknown): void;
 }
 
@@ -232,7 +232,7 @@ export class Partition {
     this.#announceLeadershipChange();
   }
 
-  /** Validates a request's leader epoch (KIP-320), unless it is -1, and returns NONE or the error. */
+  /** Checks the leadership and the request's leader epoch (KIP-320). An epoch of -1 is not checked. */
   checkLeadership(currentLeaderEpoch: LeaderEpoch, requireLeader: boolean): ErrorName {
     if (this.#closed !== null) return this.#closed;
     if (currentLeaderEpoch !== -1) {
@@ -242,7 +242,10 @@ export class Partition {
     return requireLeader && !this.isLeader ? 'NOT_LEADER_OR_FOLLOWER' : 'NONE';
   }
 
-  /** As in Apache Kafka, the minimum is capped at the replica count, so a topic with fewer replicas stays writable. */
+  /**
+   * Whether the ISR has at least `min.insync.replicas` members. As in Apache Kafka, that minimum is capped at the
+   * replica count, so a topic with fewer replicas stays writable.
+   */
   get hasEnoughInSyncReplicas(): boolean {
     return this.#state.isr.length >= this.effectiveMinInsyncReplicas;
   }
@@ -251,7 +254,7 @@ export class Partition {
     return Math.min(this.#minInsyncReplicas(), this.#state.replicas.length);
   }
 
-  /** Produce requests that wait for this partition. */
+  /** The number of Produce requests that are waiting for this partition. */
   get waitingAppendCount(): number {
     return this.#writtenWaiters.length + this.#committedWaiters.length;
   }
@@ -283,8 +286,8 @@ export class Partition {
       this.metrics.appended(result.lastOffset - result.firstOffset + 1, result.sizeInBytes);
       this.#watchWrite(result.written);
     } else {
-      // A duplicate batch appends nothing, but its acknowledgement may be blocked by a replica that has stopped
-      // counting as in sync. Recompute the high watermark to release the acknowledgement.
+      // A duplicate batch appends nothing, but its acknowledgement still waits for the high watermark. A replica that
+      // held the high watermark back may have stopped counting as in sync, so recompute the high watermark.
       this.#maybeAdvanceHighWatermark();
     }
     return result;
@@ -307,7 +310,7 @@ export class Partition {
     return present !== null && present > brokerEpoch;
   }
 
-  /** Records that a follower has everything below its `fetchOffset`. Has no effect unless this broker leads. */
+  /** Notes that a follower has all records below its `fetchOffset`. Has no effect unless this broker leads. */
   recordFollowerFetch(fetch: FollowerFetch): void {
     const follower = this.#followers.get(fetch.replicaId);
     if (follower === undefined) return;
@@ -326,7 +329,7 @@ export class Partition {
   maybeShrinkIsr(): void {
     if (!this.isLeader || this.#followers.size === 0) return;
     // A replica that is about to join the ISR holds back the high watermark, but only until it lags or is fenced. No
-    // event signals that moment, so recompute the high watermark here.
+    // event is raised when that happens, so this periodic check recomputes the high watermark.
     this.#maybeAdvanceHighWatermark();
     if (this.#pendingIsr !== null) return;
     const isr = this.#state.isr.filter((replica) => {
@@ -336,7 +339,7 @@ export class Partition {
     if (isr.length < this.#state.isr.length) this.#proposeIsr(isr);
   }
 
-  /** The ISR proposed through `isrShouldChange` that the controller has not confirmed, or null if there is none. */
+  /** The ISR that was proposed through `isrShouldChange` and is not confirmed yet, or null if there is none. */
   get pendingIsr(): readonly number[] | null {
     return this.#pendingIsr;
   }
@@ -348,7 +351,7 @@ export class Partition {
     if (state.partitionEpoch < this.#state.partitionEpoch) return;
     this.#pendingIsr = null;
     // The AlterPartition response does not include the eligible leader replicas (ELR). If the ISR is below
-    // `min.insync.replicas`, assume until the metadata arrives that every replica that left the ISR is in the ELR.
+    // `min.insync.replicas`, assume that every replica that left the ISR is in the ELR, until the metadata arrives.
     const { isr, elr = [] } = this.#state;
     const candidates = state.isr.length < this.effectiveMinInsyncReplicas ? [...elr, ...isr] : [];
     this.#state = {
@@ -382,7 +385,7 @@ export class Partition {
     return lowWatermark;
   }
 
-  /** Whether a clean election could choose the replica without another fetch from this leader. */
+  /** Whether the replica could become leader in a clean election, even if it never fetched from this leader again. */
   #canBeElected(replica: number): boolean {
     const { isr, elr = [] } = this.#state;
     return isr.includes(replica) || elr.includes(replica) || this.#pendingIsr?.includes(replica) === true;
@@ -403,8 +406,8 @@ export class Partition {
     if (this.#pendingIsr !== null || this.#state.isr.includes(replicaId)) return;
     const epochStart = this.#leaderEpochStartOffset ?? 0;
     if (follower.logEndOffset < this.#highWatermark || follower.logEndOffset < epochStart) return;
-    // Do not add a follower whose log start offset is behind the leader's. If it were elected, it would expose records
-    // that were deleted while it was offline. The response to this fetch gives it the new log start offset.
+    // Do not add a follower whose log start offset is behind the leader's. If that follower were elected, it would
+    // expose records that were deleted while it was offline. It learns the new offset from this fetch's response.
     if (follower.logStartOffset < this.log.logStartOffset) return;
     // While the ISR is smaller than `min.insync.replicas`, the high watermark does not advance. A follower that has
     // reached the high watermark may then still lack much of the log, so it must also be caught up.
@@ -461,8 +464,8 @@ export class Partition {
   }
 
   /**
-   * Truncates the records that the leader does not have. If `offset` is below this log's start offset, the leader may
-   * also have earlier records than this log. The log is then emptied and restarts at offset 0, and the next fetch
+   * Truncates the records that the leader does not have. If `offset` is below this log's start offset, the leader's log
+   * may start earlier than this log. In that case this log is emptied and restarts at offset 0, and the next fetch
    * discovers the leader's log start offset. Rejects with StorageError.
    */
   truncateTo(offset: Offset): Promise<void> {
@@ -540,7 +543,7 @@ export class Partition {
     this.#fetchWaiters.delete(waiter);
   }
 
-  /** Moves the log start offset up; the caller has checked that it is not beyond the high watermark. */
+  /** Advances the log start offset. The caller has checked that the new offset is not beyond the high watermark. */
   deleteRecordsBefore(offset: Offset): void {
     assert(offset <= this.#highWatermark, 'records above the high watermark cannot be deleted');
     if (offset <= this.log.logStartOffset) return;
@@ -556,7 +559,7 @@ export class Partition {
     if (log !== this.#log) await this.saveLogStartOffset();
   }
 
-  /** Calls the waiter at once if the low watermark has already reached its offset. */
+  /** Notifies the waiter when the low watermark reaches its offset, synchronously if that has already happened. */
   awaitDeleted(waiter: OffsetWaiter): void {
     this.#deletionWaiters = [...this.#deletionWaiters, waiter];
     this.#maybeFinishDeletions();
@@ -589,14 +592,14 @@ export class Partition {
     written.then(
       () => this.#onWritten(),
       (error: unknown) => {
-        // Ignore the failure of a log that has been replaced by a move to another directory.
+        // Ignore the failure if the replica has since moved to another directory and uses a different log.
         if (log === this.#log) this.#writeFailed(error);
       },
     );
   }
 
   /**
-   * Replaces the log with its complete copy in another directory, which receives all further appends. `written`
+   * Replaces the log with its complete copy in another directory. All further appends go to the copy. `written`
    * resolves when everything appended to the copy so far is in its file.
    */
   replaceLog(log: ReplicaLog, written: Promise<void>): void {
@@ -656,8 +659,8 @@ export class Partition {
 
   #advanceHighWatermark(highWatermark: Offset): void {
     this.#highWatermark = highWatermark;
-    // As a side effect, `lastStableOffset` makes the log discard its completed transactions. On a follower, or on a log
-    // that nobody reads, this is the only call of that method.
+    // This call is made for its side effect: the log discards the state of completed transactions. On a follower, or
+    // on a log that nobody reads, nothing else calls `lastStableOffset`, so that state would accumulate.
     this.log.lastStableOffset(highWatermark);
     const bytes = this.#advancedBytes.advanceTo(highWatermark);
     const committed = reachedCount(this.#committedWaiters, highWatermark);

@@ -3,7 +3,8 @@
  * because each allocation is a record in the metadata log. An id is never reused, so a restart discards the rest of the
  * block.
  *
- * Requests that find the block empty share one allocation. The next block is prefetched when 90 % of a block is used.
+ * If several requests arrive when the block is used up, they all wait for the same allocation. The next block is
+ * prefetched when 90 % of a block is used.
  */
 import type { ErrorName } from '../wire/errors.ts';
 

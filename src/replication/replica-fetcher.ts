@@ -42,7 +42,7 @@ export interface ReplicaFetcherOptions {
   readonly brokerId: number;
   readonly brokerEpoch: () => BrokerEpoch;
   readonly leaderId: number;
-  /** Closed with the fetcher. */
+  /** The connection to the leader, which is closed when the fetcher is closed. */
   readonly client: NodeClient;
   readonly settings: FetcherSettings;
   readonly throttle: Pick<ReplicationThrottle, 'isOverLimit' | 'copied'>;
@@ -58,25 +58,25 @@ interface Followed {
   readonly leaderEpoch: LeaderEpoch;
   /** The monotonic time before which the partition is not fetched. 0 means no delay. */
   notBeforeMs: number;
-  /** The last backoff after UNKNOWN_LEADER_EPOCH, which gives a new leader time to learn of its election. */
+  /** The latest backoff after UNKNOWN_LEADER_EPOCH. Backing off gives a new leader time to learn of its election. */
   epochBackoffMs: number;
   /**
-   * The fetch position that the leader's session stores for this partition, and that the fetch in flight uses. Null if
-   * the partition is not in the session.
+   * The position that was last sent to the leader for this partition. The leader's session stores the position, and the
+   * fetch in flight reads from it. The value is null if the partition is not in the session.
    */
   requested: FollowedPosition | null;
   /**
-   * The last log start offset for which this fetcher requested a checkpoint. The log itself retries a failed
-   * checkpoint.
+   * The last log start offset for which this fetcher requested a checkpoint. The fetcher does not repeat the request,
+   * because the log itself retries a failed checkpoint.
    */
   savingLogStartOffset: Offset;
 }
 
-/** The partitions that the next fetch adds to, updates in or removes from the session. */
+/** The changes that the next fetch makes to the session: partitions to add, update or remove. */
 interface Changes {
   readonly positions: readonly FollowedPosition[];
   readonly forgotten: readonly FollowedPosition[];
-  /** Whether more partitions are ready than this fetch may add to the session. */
+  /** Whether some ready partitions were left out, because one fetch may add only a limited number to the session. */
   readonly hasMore: boolean;
   /**
    * Whether a log start offset is being checkpointed. If so, one of the offsets in `positions` will soon be outdated.
@@ -86,12 +86,12 @@ interface Changes {
 
 type ResponsePartition = FetchResponse['responses'][number]['partitions'][number];
 
-/** The first Fetch version with topic ids. It also reports diverging epochs. */
+/** The oldest Fetch version that the fetcher uses. It is the first with topic ids, and it reports diverging epochs. */
 const FETCH_VERSION_MIN = 13;
 const FIRST_VERSION_WITH_REPLICA_STATE = 15;
 /**
- * The most partitions that one fetch adds to the session. Adding thousands would block the event loop of both brokers
- * for tens of milliseconds.
+ * The maximum number of partitions that one fetch adds to the session. Adding thousands would block the event loop of
+ * both brokers for tens of milliseconds.
  */
 const ADDED_PER_FETCH_MAX = 500;
 /** How long a throttled fetcher waits before it checks the throttle again. */
@@ -102,8 +102,8 @@ const THROTTLED_MS = 100;
  */
 const EPOCH_BACKOFF_MS = 10;
 /**
- * The maximum wait of a fetch while a log start offset is being checkpointed. The wait is short because only the next
- * fetch reports the new offset, and a DeleteRecords request on the leader is waiting for that report.
+ * The maximum time that a fetch waits for data while a log start offset is being checkpointed. A DeleteRecords request
+ * on the leader cannot complete until the next fetch reports the new offset, so the current fetch must return soon.
  */
 const SAVING_WAIT_MAX_MS = 10;
 
@@ -187,7 +187,7 @@ export class ReplicaFetcher {
   }
 
   async #run(): Promise<void> {
-    // Partitions that are added in the same event-loop iteration share the first request.
+    // Wait for a microtask, so that the first request includes the other partitions that are being added right now.
     await Promise.resolve();
     while (!this.#closed && this.#followed.size > 0) {
       const changes = this.#changes();
@@ -197,8 +197,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Computes the changes for the next fetch, or null if no partition is ready. It scans every partition for each fetch,
-   * and there may be thousands, so it allocates nothing for unchanged ones.
+   * Computes the changes for the next fetch, or returns null if no partition is ready. Each call scans all partitions,
+   * of which there may be thousands, so the method allocates nothing for a partition that is unchanged.
    */
   #changes(): Changes | null {
     const nowMs = this.#options.clock.monotonicMs();
@@ -355,7 +355,7 @@ export class ReplicaFetcher {
         if (work !== null) pending.push(work);
       }
     }
-    // Wait for the writes, because the leader treats the next fetch offsets as replicated.
+    // Wait for the writes to finish, because the leader treats all records below the next fetch offset as replicated.
     if (pending.length > 0) await Promise.all(pending);
   }
 
@@ -431,8 +431,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Handles OFFSET_OUT_OF_RANGE. Either the leader lost records in an unclean election, or its log starts beyond the
-   * end of this one.
+   * Handles OFFSET_OUT_OF_RANGE. Either the leader lost records in an unclean election, or the leader's log starts
+   * beyond the end of this replica's log.
    */
   async #outOfRange(followed: Followed): Promise<void> {
     const { partition } = followed;
@@ -489,7 +489,7 @@ export class ReplicaFetcher {
         logEndOffset: followed.partition.log.logEndOffset,
       });
     } catch (error) {
-      // The next fetch response triggers the truncation again.
+      // If the truncation was postponed, back off. The next fetch response will trigger the truncation again.
       if (isPostponed(error)) this.#backOff(followed, 'KAFKA_STORAGE_ERROR');
       else this.#options.storageFailed(error);
     }
@@ -518,8 +518,8 @@ function isCurrent({ partition, leaderEpoch }: Followed): boolean {
 /**
  * Whether this log ends exactly at the leader's log start offset, with batches from an earlier epoch that may be
  * uncommitted. The leader cannot detect whether those batches diverge from its own log, because it deletes its epoch
- * history together with its records. This replica must therefore discard them. No consumer would read the batches, but
- * their transactions would stay open on this replica.
+ * history together with its records. This replica must therefore discard the batches. If it kept them, no consumer
+ * would read them, but any transaction that they began would stay open on this replica.
  */
 function endsUnchecked({ log, highWatermark, leaderEpoch }: Partition, leaderLogStartOffset: Offset): boolean {
   return log.logEndOffset === leaderLogStartOffset && highWatermark < log.logEndOffset && log.latestEpoch < leaderEpoch;
@@ -559,7 +559,7 @@ function positionOf(partition: Partition, currentLeaderEpoch: LeaderEpoch): Foll
 /**
  * Returns the offset to truncate to. `diverging.epoch` is the leader's largest epoch that does not exceed this log's
  * last epoch, and `diverging.endOffset` is where that epoch ends on the leader. If this log does not contain that
- * epoch, the next fetch response causes a further truncation.
+ * epoch, one truncation may not be enough, and the next fetch response then causes another.
  */
 function truncationOffset(
   { log }: Partition,

@@ -1,6 +1,6 @@
 /**
- * Manages a broker's replica fetchers (Kafka's ReplicaFetcherManager). Each leader gets up to `num.replica.fetchers`,
- * which are created on demand and closed when they have no partitions left.
+ * Manages a broker's replica fetchers (Kafka's ReplicaFetcherManager). There are up to `num.replica.fetchers` fetchers
+ * for each leader. They are created on demand and closed when they have no partitions left.
  */
 import type { Logger } from '../base/logger.ts';
 import type { NodeClient } from '../wire/node-client.ts';
@@ -68,8 +68,8 @@ export class ReplicaFetchers implements FollowerRoles {
   }
 
   /**
-   * Reassigns partitions to fetchers after broker registrations or settings change. Partitions whose fetcher is still
-   * valid are left alone, because there may be thousands.
+   * Reassigns partitions to fetchers after a change to broker registrations or settings. A partition whose fetcher is
+   * still valid is not touched, because a broker may follow thousands of partitions.
    */
   brokersChanged(): void {
     const count = this.#fetchersPerLeader();

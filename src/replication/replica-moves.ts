@@ -11,8 +11,8 @@
  * switch, both logs have the same records. The future log's folder gets its final name only when every acknowledged
  * record is synced in that folder. The old folder is deleted after the rename.
  *
- * After a crash, the complete log is the one whose last leader epoch is higher. If the epochs are equal, it is the one
- * with the larger end offset.
+ * If a crash leaves both logs on disk, the log with the higher last leader epoch is taken to be the complete one. If
+ * the epochs are equal, the log with the larger end offset is taken.
  */
 import type { Timer } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
@@ -37,7 +37,7 @@ export interface ReplicaMovesOptions {
   readonly logger: Logger;
   /** Enforces `replica.alter.log.dirs.io.max.bytes.per.second` across all moves. */
   readonly throttle: Pick<ReplicationThrottle, 'isOverLimit' | 'copied'>;
-  /** Reports the replica's current or future directory to the controller. Resolves to false if it is not accepted. */
+  /** Reports the replica's current or future directory to the controller. Resolves to true if that succeeds. */
   readonly assign: (replica: {
     readonly topicId: Uuid;
     readonly partition: number;
@@ -49,7 +49,7 @@ export interface DescribedLog {
   readonly topic: string;
   readonly partition: number;
   readonly sizeInBytes: number;
-  /** The lag behind the high watermark or, for a future log, behind the current log. */
+  /** How many offsets the log lags behind the high watermark. A future log is compared with the current log instead. */
   readonly offsetLag: Offset;
   readonly isFuture: boolean;
 }
@@ -70,11 +70,11 @@ const ASSIGN_RETRY_MS = 1000;
 const SHORTAGE_RETRY_MS = 500;
 /** How often a throttled move checks whether it may continue. The check also picks up a changed rate limit. */
 const THROTTLE_CHECK_MS = 250;
-/** A truncation may wait seconds for a slow disk, and the move must not spin meanwhile. */
+/** How often a move checks whether a truncation has finished. A truncation can take seconds on a slow disk. */
 const TRUNCATION_CHECK_MS = 10;
 const LOGS_PER_STEP = 256;
 const FOLDER_NAME_MAX = 255;
-/** What `.<32 hex digits>-future` adds to the name of a partition's folder. */
+/** The length of the suffix `.<32 hex digits>-future` in the folder name of a future log. */
 const FUTURE_SUFFIX_LENGTH = 40;
 
 export class ReplicaMoves {
@@ -117,7 +117,7 @@ export class ReplicaMoves {
     if (found === 'KAFKA_STORAGE_ERROR') return found;
     const finishing = this.#finishing(topic, partition);
     if (finishing !== undefined) {
-      // The running move uses both directories until it ends, so the new one has to wait.
+      // The running move uses both directories until it ends, so the new move has to wait.
       finishing.nextPath = path;
       return 'NONE';
     }
@@ -130,7 +130,8 @@ export class ReplicaMoves {
       return found === 'NOT_LEADER_OR_FOLLOWER' ? 'REPLICA_NOT_AVAILABLE' : found;
     }
     if (directories.directoryOf(topic, partition) === target || future?.directory === target) return 'NONE';
-    // An offline directory may already hold a future log of the partition, and there must not be a second one.
+    // An offline directory may already hold a future log of this partition. Refuse the move, because a partition must
+    // never have two future logs.
     if (directories.offlinePaths.size > 0) return 'KAFKA_STORAGE_ERROR';
     try {
       const { topicId, log } = found;
@@ -230,7 +231,7 @@ class ReplicaMove {
     this.#partition = partition;
     this.#future = future;
     this.#target = target;
-    // A partition that is served has a log.
+    // The partition is online, so it always has a log.
     this.#current = options.directories.log(topic, index)!;
     // Compaction during the move would leave the two logs with different records.
     this.#current.pauseCleaning();
@@ -280,14 +281,14 @@ class ReplicaMove {
     void this.#options.assign({ topicId, partition, directoryId });
   }
 
-  /** True when the log has been moved. */
+  /** Runs the move. Resolves to true if the log was moved. */
   async #run(): Promise<boolean> {
     let accepted = false;
     for (;;) {
       await this.#pause(0);
       if (this.#isOver) return false;
-      // Report the new directory to the controller only once the future log has nearly caught up. After the report, a
-      // failure of the old directory makes the future log the replica, even if the copy is incomplete.
+      // Report the new directory to the controller only once the future log has nearly caught up. If the old directory
+      // fails after the report, the future log becomes the replica even if the copy is incomplete.
       if (!(await this.#aligned()) || !(await this.#copyAll())) {
         await this.#pause(SHORTAGE_RETRY_MS);
         continue;
@@ -319,7 +320,7 @@ class ReplicaMove {
     });
   }
 
-  /** Waits for `work` or until the move is stopped, because a full directory may block the work indefinitely. */
+  /** Waits until `work` finishes or the move is stopped. On a full disk, `work` may never finish. */
   #unlessStopped(work: Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#wake = resolve;
@@ -358,7 +359,7 @@ class ReplicaMove {
     const isEmpty = future.logStartOffset === future.logEndOffset;
     const mayBeginWithinBatch = isEmpty && future.logEndOffset > current.firstSegmentBaseOffset;
     if (this.#hasFirst && future.logEndOffset >= current.logStartOffset && !mayBeginWithinBatch) return;
-    // The batch that holds the first offset may begin before it.
+    // The batch that contains the log start offset may begin before that offset, so read the batch's base offset.
     const first = await this.#read(current.logStartOffset, 1);
     if (first === null) return;
     const start = first.length === 0 ? current.logStartOffset : Math.min(current.logStartOffset, baseOffset(first, 0));
@@ -372,8 +373,8 @@ class ReplicaMove {
 
   /**
    * Copies records at the throttled rate until the future log reaches a recent end offset of the current log. Returns
-   * false if the copy stopped before that offset. While producers keep appending, this method never catches up
-   * completely, so `#copyRest` copies the remainder.
+   * false if the copy stopped before that offset. If producers keep appending, this method cannot catch up completely.
+   * `#copyRest` copies the remainder.
    */
   async #copyAll(): Promise<boolean> {
     const { throttle } = this.#options;
@@ -401,7 +402,7 @@ class ReplicaMove {
     return !this.#isOver;
   }
 
-  /** Whether the target disk has space to spare. Filling it would block producers and the broker's own files. */
+  /** Whether the target disk has space to spare. A full disk would block producers and the broker's own writes. */
   #hasFreeSpace(): boolean {
     const volume = this.#target.volumeSize();
     const isKnown = volume !== null && volume.totalBytes > 0;
@@ -460,8 +461,8 @@ class ReplicaMove {
   }
 
   /**
-   * Copies the records that were appended while the future log was synced. It is synchronous so that no append can
-   * intervene. Returns false if it cannot finish synchronously.
+   * Copies the records that were appended while the future log was being fsynced. The method is synchronous, so that no
+   * append can intervene. Returns false if the copy cannot be finished synchronously.
    */
   #copyRest(): boolean {
     const [current, future] = [this.#current, this.#future];
@@ -475,7 +476,7 @@ class ReplicaMove {
       if (this.#append(read.records) === null || future.logEndOffset === before) return false;
     }
     this.#advanceStart();
-    // Copy the leader epochs that have no records, such as the current leader's.
+    // Also copy the leader epochs that have no records, such as the epoch of a leader that has not appended yet.
     for (const { epoch, startOffset } of current.leaderEpochs) {
       if (epoch > future.latestEpoch) future.assignEpochStartOffset(epoch, startOffset);
     }
@@ -486,11 +487,11 @@ class ReplicaMove {
     const [current, future] = [this.#current, this.#future];
     const { directories, logger } = this.#options;
     const { topic, partition } = this.#partition;
-    // A partition that is served has a log in a directory that works.
+    // The partition is online, so its log is always in an online directory.
     const source = directories.directoryOf(topic, partition)!;
     const cleanedTo = source.cleanerCheckpoint(topic, partition);
     source.releaseLog(topic, partition);
-    // The cleaner refers to files by path, and the folder is about to be renamed.
+    // Pause compaction, because the log cleaner refers to files by path and the folder is about to be renamed.
     future.pauseCleaning();
     this.#target.adoptFutureLog(topic, partition);
     future.updateConfig(current.config);
@@ -509,7 +510,7 @@ class ReplicaMove {
     await this.#unlessStopped(future.saveLogStartOffset());
     const isUnsaved = () => future.savedLogStartOffset < Math.min(current.logStartOffset, future.logStartOffset);
     while (isUnsaved() && !this.#stopped && !future.offline) await this.#pause(SHORTAGE_RETRY_MS);
-    // After a restart, recovery compares the two logs and finishes the move.
+    // If the broker is stopping, leave both logs on disk. After the restart, recovery finishes the move.
     if (this.#stopped) return;
     // The topic may have been deleted by now, and the folder with it.
     if (this.#target.log(topic, partition) === future) this.#target.renameToCurrent(future);

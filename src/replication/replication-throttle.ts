@@ -1,7 +1,7 @@
 /**
  * Limits the replication rate of replicas that are not in the ISR (KIP-73), so that reassignments leave bandwidth for
  * clients. A broker has one throttle for what it fetches as a follower and one for what it serves as a leader. Only the
- * replicas listed in the topic's config are throttled: `*`, or `partition:broker` pairs.
+ * replicas listed in the topic's config are throttled. The config is either `*` or a list of `partition:broker` pairs.
  */
 
 import type { TopicPartition } from '../base/topic-partition.ts';
@@ -9,9 +9,9 @@ import { SampledRate } from '../metrics/sampled-rate.ts';
 
 export interface ReplicationThrottleOptions {
   readonly brokerId: number;
-  /** `leader.replication.throttled.rate` or `follower.…`, bytes per second. */
+  /** `leader.replication.throttled.rate` or `follower.replication.throttled.rate`, in bytes per second. */
   readonly bytesPerSecond: () => number;
-  /** The topic's `leader.replication.throttled.replicas` or `follower.…`, or undefined if it is not set. */
+  /** Returns the topic's list of throttled leader or follower replicas, or undefined if that config is not set. */
   readonly throttledReplicas: (topic: string) => string | undefined;
   readonly window: { readonly sampleCount: number; readonly sampleMs: number };
   readonly nowMs: () => number;
@@ -40,8 +40,8 @@ export class ReplicationThrottle {
   }
 
   /**
-   * Counts the overhead of a fetch response to a follower, even an empty one. Apache Kafka counts it too, so with a
-   * limit of a few bytes per second the empty responses alone keep the throttle engaged.
+   * Counts the fixed overhead of a fetch response to a follower, even if the response is empty, as Apache Kafka does.
+   * With a limit of a few bytes per second, empty responses alone therefore keep the rate above the limit.
    */
   responded(): void {
     this.#rate.record(RESPONSE_BYTES, this.#options.nowMs());
@@ -71,7 +71,7 @@ export class ReplicationThrottle {
 }
 
 const TEXTS_MAX = 1000;
-/** The encoded size of an empty Fetch v17 response, and the overhead of each partition in it. */
+/** The encoded size of an empty Fetch v17 response. The next constant is the overhead that each partition adds. */
 const RESPONSE_BYTES = 16;
 const RESPONSE_PARTITION_BYTES = 57;
 

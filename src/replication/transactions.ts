@@ -1,6 +1,6 @@
 /**
  * The partition's side of transactions. It determines which batches must be verified with the transaction coordinator
- * before they may open a transaction (KIP-890), and writes the markers that end one (KIP-98).
+ * before they may open a transaction (KIP-890), and writes the markers that end transactions (KIP-98).
  */
 import type { Clock, Timer } from '../base/clock.ts';
 import type { ErrorName } from '../wire/errors.ts';
