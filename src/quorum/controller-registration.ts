@@ -1,6 +1,6 @@
 /**
- * Keeps this controller registered with the active controller (KIP-919). It retries until the metadata image shows this
- * incarnation, and gives up if another incarnation with the same node id replaces it.
+ * Keeps this controller registered with the active controller (KIP-919). It retries until the metadata image contains
+ * this process's registration, and gives up if another process with the same node id replaces that registration.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -12,7 +12,7 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 export interface ControllerRegistrationOptions {
   readonly registration: ControllerRegistration;
   readonly image: () => MetadataImage;
-  /** Rejects if no controller is active or it is unreachable. */
+  /** Sends the registration to the active controller. Rejects if there is none or it is unreachable. */
   readonly send: (registration: ControllerRegistration) => Promise<ControlFailure>;
   readonly timer: Timer;
   readonly logger: Logger;

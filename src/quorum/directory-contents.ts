@@ -42,8 +42,8 @@ const BROKER_FILES: ReadonlySet<string> = new Set([
   REPLICATION_OFFSET_CHECKPOINT,
 ]);
 /**
- * A directory that contains only these entries counts as empty. They are created by formatting a new volume, by file
- * managers, or to keep an empty directory in git.
+ * A directory that contains only these entries counts as empty. Such entries come from formatting a new volume, from
+ * file managers, or from keeping an empty directory in git.
  */
 const PLACEHOLDERS: ReadonlySet<string> = new Set([
   'lost+found',
@@ -71,7 +71,7 @@ export function isBrokerEntry(fileSystem: FileSystem, directory: string, name: s
   }
 }
 
-/** Returns the entries of `directory` that no broker wrote, except those that contain one of `ownPaths`. */
+/** Returns the entries of `directory` that no broker wrote. Entries that contain one of `ownPaths` are omitted. */
 export function foreignEntries(fileSystem: FileSystem, directory: string, ownPaths: readonly string[]): string[] {
   const isOwn = (name: string): boolean => ownPaths.some((path) => `${path}/`.startsWith(`${directory}/${name}/`));
   try {
@@ -79,7 +79,7 @@ export function foreignEntries(fileSystem: FileSystem, directory: string, ownPat
       .list(directory)
       .filter((name) => !PLACEHOLDERS.has(name) && !isOwn(name) && !isBrokerEntry(fileSystem, directory, name));
   } catch {
-    // The directory does not exist yet, or formatting will report why it cannot be used.
+    // Either the directory does not exist yet, or it is unusable. If it is unusable, formatting will report the reason.
     return [];
   }
 }

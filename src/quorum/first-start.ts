@@ -1,7 +1,7 @@
 /**
- * Removes the files that a failed first start created, so that the next start finds the directories as they were. Files
- * left by a single broker would otherwise prevent a later start with `--brokers`, and files left by a cluster would
- * prevent the start of a single broker.
+ * Removes the files that were created when a broker or cluster failed to start for the first time, so that the next
+ * attempt finds the directories as they were. Otherwise, files left by a single broker would prevent a cluster
+ * (`--brokers`) from starting there, and files left by a cluster would prevent a single broker from starting.
  *
  * An entry is removed only if it is new and is a file or folder that a broker writes. Nothing at all is removed if any
  * directory was formatted before, if another process has locked any directory, or if any partition has a record.
@@ -17,9 +17,9 @@ import { CLUSTER_FILE, isBrokerEntry } from './directory-contents.ts';
 
 export class FirstStart {
   readonly #fileSystem: FileSystem;
-  /** The entries that each data directory had before the start. */
+  /** The entries that each data directory had before startup. */
   readonly #before = new Map<string, ReadonlySet<string>>();
-  /** Data directories and their parents that did not exist. */
+  /** The data directories and parent directories that did not exist before startup. */
   readonly #missing = new Set<string>();
 
   private constructor(fileSystem: FileSystem, directories: readonly string[]) {
@@ -32,7 +32,7 @@ export class FirstStart {
     }
   }
 
-  /** Call this before anything is written. Returns null if this is not a first start on a real disk. */
+  /** Call this before anything is written. Returns null if a directory is already formatted or the disk is not real. */
   static begin(fileSystem: FileSystem, directories: readonly string[]): FirstStart | null {
     if (!(fileSystem instanceof NodeFileSystem)) return null;
     try {
@@ -46,7 +46,7 @@ export class FirstStart {
   }
 
   /**
-   * Removes what the failed start created. Call this after the start has released its directory locks. Never throws.
+   * Removes what the failed startup created. Call this after the directory locks have been released. Never throws.
    */
   undo(): void {
     const fileSystem = this.#fileSystem;
@@ -60,20 +60,20 @@ export class FirstStart {
           locks.push(lock);
         }
         if (directories.some((directory) => this.#hasRecords(directory))) return;
-        // A cluster's directory comes first in the list, and its cluster.json must outlast the data of its brokers.
+        // Go in reverse order, so that a cluster's directory and its cluster.json are removed after its brokers' data.
         for (const directory of directories.reverse()) this.#removeNewEntries(directory);
       } finally {
         for (const lock of locks) lock.release();
       }
     } catch {
-      // The error that ended the start is the one to report. Files that cannot be removed are left in place.
+      // Ignore this error, so that the caller reports why startup failed. Files that cannot be removed stay in place.
     }
     this.removeEmptyDirectories();
   }
 
   /**
-   * Call this instead of `undo` if the start never locked the directories, because their files may then belong to
-   * another broker.
+   * Removes only the directories that startup created and that are still empty. Call this instead of `undo` if startup
+   * never locked the directories, because any files in them may then belong to another broker.
    */
   removeEmptyDirectories(): void {
     for (const path of [...this.#missing].sort((a, b) => b.length - a.length)) removeEmptyDirectory(path);
@@ -103,7 +103,7 @@ export class FirstStart {
     fileSystem.remove(`${directory}/${META_PROPERTIES}`);
     for (const name of fileSystem.list(directory)) {
       if (before.has(name) || name.startsWith(LOCK_FILE) || this.#before.has(`${directory}/${name}`)) continue;
-      // Keep stray logs. They existed before this start, and look new only because the start renamed them.
+      // Keep stray logs. They existed before startup, and look new only because the broker renamed them.
       if (parseDirectoryName(name).kind === 'stray' || !isBrokerEntry(fileSystem, directory, name)) continue;
       const path = `${directory}/${name}`;
       if (fileSystem.stat(path).isDirectory) fileSystem.removeDirectory(path);

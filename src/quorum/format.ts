@@ -62,7 +62,7 @@ export interface FormatOptions {
     | { readonly kind: 'initialControllers'; readonly voters: readonly Voter[] }
     | { readonly kind: 'joining' }
     | { readonly kind: 'static' };
-  /** For example '4.3-IV0' or '4.3'. Defaults to the latest. */
+  /** The release version, for example '4.3-IV0' or '4.3'. Defaults to the latest release. */
   readonly releaseVersion?: string;
   /** Feature levels that override the defaults of the release. */
   readonly features?: ReadonlyMap<string, number>;
@@ -77,7 +77,7 @@ export interface FormatOptions {
 
 export interface Formatted {
   readonly clusterId: string;
-  /** Keyed by path. It includes the directories that were already formatted. */
+  /** The id of each directory, keyed by path. Directories that were already formatted are included. */
   readonly directoryIds: ReadonlyMap<string, Uuid>;
 }
 
@@ -106,7 +106,7 @@ export function formatStorage(options: FormatOptions): Formatted {
   return { clusterId, directoryIds };
 }
 
-/** Returns the directory id that `--initial-controllers` gives this node's metadata directory, if any. */
+/** Returns the directory id that `--initial-controllers` specifies for this node's metadata directory, if any. */
 function ownDirectoryId({ quorum, nodeId, ...options }: FormatOptions, directory: string): Uuid | null {
   if (quorum.kind !== 'initialControllers' || !isMetadataDirectory(options, directory)) return null;
   return quorum.voters.find(({ voterId }) => voterId === nodeId)?.directoryId ?? null;
@@ -231,7 +231,7 @@ function metadataVersionOf({ releaseVersion, features }: FormatOptions): number 
   throw new FormatError(`--feature metadata.version=${level} is out of range. ${valid}`);
 }
 
-/** The kind of quorum determines kraft.version, so an explicit level must agree with it. */
+/** Checks that an explicitly given kraft.version matches the kind of quorum, which is static or dynamic. */
 function checkKraftVersion(level: number | undefined, isDynamic: boolean): void {
   if (level === undefined || level > 0 === isDynamic) return;
   throw new FormatError(

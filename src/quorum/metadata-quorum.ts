@@ -4,8 +4,8 @@
  * On open, a sole voter is elected at once, activates its controller and writes the bootstrap records. Any other node
  * follows the leader or takes part in elections.
  *
- * A committed batch is applied to the standby controller, then to the metadata image and its listeners. After that, the
- * commands that waited for the batch complete.
+ * A committed batch is applied first to this node's controller, if that controller is a standby, and then to the
+ * metadata image and its listeners. After that, the commands that waited for the batch complete.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { asError } from '../base/error-text.ts';
@@ -104,8 +104,8 @@ export interface ActiveController {
 }
 
 /**
- * The NoOpRecord that is substituted for a record that is ignored. An ignored record cannot simply be dropped, because
- * each record's offset is derived from its position in the batch.
+ * The NoOpRecord that takes the place of an ignored record. An ignored record cannot simply be dropped, because each
+ * record's offset is derived from its position in the batch.
  */
 const ignoredRecord = decodeMetadataRecord(encodeMetadataRecord(noOpRecord, 0, {}));
 
@@ -154,7 +154,10 @@ export class MetadataQuorum {
     });
   }
 
-  /** On a sole voter, resolves once its controller is active and bootstrapped. Other nodes do not wait for a leader. */
+  /**
+   * Opens the quorum. On a sole voter, this resolves once the controller is active and has written the bootstrap
+   * records. On any other node, it resolves without waiting for a leader.
+   */
   static async open(options: MetadataQuorumOptions): Promise<MetadataQuorum> {
     const quorum = new MetadataQuorum(options);
     await quorum.#open();
@@ -170,14 +173,14 @@ export class MetadataQuorum {
     return this.#loader.image;
   }
 
-  /** Reads the bootstrap records, which formatting stored for the first controller to write. */
+  /** Reads the bootstrap records. Formatting stores them, and the first active controller writes them to the log. */
   bootstrapRecords(): readonly Buffer[] {
     return readBootstrapRecords(this.#options.fileSystem, this.#options.directory);
   }
 
   /**
-   * Resolves with the records in this node's log that the image did not contain at the time of the call, whether or not
-   * they are committed. By then, the image contains all earlier records.
+   * Returns the records that are in this node's log but not yet in the metadata image at the time of the call. Some of
+   * them may be uncommitted. When the promise resolves, the image contains all records that precede them.
    */
   async unappliedRecords(): Promise<MetadataRecord[]> {
     const records = this.#driver.undeliveredRecords();
@@ -228,7 +231,7 @@ export class MetadataQuorum {
 
   /**
    * Waits for a leader, and resolves when the image has reached the leader's high watermark. Rejects with
-   * RegistrationError at the deadline or when `signal` aborts. As in Kafka, the broker then exits.
+   * RegistrationError at the deadline or when `signal` aborts. As in Kafka, the broker exits after such a failure.
    */
   async caughtUp(time: RegistrationDeadline, signal?: AbortSignal): Promise<void> {
     const { clock } = this.#options;
@@ -369,7 +372,7 @@ export class MetadataQuorum {
     };
   }
 
-  /** Registers this controller and keeps it registered. Unless it is the sole voter, this runs in the background. */
+  /** Registers this controller and keeps it registered. Only a sole voter waits for the registration to finish. */
   async registerController(): Promise<void> {
     if (!this.#options.isController) return;
     if (this.isSoleVoter) {
@@ -401,7 +404,7 @@ export class MetadataQuorum {
     this.#registrationClient?.client.close();
   }
 
-  /** The metadata log stays open: it belongs to its log directory. */
+  /** Stops the quorum. The metadata log stays open, because its log directory is responsible for closing it. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#registrations.stop();
@@ -432,8 +435,8 @@ export class MetadataQuorum {
 
   async #handleCommit(batches: readonly RaftBatch[]): Promise<void> {
     const lastOffset: Offset = batches.at(-1)?.lastOffset ?? -1;
-    // An active controller has already replayed the batches that it wrote. Check this before the first `await`, because
-    // the controller may resign while this method is suspended.
+    // An active controller has already replayed the batches that it wrote. Check whether the controller is active
+    // before the first `await`, because it may resign while this method is suspended.
     const isKnown = this.#controller.active;
     if (isKnown) this.#controller.committed(lastOffset);
     const committed: CommittedBatch[] = [];

@@ -3,8 +3,8 @@
  * the metadata directory, which may also be in `log.dirs`. The caller has already locked them.
  *
  * - The metadata directory must be usable. Any other directory whose disk fails goes offline.
- * - All must belong to the same node and cluster, and each has a unique id. An empty one (a new disk) is given its
- *   `meta.properties`. The node counts as new only if none of them is formatted.
+ * - All directories must belong to the same node and cluster, and each has a unique id. An empty directory, such as a
+ *   new disk, gets a new `meta.properties`. The node counts as new only if no directory is formatted.
  */
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -57,7 +57,7 @@ export function rejectClusterDirectories(fileSystem: FileSystem, paths: readonly
   );
 }
 
-/** Gives every live directory its id. Throws FormatError. */
+/** Determines the id of every online directory. Throws FormatError if the directories cannot be used. */
 export function identifyDirectories(options: NodeDirectoriesOptions): IdentifiedDirectories {
   const { metadataPath, fileSystem, nodeId, random } = options;
   const live = options.live.filter((directory) => canBeRead(fileSystem, directory));
@@ -150,7 +150,7 @@ function addDirectory(options: NodeDirectoriesOptions, path: string, clusterId: 
   );
   const directoryId = randomUuid(random);
   writeMetaProperties(fileSystem, path, { version: 1, clusterId, nodeId, directoryId });
-  // Any partition whose only replica was in this directory has lost its data.
+  // Warn, because if this directory replaces a used disk, partitions whose only replica was there have lost their data.
   logger.warn('formatted an empty log directory; if its disk is not mounted, stop the broker and mount it', {
     path,
     directoryId,

@@ -31,7 +31,10 @@ function parseSnapshotFileName(name: string): SnapshotId | null {
   return match === null ? null : { endOffset: Number(match[1]), epoch: Number(match[2]) };
 }
 
-/** The metadata log is synced on each append. Retention is off, because only snapshots allow segments to be deleted. */
+/**
+ * Returns the metadata log's config. The log is fsynced on each append. Retention is off, because a segment may be
+ * deleted only after a snapshot covers it.
+ */
 export function metadataLogConfig(
   options: Pick<LogConfig, 'segmentBytes' | 'segmentMs' | 'fileDeleteDelayMs'>,
 ): LogConfig {
@@ -121,7 +124,7 @@ export class PartitionQuorumLog implements QuorumLog {
   endOffsetForEpoch(leaderEpoch: LeaderEpoch): EpochEnd | null {
     const end = this.#log.endOffsetForEpoch(leaderEpoch);
     if (end !== null) return end;
-    // The log starts at the end of a snapshot, so that snapshot's epoch is the oldest one known.
+    // The log does not know this epoch, perhaps because it is empty. Use the snapshot that ends where the log starts.
     const covering = this.#snapshotIds.find(
       ({ endOffset, epoch }) => endOffset === this.startOffset && epoch <= leaderEpoch,
     );

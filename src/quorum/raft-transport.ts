@@ -21,7 +21,7 @@ export class NodeRaftTransport implements RaftTransport {
   readonly #clients: NodeClients;
   readonly #sender: RaftSender;
   readonly #timeoutMs: number;
-  /** Keyed by purpose and address. */
+  /** The open connections, keyed by purpose and address. */
   readonly #open = new Map<string, NodeClient>();
 
   constructor(options: {

@@ -51,7 +51,7 @@ export class CommitDelivery {
     });
   }
 
-  /** Records that this replica became the leader or, with null, that it lost the leadership. */
+  /** Called when this replica becomes the leader. It is called with null when this replica loses the leadership. */
   leads(since: { readonly leaderEpoch: LeaderEpoch; readonly epochStartOffset: Offset } | null): void {
     this.#pendingLeadership = since;
   }
@@ -65,7 +65,7 @@ export class CommitDelivery {
     this.#undelivered = [];
   }
 
-  /** Resolves the appends that the new high watermark commits. Delivery to the listener is scheduled separately. */
+  /** Resolves the promises of the appends that are now committed. Delivery to the listener is scheduled separately. */
   committed(highWatermark: Offset): void {
     let count = 0;
     while (count < this.#waiting.length && this.#waiting[count]!.endOffset <= highWatermark) count++;

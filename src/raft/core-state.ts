@@ -57,9 +57,9 @@ export class CoreState {
   }
 
   /**
-   * Whether this replica may stand for election. A voter that has been removed may have to become the leader once more.
-   * If the record that removes it is only in its own log, that log is the longest, so it refuses to vote for the
-   * remaining voters and they may be unable to win (Ongaro's dissertation, section 4.2.2).
+   * Whether this replica may stand for election. A voter that has been removed may have to become the leader once more
+   * (Ongaro's dissertation, section 4.2.2). If only that voter has the record that removes it, its log is the longest.
+   * It therefore refuses to vote for the remaining voters, and none of them may be able to win an election.
    */
   get mayLead(): boolean {
     return this.#mayVote(this.#highWatermark);

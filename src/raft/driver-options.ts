@@ -17,7 +17,7 @@ export interface RaftDriverOptions {
   readonly endpoints: readonly VoterEndpoint[];
   /** The listener through which replicas reach each other, which is the first of `controller.listener.names`. */
   readonly listenerName: string;
-  /** `controller.quorum.bootstrap.servers`: the nodes that are used to discover the leader, besides the voters. */
+  /** `controller.quorum.bootstrap.servers`. To discover the leader, the replica queries these nodes and the voters. */
   readonly bootstrapServers: readonly Address[];
   /** Whether an observer controller adds itself to the voter set (`controller.quorum.auto.join.enable`). */
   readonly autoJoin: boolean;
@@ -26,7 +26,7 @@ export interface RaftDriverOptions {
   readonly log: QuorumLog;
   readonly stateStore: QuorumStateStore;
   readonly timeouts: RaftTimeouts;
-  /** Null for a single voter that has no network listener. */
+  /** The transport to other replicas, or null if this is the only voter and it has no network listener. */
   readonly transport: RaftTransport | null;
   readonly listener: RaftListener;
   readonly clock: Clock;

@@ -2,9 +2,13 @@
  * Drives the Raft core of one replica. It feeds the core with messages, timer ticks and completed writes, and executes
  * the resulting effects.
  *
- * Safety depends on two ordering rules: the quorum state is fsynced before any message of the same step is sent, and an
- * append counts only once it is fsynced. If a step persists several states, only the last one is written, because no
- * message is sent in between. A single voter therefore elects itself with one write.
+ * Safety depends on two ordering rules:
+ *
+ * 1. The quorum state is fsynced before any message from the same step of the core is sent.
+ * 2. An appended record counts towards the high watermark only after it is fsynced.
+ *
+ * If one step changes the quorum state several times, only the last state is written, because no message is sent in
+ * between. A single voter therefore elects itself with one write.
  */
 
 import { assert, unreachable } from '../base/assert.ts';
@@ -48,7 +52,7 @@ import { type RequestLimits, WaitingRequests } from './waiting-requests.ts';
 
 export interface RaftAppended {
   readonly baseOffset: Offset;
-  /** Inclusive. */
+  /** The offset of the batch's last record. */
   readonly lastOffset: Offset;
   readonly committed: Promise<void>;
 }
@@ -59,7 +63,7 @@ export class NotLeaderError extends Error {
 
 const stopping = (): KafkaError => new KafkaError('BROKER_NOT_AVAILABLE', 'This controller is shutting down.');
 const JITTER_STEPS = 1 << 30;
-/** A tick that is this late indicates that the process, or the whole machine, was paused. */
+/** If a timer tick is late by at least this much, the process or the whole machine is assumed to have been paused. */
 const LATE_MS = 50;
 /** How long a leader that shuts down waits for the responses to its EndQuorumEpoch requests. */
 const RESIGN_GRACE_MS = 500;
@@ -114,8 +118,8 @@ export class RaftDriver {
     this.#batches = new EnteredBatches({
       quorum,
       delivery: this.#delivery,
-      // While the log is loading, the core does not exist yet. The core is created afterwards with the latest voter
-      // set.
+      // The core does not exist while the log is loading. No update is lost, because the core is created afterwards
+      // with the latest voter set.
       votersChanged: (voters) => this.#core?.setVoters(voters, options.clock.monotonicMs()),
     });
     this.#ownVoter = new OwnVoterUpkeep(options, {
@@ -201,7 +205,7 @@ export class RaftDriver {
     return this.#quorum.kraftVersion;
   }
 
-  /** Exclusive; the offset of the next record. */
+  /** The log end offset, which is the offset that the next record will get. */
   get endOffset(): Offset {
     return this.#log.endOffset;
   }
@@ -258,7 +262,7 @@ export class RaftDriver {
     return writeSnapshotOf(this.#log, state, { quorum, nowMs: this.#options.clock.nowMs() });
   }
 
-  /** Deletes the snapshots that exceed the retention limits, and the log before the oldest remaining snapshot. */
+  /** Deletes the snapshots that exceed the retention limits, and the records before the oldest remaining snapshot. */
   clean(retention: SnapshotRetention): void {
     const { highWatermark } = this.#core;
     deleteOldSnapshots(this.#log, retention, { highWatermark, nowMs: this.#options.clock.nowMs() });
@@ -501,7 +505,7 @@ export class RaftDriver {
     this.#updateOwnVoter();
   }
 
-  /** If the leader's own endpoints have changed, it appends the updated voter set itself. */
+  /** Appends an updated voter set if the leader's own entry is out of date, such as after an endpoint change. */
   #updateOwnVoter(): void {
     const own = this.#ownVoter.ifStale();
     if (own === null) return;

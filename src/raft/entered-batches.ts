@@ -27,7 +27,7 @@ export class EnteredBatches {
   readonly #votersChanged: (voters: VoterSet) => void;
   readonly #quorumHistory: QuorumHistory;
 
-  /** `quorum` is the state before the first batch. */
+  /** `quorum` holds the voters and kraft.version that are in effect before the first batch. */
   constructor(options: {
     readonly quorum: QuorumAt;
     readonly delivery: CommitDelivery;
@@ -53,7 +53,7 @@ export class EnteredBatches {
     return this.#quorumHistory.mayVote(replica, highWatermark);
   }
 
-  /** Loads the batches that follow the snapshot that ends at `from`. */
+  /** Loads the batches from offset `from` onwards. `from` is the end offset of the loaded snapshot, if there is one. */
   async load(log: QuorumLog, from: Offset): Promise<void> {
     let offset = from;
     while (offset < log.endOffset) {
@@ -62,7 +62,7 @@ export class EnteredBatches {
       for (const { position, sizeInBytes } of batches(records)) {
         const batch = records.subarray(position, position + sizeInBytes);
         next = header.nextOffset(batch, 0);
-        // The first batch may begin before a snapshot's end.
+        // The first batch may begin before the snapshot's end offset, so skip what the snapshot already covers.
         if (next <= offset) continue;
         ensureValidBatch(batch, 0);
         this.enter(batch);

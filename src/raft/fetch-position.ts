@@ -12,7 +12,7 @@ export type FetchPosition =
 export function fetchPosition(log: QuorumLogView, { fetchOffset, lastFetchedEpoch }: FetchRequest): FetchPosition {
   if (fetchOffset === 0 && log.startOffset === 0) return { kind: 'valid' };
   const snapshotIds = log.snapshotIds();
-  // Find the snapshot at which the log starts. Older snapshots may not have been deleted yet.
+  // Find the snapshot that ends where the log starts. Even older snapshots may still exist, and they are ignored.
   const oldest = snapshotIds.findLast(({ endOffset }) => endOffset >= log.startOffset);
   const newest = snapshotIds[0];
   const isGone =

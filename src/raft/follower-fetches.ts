@@ -130,9 +130,11 @@ export class FollowerFetches {
 }
 
 /**
- * Throws unless the records are a valid continuation of the log at the fetch offset. A leader that loses its leadership
- * and truncates its log during a read may send records that another leader wrote. An Apache Kafka leader sends a byte
- * range straight from the file, so after such a truncation it may also send a partial batch (KAFKA-18723).
+ * Throws unless the records are a valid continuation of the log at the fetch offset. Invalid records can arrive if the
+ * leader loses its leadership and truncates its log while it is reading the records:
+ *
+ * - The response may then contain records that another leader wrote.
+ * - An Apache Kafka leader sends a byte range straight from the file, so it may send a partial batch (KAFKA-18723).
  */
 export function ensureFetched({ fetchOffset, lastFetchedEpoch, epoch }: FetchRequest, records: Buffer): void {
   let nextOffset = fetchOffset;

@@ -23,7 +23,7 @@ export class LeaderFetches {
     this.#core = core;
   }
 
-  /** The fetch offset acknowledges all earlier records, which may advance the high watermark. */
+  /** Handles a fetch. Its offset acknowledges all earlier records, so the high watermark may advance. */
   fetchRequest(request: FetchRequest, moment: Moment): void {
     const state = this.#core.state;
     if (

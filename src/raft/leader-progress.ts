@@ -12,7 +12,7 @@ import type { VoterSet } from './voter-set.ts';
 /** The progress of one replica. Times come from the core's clock, and are null until the event has happened. */
 export interface ReplicaProgress {
   readonly replica: ReplicaKey;
-  /** Exclusive; -1 before the first fetch. */
+  /** The replica's log end offset (exclusive), or -1 before its first fetch. */
   readonly endOffset: Offset;
   readonly lastFetchMs: number | null;
   /** The last time at which the replica had caught up with the leader's log end offset. */
@@ -25,8 +25,8 @@ interface Progress {
   lastFetchMs: number;
   lastCaughtUpMs: number | null;
   /**
-   * The leader's log end offset at the time of this replica's last fetch. Once the replica reaches this offset, it
-   * counts as having been caught up at that time.
+   * The leader's log end offset at the time of this replica's last fetch. If the replica's next fetch reaches this
+   * offset, the replica counts as caught up as of the earlier fetch.
    */
   leaderEndOffset: Offset;
 }
@@ -45,7 +45,7 @@ export class LeaderProgress {
     this.#startMs = startMs;
   }
 
-  /** Records a fetch, which shows that `replica` has fsynced everything below `endOffset`. */
+  /** Handles a fetch, which shows that `replica` has fsynced everything below `endOffset`. */
   fetched(
     replica: ReplicaKey,
     endOffset: Offset,

@@ -94,13 +94,13 @@ export function* writeSnapshotOf(
     records,
   });
   yield;
-  // A snapshot from the leader may have been installed in the meantime.
+  // Check again, because a snapshot from the leader may have been installed in the meantime.
   if (isKnown()) return false;
   log.writeSnapshot(id, data);
   return true;
 }
 
-/** Deletes the snapshots that exceed the retention limits, and the log before the oldest remaining snapshot. */
+/** Deletes the snapshots that exceed the retention limits, and the records before the oldest remaining snapshot. */
 export function deleteOldSnapshots(
   log: QuorumLog,
   retention: SnapshotRetention,

@@ -40,7 +40,7 @@ export class OwnVoterUpkeep {
    * kraft.version 0, where the log does not record directory ids.
    */
   #reportedInEpoch = -1;
-  /** The addresses that have already been logged as belonging to another cluster. */
+  /** The addresses for which a cluster id mismatch has already been logged. */
   readonly #foreignAddresses = new Set<string>();
   #hasReportedDuplicate = false;
   #problem: string | null = null;
@@ -73,8 +73,8 @@ export class OwnVoterUpkeep {
   }
 
   /**
-   * Logs an error if the leader has this node's id but another directory, which means that two nodes share an id.
-   * Responses that refer to this replica's own earlier leadership are ignored.
+   * Logs an error if a response shows that another node with this node's id is the leader. Responses that refer to this
+   * replica's own earlier leadership are ignored.
    */
   reportDuplicateNodeId({ leaderId, epoch }: RaftResponse): void {
     const { self } = this.#options;
@@ -94,7 +94,7 @@ export class OwnVoterUpkeep {
     this.#options.logger.error(problem);
   }
 
-  /** Sends the leader a voter update if this voter's endpoints have changed, or a request to auto-join (KIP-853). */
+  /** Asks the leader to update this voter's changed endpoints, or to add this node if auto-join is on (KIP-853). */
   maybeUpdateVoterSet(): void {
     const { transport, logger, timer, requestTimeoutMs } = this.#options;
     const address = this.#driver.leaderAddress();

@@ -1,6 +1,6 @@
 /**
- * A batch that the leader has built but not yet assigned an offset. The CRC covers neither the offset nor the epoch, so
- * a batch of thousands of records can be built in time slices and appended later in one step.
+ * A batch that the leader has built but that has no offset yet. The CRC covers neither the offset nor the epoch, so a
+ * batch of thousands of records can be built in time slices and appended later in one step.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Steps } from '../base/steps.ts';

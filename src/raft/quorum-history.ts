@@ -12,7 +12,7 @@ export interface QuorumAt {
 }
 
 export class QuorumHistory {
-  /** Oldest first; never empty. */
+  /** The entries, from the oldest to the newest. The list is never empty. */
   #entries: QuorumAt[];
 
   constructor(first: QuorumAt) {

@@ -4,14 +4,14 @@ import type { Uuid } from '../base/uuid.ts';
 
 /** Identifies the snapshot `<endOffset>-<epoch>.checkpoint`, which holds the state of all records below `endOffset`. */
 export interface SnapshotId {
-  /** Exclusive. */
+  /** The offset after the last record that the snapshot covers. */
   readonly endOffset: Offset;
   readonly epoch: LeaderEpoch;
 }
 
 export interface EpochEnd {
   readonly leaderEpoch: LeaderEpoch;
-  /** Exclusive. */
+  /** The offset after the last record of the epoch. */
   readonly endOffset: Offset;
 }
 
@@ -22,7 +22,7 @@ export interface QuorumLogView {
   readonly endOffset: Offset;
   /** The exclusive end offset of the records that are fsynced and so survive a power loss. */
   readonly syncedEndOffset: Offset;
-  /** The epoch of the last record, or of the snapshot if the log is empty. It is 0 if there is neither. */
+  /** The epoch of the last record. For an empty log it is the snapshot's epoch, or 0 if there is no snapshot. */
   readonly lastEpoch: LeaderEpoch;
   /** Returns the largest epoch that is at most `leaderEpoch`, with its end offset, or null if there is none. */
   endOffsetForEpoch(leaderEpoch: LeaderEpoch): EpochEnd | null;
@@ -41,26 +41,26 @@ export interface QuorumLog extends QuorumLogView {
   writeSnapshot(id: SnapshotId, data: Buffer): void;
   /** Empties the log and moves its start to the end offset of the newest snapshot. */
   resetToSnapshot(): Promise<void>;
-  /** Bytes of the log and of all snapshots. */
+  /** The total size of the log and all snapshots. */
   readonly sizeInBytes: number;
   snapshotFacts(id: SnapshotId): { readonly sizeInBytes: number; readonly modifiedMs: number };
-  /** Deletes the oldest snapshot, and the segments that the next one covers. There must be at least two snapshots. */
+  /** Deletes the oldest snapshot, and the segments that the second oldest covers. At least two snapshots must exist. */
   deleteOldestSnapshot(highWatermark: Offset): void;
 }
 
 /** The contents of the `quorum-state` file. A voter that lost this state could vote twice in one epoch. */
 export interface QuorumState {
   readonly leaderEpoch: LeaderEpoch;
-  /** -1 when not known. */
+  /** The leader's id, or -1 if the leader is unknown. */
   readonly leaderId: number;
-  /** -1 when no vote was given in this epoch. */
+  /** The candidate that this replica voted for in this epoch, or -1 if it has not voted. */
   readonly votedId: number;
   readonly votedDirectoryId: Uuid;
 }
 
 export interface QuorumStateStore {
-  /** Null before the first election. */
+  /** Returns the stored state, or null before the first election. */
   read(): QuorumState | null;
-  /** Returns when the state is synced. `voterIds` are written only with kraft.version 0. */
+  /** Writes and fsyncs the state before it returns. `voterIds` are written only with kraft.version 0. */
   write(state: QuorumState, quorum: { readonly kraftVersion: number; readonly voterIds: readonly number[] }): void;
 }

@@ -42,8 +42,9 @@ export class QuorumPeers {
   }
 
   /**
-   * Returns the next node to query for the leader, in round-robin order, or null if there is none. The voters are
-   * included, because a node that was removed from the voter set may have only itself as a bootstrap server.
+   * Returns the next node to ask who the leader is, or null if there is no such node. The bootstrap servers and the
+   * voters are asked in round-robin order. The voters are included because a node that was removed from the voter set
+   * may have only itself as a bootstrap server.
    */
   nextDiscoveryAddress(voters: VoterSet): Address | null {
     const { self, endpoints, bootstrapServers, random } = this.#options;

@@ -12,15 +12,15 @@
  *     any --higher epoch--> Unattached
  *     Unattached, Prospective, Candidate --discovers the leader--> Follower
  *
- * An observer is a replica outside the voter set. It is Unattached or Follower, and it requests votes only while the
- * change that removed it from the voter set may be uncommitted.
+ * An observer is a replica outside the voter set. It is normally Unattached or Follower. The exception is a removed
+ * voter, which may still stand for election as long as its removal may be uncommitted.
  *
  * Invariants:
  * - The epoch never decreases.
  * - A replica votes at most once per epoch, and persists the vote before sending it.
  * - The high watermark never decreases, and a leader advances it only past a record of its own epoch (Raft 5.4.2).
  * - A fetch offset covers only fsynced records, because the leader treats it as an acknowledgement.
- * - At most one fetch is in flight, and the response to an earlier one changes nothing.
+ * - At most one fetch is in flight, and the response to any earlier fetch is ignored.
  */
 import { assert, unreachable } from '../base/assert.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
@@ -46,8 +46,8 @@ import type { Election, Moment, RaftEffect, RaftStateKind, RequestFailure } from
 import type { VoterSet } from './voter-set.ts';
 
 /**
- * The fraction of the election backoff used as jitter when voters detect a dead leader at the same moment. It can be
- * small, because a vote takes only milliseconds.
+ * When voters detect a dead leader at the same moment, each waits a random time before it starts an election. This is
+ * the longest wait, as a fraction of the maximum election backoff. It can be small, because a vote takes milliseconds.
  */
 const SUCCESSION_SHARE = 0.25;
 
@@ -89,7 +89,7 @@ export class RaftCore {
     return this.hasCommittedInEpoch ? this.#core.highWatermark : null;
   }
 
-  /** True if this replica is the leader and has committed a record in its epoch, which voter changes require. */
+  /** True if this replica is the leader and has committed a record in its epoch. Voter changes require this. */
   get hasCommittedInEpoch(): boolean {
     const state = this.#core.state;
     return (
@@ -222,8 +222,8 @@ export class RaftCore {
       this.#leaderDiscovered(leaderId, moment);
     }
     if (request.kind === 'vote' && response.kind === 'vote') this.#voteResponse(request, response, moment);
-    // If this response revealed the leader, the replica has already sent a new fetch. The rest of the response is then
-    // ignored.
+    // If this response revealed the leader, the replica has already sent a new fetch, so `fetching` is not null. In
+    // that case the rest of the response is ignored.
     else if (isFetch && this.#core.fetching === null) {
       if (request.epoch === this.#core.epoch) this.#fetches.handleResponse(request, response, moment);
       else this.#core.retryLater(moment);
@@ -240,8 +240,8 @@ export class RaftCore {
     const state = this.#core.state;
     if (request === this.#core.fetching) {
       this.#core.fetching = null;
-      // Apache Kafka cannot encode SNAPSHOT_NOT_FOUND, and fails the whole request if the snapshot is gone. Fetch again
-      // to learn of a newer snapshot.
+      // If the requested snapshot is gone, Apache Kafka fails the whole request, because it cannot encode
+      // SNAPSHOT_NOT_FOUND. Abandon the download, so that the next fetch finds a newer snapshot.
       if (why === 'refused' && state.kind === 'follower') state.snapshot = null;
       if (why === 'down') this.#leaderIsDown(moment);
       this.#core.retryLater(moment);
@@ -259,7 +259,7 @@ export class RaftCore {
     return this.#core.takeEffects();
   }
 
-  /** The new leader's LeaderChange record was appended at this offset. */
+  /** Called with the offset at which the new leader's LeaderChange record was appended. */
   epochStarted(epochStartOffset: Offset): void {
     assert(this.#core.state.kind === 'leader', 'only a leader starts an epoch');
     this.#core.state.epochStartOffset = epochStartOffset;
@@ -378,7 +378,7 @@ export class RaftCore {
       state.lostLeaderId !== null &&
       this.#isEnoughToLose(state.rejected.size)
     ) {
-      // A majority can still reach the leader that this replica lost contact with, so it follows that leader again.
+      // The rejections show that other voters can still reach the previous leader, so follow that leader again.
       this.#becomeFollower(state.lostLeaderId, moment, true);
     } else this.#maybeLose(moment);
   }
@@ -422,7 +422,8 @@ export class RaftCore {
   }
 
   /**
-   * The leader's first preferred successor starts an election immediately. The others wait in proportion to their rank.
+   * Reacts to the leader's resignation. The leader's first preferred successor starts an election immediately. The
+   * other voters wait in proportion to their position in the list of successors.
    */
   #succeed(successors: readonly ReplicaKey[], moment: Moment): void {
     const place = successors.findIndex((successor) => isVotedFor(successor, this.#core.self));
@@ -437,9 +438,9 @@ export class RaftCore {
   }
 
   /**
-   * Handles a refused connection to the leader. Its process has exited, so there is no need to wait for the fetch
-   * timeout. Followers that can still reach the leader reject the pre-vote as usual. Jitter ensures that one of the
-   * voters that detect the failure starts its election first.
+   * Handles a refused connection to the leader. The leader's process has exited, so this replica starts an election
+   * without waiting for the fetch timeout. If other followers can still reach the leader, they reject the pre-vote as
+   * usual. A random delay keeps the voters that detect the failure from all starting an election at once.
    */
   #leaderIsDown({ nowMs, jitter }: Moment): void {
     const state = this.#core.state;
@@ -511,9 +512,9 @@ export class RaftCore {
 
   /**
    * Stands for election again after an epoch that this replica led. The replica records a vote for itself in that
-   * epoch, so that it cannot help elect a second leader for the same epoch. It is the best candidate if it was only
-   * briefly isolated, or if all nodes restart together. If the other voters already follow another leader, they reject
-   * its pre-vote.
+   * epoch, so that it cannot help elect a second leader for the same epoch. A former leader is the best candidate if it
+   * was only briefly isolated, or if all nodes restart together. If the other voters already follow another leader,
+   * they reject the former leader's pre-vote.
    */
   #leadAgain(moment: Moment): void {
     this.#core.voted = this.#core.self;
@@ -562,13 +563,16 @@ export class RaftCore {
     this.#fetches.maybeFetch();
   }
 
-  /** Called only on a leader. */
+  /** Enters the Resigned state. This replica must be the leader. */
   #becomeResigned(moment: Moment): void {
     this.#core.enter({ kind: 'resigned', deadlineMs: this.#electionDeadline(moment) });
     this.#core.effect({ kind: 'leaderChanged', leaderId: null, leaderEpoch: this.#core.epoch });
   }
 
-  /** Check-quorum: the leader steps down if a majority has stopped fetching, so that clients do not wait for it. */
+  /**
+   * Implements check-quorum. The leader steps down if a majority has stopped fetching, so that clients do not keep
+   * waiting for a leader that cannot commit.
+   */
   #checkMajority(moment: Moment): void {
     if (this.#core.state.kind !== 'leader') return;
     const { progress } = this.#core.state;
@@ -625,7 +629,10 @@ export class RaftCore {
     return this.#core.isOnlyVoter ? Number.POSITIVE_INFINITY : nowMs + this.#core.timeouts.fetchTimeoutMs / 2;
   }
 
-  /** The check-quorum timeout. As in Kafka it is 1.5 fetch timeouts, so that a late follower does not end the epoch. */
+  /**
+   * The check-quorum timeout. As in Kafka it is 1.5 times the fetch timeout, so that a slightly late fetch does not
+   * make the leader resign.
+   */
   #checkQuorumMs(): number {
     return this.#core.timeouts.fetchTimeoutMs * 1.5;
   }

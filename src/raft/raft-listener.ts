@@ -6,7 +6,7 @@ import type { LeaderView } from './quorum-view.ts';
 /** A committed batch; `records` is empty for control batches. */
 export interface RaftBatch {
   readonly baseOffset: Offset;
-  /** Inclusive. */
+  /** The offset of the batch's last record. */
   readonly lastOffset: Offset;
   readonly leaderEpoch: LeaderEpoch;
   readonly appendTimestampMs: number;
@@ -33,7 +33,7 @@ export interface RaftListener {
   handleLeadership(leaderEpoch: LeaderEpoch): Promise<void>;
   /**
    * Called synchronously when this replica loses the leadership. Nothing may be appended afterwards.
-   * `deliveredEndOffset` is the end of what `handleCommit` has received, which may be below the high watermark.
+   * `deliveredEndOffset` is the end offset of the batches passed to `handleCommit`. It may be below the high watermark.
    */
   handleLeadershipLost(deliveredEndOffset: Offset): void;
   /** Called synchronously when the leader changes or becomes unknown. */

@@ -32,7 +32,7 @@ export interface VoteRequest extends FromReplica {
   /** A pre-vote only checks whether a vote would be granted, and is not binding (KIP-996). */
   readonly preVote: boolean;
   readonly lastEpoch: LeaderEpoch;
-  /** Exclusive. */
+  /** The offset after the last record in the candidate's log. */
   readonly lastEpochEndOffset: Offset;
 }
 
@@ -43,7 +43,7 @@ export interface BeginQuorumEpochRequest extends FromReplica {
 
 export interface EndQuorumEpochRequest extends FromReplica {
   readonly kind: 'endQuorumEpoch';
-  /** The most up-to-date voter comes first. */
+  /** The voters that should succeed the leader. The most up-to-date voter comes first. */
   readonly preferredSuccessors: readonly ReplicaKey[];
 }
 
@@ -51,7 +51,7 @@ export interface FetchRequest extends FromReplica {
   readonly kind: 'fetch';
   readonly fetchOffset: Offset;
   readonly lastFetchedEpoch: LeaderEpoch;
-  /** The sender's high watermark, so that the leader can respond immediately if its own is higher (KIP-1166). */
+  /** The sender's high watermark. If the leader's high watermark is higher, it responds immediately (KIP-1166). */
   readonly highWatermark: Offset;
 }
 
@@ -72,7 +72,7 @@ interface FromNode {
   readonly error: ErrorName;
   /** The responder's current epoch. */
   readonly epoch: LeaderEpoch;
-  /** -1 if the responder knows no leader. */
+  /** The leader's id, or -1 if the responder does not know the leader. */
   readonly leaderId: number;
 }
 

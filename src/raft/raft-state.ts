@@ -72,7 +72,7 @@ export interface Election {
   readonly rejected: Set<number>;
   /** The voters that did not respond. Their requests are retried at `retryMs`. */
   readonly unreached: Set<number>;
-  /** True if too few voters remain to form a majority, so the election ends early. */
+  /** True if too few voters could still grant their vote to form a majority. The election then ends early. */
   isLost: boolean;
 }
 

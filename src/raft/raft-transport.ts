@@ -10,7 +10,7 @@ export interface Address {
 
 export interface RaftResult {
   readonly response: RaftResponse;
-  /** The address of the leader that the response names, or null if the response does not include it. */
+  /** The leader's address as given in the response, or null if the response does not include it. */
   readonly leaderAddress: Address | null;
 }
 

@@ -335,7 +335,10 @@ export function endQuorumEpochFrom(body: EndQuorumEpochBody): EndQuorumEpochRequ
   };
 }
 
-/** Returns null unless the request is for the metadata log. The topic is matched by id, which requires version 13. */
+/**
+ * Returns null unless the request is for the metadata log. The topic is matched by id, so the request must have Fetch
+ * version 13 or later.
+ */
 export function fetchFrom(body: FetchBody, apiVersion: number): FetchRequest | null {
   const [topic] = body.topics;
   const [partition] = topic?.partitions ?? [];

@@ -1,7 +1,7 @@
 /**
  * Holds the directory ids and supported kraft.versions of the voters while the quorum uses kraft.version 0. The static
- * configuration lacks them, so each voter reports them to each new leader with UpdateRaftVoter. The leader keeps them
- * in memory until the upgrade to kraft.version 1 writes them to the log.
+ * configuration lacks this information, so each voter reports it to each new leader with UpdateRaftVoter. The leader
+ * keeps the reports in memory until the upgrade to kraft.version 1 writes them to the log.
  */
 import type { LeaderEpoch } from '../base/flavor.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
@@ -10,7 +10,7 @@ import { VoterSet } from './voter-set.ts';
 
 export class ReportedVoters {
   readonly #own: OwnVoter;
-  /** The epoch in which the reports were received. They are discarded when it changes. */
+  /** The epoch in which the reports were received. The reports are discarded when the epoch changes. */
   #leaderEpoch: LeaderEpoch = -1;
   #voters = new VoterSet([]);
 

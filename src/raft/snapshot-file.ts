@@ -24,7 +24,7 @@ import { snapshotHeaderRecord } from '../wire/schema/snapshot-header-record.ts';
 import { changeRecords, type QuorumChange, readQuorumChange } from './control-records.ts';
 
 export interface SnapshotContent {
-  /** 0 in bootstrap files. */
+  /** The timestamp of the last log record that the snapshot covers. It is 0 in bootstrap files. */
   readonly lastContainedLogTimestampMs: number;
   readonly quorum: QuorumChange;
   /** Encoded metadata records, in order. */

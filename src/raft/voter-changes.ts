@@ -167,7 +167,10 @@ export class VoterChanges {
     return kraftVersionProblem(this.#reported.of(quorum.voters, leaderEpoch), kraftVersion);
   }
 
-  /** Upgrades kraft.version from 0 to 1 by appending both control records. `kraftVersionProblem` must return null. */
+  /**
+   * Upgrades kraft.version from 0 to 1 by appending a KRaftVersion record and a KRaftVoters record. Call this only if
+   * `kraftVersionProblem` returns null.
+   */
   raiseKraftVersion(kraftVersion: number): void {
     const leadership = this.#leader.leadership();
     if (leadership === null || kraftVersion === leadership.quorum.kraftVersion) return;

@@ -1,6 +1,6 @@
 /**
- * The voter set (KIP-853). It comes from the configuration with kraft.version 0, and from the newest VotersRecord in
- * the log with kraft.version 1.
+ * The voter set (KIP-853). With kraft.version 0, it comes from the configuration. With kraft.version 1, it comes from
+ * the newest VotersRecord in the log.
  */
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { VotersRecord, votersRecord } from '../wire/schema/voters-record.ts';

@@ -44,7 +44,8 @@ export class WaitingRequests {
   }
 
   /**
-   * Parks a fetch, and calls `resume` when its wait time expires. Returns false if it must get a response immediately.
+   * Parks a fetch, which means that it waits for new data, and calls `resume` when its wait time expires. Returns false
+   * if the fetch cannot wait any longer and must get a response immediately.
    */
   park(request: FetchRequest, resume: () => void): boolean {
     const waiting = this.#waiting.get(request);
