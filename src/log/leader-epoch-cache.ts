@@ -1,13 +1,15 @@
 /**
- * Records the start offset of each leader epoch of a log (KIP-101, KIP-279). Entries ascend in epoch and in offset.
+ * Stores the start offset of each leader epoch of a log (KIP-101, KIP-279). Entries ascend in epoch and in offset.
  *
  * An entry is written to the checkpoint file before the first batch of its epoch, because a follower that asks for the
  * end of an epoch must get the same response after a crash. The log syncs the file's directory entry together with the
  * batches; if a power loss comes first, recovery rebuilds the entries from the batches.
  *
- * A log's first entry is not synced when it is written, because creating a thousand partitions would cost a thousand
- * fsyncs. Recovery rebuilds that entry too. When entries are truncated, the file is not updated until its next write.
- * That is safe because recovery truncates the same entries again.
+ * A log's first entry is not synced when it is written, because creating a thousand partitions would then cost a
+ * thousand fsyncs. If that entry is lost, recovery rebuilds it too.
+ *
+ * Truncating entries does not rewrite the file, so the file keeps them until its next write. That is safe because
+ * recovery truncates the same entries again.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { FileSystem } from '../io/file-system.ts';
@@ -35,7 +37,7 @@ export class LeaderEpochCache {
     this.#path = path;
   }
 
-  /** -1 when there is none. */
+  /** The epoch of the last entry, or -1 if there are no entries. */
   get latestEpoch(): LeaderEpoch {
     return this.#entries.length === 0 ? -1 : this.#entries[this.#entries.length - 1]!.epoch;
   }
@@ -46,8 +48,8 @@ export class LeaderEpochCache {
 
   /**
    * Starts an epoch in memory only. `assign` or `writeBegun` writes the entry to the file before the epoch's first
-   * record. Writing it earlier is pointless, because start-up drops entries that begin at the log end offset, and it
-   * would cost every idle log a write at each leader change.
+   * record. Writing the entry earlier would cost every idle log a write at each leader change. It would also be
+   * useless, because start-up drops entries that begin at the log end offset.
    */
   begin(epoch: LeaderEpoch, startOffset: Offset): void {
     if (this.#assign(epoch, startOffset)) this.#begun = true;
@@ -88,8 +90,8 @@ export class LeaderEpochCache {
   }
 
   /**
-   * Records that recovery found a batch of `epoch` at `startOffset`. Conflicting entries are dropped: they describe
-   * truncated records, and the truncation had not reached the file.
+   * Adds the entry for a batch of `epoch` that recovery found at `startOffset`. Conflicting entries are dropped. They
+   * belong to records that were truncated before the crash, and the checkpoint file had not been updated yet.
    */
   learn(epoch: LeaderEpoch, startOffset: Offset): void {
     if (epoch < 0 || this.epochForOffset(startOffset) === epoch) return;
@@ -117,7 +119,7 @@ export class LeaderEpochCache {
     return null;
   }
 
-  /** -1 when not known. */
+  /** Returns the leader epoch that contains `offset`, or -1 if it is not known. */
   epochForOffset(offset: Offset): LeaderEpoch {
     const last = this.#entries[this.#entries.length - 1];
     if (last === undefined || last.startOffset <= offset) return last?.epoch ?? -1;
@@ -165,7 +167,7 @@ export class LeaderEpochCache {
     return this.#dirty;
   }
 
-  /** Writes pending changes to the file: truncations at a clean shutdown, and the entries that recovery found. */
+  /** Writes any pending changes to the file. Called at a clean shutdown and after recovery has rebuilt entries. */
   persist(): void {
     if (this.#dirty) this.#write(true);
   }

@@ -29,7 +29,7 @@ export interface LogConfig {
   readonly messageTimestampAfterMaxMs: Long;
   /** `cleanup.policy` */
   readonly cleanupPolicy: { readonly compact: boolean; readonly delete: boolean };
-  /** `flush.messages`: an append that leaves this many records unsynced is synced before it counts as written. */
+  /** `flush.messages`: once this many records are unsynced, an append counts as written only after a sync. */
   readonly flushMessages: number;
   /** `flush.ms`: records are synced within this time. With 0, each write is synced before it counts as written. */
   readonly flushMs: number;

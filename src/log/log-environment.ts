@@ -28,19 +28,19 @@ export interface LogEnvironment {
    */
   endOfIteration(action: () => void): void;
   readonly producerIdExpirationMs: () => number;
-  /** The disk failed. The directory goes offline and stops all its logs, the caller included. */
+  /** Reports a disk failure. The directory goes offline and stops all its logs, including the calling log. */
   storageFailed(error: StorageError): void;
   /**
    * Reserves disk space before records are written. Throws ENOSPC if only the space for the broker's own files is left.
    */
   reserveSpace(bytes: number, log: TopicPartition): void;
-  /** Reports that the log's writes are paused for lack of disk space or file descriptors, or (with null) resumed. */
+  /** Reports that the log's writes are paused for lack of disk space or file descriptors. Null means they resumed. */
   writesPaused(log: TopicPartition, error: StorageError | null): void;
   /** Makes the folders of new logs durable, with one sync for all folders created since the last call. */
   syncFolders(): void;
-  /** Reports that a recovery point has advanced. Its checkpoint lags until the next write, which is safe. */
+  /** Reports that a recovery point has advanced. The checkpoint is updated later, which is safe because it may lag. */
   checkpointOutdated(): void;
-  /** Reports that records were deleted. A crash would restore them until the log start offset is checkpointed. */
+  /** Reports that records were deleted. Until the log start offset is checkpointed, a crash would bring them back. */
   logStartOffsetAdvanced(log: TopicPartition): void;
   /** Checkpoints the log start offsets. Never rejects: on a full disk, the write is retried later. */
   saveLogStartOffsets(): Promise<void>;

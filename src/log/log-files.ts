@@ -25,14 +25,14 @@ export const LOCK_FILE = '.lock';
 /** The four files that belong to one segment. */
 export const SEGMENT_SUFFIXES = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX] as const;
 
-/** Twenty digits, so that names sort as their offsets do. */
+/** Pads the offset to twenty digits, so that the file names sort in offset order. */
 export function segmentFileName(baseOffset: Offset, suffix: string): string {
   return String(baseOffset).padStart(20, '0') + suffix;
 }
 
 /** The location of a segment's files. Paths are built on demand, so that thousands of idle logs store none. */
 export class SegmentPlace {
-  /** Changes when the log's folder is renamed. */
+  /** The log's folder. This path changes when the folder is renamed. */
   directory: string;
   readonly baseOffset: Offset;
   /** Appended to each file name: `.cleaned` while compaction writes the segment, and empty for a live segment. */
@@ -55,7 +55,7 @@ export function offsetOfFileName(name: string): Offset | null {
   return match === null ? null : Number(match[1]);
 }
 
-/** True for `<digits><suffix>` exactly. The raft log's `<offset>-<epoch>.checkpoint` files are not segment files. */
+/** Whether `name` is exactly `<digits><suffix>`. This excludes the raft log's `<offset>-<epoch>.checkpoint` files. */
 export function isSegmentFile(name: string, suffix: string): boolean {
   return name.endsWith(suffix) && /^\d{1,20}$/.test(name.slice(0, -suffix.length));
 }

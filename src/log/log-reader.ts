@@ -1,4 +1,4 @@
-/** Reads from segment files when the tail cache misses, with one positional read per fetch, and finds timestamps. */
+/** Reads segment files for timestamp searches and for fetches that miss the tail cache. A fetch costs one read. */
 
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
@@ -37,7 +37,7 @@ export async function readSegment(
   segment.readRun ??= new ReadRun();
   const { readRun } = segment;
   let at = segment.positionBefore(fetchOffset);
-  // Read extra bytes to cover the distance from the indexed batch to the requested one.
+  // The offset index is sparse, so read extra bytes to cover the distance from the index entry to the requested batch.
   let wanted = bytesMax + (fetchOffset === readRun.nextOffset ? 0 : indexIntervalBytes);
   if (wanted < READ_SIZE_MIN) wanted = READ_SIZE_MIN;
   let found = false;
@@ -93,7 +93,7 @@ function isBatch(buffer: Buffer, position: number): boolean {
   );
 }
 
-/** A minimum read size keeps a small fetch from costing one read per batch header. */
+/** The minimum size of a file read. Without it, a small fetch would need a separate read for each batch header. */
 const READ_SIZE_MIN = 4096;
 
 function collect(

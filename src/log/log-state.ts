@@ -41,7 +41,7 @@ export class LogState {
   savedLogStartOffset: Offset;
   /** The offset of the next record. It includes records that are appended but not yet written to the file. */
   logEndOffset: Offset;
-  /** Bytes of all segments. */
+  /** The total size of all segments. */
   sizeInBytes: number;
   /** Incremented whenever data is removed from the log. A file read restarts if this changes while it is in flight. */
   truncations = 0;
@@ -49,7 +49,7 @@ export class LogState {
   /** Whether a shortage of disk space or file descriptors has been logged since the last successful append. */
   isShortageLogged = false;
   /**
-   * The number of moves of this log to other directories that are in progress. The log is not compacted during a move.
+   * The number of moves to another directory that are in progress for this log. The log is not compacted during a move.
    */
   cleaningPauses = 0;
   /** Aborts the running compaction and discards its remaining output. Null if none is running. */
@@ -86,9 +86,9 @@ export class LogState {
   }
 
   /**
-   * Called after a file was created, so that the next sync includes the log's folder and `partition.metadata`. That
-   * file holds the topic id. It is not synced while the log is empty, but it must be durable once there are records,
-   * because they could not be matched to a topic without it.
+   * Called after a file was created, so that the next sync includes the log's folder and `partition.metadata`, which
+   * holds the topic id. `partition.metadata` is not synced while the log is empty. It must be durable once there are
+   * records, because the records could not be matched to a topic without it.
    */
   fileCreated(): void {
     this.writer.addUnsyncedPath(`${this.directory}/${PARTITION_METADATA}`);
@@ -100,7 +100,7 @@ export class LogState {
     return this.closed || this.writer.failure !== null;
   }
 
-  /** Returns the first offset of a transaction that is undecided at `highWatermark`, or else `highWatermark`. */
+  /** Returns the first offset of the oldest transaction undecided at `highWatermark`, or `highWatermark` if none is. */
   lastStableOffset(highWatermark: Offset): Offset {
     const first = this.producerState.firstUnstableOffset(highWatermark);
     return first === null ? highWatermark : Math.min(highWatermark, Math.max(first, this.logStartOffset));

@@ -1,6 +1,6 @@
 /**
  * The tail cache holds the most recently appended bytes of a log in memory. Consumers that keep up are served from it
- * without a copy, and the writer takes its buffers from it.
+ * without a copy, and the log writer writes to the file from the same memory.
  *
  * Batches are copied contiguously into blocks, so that they do not keep their request buffer alive and can be sent to
  * the file or a consumer as one buffer. Only batches larger than a block are kept without a copy. A block is
@@ -17,12 +17,12 @@ import type { ReadOptions } from './log-types.ts';
 
 /**
  * Reads up to this size return a copy instead of a slice of the block. The response encoder copies such small buffers
- * anyway, and it would never release the slice, which would prevent reuse of the block.
+ * anyway. It would never release a slice of this size, so the block could never be reused.
  */
 const COPIED_READ_SIZE_MAX = 2048;
 const BLOCK_SIZE_MIN = 1024;
 const BLOCK_SIZE_MAX = 262_144;
-/** The number of full-size buffers kept for reuse, which covers what a few logs write between two evictions. */
+/** The number of full-size buffers kept for reuse. It is enough for what a few logs write between two evictions. */
 const SPARE_BLOCKS_MAX = 8;
 
 export interface TailBlock extends Lender {
@@ -30,11 +30,11 @@ export interface TailBlock extends Lender {
   /** The log end offset before the block's first batch. An offset gap before that batch belongs to this block. */
   readonly startOffset: Offset;
   readonly segmentBaseOffset: Offset;
-  /** File position of its first byte. */
+  /** The position of the block's first byte in the segment file. */
   readonly startPosition: FilePosition;
   readonly buffer: Buffer;
   length: number;
-  /** Exclusive. */
+  /** The offset after the block's last batch. */
   endOffset: Offset;
   /** The offset at which the last read of this block stopped. Most reads begin at that offset. */
   hintOffset: Offset;
@@ -47,9 +47,10 @@ export interface TailBlock extends Lender {
 }
 
 /**
- * The memory limit that the tail caches of a directory share. The oldest block of any log is evicted first. When a log
- * drops a block itself, the block is removed from this budget immediately. If it waited for its eviction, an older
- * block of an idle log could keep it in memory forever.
+ * The memory limit that the tail caches of a directory share. The oldest block of any log is evicted first.
+ *
+ * When a log drops a block itself, the block is removed from this budget immediately. Otherwise the block would stay
+ * in memory until all older blocks are evicted, which may never happen if one of them belongs to an idle log.
  */
 export class TailBudget {
   readonly #bytesMax: number;
@@ -87,8 +88,8 @@ export class TailBudget {
   }
 
   /**
-   * Keeps the buffer of an evicted block, to which no reader has a reference, for reuse. V8 counts buffers as external
-   * memory, so without reuse the garbage collector would run every few dozen megabytes of produced data.
+   * Keeps the buffer of an evicted block for reuse. No reader may still refer to the buffer. Without reuse, the garbage
+   * collector would run after every few dozen megabytes of produced data, because V8 counts buffers as external memory.
    */
   give(buffer: Buffer): void {
     if (buffer.length === BLOCK_SIZE_MAX && this.#spare.length < SPARE_BLOCKS_MAX) this.#spare.push(buffer);
@@ -152,7 +153,7 @@ export class LogTail {
       buffer = this.#budget.take(size);
       buffer.set(records, 0);
     } else if (records.length < records.buffer.byteLength / 2) {
-      // Copy the records, or they would keep a much larger request or fetch response buffer alive.
+      // Copy the records, because they are a slice of a much larger request or response that would stay in memory.
       buffer = Buffer.from(records);
     }
     const block: TailBlock = {
@@ -175,7 +176,7 @@ export class LogTail {
     return block;
   }
 
-  /** Records that all offsets below `endOffset` have been written to the file. */
+  /** Marks all offsets below `endOffset` as written to the file. */
   written(endOffset: Offset): void {
     this.#writtenEndOffset = endOffset;
     while (this.#bytes > this.#bytesMax && this.dropOldest());

@@ -12,11 +12,12 @@ export interface AppendAsLeaderOptions {
   /** The wall-clock time of the append. Defaults to the log's clock. */
   readonly nowMs?: number;
   /**
-   * The guard that `startTransactionVerification` returned before the coordinator was asked (KIP-890). A batch that
-   * would open a transaction is rejected unless the guard is still valid. Without a guard, nothing is verified.
+   * The guard that `startTransactionVerification` returned before the broker verified the transaction with the
+   * coordinator (KIP-890). A batch that would open a transaction is rejected unless the guard is still valid. Without a
+   * guard, nothing is verified.
    */
   readonly transactionGuard?: TransactionGuard;
-  /** The version of the transaction that a marker ends. Defaults to 0. */
+  /** For a transaction marker, the `transaction.version` of the transaction that it ends. Defaults to 0. */
   readonly transactionVersion?: number;
 }
 
@@ -46,7 +47,7 @@ export interface Appended {
   readonly logStartOffset: Offset;
   readonly maxTimestampMs: Long;
   readonly recordCount: number;
-  /** Bytes as stored. */
+  /** The size of the appended data as it is stored in the log. */
   readonly sizeInBytes: number;
   /** True if the broker changed the batch's compression. */
   readonly recompressed: boolean;
@@ -70,7 +71,7 @@ export interface DuplicateAppend {
   readonly logAppendTimeMs: Long;
   readonly logStartOffset: Offset;
   readonly maxTimestampMs: Long;
-  /** As in Appended. The write of the original batch may still be in flight. */
+  /** Like `Appended.written`, but for the original batch, whose write may still be in flight. */
   readonly written: Promise<void>;
 }
 
@@ -83,7 +84,7 @@ export interface FailedAppend {
   /**
    * Set together with DUPLICATE_SEQUENCE_NUMBER, which means that the batch is a duplicate of a batch older than the
    * producer's last five. The original batch lies below this offset. Producers treat this error as an acknowledgement,
-   * so it may be returned only once everything below this offset can be acknowledged.
+   * so the broker must delay the response until all records below this offset can be acknowledged.
    */
   readonly duplicateBelow?: Offset;
 }
@@ -122,7 +123,7 @@ export interface ReadOptions {
 export interface TimestampOffset {
   readonly offset: Offset;
   readonly timestampMs: Long;
-  /** -1 when not known. */
+  /** The leader epoch of the record, or -1 if it is not known. */
   readonly leaderEpoch: LeaderEpoch;
 }
 
@@ -142,7 +143,7 @@ export interface ActiveProducer {
   readonly producerEpoch: ProducerEpoch;
   readonly lastSequence: number;
   readonly lastTimestampMs: Long;
-  /** -1 when no marker was seen. */
+  /** The coordinator epoch of the producer's last transaction marker, or -1 if no marker has been seen. */
   readonly coordinatorEpoch: number;
   /** -1 when no transaction is open. */
   readonly currentTransactionStartOffset: Offset;

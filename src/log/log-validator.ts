@@ -12,9 +12,9 @@ import { batchSizeAt, checkedRecordCount, ensureNoneRemaining, recordBytes } fro
  * Validates a batch of magic 2 before the leader appends it, and assigns its offsets and timestamps. This corresponds
  * to Kafka's LogValidator and the checks that UnifiedLog runs before it.
  *
- * A batch is normally patched in place: its records are scanned as bytes, and the base offset and leader epoch, which
- * the CRC does not cover, are overwritten. The attributes and the max timestamp are changed only if they differ,
- * because that requires a new CRC. Records are rewritten only if the topic requires a different compression.
+ * A batch is normally patched in place. Its records are scanned as bytes, and its base offset and leader epoch are
+ * overwritten, which leaves the CRC valid. Changing the attributes or the max timestamp requires a new CRC, so they are
+ * written only if their values must change. Records are rewritten only if the topic requires a different compression.
  *
  * Three quirks match Kafka: the offset deltas of uncompressed records are not checked (old clients got them wrong),
  * unused attribute bits are accepted, and so are trailing bytes that are too short to be another batch.
@@ -85,7 +85,7 @@ export interface InvalidBatch {
 
 export type ValidationResult = ValidBatch | InvalidBatch;
 
-/** From this version of Produce on, zstd is allowed (KIP-110). */
+/** The first version of Produce that allows zstd compression (KIP-110). */
 const ZSTD_PRODUCE_VERSION_MIN = 7;
 /** The maximum number of record errors that a response lists. The response's error message still counts all errors. */
 const RECORD_ERRORS_MAX = 10_000;
@@ -251,7 +251,7 @@ class RecordValidator {
   readonly #options: ValidationOptions;
   /** Whether offset deltas must count up from 0. Kafka requires this only for compressed batches stored in place. */
   readonly #deltasMatter: boolean;
-  /** Whether an error message reports a null key or value as size -1 rather than 0, as Apache Kafka's does. */
+  /** Whether error messages give the size of a null key or value as -1 rather than 0. The choice matches Kafka. */
   readonly #reportsNullSize: boolean;
   readonly #errors: BatchRecordError[] = [];
   #errorCount = 0;
@@ -310,8 +310,8 @@ class RecordValidator {
   }
 
   /**
-   * apis/shared/produce-events.ts recognises the error messages of this method and the next method by their wording, so
-   * change them together.
+   * If you change the error message of this method or the next one, update apis/shared/produce-events.ts, which
+   * recognises both messages by their wording.
    */
   #refuseKey(batchIndex: number): void {
     const { topic, partition } = this.#options;
@@ -478,7 +478,8 @@ function recordErrorResult(error: unknown): InvalidBatch {
       return invalidRecord(error.message);
     case 'unknown-compression':
       return invalid('UNSUPPORTED_COMPRESSION_TYPE', error.message, error.message);
-    // Java producers react by splitting the batch. Apache Kafka has no such limit; see docs/deviations.md.
+    // Java producers react to this error by splitting the batch. Apache Kafka has no such limit; see
+    // docs/deviations.md.
     case 'too-large':
       return invalid('MESSAGE_TOO_LARGE', error.message, error.message);
     default:

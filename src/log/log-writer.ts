@@ -23,7 +23,7 @@ import type { LogTail, TailBlock } from './log-tail.ts';
 import type { LogSegment } from './segment/log-segment.ts';
 import { asStorageError, isFailedSync, isShortage, type StorageError } from './storage-error.ts';
 
-/** A longer `flush.ms`, such as Kafka's default, leaves flushing to the kernel, so the log needs no timer. */
+/** The largest `flush.ms` that starts a timer. Larger values, such as Kafka's default, leave flushing to the kernel. */
 const FLUSH_MS_MAX = 2 ** 31 - 1;
 
 export interface FlushPolicy {
@@ -57,7 +57,7 @@ interface WriteGroup {
   readonly reject: (error: Error) => void;
 }
 
-/** A sync could not open a file for lack of file descriptors. No data is lost, and the whole sync is retried. */
+/** Thrown if a sync cannot open a file for lack of file descriptors. No data is lost, and the whole sync is retried. */
 class PostponedSync extends Error {}
 
 const orPostponed = (error: unknown): unknown =>
@@ -75,8 +75,8 @@ const NO_SEGMENTS: Set<LogSegment> = new Set();
 const NO_PATHS: Set<string> = new Set();
 const HELD_RETRY_MS = 500;
 /**
- * A log counts as lagging when more than this many bytes are queued for writing. So much data rarely arrives during one
- * write to the page cache, yet hundreds of logs can buffer this much at the same time.
+ * A log counts as lagging when more than this many bytes are queued for writing. The value is high enough that a log
+ * rarely reaches it during one write to the page cache, and low enough that hundreds of logs can each buffer this much.
  */
 const LAGGING_BYTES = 262_144;
 
@@ -187,7 +187,7 @@ export class LogWriter {
     return group.written;
   }
 
-  /** Resolves when all that is appended so far counts as written. */
+  /** Resolves when everything appended so far is in the file and, if the flush policy requires it, synced. */
   drained(): Promise<void> {
     return this.#lastWritten;
   }
@@ -272,7 +272,7 @@ export class LogWriter {
   }
 
   #writeFailed(group: WriteGroup, error: unknown): void {
-    if (this.#current !== group) return; // Discarded meanwhile.
+    if (this.#current !== group) return; // The write was discarded in the meantime.
     if (!isShortage(error) || isFailedSync(error)) {
       this.fail(error);
       return;
@@ -295,7 +295,7 @@ export class LogWriter {
 
   #writeDone(group: WriteGroup): void {
     this.#environment.files.release(group.segment.file);
-    if (this.#current !== group) return; // Discarded meanwhile.
+    if (this.#current !== group) return; // The write was discarded in the meantime.
     this.#current = null;
     if (this.#held !== null) {
       this.#held = null;
@@ -331,7 +331,7 @@ export class LogWriter {
     this.#unsyncedPaths.add(path);
   }
 
-  /** Records that the log's folder was just created, so that the next sync makes it durable. */
+  /** Marks the log's folder as newly created, so that the next sync makes it durable. */
   folderCreated(): void {
     this.#folderUnsynced = true;
   }
@@ -392,7 +392,8 @@ export class LogWriter {
         for (const waiter of waiters) waiter.reject(this.#failure);
         return;
       }
-      // If the log was truncated during the sync, the records that replaced the truncated ones are not synced.
+      // Advance the offsets only if the log was not truncated during the sync. After a truncation, the same offsets may
+      // hold new records that are not synced.
       if (truncations === this.#truncations) {
         this.#flushedEndOffset = Math.max(this.#flushedEndOffset, endOffset);
         this.#writtenEndOffset = Math.max(this.#writtenEndOffset, endOffset);
@@ -432,9 +433,9 @@ export class LogWriter {
     }
     for (const handle of opened) syncs.push(handle.sync().finally(() => handle.close()));
     await Promise.all(syncs);
-    // Sync directories last. If a new segment survived a power loss while the previous segment was incomplete, the log
-    // would have a hole. There must be no await between the last check for unsynced segments and the directory sync,
-    // because a roll in between would create another segment file.
+    // Sync directories last, because that makes a new segment file durable. If that file survived a power loss while
+    // the previous segment was incomplete, the log would have a hole. There must be no await between the last check for
+    // unsynced segments and the directory sync, because a roll in between would create another segment file.
     try {
       if (hasDirectories) {
         while (this.#hasUnsyncedClosedSegments()) await this.#syncClosedSegments();
@@ -450,8 +451,8 @@ export class LogWriter {
   }
 
   /**
-   * Syncs the segments that became inactive during the current sync. They must be durable before the directory sync
-   * makes the next segment's file durable.
+   * Syncs the segments that became inactive during the current sync. This must finish before the directory is synced,
+   * or a power loss could keep a new segment file but lose the end of the previous segment.
    */
   async #syncClosedSegments(): Promise<void> {
     const { written, unwritten } = this.#closedSegments();
@@ -489,9 +490,10 @@ export class LogWriter {
   }
 
   /**
-   * Syncs the inactive segments and then the log's directory, synchronously. It does nothing while an inactive segment
-   * still has unwritten bytes. In that case, the caller's file operations are durable in order only if the file system
-   * persists directory operations in order, as all journaling file systems do.
+   * Syncs the inactive segments and then the log's directory, synchronously.
+   *
+   * It does nothing while an inactive segment still has unwritten bytes. The caller then relies on the file system to
+   * persist directory operations in order, which all journaling file systems do.
    */
   syncDirectoryNow(directory: string): void {
     for (const segment of this.#syncingSegments) this.addUnsyncedSegment(segment);
@@ -531,7 +533,7 @@ export class LogWriter {
     }
   }
 
-  /** Records that the log was truncated to `endOffset`. No write may be queued. */
+  /** Notifies the writer that the log was truncated to `endOffset`. The write queue must be empty. */
   truncated(endOffset: Offset): void {
     this.#truncations++;
     this.#inFileEndOffset = endOffset;
@@ -539,7 +541,7 @@ export class LogWriter {
     this.#flushedEndOffset = Math.min(this.#flushedEndOffset, endOffset);
   }
 
-  /** Records that the log was emptied and restarts at `startOffset`. */
+  /** Notifies the writer that the log was emptied and restarts at `startOffset`. */
   restarted(startOffset: Offset): void {
     this.#truncations++;
     this.#inFileEndOffset = startOffset;

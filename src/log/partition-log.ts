@@ -73,7 +73,7 @@ export class PartitionLog {
     this.#cleanEndOffset = isClean ? loaded.logEndOffset : null;
   }
 
-  /** The folder; it changes when the log is marked for deletion. */
+  /** The log's folder. This path changes when the folder is renamed, for example to mark the log for deletion. */
   get directory(): string {
     return this.#state.directory;
   }
@@ -116,7 +116,7 @@ export class PartitionLog {
     return this.#state.writer.flushedEndOffset;
   }
 
-  /** Bytes of all segments. */
+  /** The total size of all segments. */
   get sizeInBytes(): number {
     return this.#state.sizeInBytes;
   }
@@ -126,14 +126,14 @@ export class PartitionLog {
     return this.#state.offline;
   }
 
-  /** The epoch of the last epoch entry, -1 when there is none. */
+  /** The latest epoch in the leader epoch cache, or -1 if the cache is empty. */
   get latestEpoch(): LeaderEpoch {
     return this.#state.leaderEpochs.latestEpoch;
   }
 
   /**
-   * The base offset of the first segment, which is at most `logStartOffset`. Records between these two offsets are
-   * deleted but are still in the file.
+   * The base offset of the first segment, which is at most `logStartOffset`. The records between these two offsets are
+   * still in the file, but they count as deleted.
    */
   get firstSegmentBaseOffset(): Offset {
     return this.#state.segments.firstBaseOffset;
@@ -146,8 +146,8 @@ export class PartitionLog {
   // ---- appending
 
   /**
-   * Appends one batch or, for `raft-leader`, batches that already have their offsets and epoch. `records` is patched in
-   * place, and the caller must not change it afterwards.
+   * Appends one batch. If the origin is `raft-leader`, it instead appends any number of batches that already have their
+   * offsets and epoch. `records` is patched in place, and the caller must not change it afterwards.
    */
   appendAsLeader(records: Buffer, options: AppendAsLeaderOptions): AppendResult {
     if (this.offline) return this.#storageError();
@@ -227,7 +227,8 @@ export class PartitionLog {
    */
   appendAsFollower(records: Buffer, leaderEpoch: LeaderEpoch): AppendResult {
     if (this.offline) return this.#storageError();
-    // The metadata log accepts appends while writes are paused, because the quorum waits for them indefinitely.
+    // While writes are paused, only the metadata log accepts appends, because the quorum waits for a write however long
+    // it takes.
     if (this.#state.writer.held !== null && this.topicPartition.topic !== CLUSTER_METADATA_TOPIC) {
       return this.#heldBack(this.#state.writer.held);
     }
@@ -311,9 +312,9 @@ export class PartitionLog {
   }
 
   /**
-   * Records the leader epoch of a batch. The epoch may be below the latest epoch in the cache. That happens if stale
-   * metadata made this replica act as the leader of a later epoch, in which it wrote no records. The entry for that
-   * later epoch must be dropped, or the log would report the wrong epoch to followers.
+   * Adds the leader epoch of a batch to the epoch cache. The cache may already have a later epoch. That happens if
+   * stale metadata made this replica act as the leader of that later epoch, in which it wrote no records. The entry for
+   * the later epoch must be dropped, or the log would report the wrong epoch to followers.
    */
   #assignEpoch(leaderEpoch: LeaderEpoch, startOffset: Offset): void {
     if (leaderEpoch !== this.#state.leaderEpochs.latestEpoch) this.#state.leaderEpochs.assign(leaderEpoch, startOffset);
@@ -350,7 +351,10 @@ export class PartitionLog {
     return runToCompletion(this.deleteOldSegmentsInSteps(() => highWatermark));
   }
 
-  /** Like `deleteOldSegments`, one segment per step. `highWatermark` returns null while the log is not being served. */
+  /**
+   * Like `deleteOldSegments`, but deletes one segment per step. `highWatermark` returns null while the log is not being
+   * served.
+   */
   deleteOldSegmentsInSteps(highWatermark: () => Offset | null): Steps<number> {
     return deleteOldSegments(this.#state, highWatermark);
   }
@@ -371,7 +375,7 @@ export class PartitionLog {
     return compactionSegments(this.#state, firstUncleanableOffset);
   }
 
-  /** Locates the last batch of each active producer. Compaction keeps these, so that loading can rebuild the state. */
+  /** Locates the last batch of each active producer. Compaction keeps these batches to preserve the producer state. */
   producerLastBatches(): ProducerLastBatch[] {
     const found: ProducerLastBatch[] = [];
     for (const { producerId, producerEpoch, lastDataOffset } of this.#state.producerState.producers()) {
@@ -425,10 +429,13 @@ export class PartitionLog {
     return this.#search(timeBudget, () => this.#reader().offsetForTimestamp(timestampMs, this.logStartOffset));
   }
 
-  /** The first record with the largest timestamp; null when there is none. Otherwise as `offsetForTimestamp`. */
+  /**
+   * Returns the first record that has the largest timestamp, or null if there is none. Errors and `timeBudget` are
+   * handled as in `offsetForTimestamp`.
+   */
   async maxTimestampOffset(timeBudget?: SliceBudget): Promise<TimestampOffset | null> {
-    // Read the timestamp before `#search` waits for pending writes. Records that are appended during that wait may not
-    // be in the file when the search runs.
+    // Read the largest timestamp before `#search` waits for pending writes. A value read after the wait could belong to
+    // a record that is not in the file yet, and the search would not find that record.
     const timestampMs = this.#reader().maxTimestampMs();
     return this.#search(timeBudget, () => (timestampMs < 0 ? null : this.#reader().offsetForTimestamp(timestampMs, 0)));
   }
@@ -474,21 +481,24 @@ export class PartitionLog {
     try {
       if (leaderEpoch > this.latestEpoch) this.#state.leaderEpochs.begin(leaderEpoch, startOffset);
     } catch (error) {
-      this.#state.diskFailed(error); // The first append assigns the epoch instead.
+      this.#state.diskFailed(error); // The epoch is then assigned by its first append.
     }
   }
 
   // ---- producers and transactions
 
   /**
-   * Returns the first offset of a transaction that is open or whose marker is not below `highWatermark`, but at most
-   * `highWatermark`. The high watermark must not decrease between calls.
+   * Returns the first offset of the oldest unstable transaction, capped at `highWatermark`. A transaction is unstable
+   * until its marker is below `highWatermark`. The high watermark must not decrease between calls.
    */
   lastStableOffset(highWatermark: Offset): Offset {
     return this.#state.lastStableOffset(highWatermark);
   }
 
-  /** Aborted transactions that overlap [fetchOffset, endOffset), by first offset. Throws StorageError. */
+  /**
+   * Returns the aborted transactions that overlap [fetchOffset, endOffset), sorted by first offset. Throws
+   * StorageError.
+   */
   abortedTransactions(fetchOffset: Offset, endOffset: Offset): AbortedTransaction[] {
     return this.#reader().abortedTransactions(fetchOffset, endOffset);
   }
@@ -545,9 +555,9 @@ export class PartitionLog {
   }
 
   /**
-   * Advances the log start offset, at most to logEndOffset, for DeleteRecords, a raft snapshot or a follower that
-   * adopts the leader's start offset. Returns false if `offset` is not higher. The new offset is checkpointed shortly
-   * afterwards.
+   * Advances the log start offset, at most to logEndOffset. This happens for DeleteRecords, after a raft snapshot, and
+   * when a follower adopts the leader's start offset. Returns false if `offset` is not above the current start offset.
+   * The new offset is checkpointed shortly afterwards.
    */
   advanceLogStartOffset(offset: Offset): boolean {
     return this.#state.advanceLogStartOffset(offset);
@@ -570,7 +580,10 @@ export class PartitionLog {
 
   // ---- flushing and closing
 
-  /** Resolves when everything appended so far counts as written. Rejects with StorageError. */
+  /**
+   * Resolves when everything appended so far is in the file and, if the flush policy requires it, synced. Rejects with
+   * StorageError.
+   */
   written(): Promise<void> {
     return this.#state.writer.drained();
   }
@@ -598,7 +611,7 @@ export class PartitionLog {
       this.#state.segments.closeFiles();
       return;
     }
-    // A write in flight may still run into a full disk.
+    // Wait for the write in flight, because it may still find the disk full.
     await this.#state.writer.settled();
     if (this.#state.writer.held !== null) {
       this.#state.writer.retryHeld();
@@ -621,7 +634,8 @@ export class PartitionLog {
       }
       this.#state.leaderEpochs.persist();
       takeProducerSnapshot(this.#state);
-      // Sync the directory too, because the next start treats a missing transaction index as an empty one.
+      // Sync the directory too. If a power loss removed a new transaction index, the next start would not notice,
+      // because it treats a missing transaction index as empty.
       this.#state.writer.addUnsyncedPath(this.#state.directory);
     } catch (error) {
       this.#state.writer.fail(error);
@@ -636,7 +650,7 @@ export class PartitionLog {
   /** Whether closing has nothing to write or sync, because everything is on disk or the log never had a record. */
   #hasNothingToPersist(): boolean {
     if (this.#state.leaderEpochs.isDirty) return false;
-    // A power loss may remove a folder without records. The next start creates it again.
+    // A log without records needs no sync. If a power loss removes its folder, the next start creates it again.
     if (!this.#state.segments.active.hasFile) return true;
     return (
       this.#cleanEndOffset === this.#state.logEndOffset &&

@@ -7,10 +7,10 @@ import { isAfterWideGap, RELATIVE_OFFSET_MAX } from './segment/log-segment.ts';
 
 export interface ReadyBatches {
   readonly kind: 'ready';
-  /** Whole batches; empty when nothing is to be appended. */
+  /** The whole batches to append. The buffer is empty if there are none. */
   readonly bytes: Buffer;
   readonly firstOffset: Offset;
-  /** Exclusive; the log end when empty. */
+  /** The offset after the last batch, or the log end offset if there are no batches. */
   readonly nextOffset: Offset;
   readonly recordCount: number;
   readonly maxTimestampMs: Long;

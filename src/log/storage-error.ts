@@ -61,7 +61,7 @@ export class UnsupportedFormatError extends Error {
   override name = 'UnsupportedFormatError';
 }
 
-/** Another process, or another broker in this one, uses the log directory. */
+/** The log directory is in use by another process, or by another broker in this process. */
 export class LogDirectoryLockedError extends Error {
   override name = 'LogDirectoryLockedError';
 }

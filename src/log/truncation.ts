@@ -2,8 +2,8 @@
  * Truncates a follower's log where it diverges from the leader's, or resets it to a new start offset. The recovery
  * point is lowered before any data is removed, and the removal is durable before new records replace the old ones.
  *
- * If disk space or file descriptors are short, nothing is truncated: the call rejects (`isPostponed`) and can be
- * retried. Only the metadata log waits until the truncation succeeds.
+ * If disk space or file descriptors have run out, nothing is truncated. The call rejects with an error that satisfies
+ * `isPostponed`, and the caller can retry. For the metadata log, the call instead waits until the truncation succeeds.
  */
 import { assert } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';

@@ -10,8 +10,8 @@ import { workerOptions } from './worker-options.ts';
 export interface CompactionWorkerData {
   readonly job: CompactionJob;
   /**
-   * Holds one float64, the I/O limit in bytes per second. The limit is passed in shared memory, because the thread does
-   * not process messages while it is compacting.
+   * The I/O limit in bytes per second, stored as one float64. The limit is passed in shared memory, because the thread
+   * does not process messages while it is compacting.
    */
   readonly limit: SharedArrayBuffer;
 }

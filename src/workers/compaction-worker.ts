@@ -1,4 +1,7 @@
-/** The worker thread for one compaction, started by compaction-thread.ts. Node closes its files if it is terminated. */
+/**
+ * The worker thread for one compaction, started by compaction-thread.ts. If the thread is terminated, Node closes the
+ * files that it had open.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 import { systemClock } from '../base/system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
@@ -27,8 +30,8 @@ function run({ job, limit }: CompactionWorkerData): void {
       post(step.value);
       continue;
     }
-    // Limit the credit that builds up while compaction runs below the rate limit. Otherwise a period with a high limit,
-    // or with no limit, would permit a burst of I/O later.
+    // Compaction that runs below the rate limit saves up unused I/O allowance. Cap that allowance, or a period with a
+    // high limit or no limit would permit a burst of I/O later.
     const beforeMs = Math.max(dueMs, systemClock.monotonicMs() - SLEEP_MS_MAX);
     for (;;) {
       // Recompute the deadline each time, because the limit may change during the wait.

@@ -20,7 +20,7 @@ export type RecoveryMessage =
   | { readonly kind: 'failed'; readonly error: ThrownInThread };
 
 const LOG_BYTES_MIN = 1_048_576;
-/** Scanning this many bytes takes about as long as starting a thread. */
+/** The minimum number of bytes to scan before threads are used. Starting a thread takes about as long as that scan. */
 const BYTES_MIN = 16 * 1_048_576;
 
 /** `count` returns the number of concurrent threads per log directory. */

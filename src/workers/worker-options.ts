@@ -1,13 +1,14 @@
 /**
- * By default a worker thread inherits the Node.js options of its process, which belong to the host program when the
- * broker is embedded. Some of them break a thread: `--input-type` forbids loading a file, and a preloaded script runs a
- * second time. The broker's threads therefore get only the options that locate packages or restrict the process.
+ * By default a worker thread inherits the Node.js options of its process. When the broker is embedded, those are the
+ * host program's options, and some of them break a thread. For example, `--input-type` forbids loading a file, and a
+ * preloaded script runs a second time. The broker's threads therefore get only the options that affect module
+ * resolution or permissions.
  */
 import type { WorkerOptions } from 'node:worker_threads';
 
 /**
- * Compaction and recovery allocate only short-lived objects, so a larger young generation would just keep garbage in
- * memory for longer.
+ * The size of a worker thread's young generation in V8. Compaction and recovery allocate only short-lived objects, so a
+ * larger size would just keep garbage in memory for longer.
  */
 const YOUNG_GENERATION_SIZE_MB = 4;
 

@@ -2,9 +2,9 @@
  * Compacts one batch. The result is the same bytes, the same batch with fewer records, an empty batch, or nothing.
  * Offsets never change: a batch keeps its base offset, last offset, producer id, epoch and sequence.
  *
- * The first compaction that sees a tombstone, or a marker whose transaction has no records left, writes a delete
- * horizon into the batch (KIP-534). The tombstone or marker is removed only by a compaction that runs after the
- * horizon. Every consumer that lags by no more than `delete.retention.ms` therefore sees it.
+ * Tombstones, and markers whose transaction has no records left, are removed in two steps (KIP-534). The first
+ * compaction that sees such a record writes a delete horizon into its batch. A later compaction removes the record once
+ * the horizon has passed. Every consumer that lags by no more than `delete.retention.ms` therefore sees the record.
  */
 import { addLongs, type Long, subtractLongs } from '../../base/long.ts';
 import * as batch from '../../wire/records/record-batch.ts';

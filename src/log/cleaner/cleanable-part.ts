@@ -16,7 +16,7 @@ export interface CleanablePart {
   readonly firstUncleanableOffset: Offset;
   /** Whether the cleaner checkpoint lies outside the log's current offset range. */
   readonly isCheckpointInvalid: boolean;
-  /** 0 to 1. */
+  /** The share of dirty bytes in the clean and dirty parts together, from 0 to 1. */
   readonly dirtyRatio: number;
   readonly isDue: boolean;
 }
@@ -67,8 +67,8 @@ export function cleanablePart(input: {
 }
 
 /**
- * Whether the topic sets an effective `max.compaction.lag.ms`. Most topics do not, and the cleaner then does not need
- * to read timestamps from their segment files.
+ * Whether the topic's `max.compaction.lag.ms` is small enough for a record to exceed it. For most topics it is not, so
+ * the cleaner does not need to read timestamps from their segment files.
  */
 function hasMaxCompactionLag({ config, nowMs }: { readonly config: LogConfig; readonly nowMs: number }): boolean {
   return config.maxCompactionLagMs < nowMs;

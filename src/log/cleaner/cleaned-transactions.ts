@@ -1,8 +1,8 @@
 /**
  * Tracks transactions while compaction scans a log in offset order. It determines which batches were aborted, and
  * whether a marker's transaction still has batches in the log. A marker may be removed only when all batches of its
- * transaction are gone. Otherwise aborted records would count as committed, or would hold back the last stable offset
- * forever.
+ * transaction are gone. If the marker were removed earlier, aborted records would count as committed, or the
+ * transaction would appear to be open and would hold back the last stable offset forever.
  *
  *     an abort:  waiting --(first batch or marker at or after its first offset)--> ongoing --(marker)--> gone
  */

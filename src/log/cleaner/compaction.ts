@@ -3,12 +3,13 @@
  * brokers and tests run it inline. It reads inactive segments and writes new ones next to them:
  *
  *     1. It reads the dirty part into a map from key to last offset, and stops early if the map fills up.
- *     2. It groups the segments up to that point so that each group fits into one segment. Records that are the latest
- *        for their key, or lie after that point, are copied to `<base offset>.log.cleaned` and its indexes and synced.
+ *     2. It groups the segments that the map covers, so that each group fits into one segment. It copies the records to
+ *        keep into `<base offset>.log.cleaned`, and syncs that file and its indexes. A record is kept if it is the
+ *        latest for its key, or if its offset is beyond the range that the map covers.
  *     3. The log swaps in each finished group (segment-swap.ts). This file never modifies a live segment.
  *
- * Offsets do not change. The generator yields after each chunk of I/O, so that the runner can abort or throttle it, and
- * after each group.
+ * Offsets do not change. The generator yields after each group and after each chunk of I/O, so that the caller can
+ * abort or throttle it.
  */
 
 import type { Offset } from '../../base/flavor.ts';
@@ -39,7 +40,7 @@ export interface CompactionSegment {
 export interface ProducerLastBatch {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** -1 if no data batch of this epoch is known. */
+  /** The last offset of the producer's last data batch, or -1 if no data batch of this epoch is known. */
   readonly lastDataOffset: Offset;
 }
 
@@ -65,7 +66,7 @@ export interface CompactionJob {
   readonly dedupeBufferLoadFactor: number;
   /** The approximate number of bytes to read between two yields. */
   readonly ioStepSize: number;
-  /** 16 random bytes. */
+  /** The secret key of the hash function in the offset map. It consists of 16 random bytes. */
   readonly hashKey: Uint8Array;
 }
 
@@ -111,7 +112,7 @@ class CompactionRun {
     this.#job = job;
     this.#files = new OpenFiles(fileSystem, 4);
     this.#diskSpace = new DiskSpaceGuard(() => fileSystem.volumeSize(job.directory), COMPACTION_RESERVE_FRACTION);
-    // Allocate no more slots than there can be keys, because most logs need only a small part of the buffer.
+    // Size the map for at most one key per dirty offset, because most logs need only a small part of the buffer.
     const keysMax = job.firstUncleanableOffset - job.firstDirtyOffset;
     const slotsNeeded = Math.ceil(keysMax / job.dedupeBufferLoadFactor) + 2;
     this.#map = new KeyOffsetMap(Math.max(4, Math.min(slotsIn(job.dedupeBufferSize), slotsNeeded)), job.hashKey);
@@ -167,7 +168,7 @@ class CompactionRun {
       const endOffset = segments[index + 1]?.baseOffset ?? firstUncleanableOffset;
       if (endOffset <= firstDirtyOffset) continue;
       if (yield* this.#readKeysOf(segments[index]!, transactions)) return;
-      // Offsets may be missing at the end of the segment.
+      // The map covers the whole segment, including any offset gap after the segment's last record.
       this.#latestOffset = Math.max(this.#latestOffset, endOffset - 1);
     }
   }

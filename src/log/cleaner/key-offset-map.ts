@@ -29,7 +29,7 @@ export class KeyOffsetMap {
   readonly #hashKey: Int32Array;
   readonly #hash = new Int32Array(4);
 
-  /** `hashKey`: 16 random bytes. */
+  /** `hashKey` is the secret key of the hash function and must consist of 16 random bytes. */
   constructor(slotCount: number, hashKey: Uint8Array) {
     assert(slotCount > 0 && hashKey.length === HASH_KEY_SIZE, 'the offset map needs at least one slot and a hash key');
     this.slotCount = slotCount;
@@ -82,9 +82,12 @@ export class KeyOffsetMap {
 }
 
 /**
- * Computes the 64-bit variant of HalfSipHash under two keys at once. The operations of one hash depend on each other,
- * so interleaving a second one costs little. `out` receives both halves of the first hash, then both of the second.
- * HalfSipHash is a variant of SipHash that works on 32-bit words. The Linux kernel also uses it.
+ * Computes two 64-bit HalfSipHash values of the same bytes, each with its own hash key. HalfSipHash is a variant of
+ * SipHash that works on 32-bit words, and the Linux kernel also uses it. `out` receives the two 32-bit halves of the
+ * first hash, followed by those of the second hash.
+ *
+ * The two computations are interleaved. The steps of a single hash must run in sequence, so the CPU can run the steps
+ * of the second hash in parallel at little extra cost.
  */
 function hashTwice(buffer: Buffer, start: number, size: number, key: Int32Array, out: Int32Array): void {
   const key0 = key[0]!;

@@ -32,7 +32,7 @@ export interface CompactionRunner {
 }
 
 export interface RunOptions {
-  /** The limit for reads and writes combined. */
+  /** The I/O rate limit, which applies to reads and writes combined. */
   readonly bytesPerSecond: number;
   /** Called when a group's new segment is on disk, with the old segments still in place. Never called after `abort`. */
   readonly onGroup: (group: CleanedGroup) => void;
@@ -69,7 +69,7 @@ export interface CleanerOptions {
   readonly timeBudget: SliceBudget;
 }
 
-/** What the cleaner needs of its log directory. */
+/** The parts of a log directory that the cleaner uses. */
 export interface CleanerDirectory {
   readonly path: string;
   readonly fileSystem: FileSystem;
@@ -114,7 +114,7 @@ export class LogCleaner {
     this.#wait(this.#options.settings().backoffMs);
   }
 
-  /** Counters since the start, and the current number of uncleanable logs. */
+  /** The cleaner's counters since start-up, and the current number of uncleanable logs. */
   get stats(): { readonly cleanings: number; readonly bytesFreed: number; readonly uncleanable: number } {
     let uncleanable = 0;
     for (const log of this.#directory.logs()) if (this.#isUncleanable(log)) uncleanable++;
@@ -130,7 +130,7 @@ export class LogCleaner {
     this.#wait(backoffMs);
   }
 
-  /** Aborts the running compaction, waits for it to end, and starts no more. */
+  /** Aborts the running compaction, waits for it to end, and prevents further compactions. */
   async stop(): Promise<void> {
     this.abandon();
     await this.#currentPass;
@@ -269,7 +269,10 @@ export class LogCleaner {
     return this.#uncleanable.get(log) === log.config;
   }
 
-  /** Returns true if the log is now uncleanable and the next log can start, or false if it should be retried later. */
+  /**
+   * Handles a failed compaction. Returns true if the log was marked uncleanable, so the cleaner can continue with the
+   * next log. Returns false if the compaction should be retried later.
+   */
   #cleaningFailed(log: PartitionLog, name: string, error: unknown): boolean {
     if (isShortage(error)) {
       this.#directory.logger.warn('compaction postponed: no disk space or file descriptors left', { log: name, error });

@@ -1,4 +1,4 @@
-/** The log's side of compaction: finding the range to compact, and swapping in the compacted segments. */
+/** The operations that the cleaner performs on a log: finding the range to compact, and swapping in the result. */
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../log-files.ts';
@@ -72,7 +72,8 @@ export function replaceSegments(log: LogState, group: CleanedGroup): void {
     for (const old of replaced) log.writer.forgetSegment(old);
     log.segments.replace(replaced, segment);
     log.writer.addUnsyncedPath(log.directory);
-    // Restart reads in flight, so that records from before the swap are not combined with the new transaction index.
+    // Make any read in flight restart, so that it does not combine records from before the swap with the new
+    // transaction index.
     log.truncations++;
     log.tail.dropBelow(endOffset ?? log.segments.active.baseOffset);
     log.sizeInBytes = log.segments.sizeInBytes;

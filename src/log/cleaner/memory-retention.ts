@@ -3,9 +3,9 @@
  * as soon as a growing log exceeds `retention.bytes`, and as soon as DeleteRecords has moved the log start offset past
  * them. Time-based retention still runs periodically (retention-checks.ts).
  *
- * Memory is freed in whole segments, so segments are rolled long before they reach `segment.bytes`. A log whose cleanup
- * policy is only `compact` is rolled early only when memory is tight, because an early roll also makes compaction
- * happen sooner than it would on disk.
+ * Memory is freed in whole segments, so segments are rolled long before they reach `segment.bytes`. The exception is a
+ * log whose cleanup policy is only `compact`. An early roll would get such a log compacted sooner than on disk, so it
+ * is rolled early only when memory is tight.
  */
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -22,13 +22,13 @@ const SEGMENT_BYTES_MAX = 8 * 1024 * 1024;
  * to advance, and it coalesces the checks of a busy log.
  */
 const CHECK_DELAY_MS = 5;
-/** The delay before another check of a log whose excess records are not committed yet. */
+/** The delay before a log is checked again if the records to be deleted are not committed yet. */
 const RETRY_DELAY_MS = 100;
 
 export interface MemoryRetentionOptions {
   readonly timer: Timer;
   readonly isTight: () => boolean;
-  /** Null while the log's partition is not served. */
+  /** Returns the high watermark of the log's partition, or null while the partition is not being served. */
   readonly highWatermark: (log: PartitionLog) => Offset | null;
 }
 

@@ -18,7 +18,7 @@ export interface RetentionOptions {
   readonly producerExpirationCheckIntervalMs: number;
   /** Returns the high watermark of the log's partition, or null while the partition is not being served. */
   readonly highWatermark: (log: PartitionLog) => Offset | null;
-  /** The time-slicing budget, which keeps thousands of logs or segments from blocking requests. */
+  /** The time-slicing budget. It keeps a check of thousands of logs or segments from blocking requests. */
   readonly timeBudget: SliceBudget;
 }
 
@@ -81,7 +81,7 @@ interface PeriodicCheckOptions {
   readonly intervalMs: number;
   readonly logs: () => Iterable<PartitionLog>;
   readonly timeBudget: SliceBudget;
-  /** Returns the steps that are left to do for this log. */
+  /** Checks one log. Long work is returned as steps, which the caller runs in time slices. */
   readonly visit: (log: PartitionLog) => Iterable<void>;
 }
 

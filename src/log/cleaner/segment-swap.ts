@@ -7,7 +7,7 @@
  *     old.log.deleted ...    the old segments are renamed for deletion.
  *     x.log                  the new segment is in place.
  *
- * In both renames the log file goes last, because the index files are meaningless without it.
+ * The new segment's log file is always renamed after its index files, because they are meaningless without it.
  */
 import type { FileSystem } from '../../io/file-system.ts';
 import {

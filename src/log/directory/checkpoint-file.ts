@@ -13,7 +13,7 @@ function render(lines: readonly string[]): string {
   return `0\n${lines.length}\n${body}`;
 }
 
-/** Returns the fields of each entry. A missing or empty file, which a Kafka crash can leave, has no entries. */
+/** Returns the fields of each entry. A missing or empty file has no entries. A Kafka crash can leave an empty file. */
 function readLines(fileSystem: FileSystem, path: string, fieldCount: number): string[][] {
   if (!fileSystem.exists(path)) return [];
   const text = fileSystem.readFile(path).toString('utf8');
@@ -64,7 +64,7 @@ function renderOffsets(offsets: ReadonlyMap<string, Offset>): string {
   return render(lines);
 }
 
-/** One offset checkpoint file, with the offsets that it holds and those of a write in flight. */
+/** One offset checkpoint file. It tracks the offsets in the file and the offsets that are currently being written. */
 export class OffsetCheckpoint {
   readonly #file: ReplacedFile;
   #offsets: ReadonlyMap<string, Offset>;

@@ -40,13 +40,13 @@ interface CheckpointedLog {
 interface CurrentOffsets {
   readonly recoveryPoints: ReadonlyMap<string, Offset>;
   readonly logStartOffsets: ReadonlyMap<string, Offset>;
-  /** The log start offsets that are not checkpointed yet, and would revert to an earlier value after a crash. */
+  /** The logs whose start offset is not checkpointed yet. A crash would reset these offsets to earlier values. */
   readonly unsaved: readonly (readonly [log: CheckpointedLog, logStartOffset: Offset])[];
 }
 
 /**
- * The retry delay for a failed checkpoint of log start offsets. It is shorter than for recovery points, because
- * DeleteRecords requests wait for this checkpoint.
+ * The delay before a failed checkpoint of log start offsets is retried. It is shorter than the retry delay for recovery
+ * points, because DeleteRecords requests wait for this checkpoint.
  */
 const LOG_START_RETRY_MS = 1000;
 
@@ -135,8 +135,8 @@ export class DirectoryCheckpoints {
   }
 
   /**
-   * Like `forget`, but does not throw. A shortage of disk space or file descriptors is retried, and other errors go to
-   * `onFailure`.
+   * Like `forget`, but does not throw. The write is retried if disk space or file descriptors ran out, and other errors
+   * go to `onFailure`.
    */
   tryToForget(name: string): void {
     try {
@@ -146,15 +146,15 @@ export class DirectoryCheckpoints {
     }
   }
 
-  /** `replication-offset-checkpoint` */
+  /** Writes `replication-offset-checkpoint`. */
   writeHighWatermarks(highWatermarks: ReadonlyMap<string, Offset>): void {
     if (this.#ended) return;
     this.#highWatermarks.write(highWatermarks).catch((error: unknown) => this.#failed(error));
   }
 
   /**
-   * Writes the recovery points and log start offsets synchronously. A shortage of disk space or file descriptors is
-   * retried, and other errors go to `onFailure`.
+   * Writes the recovery points and log start offsets synchronously. The write is retried if disk space or file
+   * descriptors ran out, and other errors go to `onFailure`.
    */
   checkpoint(): void {
     if (this.#ended) return;
@@ -253,8 +253,9 @@ export class DirectoryCheckpoints {
       const { logStartOffset } = log;
       const isUnsaved = logStartOffset > log.savedLogStartOffset;
       if (isUnsaved) unsaved.push([log, logStartOffset]);
-      // A log needs no entry if its start offset equals the base offset in its first segment's file name. That shortcut
-      // is safe only once the removal of earlier segments is durable, so an unsaved offset always gets an entry.
+      // A log needs no entry if it starts at its first segment's base offset, because the segment's file name stores
+      // that offset. However, a crash could bring back earlier segments whose removal is not durable yet. A start
+      // offset that has not been checkpointed before therefore always gets an entry.
       if (isUnsaved || logStartOffset > log.firstSegmentBaseOffset) logStartOffsets.set(name, logStartOffset);
     }
     return { recoveryPoints, logStartOffsets, unsaved };
@@ -264,7 +265,7 @@ export class DirectoryCheckpoints {
     return new OffsetCheckpoint(this.#options.fileSystem, `${this.#options.path}/${name}`, offsets);
   }
 
-  /** A corrupt checkpoint is treated as empty, so it causes a full recovery instead of preventing the start. */
+  /** A corrupt checkpoint is treated as empty, so it causes a full recovery instead of preventing start-up. */
   #read(name: string): ReadonlyMap<string, Offset> {
     try {
       return readOffsetCheckpoint(this.#options.fileSystem, `${this.#options.path}/${name}`);

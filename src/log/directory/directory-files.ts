@@ -9,11 +9,11 @@ import { CorruptFileError } from '../storage-error.ts';
 export const META_PROPERTIES = 'meta.properties';
 
 export interface MetaProperties {
-  /** 1 in KRaft. */
+  /** The format version of `meta.properties`, which is 1 in KRaft mode. */
   readonly version: number;
   readonly clusterId: string;
   readonly nodeId: number;
-  /** Absent in folders that an old Kafka formatted (before KIP-858). */
+  /** Null if the directory was formatted by a Kafka release that predates KIP-858. */
   readonly directoryId: Uuid | null;
 }
 
@@ -63,8 +63,9 @@ function parseProperties(text: string): Map<string, string> {
 const PARTITION_METADATA_START = 'version: 0\ntopic_id: ';
 
 /**
- * Returns the topic id of a partition folder. Returns null if the file is missing (Kafka before 2.8) or was torn by a
- * power loss just after the log was created, which leaves it empty, incomplete or with zero bytes in it.
+ * Returns the topic id of a partition folder, or null if `partition.metadata` is missing or torn. Kafka did not write
+ * the file before 2.8. A power loss just after the log was created can leave the file empty, incomplete or with NUL
+ * bytes in it.
  */
 export function readPartitionMetadata(fileSystem: FileSystem, directory: string): Uuid | null {
   const path = `${directory}/${PARTITION_METADATA}`;
@@ -81,9 +82,9 @@ export function readPartitionMetadata(fileSystem: FileSystem, directory: string)
 }
 
 /**
- * Creates `partition.metadata` in a folder that has none. The write is neither synced nor atomic. This is safe because
- * the log's first sync includes the file, a log without synced records has nothing to lose, and the reader detects a
- * torn file.
+ * Creates `partition.metadata` in a folder that has none. The write is neither synced nor atomic, which is safe for two
+ * reasons. The file is synced together with the log's first records, so it can be lost only while the log has no synced
+ * records. Also, `readPartitionMetadata` detects a torn file.
  */
 export function writePartitionMetadata(fileSystem: FileSystem, directory: string, topicId: Uuid): void {
   fileSystem.writeFile(`${directory}/${PARTITION_METADATA}`, `version: 0\ntopic_id: ${topicId}`);

@@ -24,8 +24,8 @@ export function checkFolder(fileSystem: FileSystem, directory: string, name: str
   if (!fileSystem.exists(path)) return false;
   const names = fileSystem.list(directory);
   if (!names.includes(name)) {
-    // The existing folder's name differs in case. It cannot be used, because the next start would derive a different
-    // topic name from it.
+    // The existing folder's name differs from `name` only in letter case. The folder cannot be used, because the next
+    // start would derive a different topic name from it.
     const existing = names.find((other) => other.toLowerCase() === name.toLowerCase()) ?? name;
     throw new FolderTakenError(
       `The folder for ${name} is taken by ${directory}/${existing}, because the file system is case-insensitive. ` +

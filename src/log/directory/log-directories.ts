@@ -5,9 +5,11 @@
  *     a directory:  live --(its disk fails)--> offline, until the broker restarts
  *     a log:        is in one live directory; during a move it also has a future log (`…-future`) in another one
  *
- * A directory that cannot be opened at start-up is offline, and the others keep serving. A crash between the two
- * renames that complete a move leaves a partition with logs in two directories. The log in the directory that the
- * cluster metadata names is the valid one, because the metadata changes before either rename.
+ * A directory that cannot be opened at start-up is offline, and the others keep serving.
+ *
+ * A move between directories ends with two folder renames. A crash between them leaves the partition with logs in two
+ * directories. The cluster metadata is updated before either rename, so the valid log is the one in the directory to
+ * which the metadata assigns the replica.
  */
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -37,7 +39,7 @@ export interface LogDirectoriesOptions extends Omit<LogDirectoryOptions, 'path' 
 
 export interface OfflineDirectory {
   readonly path: string;
-  /** ZERO_UUID when it failed before its `meta.properties` could be read. */
+  /** ZERO_UUID if the directory failed before its `meta.properties` could be read. */
   readonly directoryId: Uuid;
   readonly error: Error;
 }
@@ -51,8 +53,8 @@ export interface WantedLog {
 
 export interface PlacedLogOptions extends CreateLogOptions {
   /**
-   * The directory to which the metadata assigns this broker's replica. ZERO_UUID means that the metadata does not say,
-   * and ONE_UUID that the broker chooses.
+   * The directory to which the metadata assigns this broker's replica. ZERO_UUID means that the metadata specifies no
+   * directory, and ONE_UUID means that the broker chooses the directory.
    */
   readonly directoryId: Uuid;
 }
@@ -86,8 +88,8 @@ export class LogDirectories {
   }
 
   /**
-   * Locks every directory and reads its markers and checkpoints; opens no log. Throws LogDirectoryLockedError, and
-   * StorageError when no directory can be used.
+   * Locks every directory and reads its markers and checkpoints, but opens no log. Throws LogDirectoryLockedError if a
+   * directory is in use, and StorageError if no directory can be used.
    */
   static open(options: LogDirectoriesOptions): LogDirectories {
     const opened = new LogDirectories(options);
@@ -160,8 +162,8 @@ export class LogDirectories {
   }
 
   /**
-   * The broker epoch of the last shutdown if it was clean in every directory, or null after a crash. It is -1 if the
-   * markers have no epoch or disagree, or if a directory is offline.
+   * The broker epoch of the last shutdown if that shutdown was clean in every directory, or null after a crash. The
+   * value is -1 if the clean-shutdown markers have no epoch or different epochs, or if a directory is offline.
    */
   get cleanShutdownBrokerEpoch(): number | null {
     const epochs = new Set(this.live.map(({ cleanShutdownBrokerEpoch }) => cleanShutdownBrokerEpoch));
@@ -199,8 +201,8 @@ export class LogDirectories {
         owners.set(name, directory);
         if (other === undefined) continue;
         const assigned = assignedOf(log);
-        // A log is never copied into its own directory. If a directory has both a log and a future log of the
-        // partition, the log is therefore left over from an earlier move.
+        // A move always copies a log into a different directory. If one directory has both a log and a future log of
+        // the same partition, that log must be a leftover from an earlier move.
         const isLeft = (each: LogDirectory) => each.futureLog(topic, partition) !== undefined;
         const isOtherKept = isLeft(directory) === isLeft(other) ? other.directoryId === assigned : isLeft(directory);
         const [kept, dropped] = isOtherKept ? [other, directory] : [directory, other];
@@ -230,7 +232,7 @@ export class LogDirectories {
     const name = partitionDirectoryName(topic, partition);
     const others = this.live.filter((other) => other !== directory && other.futureLog(topic, partition) !== undefined);
     if (others.length > 0 || directory.log(topic, partition) !== undefined) {
-      // There is a second future log, or the current log is in the same directory. This copy is safe to delete.
+      // This future log is safe to delete, because a second future log exists or the current log is in this directory.
       directory.deleteFutureLog(topic, partition);
       return;
     }
@@ -249,7 +251,7 @@ export class LogDirectories {
     before?.deleteLog(topic, partition);
   }
 
-  /** The counters of all cleaners since the start. */
+  /** The combined counters of all cleaners since start-up. */
   get cleaning(): LogDirectory['cleaning'] {
     const sum = { cleanings: 0, bytesFreed: 0, uncleanable: 0 };
     for (const { cleaning } of this.#directories) {
@@ -275,14 +277,14 @@ export class LogDirectories {
     return undefined;
   }
 
-  /** Id of the directory with the log; ZERO_UUID when there is none. */
+  /** Returns the id of the directory that holds the partition's log, or ZERO_UUID if there is no such log. */
   directoryIdOf(topic: string, partition: number): Uuid {
     return this.#holder(topic, partition)?.directoryId ?? ZERO_UUID;
   }
 
   /**
-   * Returns the id of the directory that holds the log if it differs from the `assigned` one in the metadata. Returns
-   * null if they match, or will match once the future log in the assigned directory has caught up.
+   * Returns the id of the directory that holds the log if the metadata assigns the log to a different directory
+   * (`assigned`). Returns null if the log is in the assigned directory or is being moved there.
    */
   misplacedIn(topic: string, partition: number, assigned: Uuid): Uuid | null {
     const actual = this.directoryIdOf(topic, partition);
@@ -302,16 +304,17 @@ export class LogDirectories {
     return undefined;
   }
 
-  /** The directory of the log; undefined when it is offline or there is no log. */
+  /** Returns the directory that holds the log, or undefined if that directory is offline or there is no log. */
   directoryOf(topic: string, partition: number): LogDirectory | undefined {
     return this.#holder(topic, partition);
   }
 
   /**
    * Creates a log. The directory is chosen in this order: the directory that AlterReplicaLogDirs requested, the
-   * directory that the metadata names, and the directory with the fewest logs. If the partition has a future log, that
-   * log becomes the current log instead, because the log that it was copied from is gone. Throws StorageError on a disk
-   * error, or if the log may already exist in an offline directory.
+   * directory that the metadata specifies, and the directory with the fewest logs.
+   *
+   * If the partition has a future log, no log is created. The source of that copy is gone, so the future log becomes
+   * the current log. Throws StorageError on a disk error, or if the log may already exist in an offline directory.
    */
   createLog(options: PlacedLogOptions): PartitionLog {
     const { topic, partition, directoryId } = options;
@@ -343,15 +346,16 @@ export class LogDirectories {
     const live = this.live;
     if (live.length === 0) throw new StorageError('every log directory is offline');
     const open = live.filter(({ path }) => !this.isCordoned(path));
-    // The controller assigns no replicas to a fully cordoned broker, but earlier assignments still need a directory.
+    // All directories are cordoned. The controller assigns no new replicas to such a broker, but a replica that was
+    // assigned earlier still needs a directory.
     if (open.length === 0) return live[0]!;
     return open.reduce((least, directory) => (directory.logCount < least.logCount ? directory : least));
   }
 
-  /** Records the directory in which a log that does not exist yet should be created. */
+  /** Stores the preferred directory for a log that has not been created yet. */
   prefer(topic: string, partition: number, path: string): void {
     const [oldest] = this.#preferredPaths.keys();
-    // Most requested logs are created soon, but some never are. The size limit keeps their entries from accumulating.
+    // Some of the requested logs are never created, so the map's size is limited to keep their entries from piling up.
     if (oldest !== undefined && this.#preferredPaths.size >= PREFERENCES_MAX) this.#preferredPaths.delete(oldest);
     this.#preferredPaths.set(partitionDirectoryName(topic, partition), path);
   }
@@ -397,8 +401,9 @@ export class LogDirectories {
   }
 
   /**
-   * Decides once per Produce request, before anything is appended, whether there is space for it. Returns the reason
-   * for each batch that is rejected, or null if none is. Free disk space is checked only for idempotent producers.
+   * Decides once per Produce request, before anything is appended, whether there is space for it. Returns null if all
+   * batches are accepted. Otherwise returns one element per batch: the reason for its rejection, or null. Free disk
+   * space is checked only for idempotent producers.
    */
   admit(batches: readonly IncomingBatch[], isIdempotent: boolean): (string | null)[] | null {
     const { memoryLimit } = this.#options;

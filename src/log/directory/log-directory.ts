@@ -66,7 +66,7 @@ export type { RetentionOptions };
 export { LogDirectoryLockedError };
 
 export interface LogDirectoryOptions extends SegmentWritesOptions {
-  /** One entry of `log.dirs`. Created when absent. */
+  /** One entry of `log.dirs`. The directory is created if it does not exist. */
   readonly path: string;
   readonly fileSystem: FileSystem;
   readonly clock: Clock;
@@ -75,7 +75,7 @@ export interface LogDirectoryOptions extends SegmentWritesOptions {
   readonly logger: Logger;
   /** `producer.id.expiration.ms` */
   readonly producerIdExpirationMs: () => number;
-  /** `log.flush.offset.checkpoint.interval.ms`; nothing is written while nothing changes. */
+  /** `log.flush.offset.checkpoint.interval.ms`. No checkpoint is written unless an offset has changed. */
   readonly recoveryPointCheckpointIntervalMs: number;
   /** `log.flush.start.offset.checkpoint.interval.ms`. It applies only if it is below LOG_START_CHECKPOINT_DELAY_MS. */
   readonly logStartOffsetCheckpointIntervalMs?: number;
@@ -89,7 +89,7 @@ export interface LogDirectoryOptions extends SegmentWritesOptions {
   readonly endOfIteration?: (action: () => void) => void;
   /** The threads that recover logs after a crash. Without them, recovery runs on the event loop. */
   readonly recovery?: RecoveryThreads;
-  /** Set for an ephemeral broker, which also frees deleted data immediately. */
+  /** Set only for an ephemeral broker. If it is set, the directory also frees deleted data without a delay. */
   readonly memoryLimit?: MemoryLimit | undefined;
   /** Called once if a read or write fails. All logs of this directory return KAFKA_STORAGE_ERROR from then on. */
   readonly onOffline?: (error: Error) => void;
@@ -133,9 +133,9 @@ export class LogDirectory {
   readonly #files: OpenFiles;
   readonly #lock: FileLock;
   readonly #cleanShutdownBrokerEpoch: number | null;
-  /** By `topic-partition`. */
+  /** The current logs, keyed by `topic-partition`. */
   readonly #logs = new Map<string, PartitionLog>();
-  /** Copies that are to replace a log of another directory (`….<uuid>-future`), by `topic-partition`. */
+  /** The future logs (`….<uuid>-future`), keyed by `topic-partition`. Each will replace a log in another directory. */
   readonly #futureLogs = new Map<string, PartitionLog>();
   /** Logs that have been replaced by a log in another directory and have not been passed to `discard` yet. */
   readonly #releasedLogs = new Map<string, PartitionLog>();
@@ -147,7 +147,7 @@ export class LogDirectory {
   #foldersCreated = 0;
   #foldersSynced = 0;
   readonly #admission: AppendAdmission;
-  /** Logs whose writes wait for free space, with the reason, by `topic-partition`. */
+  /** Maps each log whose writes are paused (`topic-partition`) to the reason for the pause. */
   readonly #heldLogs = new Map<string, string>();
   readonly #checkpoints: DirectoryCheckpoints;
   readonly #pendingRemovals: PendingRemovals;
@@ -216,7 +216,7 @@ export class LogDirectory {
     };
   }
 
-  /** Locks the directory and reads its markers and checkpoints; opens no log. Throws LogDirectoryLockedError. */
+  /** Locks the directory and reads its markers and checkpoints, but opens no log. Throws LogDirectoryLockedError. */
   static open(options: LogDirectoryOptions): LogDirectory {
     makeDirectoryDurable(options.fileSystem, options.path);
     const lockPath = `${options.path}/${LOCK_FILE}`;
@@ -248,12 +248,12 @@ export class LogDirectory {
     return this.#failure !== null;
   }
 
-  /** The cleaner's counters since the start. */
+  /** The cleaner's counters since start-up. */
   get cleaning(): LogCleaner['stats'] {
     return this.#cleaner?.stats ?? { cleanings: 0, bytesFreed: 0, uncleanable: 0 };
   }
 
-  /** ZERO_UUID until `identify`. */
+  /** The directory's id, which is ZERO_UUID until `identify` is called. */
   get directoryId(): Uuid {
     return this.#directoryId;
   }
@@ -287,9 +287,9 @@ export class LogDirectory {
   }
 
   /**
-   * Opens every log except `__cluster_metadata`, recovers and syncs it after a crash, and schedules pending deletions.
-   * `configOf` returns null for a log that is not in the cluster metadata, and its folder is renamed to `…-stray`. If
-   * the disk fails, this takes the directory offline and rejects.
+   * Opens every log except `__cluster_metadata`, and schedules pending deletions. After a crash, it also recovers and
+   * syncs the logs. If `configOf` returns null for a log, the log is not in the cluster metadata, and its folder is
+   * renamed to `…-stray`. If the disk fails, this takes the directory offline and rejects.
    */
   async loadLogs(configOf: (log: FoundLog) => LogConfig | null): Promise<PartitionLog[]> {
     try {
@@ -330,7 +330,8 @@ export class LogDirectory {
     const topicId = readPartitionMetadata(fileSystem, directory) ?? ZERO_UUID;
     const config = configOf({ topic, partition, topicId, isFuture });
     if (config === null) {
-      // Leave unrelated folders with names such as `app-2` alone, because the directory may be shared.
+      // Other programs may share the directory, so ignore a folder that is named like a partition (`app-2`) but holds
+      // no log.
       if (!holdsLog(fileSystem.list(directory))) return null;
       const strayName = renamedDirectoryName(topic, partition, random.bytes(16).toString('hex'), 'stray');
       logger.warn('marked a log as stray: it is not in the cluster metadata', {
@@ -439,8 +440,8 @@ export class LogDirectory {
   }
 
   /**
-   * Counts the batches of one request against the free disk space and returns null. If the space is insufficient, or
-   * writes to one of their logs are paused, it returns the reason, and none of the batches may be appended.
+   * Deducts the batches of one request from the free disk space and returns null. If there is not enough space, or if
+   * writes to one of the target logs are paused, it returns the reason instead. No batch may then be appended.
    */
   admit(batches: readonly IncomingBatch[]): string | null {
     let bytes = 0;
@@ -540,7 +541,7 @@ export class LogDirectory {
     return true;
   }
 
-  /** Unregisters a log that is deleted or replaced by one in another directory. The caller must then call `discard`. */
+  /** Unregisters a log that is being deleted or has moved to another directory. The caller must then call `discard`. */
   releaseLog(topic: string, partition: number): PartitionLog | undefined {
     const name = partitionDirectoryName(topic, partition);
     const log = this.#logs.get(name);
@@ -629,8 +630,8 @@ export class LogDirectory {
   startRetention(options: RetentionOptions): void {
     assert(this.#retention === null, 'retention must be started only once');
     const { logger, timer } = this.#options;
-    // The cleaner applies retention to compacted logs between compactions. With `log.cleaner.enable=false` they get no
-    // retention, as in Kafka.
+    // Skip compacted logs, because the cleaner applies their retention between compactions. With
+    // `log.cleaner.enable=false`, retention is never applied to them, as in Kafka.
     const appliesTo = (log: PartitionLog) => !log.config.cleanupPolicy.compact;
     this.#retention = new RetentionChecks({ ...options, timer, logger, appliesTo, logs: () => this.#logs.values() });
     this.#retention.start();
@@ -671,7 +672,7 @@ export class LogDirectory {
     this.#cleaner?.settingsChanged();
   }
 
-  /** `replication-offset-checkpoint`; keys are `topic-partition`. */
+  /** Writes `replication-offset-checkpoint`. The keys of the map are `topic-partition`. */
   checkpointHighWatermarks(highWatermarks: ReadonlyMap<string, Offset>): void {
     if (this.#failure === null) this.#checkpoints.writeHighWatermarks(highWatermarks);
   }
@@ -761,8 +762,8 @@ export class LogDirectory {
   }
 
   /**
-   * Like `abandon`, but resolves once the writes in the thread pool have ended. Unlike after a real kill, those writes
-   * continue, and they could otherwise modify the logs after the next start.
+   * Like `abandon`, but resolves once the writes in the thread pool have ended. A real kill would stop those writes.
+   * Here they continue, so they could modify the logs of a restarted broker unless the caller waits for them.
    */
   kill(): Promise<void> {
     this.abandon();

@@ -1,9 +1,9 @@
 /**
  * The limit on what an ephemeral broker stores.
  *
- * At the limit, whole Produce requests are rejected before anything is appended. All other writes continue: an admitted
- * request is stored in full, followers replicate what their leaders admitted, and the metadata log and the internal
- * topics stay writable, so that groups can still consume and records can be deleted.
+ * At the limit, whole Produce requests are rejected before anything is appended. All other writes continue. A request
+ * that was already accepted is stored in full, and followers replicate whatever their leaders accepted. The metadata
+ * log and the internal topics stay writable, so that groups can still consume and records can be deleted.
  */
 import type { Logger } from '../../base/logger.ts';
 

@@ -21,8 +21,8 @@ export class PendingRemovals {
   readonly #skipsDelay: boolean;
   readonly #timers = new Set<TimerHandle>();
   /**
-   * Removals run one at a time, because removing a large file takes seconds and the thread pool is also needed for
-   * reads, writes and syncs.
+   * The last removal in the queue. Removals run one at a time, because removing a large file takes seconds and the
+   * thread pool is also needed for reads, writes and syncs.
    */
   #lastRemoval: Promise<void> = Promise.resolve();
   #cancelled = false;
@@ -50,7 +50,7 @@ export class PendingRemovals {
     });
   }
 
-  /** Cancels all pending removals and ignores later ones. */
+  /** Cancels all pending removals. Removals that are requested afterwards are ignored. */
   cancel(): void {
     this.#cancelled = true;
     for (const timer of this.#timers) timer.cancel();
@@ -76,7 +76,7 @@ export class PendingRemovals {
   }
 
   #failed(path: string, error: unknown): void {
-    // The file has already been renamed, so it does no harm. The next start tries again.
+    // The file is harmless, because its name already marks it for deletion. The next start tries to remove it again.
     this.#logger.warn('could not remove a file that is marked for deletion', { path, reason: String(error) });
   }
 }

@@ -2,17 +2,17 @@
  * Reserves the last free space on a log directory's disk for the broker's own files. Without a few free blocks, the
  * quorum cannot elect a leader, no checkpoint can be written, and the broker can neither shut down cleanly nor restart.
  *
- * Moves between log directories stop when 1% of the disk is left, which is the reserve. Appends take priority over
- * moves, and continue until half of the reserve is left. Compactions free space, so they continue until a quarter of
- * the reserve is left.
+ * The reserve is 1% of the disk, within fixed bounds. Moves between log directories stop when only the reserve is free.
+ * Appends take priority over moves, so they continue until half of the reserve is left. Compaction releases space, so
+ * it continues until a quarter of the reserve is left.
  */
 import type { VolumeSize } from '../../io/file-system.ts';
 
 const RESERVE_BYTES_MIN = 512 * 1024;
 const RESERVE_BYTES_MAX = 64 * 1024 * 1024;
 /**
- * The free space is measured again after this fraction of it has been written, or after UNCHECKED_BYTES_MAX if that is
- * less. Repeated measurements are needed because other programs write to the disk too.
+ * The fraction of the free space that may be written before the free space is measured again. That amount is capped at
+ * UNCHECKED_BYTES_MAX. Repeated measurements are needed because other programs write to the disk too.
  */
 const UNCHECKED_FRACTION = 1 / 16;
 const UNCHECKED_BYTES_MAX = 64 * 1024 * 1024;
@@ -21,7 +21,7 @@ const UNCHECKED_BYTES_MAX = 64 * 1024 * 1024;
 export const APPEND_RESERVE_FRACTION = 1 / 2;
 export const COMPACTION_RESERVE_FRACTION = 1 / 4;
 
-/** Returns the number of bytes that moves between log directories leave free. */
+/** Returns the size of the reserve in bytes. A move between log directories must leave this much space free. */
 export function copyReserve({ totalBytes }: Pick<VolumeSize, 'totalBytes'>): number {
   return Math.min(RESERVE_BYTES_MAX, Math.max(RESERVE_BYTES_MIN, totalBytes / 100));
 }

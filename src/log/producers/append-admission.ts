@@ -4,7 +4,7 @@
  * If the disk fills up after a batch has been appended in memory, the request fails with KAFKA_STORAGE_ERROR, but the
  * batch is still written once space is freed. kafkajs reuses the sequence number of a failed batch, so its next batch
  * would be acknowledged as a duplicate and lost. Idempotent producers are therefore rejected slightly before the disk
- * is full enough to pause writes (reserved-space.ts), at a point where the log has kept nothing of the batch.
+ * is full enough to pause writes (reserved-space.ts). A batch that is rejected here never enters the log.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -34,9 +34,9 @@ export interface IncomingBatch {
 
 export interface AppendAdmissionOptions {
   readonly path: string;
-  /** Null if the file system does not report it. */
+  /** Returns the size of the volume, or null if the file system does not report it. */
   readonly volumeSize: () => VolumeSize | null;
-  /** Bytes of writes that the file system may not have counted yet. */
+  /** Returns the size of the writes in flight, which the disk's free space may not reflect yet. */
   readonly bytesInFlight: () => number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -54,7 +54,7 @@ export class AppendAdmission {
     this.#options = options;
   }
 
-  /** Counts a request against the free space and returns null, or returns the reason why it must not be appended. */
+  /** Deducts `bytes` from the free space and returns null. If they do not fit, returns the reason for the rejection. */
   admit(bytes: number): string | null {
     const { clock, logger, path } = this.#options;
     const nowMs = clock.monotonicMs();

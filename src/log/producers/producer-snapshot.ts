@@ -1,7 +1,7 @@
 /**
  * `<offset>.snapshot` holds the producer state of a log as of `offset`. The layout is an int16 version (1), a uint32
- * CRC-32C of the remaining bytes, and an array of entries (wire/schema/producer-snapshot.ts). Only the last of each
- * producer's five batches is stored.
+ * CRC-32C of the remaining bytes, and an array of entries (wire/schema/producer-snapshot.ts). The file stores only each
+ * producer's last batch, although the last five are kept in memory.
  */
 
 import { errorMessage } from '../../base/error-text.ts';
@@ -40,11 +40,11 @@ export function encodeProducerSnapshot(producers: Iterable<ProducerEntry>): Buff
 
 const RECENT_INTERVAL_BYTES = 16_777_216;
 /**
- * The interval between in-memory snapshots grows by this many bytes for each producer, because a snapshot of more
- * producers takes longer.
+ * The interval between in-memory snapshots grows by this many bytes for each producer, because a snapshot takes longer
+ * when there are more producers.
  */
 const INTERVAL_BYTES_PER_PRODUCER = 4096;
-/** Two in-memory snapshots are kept, because a truncation may remove the offset of the latest snapshot. */
+/** The number of in-memory snapshots that are kept. One is not enough, because a truncation may invalidate it. */
 const RECENT_COUNT = 2;
 
 /**

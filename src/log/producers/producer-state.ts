@@ -21,7 +21,10 @@ import { readRecords } from '../../wire/records/records.ts';
 import type { AppendAsLeaderOptions, TransactionGuard, VerifiedProducer } from '../log-types.ts';
 import type { AbortedTransaction } from '../segment/transaction-index.ts';
 
-/** Clients keep at most five requests in flight per broker. `hasEarlier` handles retries of older batches. */
+/**
+ * The number of batches retained per producer. Clients keep at most five requests in flight per broker. `hasEarlier`
+ * handles retries of older batches.
+ */
 const BATCHES_RETAINED = 5;
 const NO_EPOCH = -1;
 const NO_SEQUENCE = -1;
@@ -44,15 +47,15 @@ export class ProducerEntry {
   lastTimestampMs: Long = -1;
   /** -1 when no transaction is open. */
   currentTransactionFirstOffset: Offset = -1;
-  /** Oldest first, at most five. */
+  /** The producer's most recent batches, oldest first. There are at most five. */
   readonly batches: ProducerBatch[] = [];
   /**
    * The number of consecutive sequence numbers that this log has received, counting back from the last sequence number.
-   * It is capped at half the sequence space, because sequence numbers wrap around and a number further back is treated
-   * as a future one.
+   * The count is capped at half the sequence space. Sequence numbers wrap around, so a number that is further back
+   * would be interpreted as a future one.
    */
   gaplessCount = 0;
-  /** How many of the most recent sequence numbers were appended in `leaderEpoch`. */
+  /** The number of sequence numbers, counting back from the last one, that were appended in `leaderEpoch`. */
   leaderCount = 0;
   /** The leader epoch of the last batch, or -1 if the entry comes from a snapshot, which does not store it. */
   leaderEpoch: LeaderEpoch = -1;
@@ -122,10 +125,12 @@ export class ProducerEntry {
   }
 
   /**
-   * Whether a batch is certainly a duplicate of a batch that an earlier leader wrote, and is older than the five
-   * retained batches. A correct producer can send such a duplicate. After a leader change, it sends new batches to the
-   * new leader while requests to the old leader are still in flight, and it retries those requests afterwards. A
-   * correct producer never retries such an old batch to the leader that appended it.
+   * Whether a batch is certainly a duplicate of a batch that is older than the five retained batches and was written by
+   * an earlier leader.
+   *
+   * A correct producer can send such a duplicate after a leader change. It sends new batches to the new leader while
+   * requests to the old leader are still in flight, and it retries those requests afterwards. However, a correct
+   * producer never retries such an old batch to the leader that appended it.
    *
    * Returns false if the batch is older than everything that the log knows about the producer, because the batch may
    * then really be missing from the log.
@@ -205,13 +210,13 @@ export class ProducerState {
   readonly #topicPartition: TopicPartition;
   /** `producer.id.expiration.ms` */
   readonly #expirationMs: () => number;
-  /** Allocated on first use, like `#verifications`, because most of a broker's thousands of logs need neither. */
+  /** This map and `#verifications` are allocated on first use, because most of a broker's logs need neither. */
   #producers: Map<number, ProducerEntry> | null = null;
   /** The open transactions, in ascending order of first offset. */
   #ongoing: Transaction[] = [];
   /** Completed transactions whose marker is not known to be below the high watermark, in marker order. */
   #unreplicated: Transaction[] = [];
-  /** Transactions being verified with the coordinator (KIP-890). They are not recovered, because producers retry. */
+  /** Transactions being verified with the coordinator (KIP-890). A restart drops them, and the producers retry. */
   #verifications: Map<number, Verification> | null = null;
   /** The exclusive end offset of the batches that have been applied to this state. */
   mapEndOffset: Offset = 0;
@@ -368,9 +373,9 @@ export class ProducerState {
       };
     }
     const baseSequence = batch.baseSequence(buffer, position);
-    // If the producer's epoch is bumped for each transaction, the transaction must start at sequence 0. Comparing with
-    // the lowest sequence seen during verification is not enough, because the first batch may have been rejected before
-    // this broker hosted the partition.
+    // If the producer's epoch is bumped for each transaction, the transaction must start at sequence 0. The lowest
+    // sequence seen during verification may be higher than that, because this broker never saw a first batch that was
+    // rejected before it hosted the partition.
     const isNew = verification.bumpsEpoch && (entry === undefined || entry.batches.length === 0);
     const lowestSequence = isNew ? 0 : verification.lowestSequence;
     if (baseSequence <= lowestSequence) return ACCEPTED;
@@ -566,13 +571,17 @@ export class ProducerState {
     return null;
   }
 
-  /** Returns the first offset of any transaction that is open or whose marker is not below `highWatermark`, or null. */
+  /**
+   * Returns the first offset of the oldest unstable transaction, or null if there is none. A transaction is unstable
+   * until its marker is below `highWatermark`.
+   */
   firstUnstableOffset(highWatermark: Offset): Offset | null {
     let replicated = 0;
     while (replicated < this.#unreplicated.length && this.#unreplicated[replicated]!.lastOffset < highWatermark) {
       replicated++;
     }
-    // Remove them in one splice, because after recovery the list can hold every transaction of the log.
+    // Remove the replicated transactions in one splice, because after recovery the list can hold every transaction of
+    // the log.
     if (replicated > 0) this.#unreplicated.splice(0, replicated);
     let first: Offset | null = this.#ongoing.length === 0 ? null : this.#ongoing[0]!.firstOffset;
     for (let i = 0; i < this.#unreplicated.length; i++) {
@@ -582,7 +591,7 @@ export class ProducerState {
     return first;
   }
 
-  /** The first offset of an open transaction; null when there is none. */
+  /** Returns the first offset of the oldest open transaction, or null if no transaction is open. */
   firstUndecidedOffset(): Offset | null {
     return this.#ongoing.length === 0 ? null : this.#ongoing[0]!.firstOffset;
   }

@@ -59,7 +59,7 @@ export interface LogFolder {
   readonly cleanShutdown: boolean;
   readonly logStartOffsetCheckpoint: Offset;
   readonly recoveryPointCheckpoint: Offset;
-  /** 0 where there is none. */
+  /** The checkpointed high watermark, or 0 if the checkpoint has no entry for the log. */
   readonly highWatermarkCheckpoint: Offset;
   /** Whether the log is or ever was compacted, in which case offsets may be missing between its segments. */
   readonly maybeCompacted: boolean;
@@ -77,7 +77,7 @@ export interface LogLoaderOptions extends LogFolder {
 }
 
 export interface LoadedLog {
-  /** At least one; the last is active. */
+  /** The log's segments. There is at least one, and the last one is active. */
   readonly segments: LogSegment[];
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
@@ -104,15 +104,15 @@ export interface RecoveryProgress {
 const STEP_BYTES = 16_777_216;
 const NO_BYTES = Buffer.alloc(0);
 
-/** Loads a log without yielding. Throws UnsupportedFormatError. */
+/** Loads a log without yielding to the event loop. Throws UnsupportedFormatError. */
 export function loadLog(options: LogLoaderOptions): LoadedLog {
   return runToCompletion(loadLogInSteps(options));
 }
 
 /**
  * Loads a log in steps, between which nothing else may touch the folder. If a recovery scan is needed, the generator
- * yields once before the scan. A caller may safely abandon the generator at that point, because loading the log again
- * finds that the same scan is needed.
+ * yields once before the scan. A caller may safely abandon the generator at that point, because the next attempt to
+ * load the log will run the same scan.
  */
 export function loadLogInSteps(options: LogLoaderOptions): Generator<RecoveryProgress, LoadedLog, undefined> {
   return new LogLoader(options).load();
@@ -130,7 +130,7 @@ class LogLoader {
   readonly #unsyncedPaths: string[] = [];
   readonly #producerState: ProducerState;
   readonly #leaderEpochs: LeaderEpochCache;
-  /** The file names in the folder. They are usually listed only once, because most folders need no cleanup. */
+  /** The file names in the folder. The folder is usually listed only once, because most folders need no cleanup. */
   #names: ReadonlySet<string>;
   /** The offsets of the producer snapshot files. */
   #snapshots: Offset[] = [];
@@ -173,8 +173,8 @@ class LogLoader {
     this.#removeLeftovers();
     this.#snapshots = snapshotOffsetsAmong(this.#names);
     const broken = this.#openSegments();
-    // Only the first record of each segment is checked, because the message format rarely reverts to an older one.
-    // Every segment is checked, however, because a broker may have been reconfigured to use an older format.
+    // Check every segment, because a broker may have been reconfigured to use an older message format. Such a change is
+    // rare, so only the first record of each segment is checked.
     for (const segment of this.#segments) this.#refuseOldFormat(segment, 0, segment.size);
     let recoverFrom = cleanShutdown ? this.#segments.length : this.#floorIndex(recoveryPointCheckpoint);
     if (broken !== null) recoverFrom = Math.min(recoverFrom, broken);
@@ -182,7 +182,7 @@ class LogLoader {
     let logEndOffset: Offset | null = null;
     if (recoverFrom >= this.#segments.length && this.#segments.length > 0) {
       logEndOffset = this.#segments[this.#segments.length - 1]!.readNextOffset();
-      // The file is torn despite a clean shutdown, so another program has modified it. Recover the whole segment.
+      // If the last segment is torn despite a clean shutdown, another program has modified it, so it is recovered.
       if (logEndOffset === null) recoverFrom = this.#segments.length - 1;
     }
     const recovered = recoverFrom < this.#segments.length;
@@ -197,8 +197,8 @@ class LogLoader {
       this.#unsyncedSegments.length = 0;
       this.#leaderEpochs.clear();
     }
-    // If a folder holds only `partition.metadata`, the log never had a record. That file is synced together with the
-    // first record.
+    // If a folder holds only `partition.metadata`, the log never had a record. That file needs no sync yet, because it
+    // is synced together with the first record.
     const hasIdAlone = this.#names.size === 1 && this.#names.has(PARTITION_METADATA);
     const isNew = hasIdAlone && logStartOffsetCheckpoint === 0;
     const isUnwritten = this.#segments.length === 0;
@@ -325,9 +325,9 @@ class LogLoader {
         const complete =
           names.has(segmentFileName(offset, INDEX_SUFFIX)) && names.has(segmentFileName(offset, TIME_INDEX_SUFFIX));
         if (!complete) {
-          // Missing indexes are normal after a kill, because the active segment's indexes are written only when the
-          // segment is closed. The transaction index may be missing too. That cannot be detected, because the file is
-          // optional, so the whole segment is recovered.
+          // Missing offset and time indexes are normal after a kill, because the active segment's indexes are written
+          // only when the segment is closed. The whole segment is recovered, because its transaction index may be
+          // missing too. That file is optional, so its loss cannot be detected.
           logger.debug('rebuilding a missing index', { directory, segment: name });
           broken ??= this.#segments.length - 1;
         }
@@ -442,12 +442,15 @@ class LogLoader {
   }
 
   /**
-   * Whether the offset gap before a segment means that records were lost. Compaction leaves legitimate gaps. Above the
-   * recovery point, however, a power loss may have kept a new segment and lost the end of the previous one.
+   * Whether the offset gap before a segment means that records were lost. Above the recovery point, a power loss may
+   * have kept a new segment and lost the end of the previous one. For a gap there, the first matching rule applies:
    *
-   * Compaction may empty an inactive segment, but it keeps the last batch before the active segment. A gap with no
-   * record after it therefore always means that records were lost. A gap that is too wide for one segment never means a
-   * loss, because the data before such a gap is synced before anything after it is written (segment-changes.ts).
+   * 1. If no record follows the gap, records were lost. Compaction cannot cause such a gap, because it keeps the last
+   *    batch before the active segment.
+   * 2. If the log may have been compacted, the gap is legitimate.
+   * 3. If the gap is too wide for one segment, it is legitimate. The data before such a gap is synced before anything
+   *    after it is written (segment-changes.ts).
+   * 4. Any other gap means that records were lost.
    */
   #isAfterHole(index: number, nextOffset: Offset): boolean {
     const { recoveryPointCheckpoint, maybeCompacted } = this.#options;
@@ -515,7 +518,7 @@ class LogLoader {
     this.#producerState.firstUnstableOffset(this.#options.highWatermarkCheckpoint);
   }
 
-  /** Throws on records of magic 0 or 1. Truncating them as corrupt would destroy data that Apache Kafka can serve. */
+  /** Throws if it finds a record of magic 0 or 1. Truncating it as corrupt would destroy data that Kafka can serve. */
   #refuseOldFormat(segment: LogSegment, position: FilePosition, end: FilePosition): void {
     if (end === 0) return;
     const { directory } = this.#options;

@@ -36,7 +36,7 @@ export interface LogOpenerOptions {
   readonly recovery: RecoveryThreads | undefined;
 }
 
-/** The intervals at which opening yields to the event loop and logs its progress. */
+/** How often the opener yields to the event loop, and how often it logs its progress. */
 const TIME_SLICE_MS = 25;
 const REPORT_MS = 10_000;
 
@@ -52,7 +52,7 @@ export class LogOpener {
   #logsRecovered = 0;
   #bytesRecovered = 0;
   #stopped = false;
-  /** The first error that stopped the opening. */
+  /** The first error, after which no more logs are opened. */
   #failure: { readonly error: unknown } | null = null;
   #ended: Promise<unknown> = Promise.resolve();
 
@@ -62,7 +62,10 @@ export class LogOpener {
     this.#reportMs = this.#sliceStartMs;
   }
 
-  /** Rejects with the loader's error, or with StorageError if it is stopped. All threads have ended when it settles. */
+  /**
+   * Opens the logs. Rejects with the loader's error, or with StorageError if the opener is stopped. The promise settles
+   * only after all threads have ended.
+   */
   async run(): Promise<void> {
     const { recovery, names, path, logger } = this.#options;
     const queue = names.values();
@@ -184,9 +187,10 @@ function* openInSteps({ options, opened }: FoundFolder): Generator<RecoveryProgr
 }
 
 /**
- * Whether an error from a recovery thread would also occur if the log were recovered on the event loop. A lack of disk
- * space or file descriptors might not recur, because a thread needs more of both, and recovery on the event loop can
- * postpone its writes. A failed fsync must never be retried, so it always counts as such an error.
+ * Whether an error from a recovery thread would also occur if the log were recovered on the event loop.
+ *
+ * Returns false for a lack of disk space or file descriptors, because recovery on the event loop needs less of both and
+ * can postpone its writes. Returns true for any failed fsync, because an fsync must never be retried.
  */
 function wouldFailInline(error: unknown): boolean {
   if (error instanceof UnsupportedFormatError) return true;

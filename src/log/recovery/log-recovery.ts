@@ -1,12 +1,13 @@
 /**
  * Recovers one log off the event loop. log-loader.ts scans the log, and this file then writes and syncs the folder as a
- * clean shutdown would, so that the log can be opened without another scan. State that no file holds is returned in the
- * result.
+ * clean shutdown would, so that the log can be opened without another scan. The result carries the state that is not
+ * stored in any file.
  *
- * Like compaction, it is a synchronous generator over a file system. A worker thread runs it
- * (workers/recovery-worker.ts), and tests run it inline. A crash at any point is as safe as a crash during the scan:
- * only the checkpointed recovery point lets a start skip segments, and the log directory advances it only after all of
- * this has finished.
+ * Like compaction, recovery is a synchronous generator over a file system. A worker thread runs it
+ * (workers/recovery-worker.ts), and tests run it inline.
+ *
+ * A crash at any point is as safe as a crash during the scan. Start-up skips only the segments below the checkpointed
+ * recovery point, and the log directory advances that point only after recovery has finished.
  */
 import type { Logger } from '../../base/logger.ts';
 import type { FileSystem } from '../../io/file-system.ts';
@@ -30,8 +31,8 @@ export interface RecoveryThreads {
   /** A log with fewer bytes to scan is recovered inline, which is faster than handing it to a thread. */
   readonly logBytesMin: number;
   /**
-   * Threads are used only once a directory's logs of at least `logBytesMin` add up to this many bytes to scan. Less
-   * work does not justify the cost of starting a thread.
+   * The minimum total number of bytes to scan before a directory uses threads. Only logs that reach `logBytesMin` count
+   * towards the total. Less work does not justify the cost of starting a thread.
    */
   readonly bytesMin: number;
   /** Creates a thread lazily: it starts with its first job. */
@@ -48,7 +49,7 @@ export interface RecoveryThread {
   end(): Promise<void>;
 }
 
-/** Two open files are enough, because the segments are scanned one at a time. */
+/** The number of files that recovery keeps open. Two are enough, because the segments are scanned one at a time. */
 const OPEN_FILES_MAX = 2;
 
 export function* recoverLog(

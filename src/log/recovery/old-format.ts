@@ -1,6 +1,7 @@
 /**
- * Detects records of magic 0 and 1, which brokers wrote before Kafka 0.11, and later if configured to. Apache Kafka
- * 4.3.1 still reads them, but Ottla does not. Without this check, recovery would mistake them for a torn tail.
+ * Detects records of magic 0 and 1. Brokers wrote these formats before Kafka 0.11, and later brokers could be
+ * configured to write them. Apache Kafka 4.3.1 still reads them, but Ottla does not. Without this check, recovery would
+ * mistake them for a torn tail.
  *
  *     int64 offset · int32 size of what follows · uint32 CRC-32 of what follows it · int8 magic · int8 attributes · …
  */
@@ -10,7 +11,7 @@ import type { FileHandle } from '../../io/file-system.ts';
 const SIZE_POSITION = 8;
 const CRC_POSITION = 12;
 const MAGIC_POSITION = 16;
-/** CRC, magic, attributes, and the sizes of key and value. */
+/** The minimum size of an old record, which consists of the CRC, magic, attributes, key length and value length. */
 const SIZE_MIN = 14;
 
 /** Whether a complete record of magic 0 or 1 starts at `position` in a file that ends at `end`. */

@@ -8,9 +8,11 @@ const FIRST_CHUNK_SIZE = 16_384;
 
 /**
  * Calls `visit` for each batch between `from` and `to`, with the whole batch in `buffer`, until `visit` returns false.
- * Returns the position at which the scan stopped: `to`, the batch for which `visit` returned false, or the first bytes
- * that are not a complete batch of magic 2. Chunks that fit are read into `scratch` if it is given, and `visit` must
- * then not keep references to the buffer.
+ * Returns the position at which the scan stopped. That is `to`, the start of the batch for which `visit` returned
+ * false, or the start of any data that is not a complete batch of magic 2.
+ *
+ * If `scratch` is given, it is reused for every chunk that fits into it, so `visit` must not keep a reference to the
+ * buffer.
  */
 export function scanBatches(
   handle: FileHandle,

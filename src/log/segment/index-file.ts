@@ -2,8 +2,8 @@
  * The base class of a segment's three indexes. Their fixed-size entries are kept in memory and written out when the
  * segment becomes inactive, at a clean shutdown and after recovery.
  *
- * In between, the file may be stale. That is safe because the active segment is always recovered after a crash, which
- * rebuilds its indexes. The entries of an existing index are loaded on first use.
+ * At other times, the file may be stale. That is safe because the active segment is always recovered after a crash,
+ * which rebuilds its indexes. The entries of an existing index are loaded on first use.
  */
 import type { FileSystem } from '../../io/file-system.ts';
 import type { SegmentPlace } from '../log-files.ts';
@@ -57,8 +57,8 @@ export abstract class IndexFile {
   protected abstract check(entries: Buffer, count: number): void;
 
   /**
-   * Whether an entry is padding. A killed Kafka broker leaves the preallocated rest of an index file filled with zeros.
-   * A subclass overrides this if an all-zero entry can be valid.
+   * Whether an entry is padding. Kafka preallocates its index files, so a killed Kafka broker leaves them padded with
+   * zeros. A subclass overrides this if an all-zero entry can be valid.
    */
   protected isPadding(entries: Buffer, index: number): boolean {
     const start = index * this.#entrySize;

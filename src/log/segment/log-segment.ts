@@ -20,16 +20,19 @@ import type { ReadRun } from './sequential-reads.ts';
 import { TimeIndex } from './time-index.ts';
 import { TransactionIndex } from './transaction-index.ts';
 
-/** Index entries store offsets as an int32 relative to the segment's base offset. */
+/** The largest offset that an index entry can hold, as an int32 relative to the segment's base offset. */
 export const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
 
 /**
- * Earlier releases wrote this value to the time index in place of any larger timestamp, so an index that ends with it
- * is rebuilt.
+ * The value to which earlier releases clamped larger timestamps in the time index. An index that ends with this value
+ * may be inexact, so it is rebuilt.
  */
 const SATURATED_TIMESTAMP = Number.MAX_SAFE_INTEGER;
 
-/** Whether `lastOffset` is too far from `logEndOffset` for a relative offset, so a segment must start after the gap. */
+/**
+ * Whether the distance from `logEndOffset` to `lastOffset` is too large for an index entry. If so, the next segment
+ * must start after the offset gap.
+ */
 export function isAfterWideGap(logEndOffset: Offset, lastOffset: Offset): boolean {
   return lastOffset - logEndOffset > RELATIVE_OFFSET_MAX;
 }
@@ -43,7 +46,7 @@ export interface LogSegmentOptions {
   readonly suffix?: string;
   /** The size of the existing file, or null to create a new segment. */
   readonly existingSize: number | null;
-  /** For a new segment that has no files on disk, delays creating the log file until `makeFile` is called. */
+  /** If true, a new segment's log file is not created until `makeFile` is called. No files of the segment may exist. */
   readonly isDeferred?: boolean;
   readonly nowMs: number;
   readonly rollJitterMs: number;
@@ -69,11 +72,11 @@ export class LogSegment {
   #hasFile: boolean;
   readonly #rollJitterMs: number;
   #bytesSinceLastIndexEntry = 0;
-  /** Null until it is loaded from the time index. */
+  /** The largest timestamp in the segment, or null until it is loaded from the time index. */
   #maxTimestampMs: Long | null = null;
   /** The last offset of the batch that has the largest timestamp. */
   #offsetOfMaxTimestamp: Offset = -1;
-  /** The largest timestamp of the first batch, from which `segment.ms` counts. Null until it is read from the file. */
+  /** The largest timestamp of the first batch, or null until it is read. `segment.ms` is measured from this time. */
   #firstTimestampMs: Long | null = null;
 
   constructor(options: LogSegmentOptions) {
@@ -104,7 +107,7 @@ export class LogSegment {
     }
   }
 
-  /** False for a new log until its first record, which saves creating files for thousands of empty logs. */
+  /** Whether the log file exists. A new log has none until its first record, so that empty logs are cheap to create. */
   get hasFile(): boolean {
     return this.#hasFile;
   }
@@ -120,7 +123,8 @@ export class LogSegment {
   }
 
   #loadMaxTimestamp(): Long {
-    // Try the last entry first: a timestamp search visits every segment, and loading a whole index takes milliseconds.
+    // Try to read only the last entry of the time index. A timestamp search visits every segment, and loading a whole
+    // index takes milliseconds.
     const last = this.timeIndex.peekLast();
     if (last !== null && last.timestampMs !== SATURATED_TIMESTAMP) {
       this.#offsetOfMaxTimestamp = last.offset;
@@ -298,7 +302,7 @@ export class LogSegment {
     this.#firstTimestampMs = null;
   }
 
-  /** Returns the position from which to scan for `offset`: the start of a batch at or before it. */
+  /** Returns the file position from which to scan for `offset`. It is the start of a batch at or before that offset. */
   positionBefore(offset: Offset): FilePosition {
     // A reader that continues from the previous segment starts at position 0, so no index is loaded for it.
     if (offset <= this.baseOffset) return 0;
@@ -324,7 +328,10 @@ export class LogSegment {
     return lastOffset;
   }
 
-  /** Returns the offset after the last batch in the file, the base offset if it is empty, or null if it is torn. */
+  /**
+   * Returns the offset after the last batch in the file. Returns the base offset if the file is empty, and null if the
+   * file is torn.
+   */
   readNextOffset(): Offset | null {
     this.checkedIndexes();
     if (this.writtenSize === 0) return this.offsetIndex.entryCount === 0 ? this.baseOffset : null;
@@ -367,7 +374,8 @@ export class LogSegment {
       handle.truncate(newSize);
       maxTimestampMs = this.timeIndex.lastTimestampMs();
       offsetOfMaxTimestamp = this.timeIndex.lastOffset();
-      // Both indexes grow together, so the last time index entry covers all batches up to the last offset index entry.
+      // Only the batches from the last offset index entry on need a scan. Both indexes grow together, so the last time
+      // index entry already accounts for the earlier batches.
       scanBatches(handle, this.offsetIndex.lastPosition(), newSize, (buffer, position) => {
         const timestampMs = batch.maxTimestamp(buffer, position);
         if (timestampMs > maxTimestampMs) {
@@ -406,8 +414,8 @@ export class LogSegment {
     this.closeFile();
     this.file.removed = true;
     const renamed: string[] = [];
-    // Rename the log file first. A crash then leaves only orphaned indexes, which the next start removes, whereas a log
-    // file without its transaction index would expose aborted records.
+    // Rename the log file first, so that a crash leaves only orphaned indexes, which the next start removes. In the
+    // opposite order, a crash could leave a log file without its transaction index, which would expose aborted records.
     const { path } = this.file;
     for (const from of [path, this.offsetIndex.path, this.timeIndex.path, this.transactionIndex.path]) {
       if (!this.#fileSystem.exists(from)) continue;
@@ -429,5 +437,5 @@ export class LogSegment {
   }
 }
 
-/** The interval for rebuilding an index that is found to be corrupt while in use. Any interval gives a valid index. */
+/** The `index.interval.bytes` for rebuilding an index that turns out to be corrupt. Any value gives a valid index. */
 const DEFAULT_INDEX_INTERVAL_BYTES = 4096;

@@ -82,7 +82,7 @@ export class LogSegments {
     return this.#segments.splice(0, count);
   }
 
-  /** All but the active one, oldest first. */
+  /** Returns all segments except the active one, oldest first. */
   inactive(): InactiveSegment[] {
     const found: InactiveSegment[] = [];
     for (let i = 0; i + 1 < this.#segments.length; i++) {
@@ -102,7 +102,7 @@ export class LogSegments {
     return this.#segments.slice(this.#floorIndex(offset), -1);
   }
 
-  /** Index of the segment that holds `offset`: the last one that begins at or before it, or the first. */
+  /** Returns the index of the last segment that begins at or before `offset`, or 0 if there is no such segment. */
   #floorIndex(offset: Offset): number {
     let low = 0;
     let high = this.#segments.length - 1;

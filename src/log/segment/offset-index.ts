@@ -21,7 +21,7 @@ export class OffsetIndex extends IndexFile {
     for (let i = 0; i < count; i++) {
       const nextOffset = entries.readInt32BE(i * ENTRY_SIZE);
       const nextPosition = entries.readInt32BE(i * ENTRY_SIZE + 4);
-      // A single entry at the base offset is valid, because a compacted segment can start that way.
+      // The first entry may have the relative offset 0, because a compacted segment can start with such an entry.
       if (nextOffset <= offset || nextPosition <= position) {
         throw new CorruptIndexError(`${this.path}: entry ${i} is out of order`);
       }
@@ -49,7 +49,7 @@ export class OffsetIndex extends IndexFile {
     };
   }
 
-  /** Where to begin looking for `offset`: the position of the last entry at or below it, 0 when there is none. */
+  /** Returns the position of the last entry at or below `offset`, or 0 if there is none. A scan starts from there. */
   lookup(offset: Offset): FilePosition {
     const index = this.#floor(offset);
     return index < 0 ? 0 : this.loaded().readInt32BE(index * ENTRY_SIZE + 4);
@@ -74,7 +74,7 @@ export class OffsetIndex extends IndexFile {
     return low;
   }
 
-  /** Keeps only entries of offsets below `offset`. */
+  /** Removes the entries at or above `offset`. */
   truncateTo(offset: Offset): void {
     this.truncateToCount(this.#floor(offset - 1) + 1);
   }

@@ -14,7 +14,7 @@ export class LogFile {
   recentlyUsed = false;
   /** Whether to close the file as soon as its last user releases it. */
   closing = false;
-  /** Whether the file was deleted. Opening it again would recreate it. */
+  /** Whether the file was deleted. It must not be opened again, because that would recreate it. */
   removed = false;
   readonly #place: SegmentPlace;
 

@@ -1,4 +1,4 @@
-/** Rolls and removes the segments of a log, with their producer snapshots. Retention is in segment-deletion.ts. */
+/** Rolls a log and removes its segments and their producer snapshots. Retention is in segment-deletion.ts. */
 
 import type { Offset } from '../../base/flavor.ts';
 import type { Long } from '../../base/long.ts';
@@ -46,8 +46,9 @@ function rollTo(log: LogState, baseOffset: Offset, nowMs: number): void {
   if (previous.size > 0) {
     previous.becomeInactive();
     for (const path of previous.persistIndexes()) {
-      // Sync the transaction index before the next segment is created. After a crash, lost entries would go unnoticed
-      // and expose aborted records. Missing data in the other indexes is detected.
+      // Sync the transaction index before the next segment is created. If a crash lost some of its entries, nothing
+      // would detect the loss, and aborted records would be exposed. The other indexes need no sync yet, because
+      // missing data in them is detected.
       if (path === previous.transactionIndex.path) log.environment.files.sync(path);
       else log.writer.addUnsyncedPath(path);
     }

@@ -37,8 +37,8 @@ export function* deleteOldSegments(log: LogState, highWatermark: () => Offset | 
     log.advanceLogStartOffset(endOffset);
     let restartedAt: Offset | null = null;
     while (hasSegmentBelow(log, endOffset)) {
-      // Reads in flight may be below the log start offset and must restart. Restart them only when that offset has
-      // changed, because a restart in every step would keep reads at higher offsets from ever finishing.
+      // A read in flight may be below the new log start offset, so all reads must restart. Restart them only when that
+      // offset has changed. If they restarted in every step, reads at higher offsets might never finish.
       if (restartedAt !== log.logStartOffset) log.truncations++;
       restartedAt = log.logStartOffset;
       count++;
@@ -81,7 +81,7 @@ function endOfDeletable(log: LogState, highWatermark: Offset): Offset | null {
     config: log.config,
     logStartOffset: log.logStartOffset,
     logEndOffset: log.logEndOffset,
-    // A quorum commits by majority, so the high watermark may be ahead of the local write.
+    // A raft quorum commits records once a majority has them, so the high watermark may be ahead of the local file.
     highWatermark: Math.min(highWatermark, log.writer.writtenEndOffset),
     nowMs: log.environment.clock.nowMs(),
   });

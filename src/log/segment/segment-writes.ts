@@ -14,14 +14,13 @@ export interface SegmentWritesOptions {
 }
 
 /**
- * This size covers two producers that each have five 16 KiB batches in flight. Writing that much takes about 0.25 ms,
- * the same as a round trip to the thread pool.
+ * The default size limit for a synchronous write. It is enough for two producers that each have five 16 KiB batches in
+ * flight. Writing that much takes about 0.25 ms, the same as a round trip to the thread pool.
  */
 const DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX = 262_144;
 /**
- * The number of writes in the thread pool above which small writes run on the event loop even if the disk has a
- * backlog. The limit is needed because each write in flight keeps its file open, and one request may cover thousands of
- * partitions.
+ * Once this many writes are in the thread pool, small writes run on the event loop even if the disk has a backlog. The
+ * limit is needed because each write in flight keeps its file open, and one request may cover thousands of partitions.
  */
 const IN_FLIGHT_MAX = 256;
 

@@ -20,11 +20,11 @@ import type { FileHandle } from '../../io/file-system.ts';
  */
 const BYTES_PER_MS = 1_048_576;
 /**
- * How far the reads may fall behind BYTES_PER_MS and still run on the event loop. A single preemption by the kernel's
- * scheduler can cause a delay this long.
+ * The maximum lag at which reads still run on the event loop. The lag is the time by which the reads have fallen behind
+ * the speed BYTES_PER_MS. A single preemption by the kernel's scheduler can cause a lag this long.
  */
 const LAG_MS_MAX = 4;
-/** The initial lag, which makes a run read at least 4 MiB quickly before it moves to the event loop. */
+/** The initial lag. A reader must read at least 4 MiB at high speed before its reads move to the event loop. */
 const INITIAL_LAG_MS = 2 * LAG_MS_MAX;
 /**
  * If the reader pauses for longer than this, the speed is measured from scratch, because the data may have left the
@@ -33,7 +33,7 @@ const INITIAL_LAG_MS = 2 * LAG_MS_MAX;
 const PAUSE_MS_MAX = 1000;
 /** After a read blocks the event loop for this long, all further reads of the file use the thread pool. */
 const STALL_MS = 25;
-/** Larger reads take long enough to be worth a thread. */
+/** The largest read that may run on the event loop. A larger read takes long enough to justify the thread pool. */
 const SIZE_IN_LOOP_MAX = 2 * 1_048_576;
 
 export class ReadRun {

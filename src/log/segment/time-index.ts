@@ -66,13 +66,13 @@ export class TimeIndex extends IndexFile {
       : { timestampMs, offset: this.place.baseOffset + relativeOffset };
   }
 
-  /** -1 when there is no entry. */
+  /** Returns the timestamp of the last entry, or -1 if the index is empty. */
   lastTimestampMs(): Long {
     const count = this.entryCount;
     return count === 0 ? -1 : readLong(this.loaded(), (count - 1) * ENTRY_SIZE);
   }
 
-  /** The base offset when there is no entry. */
+  /** Returns the offset of the last entry, or the segment's base offset if the index is empty. */
   lastOffset(): Offset {
     const count = this.entryCount;
     return count === 0 ? this.place.baseOffset : this.entry(count - 1).offset;
@@ -104,7 +104,7 @@ export class TimeIndex extends IndexFile {
     return low < 0 ? this.place.baseOffset : this.entry(low).offset;
   }
 
-  /** Keeps only entries of offsets below `offset`. */
+  /** Removes the entries at or above `offset`. */
   truncateTo(offset: Offset): void {
     let count = this.entryCount;
     while (count > 0 && this.entry(count - 1).offset >= offset) count--;

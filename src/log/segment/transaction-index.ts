@@ -15,9 +15,9 @@ const ENTRY_SIZE = 34;
 export interface AbortedTransaction {
   readonly producerId: number;
   readonly firstOffset: Offset;
-  /** Inclusive: the marker's offset. */
+  /** The offset of the transaction's abort marker. */
   readonly lastOffset: Offset;
-  /** First offset that was not yet decided when the marker was written. */
+  /** The last stable offset at the time when the marker was written. */
   readonly lastStableOffset: Offset;
 }
 
@@ -69,7 +69,7 @@ export class TransactionIndex extends IndexFile {
    * searched, which is the case once an entry's last stable offset reaches `endOffset`.
    */
   collect(fetchOffset: Offset, endOffset: Offset, found: AbortedTransaction[]): boolean {
-    // Earlier entries ended below `fetchOffset`, so they can neither overlap the range nor end the search.
+    // Skip the transactions that ended below `fetchOffset`. They can neither overlap the range nor end the search.
     for (let i = this.#firstFrom(fetchOffset); i < this.entryCount; i++) {
       const entry = this.entry(i);
       if (entry.firstOffset < endOffset) found.push(entry);
