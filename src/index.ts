@@ -110,9 +110,9 @@ export interface BrokerOptions {
    */
   readonly acl?: boolean;
   /**
-   * Decides whether a client may perform an operation, in place of ACLs or a Java class in `authorizer.class.name`. It is
-   * not called for `super.users`, or for the requests that the brokers of a cluster send each other. Cannot be combined
-   * with `acl`.
+   * Decides whether a client may perform an operation. It takes the place of ACLs or of a Java class in
+   * `authorizer.class.name`. It is not called for `super.users`, or for the requests that the brokers of a cluster send
+   * each other. Cannot be combined with `acl`.
    */
   readonly authorizer?: AuthorizerFunction;
   /** Topics to create before `Broker.start` resolves. */
@@ -129,8 +129,9 @@ export interface BrokerOptions {
    */
   readonly metricsPort?: number;
   /**
-   * Receives the log messages; `console` works. By default, a single broker reports errors with `process.emitWarning`
-   * and discards all other messages, and a cluster logs nothing.
+   * Receives the log messages. For example, pass `console`. By default, a single broker reports errors with
+   * `process.emitWarning` and discards all other messages, and a cluster reports only failures of the `authorizer`
+   * function.
    */
   readonly logger?: LogSink;
 }
@@ -229,7 +230,8 @@ export class Broker implements AsyncDisposable {
    */
   static start(options?: BrokerOptions): Promise<Broker>;
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
-    // `users` and `tls` are checked first, because `checkOptions` quotes a value of the wrong type and could reveal a password.
+    // `users` and `tls` are checked first. `checkOptions` quotes a value of the wrong type in its error message, and
+    // could therefore reveal a password.
     checkUsers(options?.users);
     checkTls(options?.tls);
     checkOptions('Broker.start', options, OPTION_TYPES);

@@ -60,8 +60,8 @@ async function startBroker(command: StartCommand): Promise<void> {
   // Logs go directly to the file descriptor, so this avoids creating the `process.stdout` stream.
   const logger = createLogger({ pretty: isatty(STDOUT) });
   /**
-   * The node is null during startup. A stop signal then waits only briefly for startup to finish, because the quorum
-   * may never become available.
+   * The running node, or null during startup. If a stop signal arrives during startup, the process waits only briefly
+   * for startup to finish, because the quorum may never become available.
    */
   let node: Node | null = null;
   let record: InstanceRecord | null = null;

@@ -4,11 +4,11 @@
  *     start: reserve ports → lock and format directories → open the quorum → controller role → broker role → serve
  *     stop:  the reverse order, with a controlled shutdown first and the clean-shutdown marker last
  *
- * A broker port that the kernel picks (port 0) is bound first, because the broker registers it with the cluster. Other
- * broker ports refuse connections until the logs are loaded, as in Apache Kafka. A client whose connection is refused
- * tries another broker. A client that connects but gets no response may wait for a long time, and kafkajs never
- * recovers from that wait. Once the controller can advertise this broker, connections are accepted and wait for startup
- * to finish.
+ * A broker port that the kernel picks (port 0) is bound first, because the broker needs the port number to register.
+ * Other broker ports refuse connections until the logs are loaded, as in Apache Kafka. Refusing is better for clients:
+ * a client whose connection is refused tries another broker. A client that connects but gets no response may wait for a
+ * long time, and kafkajs never recovers from that wait. The ports open just before the controller can advertise this
+ * broker to clients. Connections that arrive from then on are accepted, and wait until startup has finished.
  */
 import { logPackageFailures } from './base/packages.ts';
 import { KAFKA_RELEASE } from './base/version.ts';
@@ -60,8 +60,8 @@ export class Node {
       await node.#start();
     } catch (error) {
       await node.stop();
-      // The components are stopped again, because startup may have added more of them after a fatal error stopped the
-      // node.
+      // If a fatal error had already stopped the node, startup may have added more components since then. This second
+      // call stops those components.
       await node.#context.started.end('stop');
       node.#storage.undoFirstStart({ isKnownToOthers: node.#quorum?.hasOtherNodes === true });
       throw startError(node.#context.peers.explained(node.#failure ?? error));
@@ -94,7 +94,10 @@ export class Node {
     return this.#context.addresses.listening;
   }
 
-  /** Runs the controlled shutdown but keeps serving. Nodes that stop together all do this before any of them stops. */
+  /**
+   * Runs the controlled shutdown but keeps serving. When several nodes stop together, call this on all of them before
+   * stopping any of them.
+   */
   async leaveCluster(): Promise<void> {
     if (this.#stopping === null) await this.#brokerRole?.lifecycle?.shutDown();
   }

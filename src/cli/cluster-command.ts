@@ -23,8 +23,8 @@ import { Supervisor } from './supervisor.ts';
 const DEFAULT_PORT = 9092;
 const DEFAULT_HOST = 'localhost';
 /**
- * How long to wait for the brokers of a killed supervisor. This is longer than a broker's shutdown takes when no
- * controller is available to approve the shutdown.
+ * How long startup waits for leftover brokers to exit after their supervisor was killed. It is longer than a broker
+ * takes to shut down when no controller is available to approve the shutdown.
  */
 const ORPHAN_TIMEOUT_MS = 15_000;
 const ORPHAN_POLL_MS = 50;

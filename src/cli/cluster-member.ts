@@ -33,7 +33,7 @@ export interface MemberStart {
   /** `flags` holds the settings that make the node a cluster member, and `overrides` holds the user's settings. */
   readonly flags: readonly (readonly [string, string])[];
   readonly overrides: readonly (readonly [string, string])[];
-  /** Keys and passwords travel in this message, because other users can read a process's arguments. */
+  /** Keys and passwords are sent in this message rather than as process arguments, which other users can read. */
   readonly security: SecurityFlags | undefined;
   readonly ephemeral: boolean;
   /** True for human-readable log lines, false for JSON lines that include the node ID. */
@@ -41,8 +41,8 @@ export interface MemberStart {
 }
 
 /**
- * `leave` makes the broker hand over its partitions but keep running. The supervisor sends `stop` once all brokers have
- * left, or without `leave` to stop a single broker.
+ * `leave` makes the broker hand over its partitions but keep running. To stop the cluster, the supervisor sends `leave`
+ * to all brokers, waits until they have left, and then sends `stop`. To stop a single broker, it sends only `stop`.
  */
 export type MemberCommand = MemberStart | { readonly kind: 'leave' } | { readonly kind: 'stop' };
 
@@ -66,7 +66,8 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
   const stop = (): void => {
     if (stopping) return;
     stopping = true;
-    // A broker that is still starting has acknowledged nothing, so it can exit at once and recover on its next start.
+    // A broker that is still starting has not acknowledged any writes, so it can exit at once. It recovers its logs on
+    // its next start.
     if (node === null) process.exit(0);
     node.stop().then(
       () => process.exit(0),
@@ -76,8 +77,8 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
       },
     );
   };
-  // Ctrl-C and a closed terminal signal the whole process group. The broker therefore only reports a signal, and the
-  // supervisor decides whether to stop this broker or the whole cluster.
+  // Pressing Ctrl-C or closing the terminal sends a signal to the whole process group. The broker therefore only
+  // reports the signal, and the supervisor decides whether to stop this broker or the whole cluster.
   for (const signal of STOP_SIGNALS) process.on(signal, () => report({ kind: 'signalled' }));
   process.on('disconnect', () => {
     if (node === null) stop();

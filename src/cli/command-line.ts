@@ -291,7 +291,10 @@ function selectorOf({ dataDir, port, bootstrap }: SelectionFlags): Selector {
   return port === undefined ? { kind: 'default' } : { kind: 'address', host: null, port };
 }
 
-/** Commander treats these two flags as one option and lets the last one win, so the conflict is checked here. */
+/**
+ * Rejects `--initial-controllers` together with `--no-initial-controllers`. Commander does not detect this conflict,
+ * because it treats the two flags as one option and lets the last one win.
+ */
 function refuseBothControllerOptions(formatCommand: Command): void {
   let given: string | null = null;
   for (const name of ['initial-controllers', 'no-initial-controllers']) {
@@ -305,7 +308,8 @@ function refuseBothControllerOptions(formatCommand: Command): void {
 
 function collectOverride(text: string, overrides = new Map<string, string>()): Map<string, string> {
   const equals = text.indexOf('=');
-  // In `ssl.key.password:c2VjcmV0==`, the secret would become part of an unknown name, and those are logged.
+  // If the user types a colon instead of `=`, as in `ssl.key.password:c2VjcmV0==`, the secret becomes part of the name.
+  // Such an argument is rejected, because unknown names are logged.
   const name = text.slice(0, equals).trim();
   const hasSecretInName = (SECRET_NAME.exec(name)?.[0] ?? name) !== name;
   if (equals <= 0 || hasSecretInName) throw new InvalidArgumentError('It must be of the form name=value.');

@@ -1,4 +1,7 @@
-/** `ottla status` and `ottla stop`. Only a process that publishes a record (running-brokers.ts) is ever signalled. */
+/**
+ * Implements `ottla status` and `ottla stop`. They send signals only to processes that have published an instance
+ * record (see running-brokers.ts).
+ */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { printable } from '../base/printable.ts';
@@ -131,7 +134,7 @@ async function occupantOf(selector: Selector): Promise<string | null> {
   }
 }
 
-/** Sends one ApiVersions request. */
+/** Whether a broker at the address responds to a single ApiVersions request. */
 function responds(address: Address, triesTlsFirst = false): Promise<boolean> {
   return waitUntilServing({ ...address, triesTlsFirst, timeoutMs: 0, clock: systemClock, timer: systemTimer }).then(
     () => true,
@@ -168,7 +171,7 @@ async function stop(instance: Instance, timeoutMs: number): Promise<Outcome> {
     return { exitCode, state, message, instances: [describe(instance, state)] };
   };
   try {
-    // A second signal would abort the clean shutdown.
+    // A process that is already stopping is skipped, because a second signal would abort its clean shutdown.
     if (instance.state !== 'stopping' && isRunning(recorded)) process.kill(pid, 'SIGTERM');
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

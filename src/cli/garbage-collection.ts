@@ -7,19 +7,25 @@
  * gets extra headroom, which only buffers may use.
  */
 
-/** This is twice the total size of new buffers that makes V8 collect the young generation. */
+/**
+ * The extra growth that a small heap is allowed between full collections. It is twice the amount of new buffer memory
+ * at which V8 collects the young generation.
+ */
 const HEADROOM_BYTES = 64 * 1_048_576;
-/** The old generation may grow by this factor between full collections, however much headroom is left. */
+/** A full collection is triggered once the old generation has grown by this factor, even if headroom is left. */
 const OBJECT_GROWTH_MAX = 1.5;
 
 /** Call this once, after the broker has started. */
 export function tuneGarbageCollection(): void {
-  // These modules are loaded lazily to save milliseconds at startup. Code from the code cache cannot use `import()`.
+  // These modules are loaded lazily to save milliseconds at startup. `getBuiltinModule` is used because code that was
+  // loaded from V8's code cache cannot call `import()`.
   const v8 = process.getBuiltinModule('node:v8');
   const { PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
-  // A parallel scavenge waits for its slowest helper thread. If one gets no core, a 2 ms pause becomes 30 to 190 ms.
+  // A parallel scavenge waits for its slowest helper thread. If a helper thread has to wait for a CPU core, a 2 ms
+  // pause grows to between 30 and 190 ms.
   v8.setFlagsFromString('--no-parallel-scavenge');
-  // Reset the flag before scripts/load.cjs writes the code cache, because V8 rejects a cache made with other flags.
+  // On exit, scripts/load.cjs writes the code cache. `--heap-growing-percent` is reset before that, because V8 rejects
+  // a cache that was created with different flags.
   process.prependOnceListener('exit', () => v8.setFlagsFromString('--heap-growing-percent=0'));
 
   let growingPercent = 0;
@@ -29,7 +35,8 @@ export function tuneGarbageCollection(): void {
       .getHeapSpaceStatistics()
       .filter((space) => !space.space_name.startsWith('new_'))
       .reduce((sum, space) => sum + space.space_used_size, 0);
-    // The flag takes a percentage, not a size. A heap larger than the headroom gets 0, which restores V8's default.
+    // V8's flag takes a percentage of the old generation's size, so the headroom is converted to such a percentage. If
+    // the old generation is larger than the headroom, the flag is set to 0, which restores V8's default behaviour.
     const percent = 100 * Math.floor(HEADROOM_BYTES / oldBytes);
     if (percent !== growingPercent) v8.setFlagsFromString(`--heap-growing-percent=${percent}`);
     growingPercent = percent;
@@ -52,6 +59,6 @@ function useUpHeadroom(): void {
     // before it has triggered a full collection.
     Buffer.allocUnsafeSlow(2 * HEADROOM_BYTES);
   } catch {
-    // The address space is exhausted, in which case V8 has already run a full collection.
+    // The allocation fails only if the address space is exhausted. V8 has then already run a full collection.
   }
 }

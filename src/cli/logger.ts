@@ -33,7 +33,7 @@ export function createLogger(options: LoggerOptions): Logger {
   const colour = usesColour(options.isTerminal ?? isatty(STDOUT), process.env);
   const format = options.pretty
     ? (line: string): string => formatForTerminal(JSON.parse(line) as LogEntry, { colour })
-    : // JSON leaves some control characters unescaped, and a pipe often ends in a terminal.
+    : // JSON leaves some control characters unescaped. They are escaped here, as piped logs often reach a terminal.
       (line: string): string => `${printable(line.trimEnd())}\n`;
   return wrap(pino(settings, { write: (line) => output.write(format(line)) }));
 }

@@ -8,7 +8,7 @@ import type { Machine } from '../net/request-coalescing.ts';
  */
 const CORE_TIMES_FILE = '/proc/stat';
 const IDLE_COLUMNS = [3, 4];
-/** Large enough for the first line. */
+/** The read buffer, which is large enough for the first line of /proc/stat. */
 const buffer = Buffer.alloc(256);
 const BUSY_SHARE = 0.9;
 const neverWoken = new Int32Array(new SharedArrayBuffer(4));

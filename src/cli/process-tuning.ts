@@ -3,8 +3,8 @@ import { loadNativeCrc32c } from '../wire/crc32c.ts';
 import { tuneGarbageCollection } from './garbage-collection.ts';
 
 /**
- * Call this once, after the broker has started. Startup does not need this work, and doing it ahead of time keeps it
- * from delaying the first producer.
+ * Call this once, after the broker has started. The work is not needed for startup, but it would delay the first
+ * producer if it were left until first use.
  */
 export function prepareForLoad(): void {
   tuneGarbageCollection();

@@ -1,4 +1,7 @@
-/** What a CLI process publishes about its broker or cluster, and how `ottla status` and `ottla stop` select one. */
+/**
+ * Defines the record that a CLI process publishes about its broker or cluster. `ottla status` and `ottla stop` use
+ * these records to select a running instance.
+ */
 import { readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { version } from '../base/version.ts';
@@ -26,9 +29,9 @@ export interface InstanceFacts {
   readonly state: 'starting' | 'serving' | 'stopping';
   /** The listening addresses. During startup, these are the configured addresses. */
   readonly listening: readonly Address[];
-  /** Empty if clients are sent to the address that they connected to. */
+  /** The advertised addresses. The list is empty if each client is given the address that it connected to. */
   readonly advertised: readonly string[];
-  /** The protocol of the bootstrap address. The records of earlier releases lack it. */
+  /** The protocol of the bootstrap address. It is absent from records that earlier releases wrote. */
   readonly securityProtocol?: string;
   readonly clusterId: string | null;
   /** Empty for an ephemeral broker. */
@@ -40,7 +43,7 @@ interface Published extends InstanceFacts {
   readonly format: typeof RECORD_FORMAT;
   readonly version: string;
   readonly workingDirectory: string;
-  /** The ports are meaningful only inside this network namespace. */
+  /** The process's network namespace. The ports in this record are meaningful only inside that namespace. */
   readonly networkNamespace: string | null;
 }
 
@@ -149,7 +152,7 @@ export function firstAddress(addresses: string): Address {
   return { host: first.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(first.slice(colon + 1)) };
 }
 
-/** Resolves symbolic links as far as the path exists. */
+/** Resolves symbolic links. If the path does not exist, the links in its longest existing prefix are resolved. */
 function realPath(path: string): string {
   try {
     return realpathSync(path);

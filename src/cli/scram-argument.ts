@@ -48,7 +48,10 @@ export function parseScramArgument(argument: string, random: Random): UserScramC
   return newScramCredential(name, mechanism, secret());
 }
 
-/** The returned function checks the range of `iterations`, so that all other errors are reported first. */
+/**
+ * Parses the salt, the iteration count and the password, and returns a function that builds the secret. The range of
+ * `iterations` is checked only when that function is called, so that all other errors are reported first.
+ */
 function secretOf(
   mechanism: ScramMechanism,
   take: (key: string) => string | undefined,

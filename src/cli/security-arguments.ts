@@ -13,7 +13,7 @@ export interface SecurityArguments {
 
 const NAMES = { tls: '--tls', sasl: '--user', acl: '--acl' };
 
-/** Returns the options, or else what is wrong with the arguments. */
+/** Returns the parsed options, or an error message if the arguments are invalid. */
 export function parseSecurityArguments(given: SecurityArguments): SecurityOptions | string {
   const { tls = false, user = [], acl = false } = given;
   if (user.some((text) => !text.includes(':'))) return '--user takes name:password, such as --user alice:secret.';
@@ -35,7 +35,10 @@ export function hidePasswords({ users }: SecurityOptions): void {
   process.title = ['ottla', ...args].join(' ');
 }
 
-/** An ephemeral broker has no data directory, so the files for its clients last only as long as the process. */
+/**
+ * Writes the files that clients need to connect. An ephemeral broker has no data directory, so they go into a temporary
+ * directory that lasts only as long as the process.
+ */
 export function saveEphemeralClientFiles(security: LocalSecurity, logger: Logger): void {
   if (security.flags === undefined) return;
   try {

@@ -65,7 +65,7 @@ export function startTopics({ topics }: StartCommand, config: NodeConfig): Topic
   return [...new Map([...config.topics, ...topics].map((topic) => [topic.name, topic])).values()];
 }
 
-/** Reads in a loop, because the file may be a pipe. */
+/** Reads the file in a loop until its end, because it may be a pipe, whose size is not known in advance. */
 function readPropertiesFile(path: string): PropertiesFile {
   const buffer = Buffer.allocUnsafe(PROPERTIES_BYTES_MAX + 1);
   let size = 0;

@@ -4,11 +4,15 @@ import type { Clock } from '../base/clock.ts';
 export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * Signals within this window count as one, because a Ctrl-C can arrive twice: from the terminal and forwarded by npm.
+ * Signals within this window count as one. A single Ctrl-C can arrive twice, because the terminal sends it and npm also
+ * forwards it.
  */
 const DUPLICATE_SIGNAL_WINDOW_MS = 1000;
 
-/** Calls `stop` on the first signal, and `forceExit` on a later one, which means that the user will not wait. */
+/**
+ * Calls `stop` on the first signal, and `forceExit` on a later signal. A later signal means that the user does not want
+ * to wait for a clean shutdown.
+ */
 export function onStopSignals(
   clock: Clock,
   { stop, forceExit }: { readonly stop: (signal: string) => void; readonly forceExit: () => void },
@@ -19,7 +23,8 @@ export function onStopSignals(
       if (firstSignalMs === null) {
         firstSignalMs = clock.monotonicMs();
         stop(signal);
-        // A closing terminal sends SIGHUP twice, once through the shell, so a repeated SIGHUP does not force an exit.
+        // A repeated SIGHUP does not force an exit, because closing a terminal sends SIGHUP twice: once directly, and
+        // once through the shell.
       } else if (signal !== 'SIGHUP' && clock.monotonicMs() - firstSignalMs > DUPLICATE_SIGNAL_WINDOW_MS) forceExit();
     });
   }

@@ -176,7 +176,7 @@ export class Supervisor {
     const child = fork(script, [MEMBER_COMMAND], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     member.child = child;
     this.#reportChange();
-    // Released programs match this message.
+    // Do not reword this message: programs written against earlier releases search the log for it.
     this.#options.logger.info('a broker is started', { node: nodeId, processId: child.pid });
     this.#forwardOutput(nodeId, child);
     const advertise = this.#options.advertised?.[nodeId - 1];
@@ -230,8 +230,8 @@ export class Supervisor {
   }
 
   /**
-   * Stops one broker that received a signal. It waits briefly first: if the signal went to the whole process group, the
-   * supervisor receives it too, and all brokers stop together.
+   * Stops one broker that received a signal, after a short delay. The signal may have gone to the whole process group.
+   * In that case the supervisor receives it during the delay, and stops all brokers together instead.
    */
   #stopOne(child: ChildProcess): void {
     this.#options.timer.schedule(GROUP_SIGNAL_WAIT_MS, () => {
@@ -255,7 +255,7 @@ export class Supervisor {
     });
   }
 
-  /** Forwards a broker's output. JSON lines already contain the node ID, and other lines get it as a prefix. */
+  /** Forwards a broker's output. Lines are prefixed with the node ID, except JSON lines, which already contain it. */
   #forwardOutput(nodeId: number, child: ChildProcess): void {
     // This module is loaded lazily, because a single broker does not need it.
     const { createInterface } = process.getBuiltinModule('node:readline');

@@ -27,8 +27,8 @@ export interface Flag {
 
 /**
  * Returns advice for a first argument that is not a command, and would therefore be read as the path of a properties
- * file. Returns null if the argument is a file or looks like a file name, in which case reading the file reports any
- * problem.
+ * file. Returns null if the argument is a file or looks like a file name, because any problem with the file is reported
+ * when it is read.
  */
 export function adviceForArgument(word: string, flags: readonly Flag[]): string | null {
   // The argument looks like `name:password`, as when a second user is given without repeating --user.
@@ -136,7 +136,8 @@ export function flagsSwallowedByNpm(
   environment: NodeJS.ProcessEnv,
 ): SwallowedFlags | null {
   const { npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = environment;
-  // A script that does more than run this command, or that reads npm's settings, may use them on purpose.
+  // The check applies only to an npm script that does nothing but run this CLI. A script that does more, or that reads
+  // npm's settings, may be using the flags on purpose.
   if (event === undefined || !/^(exec )?("?ottla"?|node \S*main\.cjs)( [^&|;$%]*)?$/.test(script)) return null;
   const scriptWords = script.split(' ');
   const passedOn = args.filter((argument) => !scriptWords.includes(argument));
@@ -149,7 +150,8 @@ export function flagsSwallowedByNpm(
     return [{ name, value: takesValue && value === 'true' ? null : takesValue ? shellWord(value) : '' }];
   });
   if (swallowed.length === 0) return null;
-  // npm does not keep the order of flags, so a value can be matched with its flag only if there is one of each.
+  // npm does not keep the order of flags. A value can therefore be paired with its flag only if exactly one flag lacks
+  // a value and exactly one argument was passed on.
   const isOneValue = passedOn.length === 1 && swallowed.filter(({ value }) => value === null).length === 1;
   const typed = swallowed.map(({ name, value }) =>
     `--${name} ${value ?? (isOneValue ? shellWord(passedOn[0]!) : '<value>')}`.trim(),

@@ -33,7 +33,7 @@ export interface AuthorizerSettings {
 
 export function authorizerSettings(settings: ReadonlyMap<string, string>): AuthorizerSettings {
   const text = (name: string): string => settings.get(name)?.trim() ?? '';
-  // The separator is a semicolon because a certificate's name contains commas.
+  // Principals are separated by semicolons, because a certificate's distinguished name contains commas.
   const superUsers = text(SUPER_USERS)
     .split(';')
     .map((principal) => principal.trim());

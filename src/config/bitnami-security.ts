@@ -1,4 +1,7 @@
-/** The TLS and SASL variables of Bitnami's image. As in the image, a `KAFKA_CFG_…` setting wins over them. */
+/**
+ * Translates the TLS and SASL variables of Bitnami's image into settings. As in the image, a setting that is given as
+ * a `KAFKA_CFG_…` variable takes precedence over these variables.
+ */
 import { elementsOf } from './config-value.ts';
 import { type ImageContext, JAAS_FILE_SETTING, readSecret, readText, setFromVariable } from './image-context.ts';
 import { controllerNamesOf, listenerProtocols, usesSasl, usesTls } from './listener-protocols.ts';
@@ -23,7 +26,10 @@ export function applyBitnamiSecurity(context: ImageContext): void {
   if (applies(BITNAMI_SASL_VARIABLES, usesSasl)) applySasl(context, protocols);
 }
 
-/** Returns the first variable that is set. `NAME_FILE` names a file that holds the value of `NAME`. */
+/**
+ * Returns the value of the first of `variables` that is set. If a variable `NAME_FILE` is set, the value of `NAME` is
+ * read from that file.
+ */
 function textOf(context: ImageContext, ...variables: string[]): string | undefined {
   for (const variable of variables) {
     const path = context.environment[`${variable}_FILE`];
@@ -51,7 +57,7 @@ function findFile(context: ImageContext, name: string): string | undefined {
       try {
         return readText(context, path) !== null;
       } catch {
-        // The file exists, and the code that loads it reports why it cannot be read.
+        // The file exists but is unreadable. It counts as found, so that the code that loads it reports the error.
         return true;
       }
     });

@@ -96,7 +96,7 @@ export class BrokerSettings {
   }
 }
 
-/** Applies `overrides` on top of `settings`. An override also removes the synonyms of its name. */
+/** Applies `overrides` on top of `settings`. The synonyms of an overridden setting are removed from the result. */
 export function withOverrides(
   settings: ReadonlyMap<string, string>,
   overrides: ReadonlyMap<string, string>,

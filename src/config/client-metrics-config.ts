@@ -73,7 +73,10 @@ export function clientMetricsSubscription(configs: Configs): {
   };
 }
 
-/** A pattern must match the entire value. If a parameter has two patterns, the last one wins. Throws ConfigError. */
+/**
+ * Parses a subscription's `match` config into one predicate per client attribute. A pattern must match the attribute's
+ * entire value. If an attribute has two patterns, the last one wins. Throws ConfigError.
+ */
 export function parseMatch(text: string): Map<MatchParameter, (value: string) => boolean> {
   const patterns = new Map<MatchParameter, (value: string) => boolean>();
   for (const pattern of elementsOf(text)) {
@@ -88,7 +91,10 @@ export function parseMatch(text: string): Map<MatchParameter, (value: string) =>
   return patterns;
 }
 
-/** Parses `name=regex`. RE2 is used because the matched text comes from clients and must not block the event loop. */
+/**
+ * Parses `name=regex`. The pattern is matched against text that clients send, so it is compiled with RE2, which does
+ * not backtrack. A backtracking match could block the event loop.
+ */
 function parsePattern(
   pattern: string,
 ): { readonly parameter: MatchParameter; readonly matches: (value: string) => boolean } | null {

@@ -32,14 +32,15 @@ export interface NodeConfigSources {
   /** `--override name=value`, and the settings of the embedded API. */
   readonly overrides?: ReadonlyMap<string, string>;
   /**
-   * Set for members of a local cluster, which use the developer profile even though their flags set `process.roles`.
+   * The number of brokers, if the node is a member of a local cluster. Such a node uses the developer profile even
+   * though its flags set `process.roles`.
    */
   readonly clusterSize?: number;
   /** Omit this to skip the directory checks, as for an ephemeral broker. */
   readonly isFormatted?: IsFormatted | undefined;
   /**
-   * The access to files and variables for `config.providers` and for the container images' security variables. If it is
-   * omitted, every file and variable appears to be missing.
+   * Reads the files and environment variables that `config.providers` and the container images' security variables
+   * refer to. If it is omitted, every file and variable appears to be missing.
    */
   readonly providerAccess?: ProviderAccess;
 }
@@ -70,7 +71,8 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   const findings = new ConfigFindings(given);
   const resolved = resolveGiven(given, sources.providerAccess, findings);
 
-  // Another program's KAFKA_HOME or KAFKA_BOOTSTRAP_SERVERS is not a broker setting, and must not select the profile.
+  // Only variables that name a broker setting affect the choice of profile. Variables such as KAFKA_HOME or
+  // KAFKA_BOOTSTRAP_SERVERS are meant for other programs.
   const isDeployment = file !== null || [...variables.keys()].some(isKnown);
   // A configuration for ZooKeeper mode may set process.roles to an empty value.
   if (given.get('process.roles')?.text.trim() === '' && given.has('zookeeper.connect')) given.delete('process.roles');
@@ -108,7 +110,7 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
     chosen &&= securedName(chosen, securityFlags);
   }
   checkPlaintextAllowed(context);
-  // The first listener of a local cluster's member is its client listener.
+  // A member of a local cluster serves clients on its first listener, which is what null selects.
   const clientListenerName = sources.clusterSize === undefined ? chosen : null;
   const hasHostFlag = (sources.listenerFlags?.host ?? null) !== null;
   const { clusterId } = image;

@@ -1,7 +1,7 @@
 /**
  * Builds a resource's config entries for DescribeConfigs: the effective value, its source and its synonyms. Synonyms
  * are listed in order of precedence, so the first one is in effect. A value from a config provider is reported as
- * sensitive, also where a topic or a group inherits it.
+ * sensitive, even when a topic or a group only inherits that value from the broker.
  */
 import { brokerConfigSynonyms, brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
 import { effectiveClientMetricsConfigs } from './client-metrics-config.ts';
@@ -157,8 +157,8 @@ function brokerSynonyms(config: DynamicBrokerConfig, name: string): ConfigSynony
   const add = (source: ConfigSource, textOf: (synonym: string) => string | null | undefined) => {
     for (const synonym of names) {
       const text = textOf(synonym);
-      // A dynamic value shows only its reference to a config provider. A static value has already been resolved, so it
-      // must be hidden.
+      // Values from config providers must not be revealed. A dynamic config still holds the unresolved reference, so it
+      // is safe to show. A static config holds the resolved value, so it must be hidden.
       const isHidden = sensitive || (source === configSource.STATIC_BROKER && config.node.provided.has(synonym));
       if (text !== null && text !== undefined) found.push({ name: synonym, value: isHidden ? null : text, source });
     }
@@ -167,8 +167,8 @@ function brokerSynonyms(config: DynamicBrokerConfig, name: string): ConfigSynony
   add(configSource.DYNAMIC_DEFAULT_BROKER, (synonym) => config.dynamic.clusterDefault.get(synonym));
   add(configSource.STATIC_BROKER, (synonym) => config.node.settings.get(synonym));
   add(configSource.DEFAULT, (synonym) => findKey(brokerConfigs, synonym)?.defaultText);
-  // Like Kafka, drop the synonyms that precede the name itself. If only `log.retention.hours` has a value, whether
-  // explicit or default, `log.retention.ms` therefore has no synonyms.
+  // As in Kafka, the list starts at the first entry for `name` itself, and is empty if there is no such entry. For
+  // example, `log.retention.ms` has no synonyms if only `log.retention.hours` has an explicit or default value.
   const first = found.findIndex((synonym) => synonym.name === name);
   return first < 0 ? [] : found.slice(first);
 }

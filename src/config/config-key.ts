@@ -26,7 +26,7 @@ export interface ConfigKey<T extends ConfigType = ConfigType> {
   readonly valid: string | null;
   /** True if the setting must be given. */
   readonly required: boolean;
-  /** Not shown by DescribeConfigs unless it is set. */
+  /** If true, DescribeConfigs shows the setting only if it is set. */
   readonly internal: boolean;
   /** Whether the setting has an effect in Ottla. Settings without one are accepted, and logged once at startup. */
   readonly acts: boolean;

@@ -73,7 +73,8 @@ export class ConfigValidator {
   }
 
   /**
-   * Returns false for a config that an old record may contain but Kafka has removed, such as `message.format.version`.
+   * Whether the resource type accepts a config of this name. An old metadata record may contain a config that Kafka has
+   * since removed, such as `message.format.version`, and the result is false for such a config.
    */
   isKnown(resourceType: number, name: string): boolean {
     const table = closedTables.get(resourceType);

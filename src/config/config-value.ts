@@ -1,8 +1,9 @@
 /**
  * Parses and validates config values by Kafka's rules for its nine types, ranges and lists of allowed values.
  *
- * A parsed value keeps its text, because fifteen defaults are Long.MAX_VALUE, which a JavaScript number cannot hold.
- * Numbers are clamped to ±(2^53-1), so comparisons remain correct, and DescribeConfigs shows the exact text.
+ * Numbers are clamped to ±(2^53-1), so that comparisons remain correct. A parsed value also keeps its text, so that
+ * DescribeConfigs can show the exact value. This matters because fifteen defaults are Long.MAX_VALUE, which a
+ * JavaScript number cannot hold.
  */
 import { ConfigError, type ConfigKey, type ConfigTable, type ConfigType, findKey } from './config-key.ts';
 import { assertKnownClass } from './known-classes.ts';
@@ -149,7 +150,10 @@ function parseDouble(name: string, text: string, trimmed: string): ParsedValue {
   return { value, text: doubleText(value) };
 }
 
-/** Formats like Java's `Double.toString`: always with a fraction, and with an exponent below 10^-3 and from 10^7. */
+/**
+ * Formats a number like Java's `Double.toString`. The result always has a fractional part, and it uses scientific
+ * notation if the magnitude is below 10^-3 or at least 10^7.
+ */
 export function doubleText(value: number): string {
   if (!Number.isFinite(value)) return String(value);
   if (Object.is(value, -0)) return '-0.0';
@@ -173,8 +177,8 @@ const emptyListAllowed = new Set([
 ]);
 
 /**
- * The client metrics lists may contain duplicates. The throttled replica lists may too, but they are not listed here
- * because they are validated separately.
+ * The list configs that keep duplicate elements. Both belong to client metrics subscriptions. The lists of throttled
+ * replicas keep duplicates too, but they are handled separately.
  */
 const duplicatesAllowed = new Set(['match', 'metrics']);
 
@@ -266,8 +270,8 @@ function validateList(name: string, configKey: ConfigKey, { value }: ParsedValue
     throw ConfigError.invalid(name, listText(list), `Use '*' for all replicas, or list them as ${throttledReplicas}`);
   }
   if (valid === 'non-empty list') {
-    // Only the quorum's two address lists have this constraint. Whether they may be empty depends on process.roles, so
-    // that is checked together with the roles.
+    // Only the two settings that list the quorum's addresses are declared as a "non-empty list". Whether they may be
+    // empty depends on process.roles, so they are checked together with the roles instead of here.
     return;
   }
   if (list.length === 0 && configKey.defaultText !== '' && !emptyListAllowed.has(name)) {

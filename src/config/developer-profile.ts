@@ -1,4 +1,7 @@
-/** The defaults of the developer profile, for configurations without `process.roles`, and those of Bitnami's image. */
+/**
+ * Defines the default settings of the developer profile, which applies to configurations without `process.roles`. This
+ * file also defines the default settings of Bitnami's image.
+ */
 import { elementsOf } from './config-value.ts';
 import type { GivenSettings } from './given-settings.ts';
 import { formatEndpoint, splitListener } from './listeners.ts';
@@ -27,7 +30,8 @@ export function developerSettings(clusterSize: number): Map<string, string> {
     ['log.dirs', DEFAULT_DATA_DIRECTORY],
     ...INTERNAL_REPLICATION_FACTORS.map((name) => [name, replicas] as const),
     ['group.initial.rebalance.delay.ms', '0'],
-    // No-op records only serve to monitor metadata lag, and they would keep an idle laptop's disk awake.
+    // This disables the controller's periodic no-op records. They only serve to monitor metadata lag, and writing them
+    // would keep an idle laptop's disk awake.
     ['metadata.max.idle.interval.ms', '0'],
   ]);
   if (clusterSize < 3) for (const name of INTERNAL_MIN_ISRS) settings.set(name, '1');
@@ -43,8 +47,8 @@ export function developerSettings(clusterSize: number): Map<string, string> {
 
 /**
  * Returns the defaults of Bitnami's image. The image starts from Kafka's sample configuration file, so its internal
- * topics have one replica.
- * The image's data directory exists only in the image, so the default directory is used instead.
+ * topics have one replica. The image's data directory does not exist outside the image, so Ottla's default data
+ * directory is used instead.
  */
 export function bitnamiSettings(given: GivenSettings): Map<string, string> {
   const settings = new Map([

@@ -35,7 +35,10 @@ export function checkDirectories(given: GivenSettings, isFormatted: IsFormatted,
   }
 }
 
-/** The first release ignored `log.dir` in the developer profile, so the user's data may be in the default directory. */
+/**
+ * Warns if `log.dir` names a new directory while the default directory holds data. Ottla's first release ignored
+ * `log.dir` in the developer profile, so it may have written the user's data to the default directory.
+ */
 export function warnOfDataLeftBehind(given: GivenSettings, isFormatted: IsFormatted, findings: ConfigFindings): void {
   const setting = given.get('log.dir');
   if (setting === undefined || given.has('log.dirs')) return;

@@ -67,7 +67,7 @@ export class DynamicBrokerConfig {
     return this.#current;
   }
 
-  /** The dynamic values that have taken effect, with their references to config providers unresolved. */
+  /** The dynamic values that have taken effect. References to config providers appear as they were written. */
   get dynamic(): DynamicConfigs {
     return this.#written;
   }
@@ -112,7 +112,7 @@ export class DynamicBrokerConfig {
     });
   }
 
-  /** Adds a check to `validate`. It throws ConfigError if a component could not apply the settings. */
+  /** Adds a check that `validate` runs. The check must throw ConfigError if its component cannot apply the settings. */
   addCheck(check: (next: BrokerSettings) => void): void {
     this.#checks.push(check);
   }
@@ -121,7 +121,7 @@ export class DynamicBrokerConfig {
     this.#resourceChecks.push(check);
   }
 
-  /** Runs the added checks on the result of `validate`. Rejects with ConfigError. */
+  /** Runs the checks from `addResourceCheck` on the settings that `validate` returned. Rejects with ConfigError. */
   async checkResources(next: BrokerSettings, names: readonly string[]): Promise<void> {
     try {
       for (const check of this.#resourceChecks) await check(next, names);
@@ -144,8 +144,9 @@ export class DynamicBrokerConfig {
   }
 
   /**
-   * As in Kafka, config providers may be declared in the static configuration, in the cluster default or for this
-   * broker. Throws ConfigError if a declaration is invalid.
+   * Returns a function that resolves references to config providers. As in Kafka, a provider may be declared in the
+   * static configuration, in the cluster default or in this broker's dynamic configs. Throws ConfigError if a
+   * declaration is invalid.
    */
   #resolver({ broker, clusterDefault }: DynamicConfigs): Resolve {
     const providers = this.node.providers.forDynamicConfigs(
@@ -155,8 +156,8 @@ export class DynamicBrokerConfig {
   }
 
   /**
-   * Like `#resolver`, but if a provider declaration is invalid, only the stored values that contain references fail to
-   * resolve.
+   * Like `#resolver`, but an invalid provider declaration does not make this method throw. Instead, the returned
+   * function throws for values that contain a reference, so that all other stored values remain usable.
    */
   #resolverOfStored(configs: DynamicConfigs): Resolve {
     try {
@@ -205,8 +206,8 @@ function findDynamicKey(name: string): ConfigKey | undefined {
 }
 
 function isReadOnly(name: string): boolean {
-  // Read-only authentication settings are rejected even with a listener prefix. Kafka stores the prefixed form without
-  // applying it, so the user does not notice that the change had no effect.
+  // A dynamic change to a read-only authentication setting is rejected even if the name has a listener prefix. Kafka
+  // accepts such a change but never applies it, so its users do not notice that the change had no effect.
   const base = baseName(name);
   const isAuthentication = /^(sasl\.|connections\.max\.reauth\.ms$|connection\.failed\.authentication\.)/.test(base);
   return findKey(brokerConfigs, isAuthentication ? base : name)?.updateMode === 'read-only';
@@ -267,7 +268,10 @@ function acceptable(
   };
 }
 
-/** As in Kafka, one update can at most halve or double a thread count, even though Ottla has no such threads. */
+/**
+ * The settings that size Kafka's thread pools. Ottla has no such pools, but it enforces Kafka's rule that one update
+ * can at most halve or double each value.
+ */
 const threadCounts = [
   'num.io.threads',
   'num.network.threads',

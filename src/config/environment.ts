@@ -1,6 +1,7 @@
 /**
- * `KAFKA_…` variables, as the container images map them to settings: `_` is a dot, `__` an underscore, `___` a dash.
- * `KAFKA_LOG_RETENTION_MS=1` is `log.retention.ms=1`, and so is Bitnami's `KAFKA_CFG_LOG_RETENTION_MS=1`.
+ * Maps `KAFKA_…` variables to settings in the same way as the container images. In a variable's name, `_` stands for a
+ * dot, `__` for an underscore and `___` for a dash. For example, both `KAFKA_LOG_RETENTION_MS=1` and Bitnami's
+ * `KAFKA_CFG_LOG_RETENTION_MS=1` set `log.retention.ms=1`.
  */
 import type { GivenSettings } from './given-settings.ts';
 import { isImageVariable } from './image-variables.ts';
@@ -27,7 +28,7 @@ export function settingName(variable: string): string {
   const rest = variable.slice((variable.startsWith(BITNAMI_PREFIX) ? BITNAMI_PREFIX : PREFIX).length);
   // The replacements are in the same order as in the official image, which matters for four or more underscores.
   const name = rest.toLowerCase().replaceAll('_', '.').replaceAll('...', '-').replaceAll('..', '_');
-  // Bitnami's image keeps the underscore in these two listener names.
+  // Bitnami's image keeps the underscore in the listener names SASL_SSL and SASL_PLAINTEXT.
   return variable.startsWith(BITNAMI_PREFIX) ? name.replace(/sasl\.(ssl|plaintext)/g, 'sasl_$1') : name;
 }
 

@@ -13,7 +13,7 @@ export interface GivenSetting {
 
 export type GivenSettings = Map<string, GivenSetting>;
 
-/** A message to log that does not prevent startup. */
+/** A message that is logged at startup. Unlike a problem, a note does not prevent the node from starting. */
 export interface ConfigNote {
   readonly level: 'info' | 'warn';
   readonly message: string;
@@ -22,14 +22,14 @@ export interface ConfigNote {
 
 /** A ConfigError that lists every problem of a configuration. */
 export interface ConfigProblems extends ConfigError {
-  /** Each problem without the place where its setting was given. */
+  /** The description of each problem, without the file line or variable in which the setting was given. */
   readonly reasons: readonly string[];
 }
 
 /** Collects problems and notes, so that the user sees all of them at once. */
 export class ConfigFindings {
   readonly notes: ConfigNote[] = [];
-  /** Removes the values of config providers from a message. */
+  /** Removes any values that came from config providers from a message. */
   conceal = (message: string): string => message;
   readonly #given: ReadonlyMap<string, GivenSetting>;
   /** Maps each problem's reason to the places where its settings were given. */
@@ -48,7 +48,7 @@ export class ConfigFindings {
     this.notes.push({ level: 'warn', message: this.conceal(message), ...rest });
   }
 
-  /** `names` are the settings at fault; by default, those that the reason mentions. */
+  /** Records a problem. `names` lists the settings at fault, and defaults to the settings that `reason` mentions. */
   problem(reason: string, names: readonly string[] = reason.match(/[a-z]+(?:\.[a-z0-9]+)+/g) ?? []): void {
     const places = names.flatMap((name) => this.#given.get(name)?.place ?? []);
     this.#problems.set(this.conceal(reason), [...new Set(places)]);
@@ -66,7 +66,10 @@ export class ConfigFindings {
     }
   }
 
-  /** Throws a ConfigError if any problem was recorded. `hints` is called only then, and its lines are appended. */
+  /**
+   * Throws a ConfigError if any problem was recorded. `hints` is called only in that case, and the lines that it
+   * returns are appended to the error message.
+   */
   throwProblems(hints: () => readonly string[]): void {
     const lines = [...this.#problems].map(([reason, places]) =>
       printable(places.length === 0 ? reason : `${places.join(', ')}: ${reason}`),
@@ -74,7 +77,7 @@ export class ConfigFindings {
     if (lines.length === 0) return;
     const list = [`The configuration has ${lines.length} problems:`, ...lines].join('\n  - ');
     const error = new ConfigError([lines.length === 1 ? lines[0]! : list, ...hints().map(printable)].join('\n'));
-    // Not enumerable, or Node would print every problem a second time.
+    // The property is not enumerable, because Node would otherwise print every problem a second time.
     throw Object.defineProperty(error, 'reasons', { value: [...this.#problems.keys()] });
   }
 }

@@ -23,7 +23,10 @@ export function readText({ access }: ImageContext, path: string): string | null 
   }
 }
 
-/** Reads a file as the shell's `$(cat file)` does, without its final line breaks. Null means a problem was recorded. */
+/**
+ * Reads a file and strips its trailing line breaks, as the shell's `$(cat file)` does. If the file cannot be read, this
+ * records a problem and returns null.
+ */
 export function readSecret(
   context: ImageContext,
   { variable, path }: { readonly variable: string; readonly path: string },

@@ -1,7 +1,9 @@
 /**
- * The TLS and SASL variables of container images. This file handles those of apache/kafka and Confluent, which name
- * files in a secrets folder, and bitnami-security.ts handles Bitnami's. The images ignore a variable that no listener
- * uses. Ottla refuses to start instead, because the user expects a protection that would not exist.
+ * Translates the TLS and SASL variables of container images into settings. This file handles the apache/kafka and
+ * Confluent images, whose variables name files in a secrets folder. Bitnami's are handled in bitnami-security.ts.
+ *
+ * If a TLS or SASL variable is set but no listener uses that protocol, the images ignore the variable. Ottla refuses to
+ * start instead, because the user would otherwise believe that the broker is secured when it is not.
  */
 import { applyBitnamiSecurity, BITNAMI_SASL_VARIABLES, BITNAMI_TLS_VARIABLES } from './bitnami-security.ts';
 import { type ImageContext, JAAS_FILE_SETTING, readSecret, setFromVariable } from './image-context.ts';
@@ -40,7 +42,8 @@ export function applyImageSecurity(context: ImageContext): void {
     );
     if (variables.length === 0 || protocols.some(isUsedBy)) continue;
     const reason = `${name} is requested by ${variables.join(', ')}, but no listener uses it`;
-    // Controllers often share their environment with the brokers, whose client listeners use these variables.
+    // A controller-only node gets only a warning. It often shares its environment with the brokers, and the variables
+    // are then meant for the brokers' client listeners.
     if (settings.get('process.roles')?.trim() === 'controller') findings.warn(reason);
     else
       findings.problem(`${reason}. Give a listener the protocol ${needed}, or remove that from the environment.`, []);
@@ -60,7 +63,10 @@ function applyJaasOption(context: ImageContext, isUsed: boolean): void {
   else findings.warn('KAFKA_OPTS names a JAAS file, which is not used because the configuration has no SASL listener');
 }
 
-/** Bitnami's images before 3.5 refuse to start without a secure listener unless this variable allows it. */
+/**
+ * Reports a problem if ALLOW_PLAINTEXT_LISTENER is explicitly turned off and every listener is PLAINTEXT. Bitnami's
+ * images before 3.5 refuse to start in that case too.
+ */
 export function checkPlaintextAllowed({ environment, settings, findings }: ImageContext): void {
   const text = environment['ALLOW_PLAINTEXT_LISTENER'] ?? '';
   if (!/^(no|false|0)$/i.test(text)) return;

@@ -53,7 +53,8 @@ export function readImageVariables(environment: Environment, findings: ConfigFin
 
 function clusterIdOf(environment: Environment, findings: ConfigFindings): string | undefined {
   const variables = CLUSTER_ID_VARIABLES.filter((variable) => environment[variable]);
-  // Applications use the name KAFKA_CLUSTER_ID for purposes of their own, so a disagreement is not an error.
+  // If the variables hold different IDs, that is only a warning, because applications also set KAFKA_CLUSTER_ID for
+  // their own purposes.
   const [clusterId, ...others] = new Set(variables.map((variable) => environment[variable]));
   if (others.length > 0) findings.warn(`${variables.join(' and ')} differ; ${variables[0]} is used`);
   return clusterId;
@@ -62,8 +63,8 @@ function clusterIdOf(environment: Environment, findings: ConfigFindings): string
 /** Parses wurstmeister's KAFKA_CREATE_TOPICS, a comma-separated list of `name:partitions:replicas[:cleanup.policy]`. */
 function topicsOf(environment: Environment, findings: ConfigFindings): StartTopic[] {
   const separator = environment['KAFKA_CREATE_TOPICS_SEPARATOR'] || ',';
-  // The image treats each character of the separator as a delimiter. Its manual gives a line break as `$'\n'`, so that
-  // shell syntax is accepted too.
+  // The image treats each character of the separator as a delimiter. The image's documentation writes a line break in
+  // the shell syntax `$'\n'`, so this literal text is accepted as a line break too.
   const characters = [...separator.replace(/^\$+'\\n'$/, '\n'), '\n'];
   const entries = characters
     .reduce(

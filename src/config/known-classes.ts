@@ -18,7 +18,7 @@ export const saslServerHandlers = {
   unsecuredTokens: `${oauth}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
 } as const;
 
-/** The accepted classes by setting. Some of these settings hold class names although their type is not CLASS. */
+/** The class names that each setting accepts. Some of these settings hold class names but are not of type CLASS. */
 const knownClasses: Readonly<Record<string, readonly string[]>> = {
   'principal.builder.class': [principalBuilder],
   'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],

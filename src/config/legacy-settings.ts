@@ -18,14 +18,14 @@ const OBSOLETE = new RegExp(
 );
 const JMX_REPORTER = 'org.apache.kafka.common.metrics.JmxReporter';
 
-/** Removes the settings whose names match, and returns them as they were typed. */
+/** Removes the settings whose names match `pattern`, and returns their names as the user typed them. */
 function take(given: GivenSettings, pattern: RegExp): string[] {
   const taken = [...given].filter(([name]) => pattern.test(name));
   for (const [name] of taken) given.delete(name);
   return taken.map(([, { typed }]) => typed);
 }
 
-/** Returns whether there were settings for ZooKeeper. */
+/** Removes the ZooKeeper settings, and returns true if there were any. */
 export function dropZooKeeper(given: GivenSettings, isOwnCluster: boolean, findings: ConfigFindings): boolean {
   const names = take(given, ZOOKEEPER_SETTINGS);
   if (names.length === 0) return false;

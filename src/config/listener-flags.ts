@@ -1,4 +1,7 @@
-/** Derives listeners from advertised listeners, and applies `--host`, `--port` and `--advertise` to both. */
+/**
+ * Derives `listeners` from `advertised.listeners` if only the advertised listeners are set. It also applies `--host`,
+ * `--port` and `--advertise` to both settings.
+ */
 import { elementsOf } from './config-value.ts';
 import { DEFAULT_HOST, DEFAULT_PORT, type Profile } from './developer-profile.ts';
 import type { ConfigFindings, GivenSettings } from './given-settings.ts';
@@ -65,7 +68,8 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
     [host, port] = [null, null];
   }
   if (port !== null) {
-    // If the advertised port equals the listening port, there is no port mapping, so both move to the new port.
+    // An advertised port that differs from the listening port implies a port mapping, and is left unchanged. If the two
+    // ports are equal, --port changes both.
     const follows = (listener: NamedEndpoint): boolean =>
       listener.name === client.name && listener.port === client.port;
     const moved = (listener: NamedEndpoint): NamedEndpoint => (follows(listener) ? { ...listener, port } : listener);
@@ -117,7 +121,8 @@ export function applyListenerFlags(context: ListenerContext, flags: ListenerFlag
       `clients are sent to ${advertisedAs(client).host}; if that is not this machine, add --advertise localhost:${port ?? client.port}`,
     );
   }
-  // If the user set `listeners` and gave neither --port nor --advertise, the first candidate in that list is returned.
+  // If the user set `listeners` and gave neither --port nor --advertise, the user's order decides: the first candidate
+  // is returned, even if it is the inter-broker listener.
   return ((port ?? advertise) === null && given.has('listeners') ? candidates[0]! : client).name;
 }
 
@@ -136,7 +141,10 @@ function keepsDefault({ profile, settings }: ListenerContext, advertised: readon
   return profile === 'kafka' && !isController && advertised.every(({ name }) => name === 'PLAINTEXT');
 }
 
-/** The controller listener that `controller.quorum.voters` implies for this node, unless one is advertised. */
+/**
+ * Derives this node's controller listener from its entry in `controller.quorum.voters`. Returns an empty list if there
+ * is no such entry, or if `advertised` already includes the controller listener.
+ */
 function ownVoterListener(
   settings: ReadonlyMap<string, string>,
   [name]: readonly string[],

@@ -2,8 +2,8 @@
 import { ConfigError } from './config-key.ts';
 
 /**
- * Throws ConfigError if `name` has the prefix of a TLS or SASL listener in anything but lower case. Kafka ignores such
- * a setting, and the listener then serves the clients that the setting was meant to refuse.
+ * Throws ConfigError if `name` is a per-listener TLS or SASL setting whose prefix is not entirely in lower case. Kafka
+ * silently ignores such a setting, so the listener would accept clients that the setting was meant to refuse.
  */
 export function assertLowerCasePrefix(name: string, securityProtocols: ReadonlyMap<string, string>): void {
   const [, listener, rest] = /^listener\.name\.([^.]+)\.(.+)$/.exec(name) ?? [];

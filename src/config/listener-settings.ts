@@ -1,13 +1,14 @@
 /**
- * The settings of one listener. As in Kafka, `listener.name.<listener>.<key>` overrides `<key>`, key by key, and the SASL
- * settings of one mechanism are named `listener.name.<listener>.<mechanism>.<key>`. Both prefixes are in lower case.
+ * The settings of one listener. As in Kafka, each `listener.name.<listener>.<key>` overrides the broker-wide `<key>`.
+ * The SASL settings of one mechanism are named `listener.name.<listener>.<mechanism>.<key>`. The listener and the
+ * mechanism must be written in lower case.
  */
 import type { BrokerConfigName } from './broker-configs.ts';
 import { BrokerSettings } from './broker-settings.ts';
 
 export class ListenerSettings extends BrokerSettings {
   readonly listenerName: string;
-  /** The full name of each setting that has a prefix, by its name without the prefix. */
+  /** Maps `<key>` to the full name, such as `listener.name.<listener>.<key>`, for each setting that has a prefix. */
   readonly #prefixedNames: ReadonlyMap<string, string>;
 
   /** Throws ConfigError if a prefixed value is invalid. */

@@ -5,7 +5,7 @@ import { listText } from './config-value.ts';
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
 
 export interface Listener {
-  /** Upper case, as Kafka normalises it. */
+  /** The name in upper case, which is how Kafka normalises listener names. */
   readonly name: string;
   /** The host without IPv6 brackets. An empty host means all interfaces. */
   readonly host: string;
@@ -69,7 +69,7 @@ export function listenerName(entry: string): string {
 }
 
 export interface ParseListenersOptions {
-  /** False for advertised listeners, which may share a port behind a load balancer. */
+  /** Whether each listener needs its own port. Advertised listeners do not: they may share a load balancer's port. */
   readonly distinctPorts: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The validated static configuration of one node. compose-settings.ts merges its settings from their sources. */
+/** The validated static configuration of one node. The settings are merged beforehand, in compose-settings.ts. */
 import { brokerConfigs } from './broker-configs.ts';
 import { BrokerSettings } from './broker-settings.ts';
 import { type ComposedSettings, composeSettings, type NodeConfigSources } from './compose-settings.ts';
@@ -68,7 +68,7 @@ const PLACEHOLDERS = new Map([
 export interface BoundListener extends Listener {
   /** An empty list means all interfaces, both IPv4 and IPv6. */
   readonly bindAddresses: readonly string[];
-  /** The address to bind instead if the host does not belong to this machine. */
+  /** The address to bind if the listener's host is not an address of this machine. */
   readonly fallbackAddress?: string | undefined;
 }
 
@@ -117,11 +117,12 @@ export class NodeConfig extends BrokerSettings {
   /** The cluster ID and the initial topics come from the container images' environment variables. */
   readonly clusterId: string | undefined;
   readonly topics: readonly StartTopic[];
-  /** The static `config.providers`, which also serve the dynamic configs. */
+  /** The config providers that the static configuration declares. Dynamic configs can use them too. */
   readonly providers: ConfigProviders;
 
   /**
-   * Use `loadNodeConfig` instead. This records problems in `findings`, and throws only if validation cannot continue.
+   * Call `loadNodeConfig` rather than this constructor. The constructor records problems in `findings`, and throws only
+   * if validation cannot continue.
    */
   constructor({ settings, given, profile, clusterSize, findings, ...composed }: ComposedSettings) {
     super(withNodeIdSynonym(settings), composed.provided);
@@ -134,7 +135,7 @@ export class NodeConfig extends BrokerSettings {
     this.logLevel = String(resolve(ottlaConfigs, 'ottla.log.level', this.settings).value).toUpperCase();
     ({ unknown: this.unknownNames, ignored: this.ignoredNames } = adviseOnNames(given, findings));
     this.nodeId = this.number('node.id');
-    this.processRoles = new Set(this.list('process.roles') as ProcessRole[]); // the key allows no other words
+    this.processRoles = new Set(this.list('process.roles') as ProcessRole[]); // validation allows only these values
     this.isBroker = this.processRoles.has('broker');
     this.isController = this.processRoles.has('controller');
     this.controllerListenerNames = this.list('controller.listener.names').map((name) => name.toUpperCase());
@@ -147,9 +148,10 @@ export class NodeConfig extends BrokerSettings {
     this.quorumBootstrapServers = parseBootstrapServers(this.list('controller.quorum.bootstrap.servers'));
     const isWholeCluster =
       this.isController && this.quorumVoters.length <= 1 && this.quorumBootstrapServers.length <= 1;
-    // --host does not change the controller listener, because other brokers may connect to it and it must not be
-    // exposed more widely. But a single node that runs outside its container cannot bind the container's host name. It
-    // does not need that listener, so it can fall back to loopback.
+    // --host does not apply to the controller listener, because other brokers may rely on its address and it must not
+    // be exposed more widely. However, a configuration written for a container may give that listener the container's
+    // host name, which cannot be bound outside the container. In a single-node cluster no other node connects to the
+    // listener, so it may fall back to loopback.
     const fallback = composed.hasHostFlag && this.isBroker && isWholeCluster ? { fallbackAddress: '127.0.0.1' } : {};
     this.controllerListeners = this.listeners
       .filter((listener) => this.#isControllerListener(listener))

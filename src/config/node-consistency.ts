@@ -117,7 +117,7 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
   }
 }
 
-/** The codecs are none, gzip, snappy, lz4 and zstd. */
+/** The number of compression codecs: none, gzip, snappy, lz4 and zstd. */
 const CODEC_COUNT = 5;
 
 /** Validates a comma-separated list of `host:count`. Trailing commas are allowed. */

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { ConfigError } from './config-key.ts';
 
 export function decodeProperties(bytes: Buffer): string {
-  // Files that were concatenated have a byte order mark in the middle, and DOS ends a file with Ctrl-Z.
+  // This removes byte order marks, which appear mid-text in concatenated files, and DOS's end-of-file mark, Ctrl-Z.
   const text = decode(bytes).replaceAll('\ufeff', '').replaceAll('\x1a', '');
   if (text.includes('\0')) throw new ConfigError('it is not text in UTF-8, UTF-16 or ISO-8859-1');
   return text;

@@ -70,8 +70,9 @@ export function checkEncoding(
 }
 
 /**
- * Decodes a UTF-8 file as ISO-8859-1, and any other file as UTF-8. A byte order mark is dropped, because it would
- * otherwise become part of the setting name on the first line.
+ * Decodes the file with the wrong encoding on purpose: a UTF-8 file as ISO-8859-1, as Apache Kafka does, and any other
+ * file as UTF-8, as an earlier Ottla release did. A byte order mark is dropped, because it would otherwise become part
+ * of the setting name on the first line.
  */
 function misread(bytes: Buffer): string {
   return bytes.toString(isUtf8(bytes) ? 'latin1' : 'utf8').replace(/^(\xef\xbb\xbf|\ufeff)/, '');

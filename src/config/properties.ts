@@ -1,6 +1,7 @@
 /**
- * Reads a Java properties file: comments, `=`, `:` or white space between name and value, lines continued by a
- * backslash, and the escapes \t \n \r \f \uXXXX. A name that comes twice keeps its last value.
+ * Parses a Java properties file. A name and its value are separated by `=`, `:` or white space. The parser supports
+ * comments, lines continued by a backslash, and the escapes \t \n \r \f \uXXXX. If a name occurs twice, its last value
+ * wins.
  */
 import { ConfigError } from './config-key.ts';
 

@@ -59,7 +59,8 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
   if (sasl === null) return;
   const { users, node } = sasl;
   settings.set('sasl.enabled.mechanisms', PASSWORD_MECHANISMS.join(','));
-  // The nodes log in with PLAIN, because a SCRAM credential could be replaced through the admin API.
+  // The nodes log in to each other with PLAIN. With SCRAM, a client could replace their credential through the admin
+  // API.
   settings.set('sasl.mechanism.inter.broker.protocol', 'PLAIN');
   settings.set('sasl.mechanism.controller.protocol', 'PLAIN');
   for (const mechanism of PASSWORD_MECHANISMS) {
@@ -88,7 +89,7 @@ function renamePlaintextListener(settings: Map<string, string>, name: string): v
   }
 }
 
-/** Returns true if there is a conflict. */
+/** Reports the settings that conflict with the flags, and returns true if there are any. */
 function reportConflicts({ given, settings, profile, findings }: ListenerContext, flags: SecurityFlags): boolean {
   const used = (['tls', 'sasl', 'acl'] as const).filter((flag) => flags[flag]);
   const all = used.map((flag) => flags.names[flag]).join(' and ');

@@ -1,6 +1,7 @@
 /**
- * Finds misspelled security settings. An ignored `ssl.client.auth` would leave a listener open, so a likely typo stops
- * the start of a secured node. Anything else is a warning, because it may be a setting of a client or of another vendor.
+ * Finds misspelled security settings. Ignoring a misspelled `ssl.client.auth`, for example, would leave a listener open
+ * to any client. A secured node therefore refuses to start if a name is very likely a typo. Every other case causes
+ * only a warning, because the setting may be meant for a client or for another vendor's broker.
  */
 import { closestName, nearestName } from '../base/closest-name.ts';
 import { AUTHORIZER_SETTING_NAMES, authorizerSettings } from './authorizer-settings.ts';
@@ -15,7 +16,10 @@ const SECURITY_NAME =
 const SECURITY_KEYS = [...Object.keys(brokerConfigs), ...AUTHORIZER_SETTING_NAMES].filter((name) =>
   SECURITY_NAME.test(name),
 );
-/** Clients and applications have these settings, and often share a file or an environment with the broker. */
+/**
+ * These names belong to clients and applications, which often share a file or an environment with the broker. They
+ * therefore cause at most a warning.
+ */
 const CLIENT_KEYS = ['sasl.mechanism', 'sasl.mechanisms', 'sasl.enabled', 'ssl.enabled', 'ssl.key'];
 
 interface Correction {
@@ -49,7 +53,10 @@ export function securityCorrection(name: string): Correction | null {
   return corrected === name ? null : { name: corrected, isClose: isClose && !CLIENT_KEYS.includes(typedKey) };
 }
 
-/** Returns the likely name if the prefix of an `ssl.` or `sasl.` setting selects none of the lower-case `listeners`. */
+/**
+ * Checks the `listener.name.` prefix of an `ssl.` or `sasl.` setting. If the prefix matches no listener, this returns
+ * the name that the user probably meant, and otherwise null. The names in `listeners` must be in lower case.
+ */
 function prefixCorrection(name: string, listeners: readonly string[]): Correction | null {
   const [, listener, rest = ''] = /^listener\.name\.([^.]*)\.((?:.*\.)?(?:ssl|sasl)\..*)$/.exec(name) ?? [];
   if (listener === undefined) return null;
@@ -70,7 +77,8 @@ export function checkSecurityNames(config: SecuredConfig, given: GivenSettings, 
   const isSecured =
     authorizerSettings(config.settings).enforcesAcls ||
     used.some((name) => (config.securityProtocols.get(name) ?? 'PLAINTEXT') !== 'PLAINTEXT');
-  // Nodes often share one configuration, whose protocol map then names the listeners of the other nodes.
+  // Nodes often share one configuration, so a prefix may refer to another node's listener. Every listener in the
+  // protocol map therefore counts as known.
   const mapped = given.has('listener.security.protocol.map') ? config.securityProtocols.keys() : [];
   const listeners = [...used, ...mapped].map((name) => name.toLowerCase());
   for (const [name, setting] of given) {
@@ -84,7 +92,7 @@ export function checkSecurityNames(config: SecuredConfig, given: GivenSettings, 
         ? 'is not a broker setting'
         : "applies to no listener (the prefix must be lower case and contain a listener's name)";
     const suggestion = `did you mean ${spelledLike(setting, likely.name)}?`;
-    // A second spelling of a prefix does no harm if the correct one is set too.
+    // A misspelled prefix does no harm if the same setting is also given with the correct prefix.
     const isTypo = likely.isClose && (ofPrefix === null || (ofPrefix.isClose && !given.has(likely.name)));
     if (isSecured && isTypo) {
       findings.problem(`${setting.typed} ${fault}; ${suggestion} Correct it or remove it.`, [name]);

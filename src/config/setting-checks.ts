@@ -67,7 +67,7 @@ function checkElements(name: string, text: string): void {
   if (name === 'listeners' || name === 'advertised.listeners') for (const entry of elements) checkListener(name, entry);
 }
 
-/** Checks only for the mistakes that have better advice than the generic error of `parseListeners`. */
+/** Rejects the mistakes for which there is more specific advice than the generic error of `parseListeners`. */
 function checkListener(name: string, entry: string): void {
   const withProtocol = entry.includes('://') ? null : splitListener(`PLAINTEXT://${entry}`);
   if (withProtocol !== null && !/^(PLAINTEXT|SSL|SASL_\w+|CONTROLLER):?$/i.test(withProtocol.host)) {

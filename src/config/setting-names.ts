@@ -42,7 +42,10 @@ export function unknownNames(names: Iterable<string>): string[] {
   return [...names].filter((name) => !isKnown(name) && findKey(ottlaConfigs, name) === undefined);
 }
 
-/** Returns the broker setting that corresponds to a topic config of this name, or else one with a similar spelling. */
+/**
+ * Returns the broker setting that the user probably meant. If `name` is a topic config, this is the corresponding
+ * broker setting. Otherwise it is a setting with a similar spelling, or null if there is none.
+ */
 export function likelySetting(name: string): string | null {
   const ofTopic = Object.entries(topicConfigSynonyms).find(([topicName]) => topicName === name)?.[1][0]?.name;
   return (

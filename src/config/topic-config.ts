@@ -82,8 +82,8 @@ function topicDefault(broker: BrokerSettings, name: TopicConfigName): ParsedValu
 }
 
 /**
- * If `value` came from the setting `exact`, this keeps the setting's text, because a JavaScript number cannot represent
- * Long.MAX_VALUE.
+ * Wraps `value` in a ParsedValue. If it equals the value of the setting `exact`, that setting's text is kept, because
+ * a JavaScript number cannot represent a value such as Long.MAX_VALUE exactly.
  */
 function numberValue(value: number, exact: ParsedValue): ParsedValue {
   return exact.value === value ? exact : { value, text: String(value) };
@@ -100,7 +100,7 @@ export function effectiveTopicConfigs(broker: BrokerSettings, overrides: Configs
     try {
       effective.set(name, parseConfig(name, configKey, text));
     } catch (error) {
-      // The value was validated before it was stored, but possibly by a release with looser rules.
+      // An invalid value is ignored. It may have been stored by a release with looser validation rules.
       if (!(error instanceof ConfigError)) throw error;
     }
   }
@@ -111,14 +111,14 @@ export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): 
   const configs = effectiveTopicConfigs(broker, overrides);
   const policy = get<'LIST'>(configs, 'cleanup.policy');
   return {
-    // The internal key is for tests that need segments below the lowest allowed size.
+    // `internal.segment.bytes` is for tests that need segments smaller than the minimum of `segment.bytes`.
     segmentBytes: getOrNull<'INT'>(configs, 'internal.segment.bytes') ?? get<'INT'>(configs, 'segment.bytes'),
     segmentMs: get<'LONG'>(configs, 'segment.ms'),
     segmentJitterMs: get<'LONG'>(configs, 'segment.jitter.ms'),
     segmentIndexBytes: get<'INT'>(configs, 'segment.index.bytes'),
     indexIntervalBytes: get<'INT'>(configs, 'index.interval.bytes'),
     maxMessageBytes: get<'INT'>(configs, 'max.message.bytes'),
-    compressionType: get<'STRING'>(configs, 'compression.type') as CompressionSetting, // the key allows no other words
+    compressionType: get<'STRING'>(configs, 'compression.type') as CompressionSetting, // validation ensures this type
     compressionLevels: {
       gzip: get<'INT'>(configs, 'compression.gzip.level'),
       lz4: get<'INT'>(configs, 'compression.lz4.level'),
@@ -149,7 +149,7 @@ function getOrNull<Type extends ConfigType>(
   configs: ReadonlyMap<string, ParsedValue>,
   name: TopicNamesOfType<Type>,
 ): ValueByType[Type] | null {
-  // The table gives the key's type, and parsing gave the value that type.
+  // The cast is safe, because the value was parsed as the type that the config table declares for `name`.
   return (configs.get(name)?.value ?? null) as ValueByType[Type] | null;
 }
 

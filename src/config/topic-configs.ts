@@ -158,7 +158,10 @@ export interface BrokerSynonym {
   readonly factor: number;
 }
 
-/** The broker settings for each topic config, in order of precedence. A config that is not listed has none. */
+/**
+ * The broker settings that supply each topic config's default, in order of precedence. A topic config that is not
+ * listed has no corresponding broker setting.
+ */
 export const topicConfigSynonyms: { readonly [K in TopicConfigName]?: readonly BrokerSynonym[] } = {
   'cleanup.policy': [{ name: 'log.cleanup.policy', factor: 1 }],
   'compression.gzip.level': [{ name: 'compression.gzip.level', factor: 1 }],

@@ -24,7 +24,7 @@ export interface CertificatesOptions {
   readonly nowMs: number;
 }
 
-/** The longest lifetime that Apple's platforms accept for a server's certificate is 825 days. */
+/** The lifetime of a broker certificate. Apple's platforms reject server certificates that last over 825 days. */
 const BROKER_VALIDITY_DAYS = 820;
 const RENEW_BEFORE_MS = 90 * 86_400_000;
 

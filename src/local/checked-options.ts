@@ -32,8 +32,8 @@ export function checkOptions(subject: string, options: unknown, types: Readonly<
       throw invalidOption(`${subject} has no option '${name}'. Its options are ${Object.keys(types).join(', ')}`);
     }
     if (value !== undefined && (value === null || typeof value !== type)) {
-      // A string that is given in place of `users` or `config` is not quoted, because it is likely to contain a
-      // password.
+      // If `users` or `config` is mistakenly given as a string, the error message does not quote the string, because it
+      // is likely to contain a password.
       const given = type === 'object' && typeof value === 'string' ? 'a string' : shown(value);
       throw invalidOption(`'${name}' must be of type ${type}, not ${given}`);
     }

@@ -10,7 +10,7 @@ import { removeFile } from '../io/remove-file.ts';
 import { CLIENT_PROPERTIES_FILES } from '../quorum/directory-contents.ts';
 
 export const CLIENT_MECHANISM = 'SCRAM-SHA-256';
-/** Distinguishes this file from one of the same name that the user wrote. */
+/** The first line of a generated file. It distinguishes that file from a `client.properties` that the user wrote. */
 const HEADING = '# Written by Ottla at every start. Copy this file before you change it.\n';
 
 /** The certificate is inline, so that the file still works after it is copied into a container. */
@@ -47,13 +47,13 @@ export function writeClientProperties(directory: string, flags: SecurityFlags): 
   return path;
 }
 
-/** Removes the file of an earlier start, which has outdated settings and a password. */
+/** Removes the file that an earlier start wrote, because it contains outdated settings and a password. */
 export function removeClientProperties(directory: string): void {
   for (const path of CLIENT_PROPERTIES_FILES.map((name) => join(directory, name))) {
     try {
       if (readTextIfPresent(path)?.startsWith(HEADING) === true) removeFile(path);
     } catch {
-      // A file that this user cannot read or delete belongs to someone else.
+      // A file that this user cannot read or delete belongs to someone else, so it is left alone.
     }
   }
 }

@@ -61,7 +61,8 @@ export function nodeIdsOf({ brokers }: Pick<ClusterLayout, 'brokers'>): number[]
  */
 export function memberQuorum(layout: ClusterLayout, nodeId: number, isFormed: boolean): FormatOptions['quorum'] {
   const isController = layout.controllers.some((controller) => controller.nodeId === nodeId);
-  // A voter that lost its disk must not vote under its old identity, so it joins the quorum as a new voter.
+  // If a controller's directory needs formatting after the cluster has formed, the controller has lost its disk. It
+  // must not vote under its old identity, so it gets no initial voters and joins the quorum as a new voter.
   if (!isController || isFormed) return { kind: 'static' };
   return {
     kind: 'initialControllers',
@@ -76,7 +77,7 @@ export function memberQuorum(layout: ClusterLayout, nodeId: number, isFormed: bo
   };
 }
 
-/** Returns the settings that make a node a member of this cluster. Its other settings are those of any node. */
+/** Returns only the settings that make a node a member of this cluster. The rest are composed as for any other node. */
 export function memberSettings(
   layout: ClusterLayout,
   member: {
@@ -168,8 +169,8 @@ export interface ClusterDirectoryOptions {
   /** The topics to create at startup. */
   readonly topics?: readonly { readonly name: string; readonly replicationFactor: number }[];
   /**
-   * Picks free ports that are not in `except`. The ports in `except` belong to the cluster, although they appear free
-   * while it is stopped.
+   * Picks free ports that are not in `except`. `except` lists the ports that the cluster already uses, which would
+   * appear to be free while the cluster is stopped.
    */
   readonly freePorts: (count: number, except: readonly number[]) => Promise<number[]>;
   readonly random: Random;
@@ -266,8 +267,8 @@ export class ClusterDirectory {
   }
 
   /**
-   * True if a process has locked a member's directory, such as a broker that is stopping after its supervisor was
-   * killed.
+   * True if any process holds the lock on a member's directory. That process may be a broker that is still stopping
+   * after its supervisor was killed.
    */
   get isHeldByMembers(): boolean {
     return nodeIdsOf(this.layout).some((nodeId) => {
@@ -281,8 +282,8 @@ export class ClusterDirectory {
   }
 
   /**
-   * Records that all brokers have started. After this, a controller with an empty directory joins as a new voter, and
-   * the cluster cannot start with fewer brokers.
+   * Marks the cluster as formed, which means that all brokers have started. After this, a controller with an empty
+   * directory joins as a new voter, and the cluster cannot start with fewer brokers.
    */
   formed(): void {
     const { brokers } = this.layout;
@@ -343,8 +344,8 @@ interface StoredCluster extends ClusterLayout {
 }
 
 /**
- * Returns a new cluster, or `known` with more brokers and, if needed, more controllers, which join the quorum at
- * startup.
+ * Returns the layout of a new cluster if `known` is null. Otherwise it adds brokers to `known`, and also controllers if
+ * the larger cluster needs them. Added controllers join the quorum at startup.
  */
 async function clusterOf(options: ClusterDirectoryOptions, known: StoredCluster | null): Promise<StoredCluster> {
   const { brokers, clusterId, freePorts, random } = options;

@@ -162,7 +162,8 @@ export class LocalCluster {
   }
 
   /**
-   * Reads the active controller's metadata, or else any broker's. Returns null for a leaderless or unknown partition.
+   * Returns the partition's leader, or null if the partition is leaderless or unknown. The result comes from the active
+   * controller's metadata or, if there is no active controller, from any broker's.
    */
   leaderOf(topic: string, partition: number): number | null {
     const members = this.#reachable();
@@ -245,7 +246,7 @@ export class LocalCluster {
     return changed;
   }
 
-  /** Waits until every start has settled, and then rejects with the first failure, if any. */
+  /** Starts all brokers and waits until each has started or failed. It then rejects with the first failure, if any. */
   async #startAll(): Promise<void> {
     const failure = new AbortController();
     const starts = [...this.#members.values()].map((member) =>

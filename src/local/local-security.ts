@@ -62,7 +62,7 @@ export function securityOptionsProblem({ users, acl, names }: SecurityOptions): 
 export class LocalSecurity {
   /** Undefined if no option is set. */
   readonly flags: SecurityFlags | undefined;
-  /** Null until `save` has written the files that it names. */
+  /** The settings for clients. They refer to files, so this is null until `save` has written those files. */
   client: ClientSettings | null = null;
   readonly #certificates: Certificates | null;
 
@@ -132,8 +132,9 @@ export class LocalSecurity {
 }
 
 /**
- * Returns the hosts that a node listens on or advertises, and the directory of its metadata log. The certificate is
- * part of the configuration, so these are read before the configuration is validated.
+ * Returns the hosts that a node listens on or advertises, and the directory of its metadata log. These are read from
+ * the unvalidated settings: they are needed to prepare the certificate, and the configuration cannot be validated
+ * until it includes that certificate.
  */
 export function placeOfNode(sources: NodeConfigSources, isEphemeral: boolean) {
   const { settings } = composeSettings(sources);

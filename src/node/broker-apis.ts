@@ -211,7 +211,10 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
   });
 }
 
-/** The config accepts only RackAwareReplicaSelector, the one selector that Kafka ships. */
+/**
+ * Returns the selector of the replica that a consumer should fetch from, or null if none is configured. The only class
+ * that `replica.selector.class` accepts is RackAwareReplicaSelector, the one selector that Kafka ships.
+ */
 function replicaSelector(config: NodeConfig, image: () => MetadataImage): ReplicaSelector | null {
   if (config.textOrNull('replica.selector.class') === null) return null;
   return (partition, { rack, fetchOffset, listenerName }) =>

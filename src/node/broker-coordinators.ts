@@ -50,7 +50,7 @@ export interface BrokerCoordinatorsOptions {
 
 const COORDINATOR_QUEUE_COUNT_MAX = 10_000;
 const MS_PER_MINUTE = 60_000;
-/** Apache Kafka hard-codes the same value. */
+/** How long a new group member may wait in its first JoinGroup request. Apache Kafka hard-codes the same value. */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
 /** Indexed by the value of `offsets.topic.compression.codec`. */
 const COMPRESSION_TYPES = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;

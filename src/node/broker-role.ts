@@ -57,7 +57,7 @@ export class BrokerRole {
     return this.#lifecycle;
   }
 
-  /** Resolves when the broker is unfenced and `gate` dispatches to it. The caller then opens `server`. */
+  /** Resolves when the broker is unfenced and `gate` passes requests to the broker. The caller then opens `server`. */
   async start(server: SocketServer, gate: DispatchGate): Promise<BrokerParts> {
     const { config, platform, started, monitoring, addresses } = this.#node;
     const { storage, logDirectories, observer, othersFailed, topics } = this.#options;
@@ -86,8 +86,8 @@ export class BrokerRole {
     monitoring.state = 'RECOVERY';
     await logDirectories.loadLogs((found) => broker.wantedLog(found));
     storage.onWritesPaused = (log) => broker.writesPaused(log);
-    // The listener is also called for directories that failed during startup, because the controller may have
-    // registered those as online.
+    // This callback also runs for directories that failed earlier during startup. They must be reported too, because
+    // the controller may have registered them as online.
     storage.failures.listen(({ directoryId, error }) => {
       broker.failStorage(error);
       reports.failed(directoryId);
@@ -111,8 +111,8 @@ export class BrokerRole {
   }
 
   /**
-   * Adds the controlled shutdown to the stop sequence, ahead of the components that have started so far. The controlled
-   * shutdown runs only once, even if it is added twice.
+   * Adds the controlled shutdown to the stop sequence, so that it runs before any component that has started so far is
+   * stopped. The controlled shutdown runs only once, even if it is added twice.
    */
   addControlledShutdown(): void {
     const lifecycle = this.#lifecycle;
@@ -144,7 +144,7 @@ export class BrokerRole {
     const { logDirectories, brokerWatch } = this.#options;
     const quorum = this.#quorum;
     return new BrokerLifecycle({
-      // Heartbeats have their own channel, so that they never queue behind partition changes.
+      // Heartbeats have their own controller channel, so that they never queue behind the broker's other requests.
       channel: this.#newControllerChannel(),
       registrationTime,
       registration: {

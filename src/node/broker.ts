@@ -58,7 +58,7 @@ export interface BrokerOptions extends BrokerCoordinatorsOptions, BrokerApisOpti
 }
 
 const WAITING_FETCHES_MAX = 100_000;
-/** Apache Kafka hard-codes the same value. */
+/** A full cache may evict a fetch session that has been idle this long. Apache Kafka hard-codes the same value. */
 const FETCH_SESSION_EVICTION_MS = 120_000;
 
 export class BrokerParts {

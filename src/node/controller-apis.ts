@@ -94,7 +94,8 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
     quorumFetchSnapshotMaxBytes: config.number('controller.quorum.fetch.snapshot.max.bytes'),
   });
   const mayActAsBroker = (peer: ConnectionContext): boolean => hasClusterAction(node.authorizer, peer);
-  // Only for clients of this listener: a broker reports the requests that it forwards, and the topics that it creates.
+  // These observers record topic events only for clients that connect to the controller directly. Requests from brokers
+  // are skipped, because a broker itself reports the requests that it forwards and the topics that it creates.
   const observers = new Map<number, ResponseObserver>();
   for (const [apiKey, observe] of topicObservers({ events, image: () => quorum.image })) {
     observers.set(apiKey, (request, response, context) => {
@@ -113,7 +114,10 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
 
 const FRAME_SIZE_BYTES = 4;
 
-/** Returns false while the ACLs are loading. The check also runs when a socket closes, where a throw would be fatal. */
+/**
+ * Whether the peer has the CLUSTER_ACTION permission. While the ACLs are loading, this returns false instead of
+ * throwing, because it is also called when a socket closes, and an exception at that point would be fatal.
+ */
 function hasClusterAction(authorizer: Authorizer, peer: ConnectionContext): boolean {
   if (peer.loginPhase !== undefined) return false;
   try {
@@ -125,7 +129,10 @@ function hasClusterAction(authorizer: Authorizer, peer: ConnectionContext): bool
   }
 }
 
-/** The controller mutation quotas (KIP-599) for forwarded requests. They share their usage with the node's broker. */
+/**
+ * The controller mutation quotas (KIP-599) for forwarded requests. On a combined node, the broker and the controller
+ * count usage against the same quotas.
+ */
 function mutationQuotas(quotas: ClientQuotas, quorum: MetadataQuorum): Pick<ClientQuotas, 'mutations'> {
   let known: object | null = null;
   return {

@@ -83,7 +83,10 @@ export function startControllerTasks(node: NodeContext, quorum: MetadataQuorum):
   return watch;
 }
 
-/** Applies dynamic configs and registers the controller. On a combined node, the broker role does both. */
+/**
+ * Applies dynamic configs and registers the controller on a controller-only node. On a combined node, the broker role
+ * does both instead.
+ */
 export async function startControllerOnly(node: NodeContext, quorum: MetadataQuorum): Promise<void> {
   let hadCaughtUp = false;
   const update = (image: MetadataImage): void => {
@@ -93,7 +96,8 @@ export async function startControllerOnly(node: NodeContext, quorum: MetadataQuo
   };
   update(quorum.image);
   quorum.onImage(({ clientQuotasChanged, changedConfigs }, image) => {
-    // The TLS settings follow the image only once it has caught up, so that moment needs an update too.
+    // The TLS settings ignore images until the node has caught up with the metadata log. An update is therefore also
+    // needed at the moment when the node catches up, even if no config has changed.
     if (clientQuotasChanged || changedConfigs.length > 0 || hadCaughtUp !== quorum.hasCaughtUp) update(image);
   });
   await quorum.registerController();

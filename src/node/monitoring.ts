@@ -110,8 +110,8 @@ export class Monitoring {
         import('../http/process-metrics.ts'),
         import('../http/process-view.ts'),
       ]);
-    // This is loaded first because it throws if its npm package is missing, and nothing has been opened yet that would
-    // need closing.
+    // The exposition module is loaded before anything is opened. Loading throws if the module's npm package is missing,
+    // and this order leaves nothing to close in that case.
     const exposition = loadExposition(this.#sources, timer);
     const telemetry = new ClientTelemetry({ clock, timer, random, logger, maxBytes: telemetryMaxBytes });
     this.#telemetry = telemetry;

@@ -20,7 +20,7 @@ export class NodeAddresses {
     this.#hostname = hostname;
   }
 
-  /** Records bound listeners, including any ports that the operating system chose. */
+  /** Stores the listeners after they have been bound, including any ports that the operating system chose. */
   bound(listeners: readonly BoundListener[]): void {
     this.#bound = [...this.#bound, ...listeners];
   }

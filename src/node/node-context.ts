@@ -25,7 +25,7 @@ import { StartedParts } from './started-parts.ts';
 
 /** The time budget for background work in each event-loop iteration. */
 const BACKGROUND_BUDGET_MS = 4;
-/** Apache Kafka hard-codes the same values. */
+/** The backoff and the in-flight limit for connections to other nodes. Apache Kafka hard-codes the same values. */
 const RECONNECT_BACKOFF_MS = 50;
 const RECONNECT_BACKOFF_MAX_MS = 500;
 const REQUESTS_IN_FLIGHT_MAX = 1;
@@ -129,7 +129,7 @@ export class NodeContext {
     });
   }
 
-  /** Returns a factory for connections to this listener of other nodes. */
+  /** Returns a factory for connections to other nodes on the given listener. */
   clients(
     listener: PeerListener,
     settings: Pick<NodeClientSettings, 'clientId' | 'requestTimeoutMs'>,

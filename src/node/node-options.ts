@@ -49,7 +49,7 @@ export interface NodeOptions {
   readonly platform?: Platform;
   /** Receives the node's components as soon as they are created, before startup has finished. */
   readonly observer?: NodeObserver;
-  /** Called once the data directories are locked and formatted. An error that it throws fails the start. */
+  /** Called once the data directories are locked and formatted. If it throws, startup fails. */
   readonly onDirectoriesLocked?: () => void;
   /**
    * This signal aborts if nodes that were started together with this node have failed. This node then stops waiting for

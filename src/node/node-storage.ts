@@ -102,7 +102,10 @@ export class NodeStorage {
     return logDirectories;
   }
 
-  /** Reads the directories' ids, formatting them if needed. They are locked, so only one process can format them. */
+  /**
+   * Reads the directories' ids, and first formats the directories if needed. The directories are already locked, so no
+   * other process can format them at the same time.
+   */
   identify(logDirectories: LogDirectories): IdentifiedDirectories {
     const { config, platform, addresses } = this.#node;
     const { ephemeral, format, clusterId, quorum } = this.#options;
@@ -186,7 +189,7 @@ export function newMemoryFileSystem({
 
 /**
  * Creates the limit on an ephemeral broker's data. By default, the available memory is divided equally among the
- * brokers of a local cluster. Each broker may fill half of what remains of its share after WORKING_BYTES.
+ * brokers of a local cluster. WORKING_BYTES is subtracted from each broker's share, and the limit is half of the rest.
  */
 function newMemoryLimit(fileSystem: MemoryFileSystem, { config, logger }: NodeContext): MemoryLimit {
   const defaultBytes = (): number => Math.floor((availableMemoryBytes() / config.clusterSize - WORKING_BYTES) / 2);

@@ -25,7 +25,10 @@ export interface Platform {
   readonly hasDiskBacklog?: () => boolean;
   readonly listen: Listen;
   readonly openSocket: NodeSocketFactory;
-  /** Reusable buffers for records that are read only to be sent. Omit it if sockets retain the buffers they send. */
+  /**
+   * A pool of buffers for records that are read from a log only to be sent over a socket. Omit the pool if the
+   * platform's sockets keep a reference to a buffer after sending it.
+   */
   readonly readBuffers?: BufferPool;
   readonly hostname: () => string;
   /** Omitted if the broker shares its thread with other work, as when it is embedded. */

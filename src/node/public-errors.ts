@@ -1,5 +1,5 @@
-// The error classes that the library exports, apart from ConfigError. This file's types are published, so it has few
-// imports.
+// The error classes that the library exports, apart from ConfigError. This file's type declarations are published with
+// the package, so its imports are kept to a minimum.
 
 import { OttlaError, type OttlaErrorCode } from '../base/ottla-error.ts';
 import type { ErrorName } from '../wire/errors.ts';

@@ -51,7 +51,10 @@ export class ConfigProviders {
     for (const alias of this.#providers.keys()) this.#provider(alias);
   }
 
-  /** A reference to an alias that is not listed is ordinary text, as in Kafka. Throws ConfigError. */
+  /**
+   * Replaces the references in a setting's value. As in Kafka, a reference is left as ordinary text if its alias is not
+   * listed in `config.providers`. Throws ConfigError.
+   */
   resolve(name: string, written: string): ResolvedText {
     const values: ProvidedValue[] = [];
     if (this.#providers.size === 0 || isProviderSetting(name)) return { text: written, values };
@@ -110,7 +113,7 @@ const unavailable = (): never => {
 };
 const NO_ACCESS: ProviderAccess = { readFile: unavailable, realPath: unavailable, variable: () => undefined };
 
-/** The path ends at the first colon, unless that colon follows a Windows drive letter. */
+/** Splits `path:key` at the first colon. The colon after a Windows drive letter does not count. */
 function lookupOf(text: string): Lookup {
   const colon = text.indexOf(':', /^[A-Za-z]:[/\\]/.test(text) ? 2 : 0);
   return { path: text.slice(0, Math.max(0, colon)), key: text.slice(colon + 1) };
@@ -140,7 +143,7 @@ export function resolveGiven(
       values.set(name, resolved.values);
     }, [name]);
   }
-  // Any further check would only report the consequences of a missing value.
+  // Stop here if a reference could not be resolved, because later checks would only report follow-on errors.
   findings.throwProblems(() => []);
   const provided = new ProvidedValues(values);
   findings.conceal = (message) => provided.conceal(message);

@@ -1,4 +1,7 @@
-/** Resolves the references in one scope of the dynamic broker configs. The metadata log stores only the references. */
+/**
+ * Resolves references to config providers in dynamic broker configs, for one broker or for the cluster default. The
+ * metadata log stores only the references, never the resolved values.
+ */
 import { ConfigError } from '../config-key.ts';
 import type { ResolvedText } from './config-providers.ts';
 import { ProvidedValues } from './provided-values.ts';
@@ -57,7 +60,7 @@ export function resolveRequested(configs: Configs, resolve: Resolve): ResolvedCo
   throw new ConfigError(`${refused} cannot use a config provider as a dynamic config. Write the value itself.`);
 }
 
-/** Returns the provided values that are in effect. A later layer overrides an earlier one. */
+/** Returns the values from config providers that are in effect. A later layer overrides an earlier one. */
 export function providedInEffect(layers: readonly ResolvedConfigs[]): ProvidedValues {
   return new ProvidedValues(
     layers.flatMap(({ provided }, index) =>

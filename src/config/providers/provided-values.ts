@@ -11,11 +11,14 @@ export interface ProvidedValue {
   readonly value: string;
 }
 
-/** A value of up to this length, such as 1, also occurs by coincidence inside other words and numbers. */
+/**
+ * A value of up to this length is concealed only where it stands as a whole word, because a short value such as 1 also
+ * occurs by coincidence inside other words and numbers.
+ */
 const SHORT_VALUE = 3;
 
 export class ProvidedValues {
-  /** The values of each setting that has any, by its full name. */
+  /** Maps a setting's full name to the values that it got from providers. Other settings have no entry. */
   readonly bySetting: ReadonlyMap<string, readonly ProvidedValue[]>;
 
   constructor(bySetting: Iterable<readonly [string, readonly ProvidedValue[]]> = []) {
@@ -26,7 +29,10 @@ export class ProvidedValues {
     return this.bySetting.has(name);
   }
 
-  /** Replaces each value that a message quotes, whole or as an element of a list, with its reference. */
+  /**
+   * Replaces each provider value in `message` with the reference that produced it. If a value is a list, its individual
+   * elements are replaced too.
+   */
   conceal(message: string): string {
     const parts = this.#quotable()
       .flatMap(([, values]) => values)
@@ -66,7 +72,10 @@ export class ProvidedValues {
     return `The configs are invalid with the value of ${names.join(' or ')}. The reason is withheld, because that value comes from a config provider.`;
   }
 
-  /** Omits passwords, which no message quotes. If a password is a common word, replacing that word would reveal it. */
+  /**
+   * Returns the values that an error message might quote. Passwords are left out, because no message quotes them.
+   * Concealing a password could even reveal it: if it is a common word, the reader could guess which word was replaced.
+   */
   #quotable(): [string, readonly ProvidedValue[]][] {
     return [...this.bySetting].filter(([name]) => {
       const base = baseName(name);

@@ -17,7 +17,7 @@ import type { Monitoring } from '../monitoring.ts';
 /** The authorizer function of an embedded broker. */
 export interface EmbeddedAuthorizer {
   readonly authorize: AuthorizerFunction;
-  /** Recognizes the connections that the other nodes of an embedded cluster open. They bypass the function. */
+  /** Whether a node of the embedded cluster opened the connection. Such connections bypass the authorizer function. */
   readonly isFromNode?: (connection: ConnectionContext) => boolean;
 }
 
@@ -71,7 +71,10 @@ export class NodeAuthorization {
     this.forwardedAuthorizer = functionAuthorizer({ authorize, superUsers, denials, isFromNode: () => false });
   }
 
-  /** Call this before any other image listener is added, so that an image's ACLs are in force as soon as it is visible. */
+  /**
+   * Keeps the ACLs up to date with the metadata image. Call this before any other image listener is added, so that an
+   * image's ACLs are in force before any other component sees that image.
+   */
   follow(quorum: MetadataQuorum): void {
     const { authorizer } = this;
     if (!(authorizer instanceof StandardAuthorizer)) return;

@@ -1,4 +1,4 @@
-/** The key sets that a node's OAUTHBEARER listeners use. Listeners with the same settings share one. */
+/** The JSON Web Key Sets of a node's OAUTHBEARER listeners. Listeners with the same settings share one key set. */
 import { fileURLToPath } from 'node:url';
 import type { Logger } from '../../base/logger.ts';
 import { BrokerSettings } from '../../config/broker-settings.ts';
@@ -75,7 +75,7 @@ export class JwksEndpoints {
   }
 }
 
-/** Returns the path of a `file:` URL, or an HTTP URL. */
+/** Returns a file path for a `file:` URL, and a URL object for an HTTP URL. */
 function locationOf(text: string, settingName: string): string | URL {
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url?.protocol === 'https:' || url?.protocol === 'http:') return url;

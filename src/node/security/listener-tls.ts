@@ -17,7 +17,7 @@ import { type ClientAuth, type TlsOffer, tlsSettingsOf } from '../../security/tl
 export interface TlsListener {
   readonly name: string;
   readonly securityProtocol: 'SSL' | 'SASL_SSL';
-  /** False if this node only connects to the listener. */
+  /** Whether this node listens on the listener. If false, the node uses it only to connect to other nodes. */
   readonly isBound: boolean;
   readonly isInterBroker: boolean;
 }
@@ -67,7 +67,7 @@ export async function loadListenerTls(
   return { settings, material, server, client, warnings };
 }
 
-/** Whether `loaded` has the `ssl.*` values that its listener has in `brokerSettings`. */
+/** Whether the listener's `ssl.*` settings in `brokerSettings` are the same as when `loaded` was loaded. */
 export function hasSameSettings(loaded: ListenerTls, brokerSettings: BrokerSettings): boolean {
   const before = loaded.settings;
   const after = new ListenerSettings(brokerSettings, before.listenerName);

@@ -67,7 +67,7 @@ export class NodePeers {
     if (isBroker) await this.loadLogin('interBroker');
   }
 
-  /** Returns a factory for sockets to this listener of other nodes. */
+  /** Returns a factory for sockets that connect to other nodes on the given listener. */
   sockets(listener: PeerListener, clientId: string): NodeSocketFactory {
     const { tls, platform } = this.#options;
     const { name, securityProtocol } = this.#listener(listener);

@@ -2,8 +2,9 @@
  * The TLS state of a node's listeners, for incoming and outgoing connections. It is loaded at startup and replaced when
  * the dynamic configuration changes. Open connections keep the state with which they began.
  *
- * A restart must not undo a dynamic change of which clients are trusted. Therefore no listener opens before its dynamic
- * configs have been applied, and a listener refuses all connections if such a change cannot be applied at startup.
+ * A dynamic config can change which clients are trusted, and a restart must not undo such a change. A listener
+ * therefore opens only after its dynamic configs have been applied. If such a change cannot be applied at startup, the
+ * listener refuses all connections.
  */
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
@@ -37,11 +38,14 @@ interface Update {
   readonly names: readonly string[];
   /** The stored configs that `settings` lacks, for example because a config provider failed. */
   readonly ignoredNames: readonly string[];
-  /** False for the configs found at startup, which were checked against the previous ones when they were set. */
+  /**
+   * True for a change at run time, which must be compatible with the settings that it replaces. False for the configs
+   * found at startup, which already passed that check when they were set.
+   */
   readonly isChange: boolean;
 }
 
-/** The settings, without a listener prefix, that decide which clients are accepted and under which name. */
+/** Matches the unprefixed settings that decide which clients are accepted and which principal name they get. */
 const TRUST_SETTING = /^ssl\.(truststore\.|client\.auth$|principal\.mapping\.rules$)/;
 
 export class NodeTls {
@@ -115,12 +119,14 @@ export class NodeTls {
   }
 
   /**
-   * Applies the current settings. `stored` holds this node's dynamic configs and is a new object whenever one of them
-   * was written, even with the same value. An operator can therefore reload a file by setting its path again.
+   * Applies the current settings. `stored` holds this node's dynamic configs. It is a new object whenever any of those
+   * configs is written, even if the value is unchanged. An operator can therefore reload a key store or trust store by
+   * setting the same path again.
    */
   update(stored: ReadonlyMap<string, string>): void {
     if (this.#listeners.length === 0 || stored === this.#stored) return;
-    // An image that has not caught up may be older than the configs that `follow` has applied.
+    // Until the node has caught up with the metadata log, its image may be older than the configs that `follow` has
+    // applied, so the image is ignored.
     if (this.#quorum?.hasCaughtUp === false) return;
     const isChange = this.#stored !== null;
     this.#stored = stored;

@@ -1,4 +1,4 @@
-/** Maps the settings to a node's delegation tokens. */
+/** Creates a node's delegation token support from the `delegation.token.*` settings. */
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { DelegationTokens } from '../../security/tokens/delegation-tokens.ts';
 

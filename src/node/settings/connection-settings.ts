@@ -1,6 +1,7 @@
 /**
- * Maps the current settings and client quotas to connection limits. A host name is resolved when it is first seen, and
- * its override does not apply until then. A failed lookup is retried whenever settings or quotas change.
+ * Maps the current settings and client quotas to connection limits. A per-host limit may name its host by a host name.
+ * Such a limit applies only once the name has been resolved, and the lookup starts when the name first appears.
+ * A failed lookup is retried whenever settings or quotas change.
  */
 
 import type { Clock } from '../../base/clock.ts';

@@ -1,4 +1,7 @@
-/** Resolves each topic's log config from its overrides and the broker's defaults, cached until either changes. */
+/**
+ * Resolves each topic's log config from the topic's overrides and the broker's defaults. The result is cached until the
+ * overrides or the defaults change.
+ */
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { resolveTopicConfig, type TopicConfig } from '../../config/topic-config.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
