@@ -1,10 +1,11 @@
 /**
  * AddOffsetsToTxn, key 25, versions 0-4: adds the partition of a consumer group's offsets to a transaction.
  *
- * v2 PRODUCER_FENCED; v3 flexible; v4 KIP-890. Producers that use transaction.version 2 do not send this request,
- * because their TxnOffsetCommit adds the partition implicitly.
- * Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v2),
- * CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Version 2 adds PRODUCER_FENCED, version 3 is flexible, and version 4 belongs to KIP-890. Producers that use
+ * transaction.version 2 do not send this request, because their TxnOffsetCommit adds the partition implicitly.
+ * Errors: The request can fail with INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED
+ * (INVALID_PRODUCER_EPOCH before version 2), CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import { GROUP_METADATA_TOPIC, type GroupCoordinator } from '../coordinator/group/group-coordinator.ts';

@@ -1,13 +1,14 @@
 /**
  * AddPartitionsToTxn, key 24, versions 0-5.
  *
- * Producers send v0-3, for one transaction. Brokers send v4 and later, for many transactions, and may request only
- * verification (KIP-890). v2 PRODUCER_FENCED; v3 flexible; v5 TRANSACTION_ABORTABLE.
- * Errors: per partition INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED (an internal topic,
- * before v4), OPERATION_NOT_ATTEMPTED (another partition of the transaction has one of these errors),
- * INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v2), CONCURRENT_TRANSACTIONS,
- * TRANSACTION_ABORTABLE (the partition is not in the transaction), COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Producers send versions 0-3, which hold one transaction. Brokers send version 4 or later, which can hold many
+ * transactions. A broker may ask the coordinator to verify partitions without adding them (KIP-890). Version 2 adds
+ * PRODUCER_FENCED, version 3 is flexible, and version 5 adds TRANSACTION_ABORTABLE.
+ * Errors: A partition can fail with INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION or TOPIC_AUTHORIZATION_FAILED (for an
+ * internal topic, before version 4). The other partitions of the transaction then get OPERATION_NOT_ATTEMPTED. A
+ * partition that is not in the transaction fails verification with TRANSACTION_ABORTABLE. The other errors are
+ * INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before version 2), CONCURRENT_TRANSACTIONS,
+ * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE and NOT_COORDINATOR.
  */
 
 import { isInternalTopic } from '../base/topic-name.ts';
@@ -34,8 +35,8 @@ type ErrorOf = (topic: string, partition: number) => ErrorName;
 const firstVersionForBrokers = 4;
 const firstVersionWithFenced = 2;
 /**
- * The transaction.version that applies to a request from a broker. Brokers add partitions on behalf of producers that
- * use version 2, whereas older producers send this request themselves.
+ * The transaction.version that applies to a request from a broker. A broker adds partitions only on behalf of producers
+ * that use transaction.version 2. Older producers send this request themselves.
  */
 const versionOfBrokers = 2;
 const versionOfProducers = 0;
@@ -61,7 +62,8 @@ export function addPartitionsToTxnHandler(
         const transaction = transactionOf(request);
         return { resultsByTopicV3AndBelow: results(transaction, await decide(services, transaction, context)) };
       }
-      // All transactions are submitted before any is awaited, so each shard sees them in request order.
+      // All transactions are submitted before any result is awaited, so that each coordinator shard receives its
+      // transactions in request order.
       const outcomes = await Promise.all(request.transactions.map((each) => decide(services, each, context)));
       return {
         resultsByTransaction: request.transactions.map((transaction, index) => ({
@@ -94,7 +96,7 @@ async function decide(
   transaction: Transaction,
   { apiVersion, permissions }: RequestContext,
 ): Promise<ErrorOf> {
-  // A broker has already authorized the producer on whose behalf it sends the request.
+  // The topics in a request from a broker are not checked, because that broker has already authorized the producer.
   const checked = apiVersion < firstVersionForBrokers ? transaction.topics.map(({ name }) => name) : [];
   const denied = new Set(
     checked.filter((name) => isInternalTopic(name) || !permissions.allows('WRITE', 'TOPIC', name)),

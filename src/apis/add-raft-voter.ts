@@ -1,9 +1,9 @@
 /**
  * AddRaftVoter, key 80, versions 0-1 (KIP-853): only the quorum leader handles it, and a broker forwards it.
  *
- * With v1 the client may request a response before the change is committed.
- * Errors: INCONSISTENT_CLUSTER_ID, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST, UNSUPPORTED_VERSION (kraft.version 0),
- * DUPLICATE_VOTER, REQUEST_TIMED_OUT.
+ * In version 1, the client may ask to get the response before the change is committed.
+ * Errors: The request can fail with INCONSISTENT_CLUSTER_ID, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST,
+ * UNSUPPORTED_VERSION (if kraft.version is 0), DUPLICATE_VOTER or REQUEST_TIMED_OUT.
  */
 
 import { errorCode } from '../wire/errors.ts';
@@ -12,7 +12,7 @@ import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
 import { clusterProblem, clusterProblemMessage, type QuorumServices } from './shared/quorum-replica.ts';
 
-/** This range is only a placeholder, because the leader asks the new voter which kraft.version range it supports. */
+/** A placeholder for the kraft.version range of a new voter. The leader asks the voter for its actual range. */
 const UNKNOWN_KRAFT_VERSIONS = { min: 0, max: 0 };
 
 export function addRaftVoterHandler(

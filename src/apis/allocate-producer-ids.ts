@@ -1,7 +1,8 @@
 /**
  * AllocateProducerIds, key 67, version 0 (KIP-730), on the controller listener.
  *
- * Errors: NOT_CONTROLLER, STALE_BROKER_EPOCH (also for an unregistered broker).
+ * Errors: The request can fail with NOT_CONTROLLER or STALE_BROKER_EPOCH. An unregistered broker also gets
+ * STALE_BROKER_EPOCH.
  */
 
 import { errorCode } from '../wire/errors.ts';

@@ -1,9 +1,10 @@
 /**
  * AlterClientQuotas, key 49, versions 0-1.
  *
- * v1 flexible. KIP-546 defines the API, and KIP-612 adds the entity type ip.
- * Errors: per entity INVALID_REQUEST (an unknown type or key, an invalid combination of types, a value out of range, a
- * duplicate entity); POLICY_VIOLATION if the change is too large for one batch of the metadata log.
+ * KIP-546 defines the API, and KIP-612 adds the entity type `ip`. Version 1 is flexible.
+ * Errors: An entity fails with INVALID_REQUEST if it is listed twice, or if it has an unknown type or key, an invalid
+ * combination of types, or a value out of range. The error is POLICY_VIOLATION if the change is too large for one batch
+ * of the metadata log.
  */
 
 import type { Controller } from '../controller/controller.ts';
@@ -53,8 +54,8 @@ async function unknownHostsOf(entries: AlterClientQuotasRequest['entries'], host
       .flatMap(({ entityType, entityName }) => (entityType === 'ip' && entityName !== null ? [entityName] : [])),
   );
   const unknown = new Set<string>();
-  // Names are resolved one by one. Only a few DNS lookups can run at once, and this node also needs them to reach other
-  // nodes.
+  // Host names are resolved one at a time. Only a few DNS lookups can run concurrently, and this request must not block
+  // the lookups that this node needs to reach other nodes.
   for (const name of names) if ((await hosts.addressOf(name)) === null) unknown.add(name);
   return unknown;
 }

@@ -1,8 +1,8 @@
 /**
  * AlterConfigs, key 33, versions 0-2: replaces all configs of a resource (deprecated, KIP-339).
  *
- * v2 flexible.
- * Errors: per resource INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION.
+ * Version 2 is flexible.
+ * Errors: A resource can fail with INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION or POLICY_VIOLATION.
  */
 
 import { configResourceType } from '../config/config-resource.ts';
@@ -29,7 +29,7 @@ import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
 type Resource = AlterConfigsRequest['resources'][number];
 
 export interface AlterConfigsController {
-  /** Replaces the configs of each resource; resolves when the records are committed. One result per resource. */
+  /** Replaces the configs of each resource. Resolves with one result per resource when the records are committed. */
   alterConfigs(
     resources: readonly Resource[],
     options: { readonly validateOnly: boolean },
@@ -82,7 +82,7 @@ async function resourceProblem(
   const configs = new Map(resource.configs.map((config) => [config.name, config.value ?? '']));
   return (
     brokerNameProblem(brokerConfig, resource.resourceName) ??
-    // Validation may read files that the configs name, so the client is authorized first.
+    // The client is authorized before validation, because validation may read files whose paths are in the configs.
     configDenial(permissions, 'ALTER_CONFIGS', resource) ??
     brokerConfigsProblem(brokerConfig, resource, configs)
   );

@@ -1,9 +1,10 @@
 /**
  * AlterPartitionReassignments, key 45, versions 0-1.
  *
- * v1 can forbid a change of the replication factor (KIP-860). A null replica list cancels the reassignment.
- * Errors: per partition UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR,
- * NO_REASSIGNMENT_IN_PROGRESS.
+ * A null replica list cancels the reassignment. In version 1, the client can forbid a change of the replication factor
+ * (KIP-860).
+ * Errors: A partition can fail with UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR
+ * or NO_REASSIGNMENT_IN_PROGRESS.
  */
 
 import { errorCode } from '../wire/errors.ts';

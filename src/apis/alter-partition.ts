@@ -1,10 +1,11 @@
 /**
  * AlterPartition, key 56, versions 2-3 (KIP-497), on the controller listener.
  *
- * v2 topic ids, INELIGIBLE_REPLICA (KIP-841); v3 broker epochs of the in-sync replicas (KIP-903).
- * Errors: NOT_CONTROLLER, STALE_BROKER_EPOCH (also for an unregistered broker); per partition UNKNOWN_TOPIC_ID,
- * UNKNOWN_TOPIC_OR_PARTITION, NOT_CONTROLLER, FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION, INVALID_REQUEST,
- * INELIGIBLE_REPLICA, NEW_LEADER_ELECTED.
+ * Version 2 adds topic ids and INELIGIBLE_REPLICA (KIP-841). Version 3 adds the broker epochs of the in-sync replicas
+ * (KIP-903).
+ * Errors: The request can fail with NOT_CONTROLLER or STALE_BROKER_EPOCH. An unregistered broker also gets
+ * STALE_BROKER_EPOCH. A partition can fail with UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_CONTROLLER,
+ * FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION, INVALID_REQUEST, INELIGIBLE_REPLICA or NEW_LEADER_ELECTED.
  */
 
 import { errorCode } from '../wire/errors.ts';

@@ -2,10 +2,10 @@
  * AlterReplicaLogDirs, key 34, versions 1-2 (KIP-113): moves this broker's replicas to other log directories, or
  * chooses the directory for a replica that does not exist yet.
  *
- * NONE means that the replica is in that directory or is being moved there. DescribeLogDirs reports the progress. v2
- * flexible (KIP-482).
- * Errors: per partition LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR, REPLICA_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION,
- * INVALID_TOPIC_EXCEPTION.
+ * A successful result means that the replica is in the requested directory or is being moved there. DescribeLogDirs
+ * reports the progress of a move. Version 2 is flexible (KIP-482).
+ * Errors: A partition can fail with LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR, REPLICA_NOT_AVAILABLE,
+ * UNKNOWN_TOPIC_OR_PARTITION or INVALID_TOPIC_EXCEPTION.
  */
 
 import type { ReplicaMoves } from '../replication/replica-moves.ts';

@@ -1,9 +1,10 @@
 /**
  * AlterUserScramCredentials, key 51, version 0 (KIP-554).
  *
- * Errors: per user UNACCEPTABLE_CREDENTIAL (no name, no password, too few or too many iterations),
- * UNSUPPORTED_SASL_MECHANISM, RESOURCE_NOT_FOUND (nothing to delete), DUPLICATE_RESOURCE (a user listed twice),
- * UNSUPPORTED_VERSION (metadata.version is too old).
+ * Errors: A change fails with UNACCEPTABLE_CREDENTIAL if the user name or password is empty, or if the iteration count
+ * is out of range. It can also fail with UNSUPPORTED_SASL_MECHANISM, RESOURCE_NOT_FOUND (if there is nothing to
+ * delete), DUPLICATE_RESOURCE (if the user is listed twice) or UNSUPPORTED_VERSION (if metadata.version is too old).
+ * Each user has a separate result.
  */
 
 import type { Controller } from '../controller/controller.ts';

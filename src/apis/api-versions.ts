@@ -1,10 +1,11 @@
 /**
  * ApiVersions, key 18, versions 0-4.
  *
- * v1 throttle time; v3 flexible, client software name and version (KIP-511), features (KIP-584); v4 lists supported
- * features whose minimum is 0, which older clients cannot read (KAFKA-17492). Every version uses response header v0.
- * Errors: INVALID_REQUEST (an invalid client software name or version), UNSUPPORTED_VERSION (sent by dispatch, as a v0
- * response).
+ * Version 1 adds the throttle time. Version 3 is flexible, and adds the client software name and version (KIP-511) and
+ * features (KIP-584). Version 4 also lists supported features whose minimum level is 0, which older clients cannot read
+ * (KAFKA-17492). Every version uses response header v0.
+ * Errors: The request fails with INVALID_REQUEST if the client software name or version is invalid. For an unsupported
+ * request version, the dispatcher sends UNSUPPORTED_VERSION in a version 0 response.
  */
 import { errorCode } from '../wire/errors.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';

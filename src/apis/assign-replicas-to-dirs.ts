@@ -1,8 +1,9 @@
 /**
  * AssignReplicasToDirs, key 73, version 0 (KIP-858), on the controller listener.
  *
- * Errors: NOT_CONTROLLER, STALE_BROKER_EPOCH (also for an unregistered broker), UNSUPPORTED_VERSION (metadata.version
- * older than 3.7-IV2); per partition UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER.
+ * Errors: The request can fail with NOT_CONTROLLER, STALE_BROKER_EPOCH or UNSUPPORTED_VERSION (if metadata.version is
+ * older than 3.7-IV2). An unregistered broker also gets STALE_BROKER_EPOCH. A partition can fail with UNKNOWN_TOPIC_ID,
+ * UNKNOWN_TOPIC_OR_PARTITION or NOT_LEADER_OR_FOLLOWER.
  */
 
 import { errorCode } from '../wire/errors.ts';

@@ -1,9 +1,9 @@
 /**
  * BeginQuorumEpoch, key 53, versions 0-1: a new quorum leader announces itself to a voter.
  *
- * v1 directory ids and endpoints (KIP-853).
- * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log); per partition
- * FENCED_LEADER_EPOCH, INVALID_VOTER_KEY.
+ * Version 1 adds directory ids and endpoints (KIP-853).
+ * Errors: The request can fail with INCONSISTENT_CLUSTER_ID, or with INVALID_REQUEST if it names a partition other than
+ * the metadata log. The partition can fail with FENCED_LEADER_EPOCH or INVALID_VOTER_KEY.
  */
 
 import { beginQuorumEpochFrom } from '../raft/raft-wire.ts';

@@ -1,8 +1,9 @@
 /**
  * BrokerHeartbeat, key 63, versions 0-2 (KIP-631), on the controller listener.
  *
- * v1 offline log directories (KIP-858); v2 cordoned log directories (KIP-1066).
- * Errors: NOT_CONTROLLER, STALE_BROKER_EPOCH (also for an unregistered broker).
+ * Version 1 adds offline log directories (KIP-858), and version 2 adds cordoned log directories (KIP-1066).
+ * Errors: The request can fail with NOT_CONTROLLER or STALE_BROKER_EPOCH. An unregistered broker also gets
+ * STALE_BROKER_EPOCH.
  */
 
 import { errorCode } from '../wire/errors.ts';

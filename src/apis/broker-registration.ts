@@ -1,10 +1,10 @@
 /**
  * BrokerRegistration, key 62, versions 0-4 (KIP-631), on the controller listener.
  *
- * v1 migration from ZooKeeper; v2 log directories (KIP-858); v3 previous broker epoch (KIP-966); v4 features whose
- * minimum is 0.
- * Errors: NOT_CONTROLLER, INCONSISTENT_CLUSTER_ID, DUPLICATE_BROKER_REGISTRATION, INVALID_REGISTRATION,
- * BROKER_ID_NOT_REGISTERED (a broker in ZooKeeper mode), UNSUPPORTED_VERSION.
+ * Version 1 supports migration from ZooKeeper. Version 2 adds log directories (KIP-858), and version 3 adds the
+ * previous broker epoch (KIP-966). Version 4 allows features whose minimum level is 0.
+ * Errors: The request can fail with NOT_CONTROLLER, INCONSISTENT_CLUSTER_ID, DUPLICATE_BROKER_REGISTRATION,
+ * INVALID_REGISTRATION, BROKER_ID_NOT_REGISTERED (for a broker in ZooKeeper mode) or UNSUPPORTED_VERSION.
  */
 
 import { errorCode, KafkaError } from '../wire/errors.ts';

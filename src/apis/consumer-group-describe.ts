@@ -1,8 +1,9 @@
 /**
- * ConsumerGroupDescribe, key 69, versions 0-1 (KIP-848). v1 reports which protocol each member uses (KIP-1099).
+ * ConsumerGroupDescribe, key 69, versions 0-1 (KIP-848).
  *
- * Errors: INVALID_GROUP_ID, GROUP_ID_NOT_FOUND (also for a group of another type), COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Version 1 reports which protocol each member uses (KIP-1099).
+ * Errors: A group can fail with INVALID_GROUP_ID, GROUP_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR. A group of another type also gets GROUP_ID_NOT_FOUND.
  */
 
 import type { SliceBudget } from '../base/steps.ts';

@@ -1,9 +1,11 @@
 /**
- * ConsumerGroupHeartbeat, key 68, versions 0-1 (KIP-848). v1 regular expressions, member ids chosen by the client.
+ * ConsumerGroupHeartbeat, key 68, versions 0-1 (KIP-848).
  *
- * Errors: INVALID_REQUEST, UNSUPPORTED_VERSION (the protocol is switched off), UNSUPPORTED_ASSIGNOR,
- * INVALID_REGULAR_EXPRESSION, GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED, UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH,
- * FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Version 1 adds subscriptions by regular expression, and lets the client choose its member id.
+ * Errors: The request can fail with INVALID_REQUEST, UNSUPPORTED_VERSION (if the consumer protocol is disabled),
+ * UNSUPPORTED_ASSIGNOR, INVALID_REGULAR_EXPRESSION, GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED, UNKNOWN_MEMBER_ID,
+ * FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';

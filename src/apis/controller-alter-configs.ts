@@ -1,10 +1,12 @@
 /**
  * AlterConfigs, key 33, versions 0-2, and IncrementalAlterConfigs, key 44, versions 0-1, on the controller listener.
  *
- * A broker that forwards the request has already done the checks that only a broker can do, such as those of its own
- * settings. Log level changes apply to the node that receives the request, even if that is a standby controller.
- * Errors: NOT_CONTROLLER; per resource UNSUPPORTED_VERSION (an unknown type), INVALID_REQUEST (a duplicate resource, or
- * a type that this API cannot change), and the errors of the controller's own validation.
+ * If a broker forwards the request, it has already done the checks that only a broker can do, such as validating its
+ * own settings. Log level changes apply to the node that receives the request, even if that node is a standby
+ * controller.
+ * Errors: The request can fail with NOT_CONTROLLER. A resource fails with UNSUPPORTED_VERSION if its type is unknown,
+ * and with INVALID_REQUEST if it is listed twice or this API cannot change its type of resource. The controller's own
+ * validation can return other errors.
  */
 
 import { configResourceType } from '../config/config-resource.ts';
@@ -87,7 +89,10 @@ async function alter<R extends ResourceName>(
   alterRemaining: (resources: readonly R[]) => Promise<readonly AlterConfigsResult[]>,
 ) {
   const outcomes = new Map(localResults);
-  /** Keyed by type and name. Unlike a broker, a controller returns one result for a duplicate resource. */
+  /**
+   * The resources, keyed by type and name. Unlike a broker, a controller returns only one result for a resource that is
+   * listed twice.
+   */
   const named = new Map<string, R>();
   const reported = resources.filter((resource) => {
     if (localResults.has(resource)) return true;

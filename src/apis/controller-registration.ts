@@ -2,8 +2,8 @@
  * ControllerRegistration, key 70, version 0 (KIP-919): a controller reports its endpoints and supported features to the
  * active controller.
  *
- * Errors: NOT_CONTROLLER, UNSUPPORTED_VERSION (metadata.version older than 3.7-IV0), INVALID_REGISTRATION (an unknown
- * security protocol).
+ * Errors: The request can fail with NOT_CONTROLLER, UNSUPPORTED_VERSION (if metadata.version is older than 3.7-IV0) or
+ * INVALID_REGISTRATION (if a security protocol is unknown).
  */
 
 import type { ControllerRegistration } from '../controller/broker-control.ts';

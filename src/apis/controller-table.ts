@@ -1,6 +1,6 @@
 /**
- * The table of the APIs that a controller serves on its own listener; `index.ts` has the broker's. To add a controller
- * API, write a handler file and list it here.
+ * The table of the APIs that a controller serves on its own listener. The broker's table is in `index.ts`. To add a
+ * controller API, write a handler file and list it here.
  */
 
 import { addRaftVoterHandler } from './add-raft-voter.ts';

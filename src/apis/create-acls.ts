@@ -1,10 +1,12 @@
 /**
  * CreateAcls, key 30, versions 1-3.
  *
- * v2 flexible; v3 user resources. This node responds only after it has begun to enforce the new ACLs.
- * Errors: per ACL INVALID_REQUEST (an unknown code, an empty name, a principal without a type, a cluster name other than
- * `kafka-cluster`); POLICY_VIOLATION for more than 10,000 new ACLs; UNKNOWN_SERVER_ERROR if an ACL has ANY or MATCH;
- * SECURITY_DISABLED without `authorizer.class.name`.
+ * Version 2 is flexible, and version 3 adds user resources. This node responds only after it has begun to enforce the
+ * new ACLs.
+ * Errors: An ACL fails with INVALID_REQUEST if it has an unknown enum code, an empty name, a principal without a type,
+ * or a cluster name other than `kafka-cluster`. The request fails with POLICY_VIOLATION if it has more than 10,000 new
+ * ACLs, and with UNKNOWN_SERVER_ERROR if an ACL uses the filter value ANY or MATCH. It fails with SECURITY_DISABLED if
+ * `authorizer.class.name` is not set.
  */
 
 import { FILTER_CODE_PROBLEM, hasFilterCode } from '../controller/acl-control.ts';

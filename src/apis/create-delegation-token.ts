@@ -1,10 +1,11 @@
 /**
- * CreateDelegationToken, key 38, versions 1-3 (KIP-48). From version 3, a client may name another owner (KIP-373).
+ * CreateDelegationToken, key 38, versions 1-3 (KIP-48).
  *
- * Errors: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED (an anonymous client or a token's holder),
- * DELEGATION_TOKEN_AUTHORIZATION_FAILED (another owner without CreateTokens on that user), INVALID_PRINCIPAL_TYPE,
- * INVALID_REQUEST (the names are too long to store), DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION
- * (metadata.version is too old).
+ * In version 3, a client may create a token for another owner (KIP-373).
+ * Errors: A client that is anonymous or that logged in with a token gets DELEGATION_TOKEN_REQUEST_NOT_ALLOWED. A client
+ * that names another owner gets DELEGATION_TOKEN_AUTHORIZATION_FAILED unless it has the CreateTokens permission on that
+ * user. The other errors are INVALID_PRINCIPAL_TYPE, INVALID_REQUEST (if the names are too long to store),
+ * DELEGATION_TOKEN_AUTH_DISABLED and UNSUPPORTED_VERSION (if metadata.version is too old).
  */
 
 import { mayManageTokens } from '../security/tokens/token-access.ts';
@@ -22,7 +23,7 @@ import { joinPrincipal, ownerFields, type TokenHandler, type TokenServices } fro
 
 type Response = InputOf<typeof createDelegationTokenResponse>;
 
-/** The maximum length of a principal, because Apache Kafka cannot read a metadata record with a longer string. */
+/** The maximum length of a principal. Apache Kafka cannot read a metadata record that contains a longer string. */
 const PRINCIPAL_BYTES_MAX = 32_767;
 const ALL_PRINCIPALS_BYTES_MAX = 1024 * 1024;
 const NO_TIMESTAMPS = { issueTimestampMs: -1, expiryTimestampMs: -1, maxTimestampMs: -1 };

@@ -1,9 +1,10 @@
 /**
  * CreatePartitions, key 37, versions 0-3.
  *
- * v2 flexible; v3 throttling quota errors (KIP-599).
- * Errors: per topic INVALID_REQUEST (a duplicate topic), UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS,
- * INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, REASSIGNMENT_IN_PROGRESS, THROTTLING_QUOTA_EXCEEDED (v3+).
+ * Version 2 is flexible, and version 3 adds THROTTLING_QUOTA_EXCEEDED (KIP-599).
+ * Errors: A topic can fail with INVALID_REQUEST (if it is listed twice), UNKNOWN_TOPIC_OR_PARTITION,
+ * INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, REASSIGNMENT_IN_PROGRESS or
+ * THROTTLING_QUOTA_EXCEEDED (from version 3).
  */
 
 import { errorCode } from '../wire/errors.ts';

@@ -1,11 +1,13 @@
 /**
  * CreateTopics, key 19, versions 2-7.
  *
- * v4 accepts -1 for the default partition count and replication factor (KIP-464); v5 flexible, returns the partition
- * count, replication factor and configs (KIP-525); v6 throttling quota errors (KIP-599); v7 topic id.
- * Errors: per topic INVALID_REQUEST (a duplicate topic, or the name of the metadata log), TOPIC_ALREADY_EXISTS,
- * INVALID_TOPIC_EXCEPTION, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG,
- * POLICY_VIOLATION, THROTTLING_QUOTA_EXCEEDED (v6+; older clients are only throttled).
+ * Version 4 accepts -1 for the default partition count and replication factor (KIP-464). Version 5 is flexible, and
+ * returns the partition count, replication factor and configs (KIP-525). Version 6 adds THROTTLING_QUOTA_EXCEEDED
+ * (KIP-599), and version 7 returns the topic id.
+ * Errors: A topic fails with INVALID_REQUEST if it is listed twice or has the name of the metadata log. It can also
+ * fail with TOPIC_ALREADY_EXISTS, INVALID_TOPIC_EXCEPTION, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR,
+ * INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG, POLICY_VIOLATION or THROTTLING_QUOTA_EXCEEDED. Before version 6, a client
+ * that exceeds its quota is throttled but gets no error.
  */
 
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';

@@ -1,9 +1,11 @@
 /**
  * DeleteAcls, key 31, versions 1-3.
  *
- * v2 flexible; v3 user resources. This node responds only after it has stopped applying the deleted ACLs.
- * Errors: per filter INVALID_REQUEST (an unknown code; for all filters if they match more than 10,000 ACLs);
- * SECURITY_DISABLED without `authorizer.class.name`.
+ * Version 2 is flexible, and version 3 adds user resources. This node responds only after it has stopped applying the
+ * deleted ACLs.
+ * Errors: A filter fails with INVALID_REQUEST if it has an unknown enum code. All filters fail with that error if
+ * together they match more than 10,000 ACLs. The request fails with SECURITY_DISABLED if `authorizer.class.name` is not
+ * set.
  */
 
 import type { AclBinding } from '../metadata/acl-binding.ts';
@@ -42,7 +44,7 @@ export function deletedAclsGone(services: AclServices & { readonly topicVisibili
   return async (_request: DeleteAclsRequest, { filterResults = [] }: InputOf<typeof deleteAclsResponse>) => {
     const { acls } = services.authorizer;
     if (acls === undefined) return;
-    // The response was decoded, so it has every field.
+    // The cast is safe, because a decoded response has every field.
     const deleted = filterResults.flatMap(({ matchingAcls = [] }) => matchingAcls) as AclBinding[];
     await services.topicVisibility.untilVisible(() => !deleted.some((acl) => acls.has(acl)));
   };

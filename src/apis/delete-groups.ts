@@ -1,8 +1,9 @@
 /**
- * DeleteGroups, key 42, versions 0-2 (KIP-229); v2 flexible.
+ * DeleteGroups, key 42, versions 0-2 (KIP-229).
  *
- * Errors: per group GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
- * NOT_COORDINATOR.
+ * Version 2 is flexible.
+ * Errors: A group can fail with GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import { distinctInSteps, mapInSteps, runTimeSliced, type SliceBudget } from '../base/steps.ts';

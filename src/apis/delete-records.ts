@@ -1,9 +1,10 @@
 /**
- * DeleteRecords, key 21, versions 0-2 (KIP-107); v2 flexible.
+ * DeleteRecords, key 21, versions 0-2 (KIP-107).
  *
- * Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION (internal topics), NOT_LEADER_OR_FOLLOWER,
- * POLICY_VIOLATION (cleanup.policy without delete), OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR, REQUEST_TIMED_OUT (a
- * follower has not advanced its log start offset yet).
+ * Version 2 is flexible.
+ * Errors: A partition can fail with UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION (for an internal topic),
+ * NOT_LEADER_OR_FOLLOWER, POLICY_VIOLATION (if `cleanup.policy` does not include `delete`), OFFSET_OUT_OF_RANGE or
+ * KAFKA_STORAGE_ERROR. REQUEST_TIMED_OUT means that a follower has not advanced its log start offset yet.
  */
 
 import type { Offset } from '../base/flavor.ts';
@@ -68,8 +69,8 @@ function failedTopics(topics: DeleteRecordsRequest['topics'], error: ErrorName) 
 }
 
 /**
- * Handles one partition per step, because moving a log start offset may rewrite the leader epoch checkpoint. The
- * partitions then wait for their followers concurrently.
+ * Handles one partition per time-sliced step. A partition can be slow, because advancing its log start offset may
+ * rewrite the leader epoch checkpoint file. The partitions then wait for their followers concurrently.
  */
 function* deleteInSteps(
   { partitions }: DeleteRecordsServices,

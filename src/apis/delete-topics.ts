@@ -1,10 +1,12 @@
 /**
  * DeleteTopics, key 20, versions 1-6.
  *
- * v3 TOPIC_DELETION_DISABLED; v4 flexible; v5 error message (KIP-599); v6 topics by id (KIP-516).
- * Errors: INVALID_REQUEST or TOPIC_DELETION_DISABLED (delete.topic.enable=false); per topic INVALID_REQUEST (a
- * duplicate topic, or one with both or neither of name and id), UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID,
- * THROTTLING_QUOTA_EXCEEDED (v5+), and any error from the controller.
+ * Version 3 adds TOPIC_DELETION_DISABLED, and version 4 is flexible. Version 5 adds an error message (KIP-599), and
+ * version 6 can identify topics by id (KIP-516).
+ * Errors: If `delete.topic.enable` is false, the request fails with TOPIC_DELETION_DISABLED (INVALID_REQUEST before
+ * version 3). A topic fails with INVALID_REQUEST if it is listed twice, or if it does not have exactly one of a name
+ * and an id. It can also fail with UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, THROTTLING_QUOTA_EXCEEDED (from
+ * version 5) or any error from the controller.
  */
 
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';

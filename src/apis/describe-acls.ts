@@ -1,8 +1,9 @@
 /**
  * DescribeAcls, key 29, versions 1-3.
  *
- * v2 flexible; v3 user resources.
- * Errors: INVALID_REQUEST (the code UNKNOWN); SECURITY_DISABLED without `authorizer.class.name`.
+ * Version 2 is flexible, and version 3 adds user resources.
+ * Errors: The request fails with INVALID_REQUEST if a field of the filter has the value UNKNOWN. It fails with
+ * SECURITY_DISABLED if `authorizer.class.name` is not set.
  */
 
 import { CHEAP_ITEMS_PER_STEP, runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';

@@ -1,8 +1,9 @@
 /**
  * DescribeClientQuotas, key 48, versions 0-1.
  *
- * v1 flexible. KIP-546 defines the API, and KIP-612 adds the entity type ip.
- * Errors: INVALID_REQUEST (a contradictory filter), UNSUPPORTED_VERSION (an unknown entity type).
+ * KIP-546 defines the API, and KIP-612 adds the entity type `ip`. Version 1 is flexible.
+ * Errors: The request fails with INVALID_REQUEST if the filter is contradictory, and with UNSUPPORTED_VERSION if an
+ * entity type is unknown.
  */
 
 import type { ClientQuotaImage } from '../metadata/metadata-image.ts';
@@ -43,8 +44,8 @@ export function describeClientQuotasHandler(services: {
 
 /**
  * Lists entity types and quota keys in the iteration order of Java's HashMap, because some programs depend on Apache
- * Kafka's order. The keys are ordered twice, because Kafka passes them through two maps: the first has the default
- * capacity, and the second starts with the smallest capacity.
+ * Kafka's order. That order depends on the capacity of the map. Kafka passes the quota keys through two maps, so they
+ * are ordered twice here: first for the default capacity, and then for a map that starts with the smallest capacity.
  */
 function entryOf({ entity, values }: ClientQuotaImage) {
   const types = inJavaHashSetOrder(entity.map(({ entityType }) => entityType));

@@ -1,8 +1,9 @@
 /**
  * DescribeCluster, key 60, versions 0-2.
  *
- * v1 endpoint type (KIP-919); v2 fenced brokers on request (KIP-1073).
- * Errors: UNSUPPORTED_ENDPOINT_TYPE, MISMATCHED_ENDPOINT_TYPE; INVALID_REQUEST instead of both in v0.
+ * Version 1 adds the endpoint type (KIP-919). Version 2 lists fenced brokers if the client asks for them (KIP-1073).
+ * Errors: The request can fail with UNSUPPORTED_ENDPOINT_TYPE or MISMATCHED_ENDPOINT_TYPE. Version 0 returns
+ * INVALID_REQUEST in place of either error.
  */
 import { errorCode } from '../wire/errors.ts';
 import { describeClusterRequest, describeClusterResponse } from '../wire/schema/describe-cluster.ts';
@@ -46,7 +47,7 @@ export function describeClusterHandler(services: {
           host: endpoint.host,
           port: endpoint.port,
           rack: broker.rack,
-          // Versions below 2 lack the field, and list no fenced broker.
+          // Versions 0 and 1 do not have this field, and their responses never include fenced brokers.
           isFenced: broker.fenced,
         });
       }

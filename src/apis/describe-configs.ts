@@ -1,10 +1,10 @@
 /**
  * DescribeConfigs, key 32, versions 1-4.
  *
- * v1 synonyms and sources (KIP-226); v3 type and documentation (KIP-569); v4 flexible. On success the error message is
- * `""` rather than null, because clients print it.
- * Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, INVALID_REQUEST (another broker's id, an empty name, an
- * unknown type).
+ * Version 1 adds synonyms and sources (KIP-226). Version 3 adds each config's type and documentation (KIP-569), and
+ * version 4 is flexible. On success the error message is `""` rather than null, because clients print it.
+ * Errors: A resource can fail with UNKNOWN_TOPIC_OR_PARTITION or INVALID_TOPIC_EXCEPTION. The error is INVALID_REQUEST
+ * for another broker's id, an empty name or an unknown resource type.
  */
 
 import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
@@ -74,7 +74,7 @@ const typeNumber: Readonly<Record<ConfigType, number>> = {
 
 const knownResourceTypes: readonly number[] = Object.values(configResourceType);
 
-/** An unknown resource type fails the whole request. */
+/** The error message for an unknown resource type, which fails the whole request. */
 const unknownResourceType = 'The request contains a resource type that this broker does not support.';
 
 export function describeConfigsHandler(
@@ -193,7 +193,7 @@ function success(resource: Resource, request: DescribeConfigsRequest, entries: r
   };
 }
 
-/** A resource that lists no keys requests all keys. */
+/** Returns a filter for the requested config keys. If the request lists no keys, the filter accepts all keys. */
 function filterOf({ configurationKeys }: Resource): (name: string) => boolean {
   const keys = new Set(configurationKeys);
   return (name) => keys.size === 0 || keys.has(name);

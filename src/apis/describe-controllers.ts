@@ -1,8 +1,8 @@
 /**
- * DescribeCluster on a controller listener, key 60, versions 0-2: lists controllers instead of brokers (KIP-919). v0 is
- * always rejected.
+ * DescribeCluster on a controller listener, key 60, versions 0-2: lists controllers instead of brokers (KIP-919).
  *
- * Errors: UNSUPPORTED_ENDPOINT_TYPE, MISMATCHED_ENDPOINT_TYPE; INVALID_REQUEST instead of both in v0.
+ * Errors: The request can fail with UNSUPPORTED_ENDPOINT_TYPE or MISMATCHED_ENDPOINT_TYPE. Version 0 cannot ask for
+ * controllers, so it always fails with INVALID_REQUEST.
  */
 
 import type { MetadataImage } from '../metadata/metadata-image.ts';
@@ -20,7 +20,7 @@ export interface ControllerView {
   /** The image is immutable. Read this property once per request. */
   readonly image: MetadataImage;
   readonly clusterId: string;
-  /** The active controller; null when none is known. */
+  /** The id of the active controller, or null if none is known. */
   readonly leaderId: number | null;
 }
 

@@ -1,8 +1,8 @@
 /**
- * DescribeDelegationToken, key 41, versions 1-3 (KIP-48). It is answered from this node's metadata. A null list of
- * owners selects every token that the client may see, and an empty list selects none.
+ * DescribeDelegationToken, key 41, versions 1-3 (KIP-48). The response is built from this node's metadata. A null list
+ * of owners selects every token that the client may see, and an empty list selects none.
  *
- * Errors: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED.
+ * Errors: The request can fail with DELEGATION_TOKEN_REQUEST_NOT_ALLOWED or DELEGATION_TOKEN_AUTH_DISABLED.
  */
 
 import type { DelegationTokens } from '../security/tokens/delegation-tokens.ts';

@@ -1,9 +1,10 @@
 /**
  * DescribeGroups, key 15, versions 0-6.
  *
- * v3 authorized operations (KIP-430); v4 instance ids (KIP-345); v5 flexible; v6 returns an error for an unknown group,
- * which older versions describe as 'Dead' (KIP-1043).
- * Errors: GROUP_ID_NOT_FOUND (v6+), COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Version 3 adds authorized operations (KIP-430), version 4 adds instance ids (KIP-345), and version 5 is flexible.
+ * Version 6 returns an error for an unknown group, whereas older versions report its state as 'Dead' (KIP-1043).
+ * Errors: A group can fail with GROUP_ID_NOT_FOUND (from version 6), COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import type { SliceBudget } from '../base/steps.ts';

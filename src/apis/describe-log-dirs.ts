@@ -1,8 +1,9 @@
 /**
  * DescribeLogDirs, key 35, versions 1-5: lists this broker's log directories and the replicas in them.
  *
- * v2 flexible (KIP-482); v3 top-level error; v4 volume size (KIP-827); v5 cordoned directories (KIP-1066).
- * Errors: per directory KAFKA_STORAGE_ERROR.
+ * Version 2 is flexible (KIP-482), and version 3 adds a top-level error. Version 4 adds the size of each volume
+ * (KIP-827), and version 5 reports cordoned directories (KIP-1066).
+ * Errors: A directory can fail with KAFKA_STORAGE_ERROR.
  */
 
 import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';

@@ -1,7 +1,7 @@
 /**
  * DescribeProducers, key 61, version 0 (KIP-664): returns the producer state on a partition's leader.
  *
- * Errors: per partition INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER,
+ * Errors: A partition can fail with INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER or
  * KAFKA_STORAGE_ERROR.
  */
 

@@ -1,8 +1,9 @@
 /**
  * DescribeQuorum, key 55, versions 0-2: only the quorum leader handles it, and a broker forwards it.
  *
- * v1 timestamps of the last fetch (KIP-836); v2 directory ids, endpoints, error messages (KIP-853).
- * Errors: INVALID_REQUEST, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION.
+ * Version 1 adds the timestamps of each replica's last fetch (KIP-836). Version 2 adds directory ids, endpoints and
+ * error messages (KIP-853).
+ * Errors: The request can fail with INVALID_REQUEST, NOT_LEADER_OR_FOLLOWER or UNKNOWN_TOPIC_OR_PARTITION.
  */
 
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';

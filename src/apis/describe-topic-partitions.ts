@@ -1,8 +1,10 @@
 /**
  * DescribeTopicPartitions, key 75, version 0 (KIP-966): describes topics in name order, including their eligible leader
- * replicas. A response holds a limited number of partitions, and a cursor to the first one that did not fit.
+ * replicas. A response holds a limited number of partitions, and a cursor that points to the first partition that did
+ * not fit.
  *
- * Errors: INVALID_REQUEST (an invalid cursor); per topic UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION.
+ * Errors: The request fails with INVALID_REQUEST if its cursor is invalid. A topic can fail with
+ * UNKNOWN_TOPIC_OR_PARTITION or INVALID_TOPIC_EXCEPTION.
  */
 
 import { isInternalTopic } from '../base/topic-name.ts';
@@ -117,7 +119,7 @@ function describeMissing(name: string): ResponseTopic {
   };
 }
 
-/** Partitions `start` (inclusive) to `end` (exclusive). */
+/** Describes the partitions from `start` (inclusive) to `end` (exclusive). */
 function describePartitions(
   topic: TopicImage,
   range: { readonly start: number; readonly end: number },

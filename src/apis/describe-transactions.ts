@@ -1,8 +1,8 @@
 /**
  * DescribeTransactions, key 65, version 0 (KIP-664).
  *
- * Errors: per transactional id INVALID_REQUEST, TRANSACTIONAL_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Errors: A transactional id can fail with INVALID_REQUEST, TRANSACTIONAL_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';

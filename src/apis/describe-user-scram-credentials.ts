@@ -1,7 +1,7 @@
 /**
  * DescribeUserScramCredentials, key 50, version 0 (KIP-554): returns mechanisms and iteration counts, never keys.
  *
- * Errors: per user RESOURCE_NOT_FOUND, DUPLICATE_RESOURCE (a user listed twice).
+ * Errors: The result for a user can be RESOURCE_NOT_FOUND, or DUPLICATE_RESOURCE if the user is listed twice.
  */
 
 import { scramKey } from '../metadata/metadata-image.ts';

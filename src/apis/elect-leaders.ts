@@ -1,9 +1,9 @@
 /**
  * ElectLeaders, key 43, versions 0-2.
  *
- * v1 unclean elections (KIP-460), a top-level error; v2 flexible.
- * Errors: INVALID_REQUEST (an unknown election type); per partition UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED,
- * PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE.
+ * Version 1 adds unclean elections (KIP-460) and a top-level error. Version 2 is flexible.
+ * Errors: The request fails with INVALID_REQUEST if the election type is unknown. A partition can fail with
+ * UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED, PREFERRED_LEADER_NOT_AVAILABLE or ELIGIBLE_LEADERS_NOT_AVAILABLE.
  */
 
 import { errorCode, KafkaError } from '../wire/errors.ts';

@@ -2,10 +2,11 @@
  * EndTxn, key 26, versions 0-5: commits or aborts a transaction. The response is sent once the decision is committed to
  * the transaction log, and the markers are written afterwards.
  *
- * v2 PRODUCER_FENCED; v3 flexible; v4 TRANSACTION_ABORTABLE; v5 returns the next producer id and epoch, because every
- * transaction bumps the epoch (KIP-890, transaction.version 2).
- * Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v2),
- * INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Version 2 adds PRODUCER_FENCED, version 3 is flexible, and version 4 adds TRANSACTION_ABORTABLE. Version 5 returns
+ * the next producer id and epoch, because with transaction.version 2 every transaction bumps the epoch (KIP-890).
+ * Errors: The request can fail with INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED
+ * (INVALID_PRODUCER_EPOCH before version 2), INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';

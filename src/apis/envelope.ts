@@ -1,10 +1,11 @@
 /**
  * Envelope, key 58, version 0 (KIP-590), on the controller listener: carries a client request that a broker forwards.
  *
- * The response to the embedded request is returned unchanged, including its errors.
- * Errors: NOT_CONTROLLER (also if the embedded request failed with it, so that the broker retries on the next
- * controller), INVALID_REQUEST (an invalid client address, or the embedded request cannot be decoded or may not be
- * forwarded), UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED, PRINCIPAL_DESERIALIZATION_FAILURE.
+ * The response to the embedded request is returned unchanged, including any error other than NOT_CONTROLLER.
+ * Errors: The Envelope fails with NOT_CONTROLLER if this controller is not active or the embedded request fails with
+ * that error. The broker then retries on the next controller. The Envelope fails with INVALID_REQUEST if the client
+ * address is invalid, or if the embedded request cannot be decoded or may not be forwarded. The other errors are
+ * UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED and PRINCIPAL_DESERIALIZATION_FAILURE.
  */
 
 import { decode } from '../wire/codec.ts';
@@ -46,7 +47,10 @@ const VERSION_BYTES = 2;
 const IPV4_BYTES = 4;
 const IPV6_BYTES = 16;
 
-/** Decodes a serialized principal into the form `User:alice`, and its delegation token flag. */
+/**
+ * Decodes a serialized principal. Returns the principal in the form `User:alice`, and whether the client logged in with
+ * a delegation token.
+ */
 function identityOf(bytes: Buffer | null): { readonly principal: string; readonly isTokenAuthenticated: boolean } {
   try {
     if (bytes === null) throw new Error('the envelope has no principal');

@@ -2,8 +2,8 @@
  * ExpireDelegationToken, key 40, versions 1-2 (KIP-48). A negative period removes the token. Any other period sets the
  * token's expiry time, which may be later than before but cannot exceed the token's maximum lifetime.
  *
- * Errors: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION,
- * DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_OWNER_MISMATCH, DELEGATION_TOKEN_EXPIRED.
+ * Errors: The request can fail with DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED,
+ * UNSUPPORTED_VERSION, DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_OWNER_MISMATCH or DELEGATION_TOKEN_EXPIRED.
  */
 
 import type { DelegationTokens } from '../security/tokens/delegation-tokens.ts';

@@ -1,11 +1,13 @@
 /**
  * Fetch on a controller listener, key 1, versions 4-18: voters and observers replicate the metadata log (KIP-595).
  *
- * v12 diverging epoch, snapshot id, current leader; v17 directory ids and endpoints (KIP-853); v18 the sender's high
- * watermark, so that the leader can report a newer one immediately (KIP-1166).
- * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log, or a version before v13,
- * which has no topic ids); per partition NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
- * INVALID_REQUEST (a negative offset, epoch or wait time).
+ * Version 12 adds the diverging epoch, the snapshot id and the current leader. Version 17 adds directory ids and
+ * endpoints (KIP-853). Version 18 adds the sender's high watermark, so that the leader can respond immediately if its
+ * own high watermark is newer (KIP-1166).
+ * Errors: The request can fail with INCONSISTENT_CLUSTER_ID. It fails with INVALID_REQUEST if it names a partition
+ * other than the metadata log, or if it is older than version 13 and therefore has no topic ids. The partition can fail
+ * with NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH or INVALID_REQUEST (if the offset, epoch or
+ * wait time is negative).
  */
 
 import { fetchBodyOf, fetchFrom } from '../raft/raft-wire.ts';

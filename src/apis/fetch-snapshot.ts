@@ -1,9 +1,10 @@
 /**
  * FetchSnapshot, key 59, versions 0-1: a replica downloads a metadata snapshot in chunks (KIP-630).
  *
- * v1 directory ids and endpoints (KIP-853).
- * Errors: INCONSISTENT_CLUSTER_ID, UNKNOWN_TOPIC_OR_PARTITION (a partition other than the metadata log); per partition
- * NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, SNAPSHOT_NOT_FOUND, POSITION_OUT_OF_RANGE.
+ * Version 1 adds directory ids and endpoints (KIP-853).
+ * Errors: The request can fail with INCONSISTENT_CLUSTER_ID, or with UNKNOWN_TOPIC_OR_PARTITION if it names a partition
+ * other than the metadata log. The partition can fail with NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH,
+ * UNKNOWN_LEADER_EPOCH, SNAPSHOT_NOT_FOUND or POSITION_OUT_OF_RANGE.
  */
 
 import { fetchSnapshotBodyOf, fetchSnapshotFrom } from '../raft/raft-wire.ts';

@@ -1,14 +1,18 @@
 /**
  * Fetch, key 1, versions 4-18.
  *
- * v4 isolation level; v5 log start offset; v7 sessions (KIP-227); v9 current leader epoch (KIP-320); v10 zstd;
- * v11 rack (KIP-392); v12 flexible, diverging epoch (KIP-595); v13 topic ids (KIP-516); v15 replica state (KIP-903);
- * v16 endpoints of current leaders (KIP-951); v17 directory id (KIP-853); v18 the follower's high watermark (KIP-1166).
- * Errors: INVALID_REQUEST (an unknown isolation level), FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH,
- * FETCH_SESSION_TOPIC_ID_ERROR; per partition UNKNOWN_TOPIC_ID, INCONSISTENT_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
- * NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR.
+ * Version 4 adds the isolation level, version 5 adds the log start offset, and version 7 adds fetch sessions (KIP-227).
+ * Version 9 adds the current leader epoch (KIP-320), version 10 allows zstd, and version 11 adds the consumer's rack
+ * (KIP-392). Version 12 is flexible and adds the diverging epoch (KIP-595). Version 13 uses topic ids (KIP-516), and
+ * version 15 adds the replica state (KIP-903). Version 16 returns the endpoints of the current leaders (KIP-951).
+ * Version 17 adds the directory id (KIP-853), and version 18 adds the follower's high watermark (KIP-1166).
+ * Errors: The request can fail with INVALID_REQUEST (if the isolation level is unknown), FETCH_SESSION_ID_NOT_FOUND,
+ * INVALID_FETCH_SESSION_EPOCH or FETCH_SESSION_TOPIC_ID_ERROR. A partition can fail with UNKNOWN_TOPIC_ID,
+ * INCONSISTENT_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
+ * OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR.
  *
- * Every request authorizes all partitions of its session, so a revoked ACL takes effect with the next request.
+ * On every request, the broker checks the ACLs for all partitions of the fetch session, so a revoked ACL takes effect
+ * with the next request.
  *
  * Record batches are sent as they are read from the log, without being parsed.
  */
@@ -51,7 +55,7 @@ export interface FetchServices {
   readonly timeBudget: SliceBudget;
   /** `fetch.max.bytes` */
   readonly fetchMaxBytes: () => number;
-  /** Chosen by `replica.selector.class`. If it is null, consumers always fetch from the leader. */
+  /** The selector that `replica.selector.class` configures. If it is null, consumers always fetch from the leader. */
   readonly replicaSelector: ReplicaSelector | null;
   readonly quotas: Pick<ClientQuotas, 'chargeFetched' | 'refundFetched' | 'chargeTime' | 'fetchBytesMax'>;
   readonly monitor?: Pick<RequestMonitor, 'alsoAs'>;
@@ -279,11 +283,11 @@ function splitUnreadable(
     }
     // The array is copied only at the first error, because most requests have none.
     interesting ??= partitions.slice(0, index);
-    // As in Kafka, the list of aborted transactions is empty rather than null here. It can be null only for a partition
-    // whose log was consulted.
+    // As in Kafka, the list of aborted transactions is empty rather than null here. Kafka returns null only for a
+    // partition whose log it has tried to read.
     erroneous.push({ ...failedFetch(partition, error), abortedTransactions: noAbortedTransactions });
   }
-  // As in Kafka, unknown topic ids come first.
+  // As in Kafka, the partitions with an unknown topic id are listed before the other failed partitions.
   if (erroneous.length > 1)
     erroneous.sort((a, b) => Number(b.error === 'UNKNOWN_TOPIC_ID') - Number(a.error === 'UNKNOWN_TOPIC_ID'));
   return { interesting: interesting ?? partitions, erroneous };
@@ -295,7 +299,10 @@ interface Outcome {
   readonly fromFollower: boolean;
 }
 
-/** Reading, building the response and encoding it may each use up the time budget, so this yields between them. */
+/**
+ * Yields to the event loop between reading the logs, building the response and encoding the response, because each of
+ * these steps may use up the time budget.
+ */
 async function respondTimeSliced(
   services: FetchServices,
   context: RequestContext,
@@ -331,7 +338,7 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
     errorCode: errorCode(selected.error),
     sessionId: selected.sessionId,
     responses,
-    // Followers already know the brokers' endpoints from the metadata.
+    // Followers get no endpoints, because they already know them from the cluster metadata.
     nodeEndpoints: fromFollower ? [] : leaders.endpoints,
   };
 }
@@ -388,7 +395,10 @@ function errorResponse(partition: number, error: ErrorName): PartitionResponse {
   };
 }
 
-/** Older consumers treat KAFKA_STORAGE_ERROR as fatal. NOT_LEADER_OR_FOLLOWER makes them refresh their metadata. */
+/**
+ * Replaces KAFKA_STORAGE_ERROR for older consumers, which treat it as fatal. They get NOT_LEADER_OR_FOLLOWER instead,
+ * which makes them refresh their metadata.
+ */
 function knownError(error: ErrorName, version: number): ErrorName {
   return error === 'KAFKA_STORAGE_ERROR' && version < firstVersionWithStorageError ? 'NOT_LEADER_OR_FOLLOWER' : error;
 }

@@ -1,13 +1,13 @@
 /**
  * FindCoordinator, key 10, versions 0-6.
  *
- * v1 coordinator types (KIP-98); v3 flexible; v4 several keys, each with its own error (KIP-699); v6 share coordinators
- * (KIP-932).
- * Errors: COORDINATOR_NOT_AVAILABLE, INVALID_REQUEST (an unknown or unsupported coordinator type; clients fail
- * immediately and show the message).
+ * Version 1 adds coordinator types (KIP-98), and version 3 is flexible. Version 4 accepts several keys and returns a
+ * separate error for each (KIP-699). Version 6 adds share coordinators (KIP-932).
+ * Errors: A key can fail with COORDINATOR_NOT_AVAILABLE. An unknown or unsupported coordinator type gets
+ * INVALID_REQUEST, which makes clients fail immediately and show the error message.
  *
- * The first request creates the internal topic and waits for its leader. Apache Kafka instead returns
- * COORDINATOR_NOT_AVAILABLE, and the client retries.
+ * The first request creates the coordinator's internal topic, and waits until the partition has a leader. Apache Kafka
+ * instead returns COORDINATOR_NOT_AVAILABLE, and the client retries.
  */
 
 import { mapInSteps, runTimeSliced, runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
@@ -23,7 +23,7 @@ import type { Handler, RequestContext } from './handler.ts';
 import { denialOf, onResource, perItem } from './pipeline/access.ts';
 import { endpointFor, type MetadataView } from './shared/metadata-view.ts';
 
-/** One kind of coordinator: the internal topic whose partition leaders are the coordinators. */
+/** Describes one kind of coordinator by its internal topic. The topic's partition leaders are the coordinators. */
 export interface CoordinatorKind {
   readonly topic: string;
   partitionFor(key: string): number;

@@ -2,7 +2,7 @@
  * GetTelemetrySubscriptions, key 71, version 0 (KIP-714): returns which metrics a client should push, and how often. It
  * is advertised only while the metrics endpoint is enabled.
  *
- * Errors: THROTTLING_QUOTA_EXCEEDED (a repeated request within the push interval).
+ * Errors: The request fails with THROTTLING_QUOTA_EXCEEDED if the client repeats it within the push interval.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
  * A handler implements one Kafka API as a function from its request schema to its response schema. Each handler file
- * exports a factory that takes only the services it needs, or a constant if it needs none. `apis/index.ts` builds the
- * table, and `apis/pipeline/dispatch.ts` is the only caller.
+ * exports a factory that takes only the services that the handler needs. A handler that needs no services is exported
+ * as a constant. `apis/index.ts` builds the table of handlers, and only `apis/pipeline/dispatch.ts` calls them.
  *
  * Invariants:
  * - The part of `handle` before its first `await` runs in the order in which a connection's requests arrived.
@@ -39,7 +39,10 @@ export interface Handler<Req extends MessageSchema, Res extends MessageSchema> {
   readonly exemptFromQuota?: true;
   /** The versions that are served and advertised. The default is the schema's stable versions. */
   readonly versions?: VersionRange;
-  /** The versions that ApiVersions reports, if they differ from the served ones (Produce, for old librdkafka). */
+  /**
+   * The versions that ApiVersions reports, if they differ from the versions that are served. Produce sets this because
+   * old librdkafka releases require versions 0-2 to be advertised.
+   */
   readonly advertised?: VersionRange;
   /** Returns null if the client expects no response (acks=0). */
   handle(request: ValueOf<Req>, context: RequestContext): InputOf<Res> | null | Promise<InputOf<Res> | null>;

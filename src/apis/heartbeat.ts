@@ -1,8 +1,10 @@
 /**
- * Heartbeat, key 12, versions 0-4. v3 static members (KIP-345); v4 flexible.
+ * Heartbeat, key 12, versions 0-4.
  *
- * Errors: INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. While the group is being loaded, the response has no error.
+ * Version 3 adds static members (KIP-345), and version 4 is flexible.
+ * Errors: The request can fail with INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION,
+ * REBALANCE_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR. While the group is being loaded, the response
+ * has no error.
  */
 
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';

@@ -2,8 +2,8 @@
  * IncrementalAlterConfigs, key 44, versions 0-1: sets, deletes, appends to or subtracts from individual configs
  * (KIP-339), and changes log levels (KIP-412).
  *
- * v1 flexible.
- * Errors: per resource INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION.
+ * Version 1 is flexible.
+ * Errors: A resource can fail with INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION or POLICY_VIOLATION.
  */
 
 import { configResourceType } from '../config/config-resource.ts';
@@ -36,7 +36,7 @@ import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
 type Resource = IncrementalAlterConfigsRequest['resources'][number];
 
 export interface IncrementalAlterConfigsController {
-  /** Changes the configs of each resource; resolves when the records are committed. One result per resource. */
+  /** Changes the configs of each resource. Resolves with one result per resource when the records are committed. */
   incrementalAlterConfigs(
     resources: readonly Resource[],
     options: { readonly validateOnly: boolean },
@@ -60,7 +60,7 @@ export function incrementalAlterConfigsHandler(
     async handle(request, context) {
       const { resources, validateOnly } = request;
       const repeated = repeatedResources(resources);
-      // A null value means that the resource was applied on this broker and does not go to the controller.
+      // A null value means that this broker has applied the resource's changes, so they are not sent to the controller.
       const localResults = new Map<Resource, Problem | null>();
       for (const resource of resources) {
         const isLogger = resource.resourceType === configResourceType.BROKER_LOGGER;
@@ -95,7 +95,7 @@ async function resourceProblem(
     case configResourceType.BROKER_LOGGER:
       return denial() ?? nodeIdProblem(brokerConfig, resourceName) ?? alterLoggerLevels(loggers, configs, validateOnly);
     case configResourceType.BROKER:
-      // Validation may read files that the configs name, so the client is authorized first.
+      // The client is authorized before validation, because validation may read files whose paths are in the configs.
       return brokerNameProblem(brokerConfig, resourceName) ?? denial() ?? brokerChangesProblem(brokerConfig, resource);
     default: {
       if (!isStoredResourceType(resourceType)) {

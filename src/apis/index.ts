@@ -1,6 +1,7 @@
 /**
- * The table of the APIs that a broker serves; `controller-table.ts` has the controller's. Dispatch looks up requests in
- * this table, and the ApiVersions response is built from it. To add an API, write a handler file and list it here.
+ * The table of the APIs that a broker serves. The controller's table is in `controller-table.ts`. The dispatcher looks
+ * up each request in this table, and the ApiVersions response is built from it. To add an API, write a handler file and
+ * list it here.
  */
 
 import { addOffsetsToTxnHandler } from './add-offsets-to-txn.ts';

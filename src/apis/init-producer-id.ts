@@ -1,11 +1,12 @@
 /**
  * InitProducerId, key 22, versions 0-5.
  *
- * v2 flexible; v3 the producer sends its current id and epoch (KIP-360); v4 PRODUCER_FENCED; v5 KIP-890. As in Kafka,
- * v6 (two-phase commit, KIP-939) is not advertised.
- * Errors: INVALID_REQUEST, INVALID_TRANSACTION_TIMEOUT, PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before v4),
- * CONCURRENT_TRANSACTIONS (the previous transaction is still completing), COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Version 2 is flexible. From version 3, the producer sends its current id and epoch (KIP-360). Version 4 adds
+ * PRODUCER_FENCED, and version 5 belongs to KIP-890. As in Kafka, version 6 (two-phase commit, KIP-939) is not
+ * advertised.
+ * Errors: The request can fail with INVALID_REQUEST, INVALID_TRANSACTION_TIMEOUT, PRODUCER_FENCED
+ * (INVALID_PRODUCER_EPOCH before version 4), CONCURRENT_TRANSACTIONS (if the previous transaction is still completing),
+ * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  *
  * Without a transactional id, every request returns a new producer id with epoch 0.
  */
@@ -64,7 +65,10 @@ export function initProducerIdHandler(
   };
 }
 
-/** The Write permission on any topic is sufficient, because producers are idempotent by default (KIP-679). */
+/**
+ * The Write permission on any topic is sufficient. Producers are idempotent by default (KIP-679), so they must work
+ * without the separate IdempotentWrite permission.
+ */
 function mayWriteIdempotently(permissions: Permissions): boolean {
   return (
     permissions.allowsOnAny('WRITE', 'TOPIC') ||

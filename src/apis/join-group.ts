@@ -1,11 +1,12 @@
 /**
  * JoinGroup, key 11, versions 0-9.
  *
- * v1 rebalance timeout (KIP-62); v4 MEMBER_ID_REQUIRED (KIP-394); v5 static members (KIP-345); v6 flexible; v7 protocol
- * type in the response (KIP-559); v8 reason (KIP-800); v9 skip assignment (KIP-814).
- * Errors: INVALID_GROUP_ID, INVALID_SESSION_TIMEOUT, UNKNOWN_MEMBER_ID, MEMBER_ID_REQUIRED, FENCED_INSTANCE_ID,
- * GROUP_MAX_SIZE_REACHED, INCONSISTENT_GROUP_PROTOCOL, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
- * NOT_COORDINATOR.
+ * Version 1 adds the rebalance timeout (KIP-62), and version 4 adds MEMBER_ID_REQUIRED (KIP-394). Version 5 adds static
+ * members (KIP-345), and version 6 is flexible. Version 7 returns the protocol type (KIP-559), and version 8 adds the
+ * reason for joining (KIP-800). Version 9 can tell the group leader to skip the assignment (KIP-814).
+ * Errors: The request can fail with INVALID_GROUP_ID, INVALID_SESSION_TIMEOUT, UNKNOWN_MEMBER_ID, MEMBER_ID_REQUIRED,
+ * FENCED_INSTANCE_ID, GROUP_MAX_SIZE_REACHED, INCONSISTENT_GROUP_PROTOCOL, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';

@@ -1,10 +1,10 @@
 /**
  * LeaveGroup, key 13, versions 0-5.
  *
- * v3 several members, each with its own error, and removal of static members by instance id (KIP-345); v4 flexible; v5
- * reason (KIP-800).
- * Errors: INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Version 3 can remove several members, and returns a separate error for each. It can also remove static members by
+ * instance id (KIP-345). Version 4 is flexible, and version 5 adds the reason for leaving (KIP-800).
+ * Errors: The possible errors are INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID,
+ * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE and NOT_COORDINATOR.
  */
 
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';

@@ -1,9 +1,9 @@
 /**
  * ListConfigResources, key 74, versions 0-1.
  *
- * v0 lists only client metrics subscriptions (as ListClientMetricsResources, KIP-1000); v1 lists the requested types,
- * or all types (KIP-1142).
- * Errors: UNSUPPORTED_VERSION (a type that cannot be listed).
+ * Version 0, which was named ListClientMetricsResources, lists only client metrics subscriptions (KIP-1000). Version 1
+ * lists the resources of the requested types, or of all types (KIP-1142).
+ * Errors: The request fails with UNSUPPORTED_VERSION if it names a type that cannot be listed.
  */
 
 import { configResourceType } from '../config/config-resource.ts';
@@ -13,7 +13,7 @@ import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
-/** In the order in which Apache Kafka lists them. */
+/** The resource types that can be listed, in the order in which Apache Kafka lists them. */
 const listableTypes: readonly number[] = [
   configResourceType.TOPIC,
   configResourceType.BROKER,

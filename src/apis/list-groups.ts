@@ -1,7 +1,9 @@
 /**
- * ListGroups, key 16, versions 0-5. v3 flexible; v4 states (KIP-518); v5 types (KIP-848).
+ * ListGroups, key 16, versions 0-5.
  *
- * Errors: COORDINATOR_LOAD_IN_PROGRESS (a partition of the offsets topic is still loading), COORDINATOR_NOT_AVAILABLE.
+ * Version 3 is flexible. Version 4 adds group states (KIP-518), and version 5 adds group types (KIP-848).
+ * Errors: The request can fail with COORDINATOR_LOAD_IN_PROGRESS (if a partition of the offsets topic is still loading)
+ * or COORDINATOR_NOT_AVAILABLE.
  */
 
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';

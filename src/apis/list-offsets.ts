@@ -1,10 +1,13 @@
 /**
  * ListOffsets, key 2, versions 1-11.
  *
- * v2 isolation level; v4 leader epochs (KIP-320); v5 OFFSET_NOT_AVAILABLE (KIP-207); v6 flexible; v7 maximum timestamp
- * (KIP-734); v8 earliest local, v9 latest tiered, v11 earliest pending upload (tiered storage); v10 timeout.
- * Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
- * OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE, INVALID_REQUEST, UNSUPPORTED_VERSION, KAFKA_STORAGE_ERROR.
+ * Version 2 adds the isolation level, version 4 adds leader epochs (KIP-320), and version 5 adds OFFSET_NOT_AVAILABLE
+ * (KIP-207). Version 6 is flexible, version 7 can look up the maximum timestamp (KIP-734), and version 10 adds a
+ * timeout. Three lookups are for tiered storage: the earliest local offset (version 8), the latest tiered offset
+ * (version 9), and the earliest offset that is waiting for upload (version 11).
+ * Errors: A partition can fail with UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH,
+ * UNKNOWN_LEADER_EPOCH, OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE, INVALID_REQUEST, UNSUPPORTED_VERSION or
+ * KAFKA_STORAGE_ERROR.
  */
 
 import type { Long } from '../base/long.ts';
@@ -104,8 +107,8 @@ export function listOffsetsHandler(
 }
 
 /**
- * A generator that yields wherever the request may pause. It yields the timestamp search that is in flight, or null if
- * there is none.
+ * A generator that builds the response, and yields at each point where the handler may pause. The yielded value is the
+ * promise of a timestamp search that is in flight, or null if there is no such search.
  */
 type ResponseSteps = Generator<Promise<void> | null, Response, void>;
 

@@ -1,9 +1,9 @@
 /**
  * ListTransactions, key 66, versions 0-2 (KIP-664).
  *
- * v1 duration filter (KIP-994); v2 transactional id pattern, in RE2J syntax (KIP-1152).
- * Errors: COORDINATOR_LOAD_IN_PROGRESS (a state partition is still loading), COORDINATOR_NOT_AVAILABLE,
- * INVALID_REGULAR_EXPRESSION.
+ * Version 1 adds a duration filter (KIP-994). Version 2 adds a transactional id pattern in RE2J syntax (KIP-1152).
+ * Errors: The request can fail with COORDINATOR_LOAD_IN_PROGRESS (if a partition of `__transaction_state` is still
+ * loading), COORDINATOR_NOT_AVAILABLE or INVALID_REGULAR_EXPRESSION.
  */
 
 import { errorMessage } from '../base/error-text.ts';

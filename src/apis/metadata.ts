@@ -1,12 +1,15 @@
 /**
  * Metadata, key 3, versions 0-13.
  *
- * In v0 an empty list requests all topics, and from v1 on a null list does. v1 controller id, rack, is_internal; v2
- * cluster id; v4 allow_auto_topic_creation; v5 offline replicas; v7 leader epoch; v8 authorized operations (KIP-430;
- * for the cluster only until v10); v9 flexible; v10 topic ids in responses (KIP-516); v12 lookup by topic id; v13
- * top-level error (KIP-1102).
- * Errors: INVALID_REQUEST; per topic UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, INVALID_TOPIC_EXCEPTION; per
- * partition LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND (v6+), REPLICA_NOT_AVAILABLE (v0).
+ * A client requests all topics with an empty list in version 0, and with a null list in later versions. Version 1 adds
+ * the controller id, racks and `is_internal`, and version 2 adds the cluster id. Version 4 adds
+ * `allow_auto_topic_creation`, version 5 adds offline replicas, and version 7 adds the leader epoch. Version 8 adds
+ * authorized operations (KIP-430), but only versions 8-10 report them for the cluster. Version 9 is flexible, and
+ * version 10 returns topic ids (KIP-516). Version 12 can look up topics by id, and version 13 adds a top-level error
+ * (KIP-1102).
+ * Errors: The request can fail with INVALID_REQUEST. A topic can fail with UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID
+ * or INVALID_TOPIC_EXCEPTION. A partition can fail with LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND (from version 6) or
+ * REPLICA_NOT_AVAILABLE (only in version 0).
  */
 
 import { CHEAP_ITEMS_PER_STEP, distinctInSteps, runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
@@ -37,9 +40,11 @@ export interface AutoTopicCreation {
   readonly enabled: boolean;
   /**
    * Creates the topics with the broker's defaults, or with their own settings if they are internal. Resolves when the
-   * local image contains the created topics, or after a short wait if no controller responds, because clients retry
-   * anyway. It never rejects: a failure is logged, and the topic stays unknown. The result holds the names that the
-   * file system does not allow, so that clients fail immediately instead of waiting for those topics.
+   * local image contains the created topics. If no controller responds, it resolves after only a short wait, because
+   * clients retry anyway. It never rejects: a failure is logged, and the topic stays unknown.
+   *
+   * The result holds the topic names that the file system does not allow. The response reports an error for those
+   * topics, so that clients fail immediately instead of waiting for them.
    */
   create(topics: readonly string[], context: RequestContext): Promise<ReadonlySet<string>>;
 }
@@ -89,7 +94,7 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
       errorCode: errorCode(error),
       topics: (request.topics ?? []).map((topic) => ({
         errorCode: errorCode(error),
-        // The name is not nullable before v12, so Kafka sends an empty one.
+        // Before version 12 the name cannot be null, so Kafka sends an empty string.
         name: topic.name ?? '',
         topicId: topic.topicId,
       })),
@@ -141,7 +146,10 @@ interface RequestedTopics {
   readonly names: readonly string[];
   /** The unknown topics to create before responding. */
   readonly creatable: readonly string[];
-  /** The responses for the names that the client may not create, followed by those that it may not describe. */
+  /**
+   * The response entries for the topics that the client may not create, followed by the entries for the topics that it
+   * may not describe.
+   */
   readonly denied: readonly ResponseTopic[];
 }
 
@@ -153,7 +161,7 @@ function* requestedTopicsInSteps(
   const names: string[] = [];
   const creatable: string[] = [];
   if (request.topics === null || requestsByTopicId(request)) return { names, creatable, denied: [] };
-  // `checkTopics` has rejected null names.
+  // No name is null here, because `checkTopics` has already rejected such requests.
   const distinct = yield* distinctInSteps(request.topics.map(({ name }) => name!));
   const createsTopics = request.allowAutoTopicCreation && services.autoTopicCreation.enabled;
   if (!createsTopics && !permissions.isEnforced) return { names: distinct, creatable, denied: [] };
@@ -225,7 +233,7 @@ function* respondInSteps(
     topics = topics.concat(missing, denied);
   }
 
-  // Yield before a large response is encoded, which also takes time.
+  // Encoding a large response also takes time, so allow a pause before it starts.
   if (viewpoint.partitionCount >= PARTITIONS_PER_STEP) yield;
   return {
     brokers,

@@ -1,11 +1,13 @@
 /**
  * OffsetCommit, key 8, versions 2-10.
  *
- * v2-4 retention chosen by the client; v6 leader epochs (KIP-320); v7 static members (KIP-345); v8 flexible; v9
- * GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-848); v10 topic ids.
- * Errors: per partition UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, OFFSET_METADATA_TOO_LARGE; for all partitions
- * ILLEGAL_GENERATION, GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID,
- * REBALANCE_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * In versions 2-4, the client can choose the retention time. Version 6 adds leader epochs (KIP-320), version 7 adds
+ * static members (KIP-345), and version 8 is flexible. Version 9 adds GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH
+ * (KIP-848), and version 10 uses topic ids.
+ * Errors: A partition can fail with UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID or OFFSET_METADATA_TOO_LARGE. All
+ * partitions can fail together with ILLEGAL_GENERATION, GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID,
+ * FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or
+ * NOT_COORDINATOR.
  */
 
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';

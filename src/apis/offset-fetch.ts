@@ -1,11 +1,12 @@
 /**
  * OffsetFetch, key 9, versions 1-10.
  *
- * v2 all topics of the group, group-level error; v5 leader epochs (KIP-320); v6 flexible; v7 require stable (KIP-447);
- * v8 several groups (KIP-709); v9 member id and epoch (KIP-848); v10 topic ids. A partition without a committed offset
- * is not an error. It is returned with offset -1 and empty metadata.
- * Errors: UNSTABLE_OFFSET_COMMIT, UNKNOWN_TOPIC_ID, UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH,
- * COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR.
+ * Version 2 can fetch all topics of a group, and adds a group-level error. Version 5 adds leader epochs (KIP-320), and
+ * version 6 is flexible. Version 7 adds the `requireStable` flag (KIP-447), and version 8 accepts several groups
+ * (KIP-709). Version 9 adds the member id and epoch (KIP-848), and version 10 uses topic ids. A partition without a
+ * committed offset is not an error. It is returned with offset -1 and empty metadata.
+ * Errors: The possible errors are UNSTABLE_OFFSET_COMMIT, UNKNOWN_TOPIC_ID, UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH,
+ * COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR.
  */
 
 import type { SliceBudget } from '../base/steps.ts';
@@ -35,8 +36,9 @@ const firstVersionWithGroupError = 2;
 const firstVersionWithGroups = 8;
 const firstVersionWithTopicIds = 10;
 /**
- * The number of groups that are fetched concurrently, because a fetch with `requireStable` may have to wait. Their
- * results count towards the response size limit only after all of these fetches have finished.
+ * The maximum number of groups whose offsets are fetched concurrently. The fetches overlap because a fetch with
+ * `requireStable` may have to wait. Their number is limited because the response size limit is checked only after all
+ * concurrent fetches have finished.
  */
 const concurrentGroups = 32;
 
@@ -61,8 +63,8 @@ export function offsetFetchHandler(
           const fetching = fetchGroup(services, group, request.requireStable, context);
           fetched.push(fetching);
           // A failure is ignored here, because `Promise.all` below reports it. With `requireStable`, the fetch does its
-          // work in a microtask. Awaiting null lets that microtask run, so that the next time budget check includes its
-          // time.
+          // work in a microtask. Awaiting null lets that microtask run before the time budget is checked again, so that
+          // the check accounts for the work.
           const settled = fetching.catch(() => {});
           await (request.requireStable ? null : settled);
         }
@@ -97,8 +99,8 @@ async function fetchGroup(
   const topics: { name: string; topicId: Uuid; partitions: readonly number[] }[] = [];
   for (const topic of group.topics ?? []) {
     const name = useTopicIds ? image.topicsById.get(topic.topicId)?.name : topic.name;
-    // The name is resolved to the current topic's id. This excludes the offsets of an earlier topic of the same name,
-    // which remain if that topic was deleted while the group had no coordinator.
+    // The offsets are looked up with the id of the topic that currently has this name. This excludes the offsets of a
+    // deleted topic of the same name. Such offsets remain if the topic was deleted while the group had no coordinator.
     const topicId = useTopicIds ? topic.topicId : (image.topicsByName.get(topic.name)?.topicId ?? ZERO_UUID);
     if (name === undefined) refused.push(failedTopic(topic, 'UNKNOWN_TOPIC_ID'));
     else if (permissions.allows('DESCRIBE', 'TOPIC', name))

@@ -1,9 +1,9 @@
 /**
  * OffsetForLeaderEpoch, key 23, versions 2-4 (KIP-101, KIP-320).
  *
- * v2 current leader epoch; v3 replica id; v4 flexible.
- * Errors: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
- * KAFKA_STORAGE_ERROR.
+ * Version 2 adds the current leader epoch, version 3 adds the replica id, and version 4 is flexible.
+ * Errors: A partition can fail with UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH,
+ * UNKNOWN_LEADER_EPOCH or KAFKA_STORAGE_ERROR.
  */
 
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
@@ -30,7 +30,7 @@ export function offsetForLeaderEpochHandler(
     access: [perItem('CLUSTER_ACTION', 'CLUSTER'), perItem('DESCRIBE', 'TOPIC')],
 
     handle(request, { permissions }) {
-      // A follower is authorized by ClusterAction on the cluster, and a consumer by Describe on each topic.
+      // A follower needs the ClusterAction permission on the cluster. A consumer needs Describe on each topic.
       const { allowed, denied } = holdsOnCluster(permissions, 'CLUSTER_ACTION')
         ? { allowed: request.topics, denied: [] }
         : splitByAccess(permissions, 'DESCRIBE', 'TOPIC', request.topics, ({ topic }) => topic);

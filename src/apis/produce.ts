@@ -1,20 +1,24 @@
 /**
- * Produce, key 0, versions 3-13. Versions 0-2 are advertised, because old librdkafka requires them, but are rejected.
+ * Produce, key 0, versions 3-13. Versions 0-2 are rejected, but they are advertised because old librdkafka releases
+ * require that.
  *
- * v3 transactional id, message format 2; v5 log start offset; v7 zstd (KIP-110); v8 record errors (KIP-467); v9
- * flexible; v10 current leader (KIP-951); v11, v12 transactions (KIP-890); v13 topic ids (KIP-516).
- * Errors: INVALID_REQUIRED_ACKS, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, INVALID_TOPIC_EXCEPTION, INVALID_RECORD,
- * CORRUPT_MESSAGE, MESSAGE_TOO_LARGE, INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE, OUT_OF_ORDER_SEQUENCE_NUMBER,
- * DUPLICATE_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING,
- * TRANSACTIONAL_ID_AUTHORIZATION_FAILED, NOT_LEADER_OR_FOLLOWER, INVALID_TXN_STATE, TRANSACTION_ABORTABLE,
- * CONCURRENT_TRANSACTIONS (v12), NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT,
- * KAFKA_STORAGE_ERROR.
+ * Version 3 adds the transactional id and message format 2, and version 5 adds the log start offset. Version 7 allows
+ * zstd (KIP-110), version 8 adds errors for individual records (KIP-467), and version 9 is flexible. Version 10 returns
+ * the current leader (KIP-951). Versions 11 and 12 change how transactions are verified (KIP-890), and version 13 uses
+ * topic ids (KIP-516).
+ * Errors: A partition can fail with INVALID_REQUIRED_ACKS, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID,
+ * INVALID_TOPIC_EXCEPTION, INVALID_RECORD, CORRUPT_MESSAGE, MESSAGE_TOO_LARGE, INVALID_TIMESTAMP,
+ * UNSUPPORTED_COMPRESSION_TYPE, OUT_OF_ORDER_SEQUENCE_NUMBER, DUPLICATE_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH,
+ * INVALID_PRODUCER_ID_MAPPING, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, NOT_LEADER_OR_FOLLOWER, INVALID_TXN_STATE,
+ * TRANSACTION_ABORTABLE, CONCURRENT_TRANSACTIONS (from version 12), NOT_ENOUGH_REPLICAS,
+ * NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT or KAFKA_STORAGE_ERROR.
  *
  * Batches are normally appended before `handle` returns, so a connection's requests can be pipelined. The append is
- * deferred if a batch opens a transaction and must be verified by the coordinator (produce-verification.ts), or if a
- * request with several batches uses up its time budget and yields to the event loop. Later requests on the connection
- * then wait until the whole request is appended. A request with acks=0 has no response, so an error is reported by
- * closing the connection.
+ * deferred if a batch opens a transaction and must be verified by the coordinator (produce-verification.ts). It is also
+ * deferred if a request with several batches uses up its time budget and yields to the event loop. In both cases, later
+ * requests on the connection wait until the whole request is appended.
+ *
+ * A request with acks=0 has no response, so an error is reported by closing the connection.
  */
 
 import { runTimeSliced, type SliceBudget, slicesInSteps } from '../base/steps.ts';
@@ -43,7 +47,7 @@ import {
 export interface ProduceServices {
   /** Briefly delays a request for partitions that this broker does not know yet. See new-topic-wait.ts. */
   readonly waitForNewTopics?: (entries: readonly AppendEntry[]) => Promise<void> | undefined;
-  /** Admission control. If it is absent, every batch is admitted. */
+  /** Decides whether the broker has capacity for each batch. If this function is absent, every batch is admitted. */
   readonly admit?: Admit;
   /** Called for each batch that fails, so that the failure can be logged. */
   readonly onBatchRejected?: (batch: RejectedBatch, context: RequestContext) => void;
@@ -70,7 +74,7 @@ const noEntries: readonly AppendEntry[] = [];
 type Appended = EntryResult[] | Promise<EntryResult[]>;
 
 export function produceHandler(services: ProduceServices): Handler<typeof produceRequest, typeof produceResponse> {
-  /** The most recent request of each connection that has not been fully appended yet. */
+  /** For each connection, the most recent request that has not been fully appended yet. */
   const waiting = new WeakMap<ConnectionContext, Promise<unknown>>();
   const firstBatches = new RejectedFirstBatches();
   const holdLaterRequests = (connection: ConnectionContext, appended: Promise<unknown>): void => {
@@ -127,8 +131,8 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
         before === undefined && !(verified instanceof Promise)
           ? append(services, firstBatches, request, context, verified)
           : Promise.all([verified, before]).then(async ([known]) => {
-              // A waiting request starts as soon as the previous one is appended, without passing the connection's time
-              // budget check. The budget is therefore checked here.
+              // This request resumes as soon as the previous request is appended, which bypasses the connection's own
+              // check of the time budget. The budget is therefore checked here.
               if (services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
               return append(services, firstBatches, request, context, known);
             });
@@ -174,8 +178,9 @@ function append(
       onRejected: rewinds ? undefined : (entry, error) => firstBatches.rejected(connection, entry, error),
     });
   if (entries.length <= 1) return [appendSome(entries)];
-  // The size of a batch does not predict how long its append takes. A batch may decompress to a thousand times its
-  // size, or start a new leader epoch, which requires writing files.
+  // Several batches are time-sliced even if they are small, because the size of a batch does not predict how long its
+  // append takes. A batch may decompress to a thousand times its size. It may also start a new leader epoch, which
+  // requires writing files.
   return runTimeSliced(
     context.usage.charged(slicesInSteps(entries, services.timeBudget, appendSome)),
     services.timeBudget,
@@ -198,7 +203,7 @@ function hasTransactionalBatch(request: ProduceRequest): boolean {
   return false;
 }
 
-/** Merges duplicate topics and partitions. For a duplicate partition, the last records win. */
+/** Merges duplicate topics and partitions. If a partition is listed twice, only its last entry is kept. */
 function withoutRepeats(request: ProduceRequest, version: number): ProduceRequest {
   type Partition = Topic['partitionData'][number];
   const { topicData } = request;

@@ -1,10 +1,11 @@
 /**
- * PushTelemetry, key 72, version 0 (KIP-714): receives a client's metrics in OpenTelemetry format. It is advertised
- * only while the metrics endpoint, which exposes them, is enabled.
+ * PushTelemetry, key 72, version 0 (KIP-714): receives a client's metrics in OpenTelemetry format. The metrics endpoint
+ * exposes these metrics, so the API is advertised only while that endpoint is enabled.
  *
- * Errors: INVALID_REQUEST (a reserved instance id, or a push after the terminating one), THROTTLING_QUOTA_EXCEEDED (a
- * push before the interval has passed), UNKNOWN_SUBSCRIPTION_ID (the client must fetch its subscriptions again),
- * UNSUPPORTED_COMPRESSION_TYPE, TELEMETRY_TOO_LARGE, INVALID_RECORD (the metrics cannot be decoded).
+ * Errors: The request fails with INVALID_REQUEST if the instance id is reserved, or if the client has already sent its
+ * terminating push. It fails with THROTTLING_QUOTA_EXCEEDED if the push interval has not passed.
+ * UNKNOWN_SUBSCRIPTION_ID means that the client must fetch its subscriptions again. The other errors are
+ * UNSUPPORTED_COMPRESSION_TYPE, TELEMETRY_TOO_LARGE and INVALID_RECORD (if the metrics cannot be decoded).
  */
 import { errorCode } from '../wire/errors.ts';
 import { pushTelemetryRequest, pushTelemetryResponse } from '../wire/schema/push-telemetry.ts';

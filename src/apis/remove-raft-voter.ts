@@ -1,8 +1,8 @@
 /**
  * RemoveRaftVoter, key 81, version 0 (KIP-853): only the quorum leader handles it, and a broker forwards it.
  *
- * Errors: INCONSISTENT_CLUSTER_ID, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST, UNSUPPORTED_VERSION (kraft.version 0),
- * VOTER_NOT_FOUND, REQUEST_TIMED_OUT.
+ * Errors: The request can fail with INCONSISTENT_CLUSTER_ID, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST,
+ * UNSUPPORTED_VERSION (if kraft.version is 0), VOTER_NOT_FOUND or REQUEST_TIMED_OUT.
  */
 
 import { errorCode } from '../wire/errors.ts';

@@ -1,8 +1,9 @@
 /**
- * RenewDelegationToken, key 39, versions 1-2 (KIP-48). A period that is too long is shortened, not refused.
+ * RenewDelegationToken, key 39, versions 1-2 (KIP-48). If the requested renewal period is too long, it is shortened and
+ * the request succeeds.
  *
- * Errors: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION,
- * DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_EXPIRED, DELEGATION_TOKEN_OWNER_MISMATCH.
+ * Errors: The request can fail with DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED,
+ * UNSUPPORTED_VERSION, DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_EXPIRED or DELEGATION_TOKEN_OWNER_MISMATCH.
  */
 
 import { errorCode } from '../wire/errors.ts';

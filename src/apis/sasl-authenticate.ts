@@ -1,7 +1,9 @@
 /**
  * SaslAuthenticate, key 36, versions 0-2.
  *
- * v1 session lifetime (KIP-368); v2 flexible. Errors: always ILLEGAL_SASL_STATE; see SaslHandshake.
+ * Version 1 adds the session lifetime (KIP-368), and version 2 is flexible. As with SaslHandshake, the requests of a
+ * login are handled by the connection's SaslSession and do not reach this handler.
+ * Errors: A request outside a login always fails with ILLEGAL_SASL_STATE.
  */
 import { errorCode } from '../wire/errors.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../wire/schema/sasl-authenticate.ts';

@@ -1,12 +1,13 @@
 /**
  * TxnOffsetCommit, key 28, versions 0-5: commits offsets that take effect when the producer's transaction commits.
  *
- * v2 leader epochs; v3 the consumer's member id and generation (KIP-447), flexible; v4 TRANSACTION_ABORTABLE; v5
- * implicitly adds the group's partition to the transaction (KIP-890).
- * Errors: per partition UNKNOWN_TOPIC_OR_PARTITION, OFFSET_METADATA_TOO_LARGE; for all partitions INVALID_GROUP_ID,
- * ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, INVALID_PRODUCER_ID_MAPPING,
- * INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE or (v4) TRANSACTION_ABORTABLE, CONCURRENT_TRANSACTIONS,
- * COORDINATOR_LOAD_IN_PROGRESS (COORDINATOR_NOT_AVAILABLE before v2), COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ * Version 2 adds leader epochs. Version 3 is flexible, and adds the consumer's member id and generation (KIP-447).
+ * Version 4 adds TRANSACTION_ABORTABLE. Version 5 implicitly adds the group's partition to the transaction (KIP-890).
+ * Errors: A partition can fail with UNKNOWN_TOPIC_OR_PARTITION or OFFSET_METADATA_TOO_LARGE. All partitions can fail
+ * together with INVALID_GROUP_ID, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID,
+ * INVALID_PRODUCER_ID_MAPPING, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, TRANSACTION_ABORTABLE (from version 4),
+ * CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS (COORDINATOR_NOT_AVAILABLE before version 2),
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import {
@@ -150,7 +151,8 @@ async function verify(
   } else {
     error = (await services.transactionsAnywhere.verifyPartitions(input))[0]?.error ?? 'UNKNOWN_SERVER_ERROR';
   }
-  // PRODUCER_FENCED is fatal to a producer. INVALID_PRODUCER_EPOCH lets it abort and continue (KIP-588).
+  // PRODUCER_FENCED is replaced because it is fatal to a producer. After INVALID_PRODUCER_EPOCH, the producer can abort
+  // the transaction and continue (KIP-588).
   if (error === 'PRODUCER_FENCED') return 'INVALID_PRODUCER_EPOCH';
   const unknown = error === 'TRANSACTION_ABORTABLE' && apiVersion < firstVersionThatKnowsAbortable;
   // Old producers treat inter-broker errors such as NETWORK_EXCEPTION as fatal, so those are translated.

@@ -1,7 +1,7 @@
 /**
  * UnregisterBroker, key 64, version 0 (KIP-631).
  *
- * Errors: BROKER_ID_NOT_REGISTERED.
+ * Errors: The request can fail with BROKER_ID_NOT_REGISTERED.
  */
 
 import { errorCode } from '../wire/errors.ts';

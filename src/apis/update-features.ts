@@ -1,8 +1,9 @@
 /**
  * UpdateFeatures, key 57, versions 0-2 (KIP-584).
  *
- * v1 upgrade types, validate only (KIP-778); v2 a single error instead of per-feature results (KIP-1022).
- * Errors: INVALID_UPDATE_VERSION.
+ * Version 1 adds upgrade types and the `validateOnly` flag (KIP-778). Version 2 returns a single error instead of one
+ * result per feature (KIP-1022).
+ * Errors: The request can fail with INVALID_UPDATE_VERSION.
  */
 
 import type { UpgradeType } from '../controller/feature-control.ts';

@@ -2,8 +2,8 @@
  * UpdateRaftVoter, key 82, version 0 (KIP-853): a voter reports its endpoints and its supported kraft.version range to
  * the leader.
  *
- * Errors: INCONSISTENT_CLUSTER_ID, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST,
- * VOTER_NOT_FOUND, REQUEST_TIMED_OUT.
+ * Errors: The request can fail with INCONSISTENT_CLUSTER_ID, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
+ * NOT_LEADER_OR_FOLLOWER, INVALID_REQUEST, VOTER_NOT_FOUND or REQUEST_TIMED_OUT.
  */
 
 import { type ErrorName, errorCode } from '../wire/errors.ts';
@@ -55,7 +55,7 @@ export function updateRaftVoterHandler(
       });
       return responseOf(error);
     },
-    // An unauthorized caller does not learn the leader's address.
+    // The response to an unauthorized caller must not reveal the leader's address.
     failed: (_request, error) => (ACCESS_ERRORS.includes(error) ? { errorCode: errorCode(error) } : responseOf(error)),
   };
 }

@@ -1,9 +1,10 @@
 /**
  * Vote, key 52, versions 0-2.
  *
- * v1 directory ids and endpoints (KIP-853); v2 pre-vote (KIP-996).
- * Errors: INCONSISTENT_CLUSTER_ID, INVALID_REQUEST (a partition other than the metadata log); per partition
- * FENCED_LEADER_EPOCH, INVALID_VOTER_KEY, INVALID_REQUEST (a last epoch or offset that the candidate cannot have).
+ * Version 1 adds directory ids and endpoints (KIP-853), and version 2 adds pre-votes (KIP-996).
+ * Errors: The request can fail with INCONSISTENT_CLUSTER_ID, or with INVALID_REQUEST if it names a partition other than
+ * the metadata log. The partition can fail with FENCED_LEADER_EPOCH, INVALID_VOTER_KEY or INVALID_REQUEST (if the
+ * candidate reports an impossible last epoch or offset).
  */
 
 import type { VoteRequest } from '../raft/raft-message.ts';
@@ -37,7 +38,7 @@ export function voteHandler(services: QuorumServices): Handler<typeof voteReques
   };
 }
 
-/** A candidate's epoch is higher than the last epoch in its log. In a pre-vote the two may be equal. */
+/** A candidate's epoch must be higher than the last epoch in its log. In a pre-vote, the two epochs may be equal. */
 function isPossible({ preVote, epoch, lastEpoch, lastEpochEndOffset }: VoteRequest): boolean {
   return lastEpoch >= 0 && lastEpochEndOffset >= 0 && (preVote ? lastEpoch <= epoch : lastEpoch < epoch);
 }

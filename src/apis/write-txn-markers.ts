@@ -2,10 +2,10 @@
  * WriteTxnMarkers, key 27, versions 1-2: sent by transaction coordinators, and by `kafka-transactions abort` to end a
  * hanging transaction.
  *
- * v1 flexible; v2 the transaction.version of the marker's producer.
- * Errors: INVALID_REQUEST (a marker without a valid producer id); per partition UNKNOWN_TOPIC_OR_PARTITION,
- * NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS, REQUEST_TIMED_OUT, INVALID_PRODUCER_EPOCH,
- * TRANSACTION_COORDINATOR_FENCED, KAFKA_STORAGE_ERROR.
+ * Version 1 is flexible. Version 2 adds the transaction.version of each marker's producer.
+ * Errors: The request fails with INVALID_REQUEST if a marker has no valid producer id. A partition can fail with
+ * UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS, REQUEST_TIMED_OUT, INVALID_PRODUCER_EPOCH,
+ * TRANSACTION_COORDINATOR_FENCED or KAFKA_STORAGE_ERROR.
  */
 
 import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
@@ -51,8 +51,8 @@ export function writeTxnMarkersHandler(
       ) {
         throw new KafkaError('CLUSTER_AUTHORIZATION_FAILED');
       }
-      // A marker without a valid producer id and epoch would end no transaction, and would add an invalid entry to the
-      // partition's producer state.
+      // A marker without a valid producer id and epoch is rejected. It would not end any transaction, and it would add
+      // an invalid entry to the partition's producer state.
       if (request.markers.some(({ producerId, producerEpoch }) => producerId === NO_PRODUCER_ID || producerEpoch < 0)) {
         throw new KafkaError('INVALID_REQUEST', 'A transaction marker needs a producer id and a producer epoch');
       }

@@ -24,7 +24,7 @@ export interface BrokerLifecycleOptions {
   readonly registration: BrokerRegistration;
   /** The offset of the last record in this broker's metadata image. */
   readonly metadataOffset: () => Offset;
-  /** Whether, according to this broker's image, no other broker could take over its partitions. */
+  /** Whether this broker's metadata image shows that no other broker could take over its partitions. */
   readonly isLast: () => boolean;
   /** `broker.heartbeat.interval.ms` */
   readonly heartbeatIntervalMs: number;
@@ -51,7 +51,7 @@ const fatalErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'UNSUPPORTED_VERSION',
 ]);
 
-/** A response from a remote controller has only an error code, so the explanations are added here. */
+/** An explanation for each registration error. A remote controller's response has an error code but no message. */
 const explanations: ReadonlyMap<ErrorName, string> = new Map<ErrorName, string>([
   [
     'DUPLICATE_BROKER_REGISTRATION',
@@ -79,7 +79,7 @@ export class BrokerLifecycle {
     this.#options = options;
   }
 
-  /** It is -1 until the broker is registered. */
+  /** The epoch that the controller assigned to this broker, or -1 until the broker is registered. */
   get brokerEpoch(): BrokerEpoch {
     return this.#brokerEpoch;
   }
@@ -94,7 +94,8 @@ export class BrokerLifecycle {
     let reason = 'no controller is active';
     while (clock.monotonicMs() < registrationTime.untilMs && !this.#stopped) {
       try {
-        // This broker holds the directory locks, so a local controller knows that no earlier incarnation is running.
+        // This broker holds the log directory locks, so no earlier incarnation of it can be running. `replaces` tells a
+        // controller in this process that it may replace the earlier registration.
         const registered = await channel.registerBroker(registration, { replaces: true });
         if (!('error' in registered)) {
           this.#brokerEpoch = registered.brokerEpoch;
@@ -115,8 +116,8 @@ export class BrokerLifecycle {
   }
 
   /**
-   * Registers again after a metadata.version upgrade that lets the controller store more about a broker. The broker's
-   * epoch and state do not change.
+   * Registers the broker again after an upgrade to a metadata.version that can store more registration fields. The
+   * broker's epoch and state do not change.
    */
   async registerAgain(): Promise<void> {
     if (this.#isRegisteringAgain) return;

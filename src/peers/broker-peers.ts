@@ -1,9 +1,9 @@
 /**
  * Connections to other brokers, one per broker and purpose. Each is opened on first use and reopened if the broker's
  * address changes.
- *
  * Transaction verification and marker writes use separate connections. A broker processes the requests of a connection
- * in order, and marker writes wait for replication. On a shared connection they would delay verifications, and with
+ * in order, and marker writes wait for replication. On a shared connection, marker writes would therefore delay
+ * verifications, and the producers that are waiting for those verifications.
  * them the producers.
  */
 import type { MetadataImage } from '../metadata/metadata-image.ts';

@@ -1,7 +1,11 @@
 /**
- * Keeps an idle "presence" connection from this broker to every other voter of the quorum, which shows the voter that
- * this broker is alive. Heartbeats go only to the active controller. Without presence connections, a newly elected
- * controller could not tell a killed broker from a live broker whose advertised port is unreachable (broker-watch.ts).
+ * Keeps an idle "presence" connection from this broker to every other voter of the quorum. The open connection shows
+ * the voter that this broker is alive.
+ *
+ * Heartbeats cannot serve this purpose, because they go only to the active controller. Without presence connections, a
+ * newly elected controller could not tell a killed broker from a live broker whose advertised port is unreachable
+ * (broker-watch.ts).
+ *
  * Each connection carries one ApiVersions request, whose client id identifies this broker incarnation. Apache Kafka's
  * controllers ignore the client id.
  */
@@ -19,7 +23,7 @@ export interface BrokerPresenceOptions {
   readonly timer: Timer;
 }
 
-/** A lost connection is reopened after at most this long. */
+/** The interval between connection checks. A lost connection is reopened at the next check. */
 export const PRESENCE_CHECK_MS = 200;
 /**
  * The check interval if this node is the only voter. There are then no connections to maintain, and the check only
@@ -67,7 +71,7 @@ export class BrokerPresence {
   }
 }
 
-/** Returns the voter's endpoint for this listener, or else its first one. */
+/** Returns the voter's endpoint for this listener. If there is none, returns the voter's first endpoint. */
 export function controllerEndpoint({ endpoints }: Voter, listenerName: string): VoterEndpoint | null {
   return endpoints.find(({ name }) => name === listenerName) ?? endpoints[0] ?? null;
 }

@@ -3,13 +3,13 @@
  * connection to every broker's advertised port. When a process ends, the kernel closes all its sockets and refuses new
  * connections, so a broker counts as down only when both of these hold:
  *
- * 1. Its port, which accepted a connection before, refuses one.
- * 2. The connections that this incarnation opened to this controller have all closed (broker-connections.ts). If it has
- *    opened none yet and its node is a voter, that node's controller port must refuse connections too.
+ * 1. The broker's port refuses a connection, although it accepted one earlier.
+ * 2. All connections that this broker incarnation opened to this controller have closed (broker-connections.ts). If the
+ *    broker has not opened any yet and its node is a voter, that node's controller port must refuse connections too.
  *
- * Either sign alone has harmless causes: a proxy in front of the port restarts, or a connection is reset. A broker that
- * is slow, paused or partitioned, or whose machine lost power, shows neither sign, and is fenced only when its session
- * expires.
+ * Either condition alone can have a harmless cause, such as a restart of a proxy in front of the port, or a connection
+ * reset. Neither condition holds if a broker is slow, paused or partitioned, or if its machine has lost power. Such a
+ * broker is fenced only when its session expires.
  *
  * A listener that requires authentication closes connections that do not authenticate in time. A node that is both
  * broker and controller authenticates with its broker credentials. A controller-only node has no credentials for that
@@ -85,7 +85,7 @@ export class BrokerWatch {
     }
   }
 
-  /** Whether the broker's port refuses connections, so that it could not take over a partition now. */
+  /** Whether the broker's port refuses connections, which means that the broker cannot take over a partition. */
   isRefusing(brokerId: number): boolean {
     return this.#watched.get(brokerId)?.isRefusing === true;
   }
@@ -136,9 +136,11 @@ class WatchedBroker {
 
   /**
    * Called when a connection from the broker to this controller closes. If the broker's port was already refusing
-   * connections, the two events may be unrelated, so the broker gets time to reconnect before it is reported as down. A
-   * broker without a presence connection reconnects only for its next heartbeat, and this controller does not know its
-   * heartbeat interval. Such a broker is therefore fenced only if its session expires.
+   * connections, the two events may be unrelated, so the broker gets time to reconnect before it is reported as down.
+   *
+   * A broker without a presence connection reconnects only for its next heartbeat. This controller does not know that
+   * broker's heartbeat interval, so it cannot tell how long to wait. In this case, the broker is fenced only if its
+   * session expires.
    */
   connectionClosed(kind: BrokerConnection['kind']): void {
     if (kind === 'presence') this.#lostPresence = true;

@@ -1,10 +1,12 @@
 import { microtask } from '../base/microtask.ts';
 
 /**
- * Coalesces items into batched requests to other brokers. Pipelining these requests would gain nothing, because the
- * responses wait for replication and a broker processes a connection's requests in order. Each broker therefore has one
- * request in flight, and items that arrive meanwhile go into the next request. If a request gets no response, the items
- * that are queued for the next request fail too, because they have been waiting for the same unresponsive broker.
+ * Coalesces items into batched requests to other brokers. At most one request is in flight to each broker, and items
+ * that arrive meanwhile go into the next request. Pipelining would gain nothing, because the responses wait for
+ * replication and a broker processes a connection's requests in order.
+ *
+ * If a request gets no response, the items that are queued for the next request fail too, because they have been
+ * waiting for the same unresponsive broker.
  */
 export interface CoalescedRequestsOptions<Item, Result> {
   /**

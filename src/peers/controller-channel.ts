@@ -1,9 +1,9 @@
 /**
- * A broker's channel to the active controller. It calls the controller directly if that is in this process, and uses a
- * connection otherwise. Arguments and results are the same in both cases.
+ * A broker's channel to the active controller. If the active controller is in this process, the channel calls it
+ * directly. Otherwise the channel uses a network connection. Arguments and results are the same in both cases.
  *
- * Methods reject with NOT_CONTROLLER if no controller is known or it has just resigned, and with NodeUnavailableError
- * if it is unreachable. Callers retry.
+ * Methods reject with NOT_CONTROLLER if no active controller is known or the controller has just resigned. They reject
+ * with NodeUnavailableError if the controller is unreachable. In both cases, the caller must retry.
  */
 import type { BrokerRegistration } from '../controller/broker-control.ts';
 import type { CommandTable } from '../controller/commands.ts';
@@ -151,8 +151,8 @@ export class ControllerChannel {
   }
 
   /**
-   * Closes the connection if the active controller has changed, which fails the pending requests. A paused or
-   * partitioned former controller would otherwise block the broker's heartbeats until its session expires.
+   * Closes the connection if the active controller has changed, which fails the pending requests. Otherwise, a former
+   * controller that is paused or partitioned would block the broker's heartbeats until the broker's session expired.
    */
   controllerChanged(): void {
     const known = this.#connection;
@@ -185,8 +185,8 @@ export class ControllerChannel {
 }
 
 /**
- * Converts a response's error code to a failure, or to null on success. Throws for NOT_CONTROLLER, because that error
- * does not reject the request itself: the caller should retry with the new controller.
+ * Converts a response's error code to a failure, or to null on success. NOT_CONTROLLER is thrown instead of returned,
+ * because it does not mean that the request is invalid. The caller should retry with the new controller.
  */
 function failureOf({ errorCode }: { readonly errorCode: number }): ControlFailure | null {
   const error: ErrorName = errorName(errorCode);

@@ -1,7 +1,8 @@
 /**
- * Reports a broker's log directories to the controller (KIP-858, KIP-1066): replica assignments, failed directories and
- * cordoned directories. Reports are kept until the controller accepts them. One request is in flight at a time, with
- * the latest assignment of each replica. Failures are sent first, because they can trigger leader elections.
+ * Reports a broker's log directories to the controller (KIP-858, KIP-1066). The reports cover replica assignments,
+ * failed directories and cordoned directories, and are kept until the controller accepts them. One request is in flight
+ * at a time, and only the latest assignment of each replica is sent. Failed directories are reported first, because
+ * they can trigger leader elections.
  */
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
@@ -52,7 +53,7 @@ interface PendingAssignment extends DirectoryAssignment {
 }
 
 const RETRY_MS = 1000;
-/** Apache Kafka uses the same limit. */
+/** The maximum number of assignments in one AssignReplicasToDirs request. Apache Kafka uses the same limit. */
 const ASSIGNMENTS_PER_REQUEST_MAX = 2250;
 
 export class DirectoryReports {
@@ -118,7 +119,7 @@ export class DirectoryReports {
   }
 
   failed(directoryId: Uuid): void {
-    // A directory that failed before its id could be read was never registered.
+    // If a directory failed before its id could be read, it was never registered, so there is nothing to report.
     if (directoryId === ZERO_UUID) return;
     const { timer, failureTimeoutMs, onFailureUnreported } = this.#options;
     const deadline = timer.schedule(failureTimeoutMs, () => onFailureUnreported(directoryId));

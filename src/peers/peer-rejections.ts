@@ -1,7 +1,7 @@
 /**
- * Logs a warning when security settings make another node reject this node, or make this node reject another node.
- * Callers keep retrying, because the other node's configuration may still be corrected. Without this warning, a wrong
- * password would therefore be indistinguishable from a node that is down.
+ * Logs a warning when security settings make another node reject this node, or make this node reject another node. The
+ * rejected requests are retried, because the other node's configuration may still be corrected. Without this warning, a
+ * wrong password would look the same as a node that is down.
  */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -11,7 +11,7 @@ export interface PeerRejection {
   readonly address: NodeAddress;
   /** The failure, as the other node or the TLS library described it. */
   readonly reason: string;
-  /** What to check, with the names of the settings. */
+  /** Advice for the operator, which names the settings to check. */
   readonly advice: string;
 }
 

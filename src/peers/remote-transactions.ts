@@ -1,6 +1,6 @@
 /**
- * Routes a broker's transaction verification (KIP-890) to the coordinator of the transactional id. That is either in
- * this process or on the broker that leads the id's partition of `__transaction_state`.
+ * Routes a broker's transaction verification (KIP-890) to the coordinator of the transactional id. The coordinator is
+ * the broker that leads the id's partition of `__transaction_state`, which may be this broker.
  */
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { type ErrorName, errorName } from '../wire/errors.ts';
@@ -14,7 +14,7 @@ export type TransactionVerifier = Pick<TransactionCoordinator, 'addPartitions' |
 export interface RemoteTransactionsOptions {
   readonly brokerId: number;
   readonly local: TransactionVerifier;
-  /** Returns the leader of the id's partition, or -1 if it has none. */
+  /** Returns the leader of the transactional id's `__transaction_state` partition, or -1 if it has no leader. */
   readonly coordinatorOf: (transactionalId: string) => number;
   readonly peers: Pick<BrokerPeers, 'clientOf'>;
 }
@@ -60,8 +60,8 @@ export class RemoteTransactions implements TransactionVerifier {
 
   /**
    * Returns the broker id of the remote coordinator. Returns null if this broker is the coordinator, or if no
-   * coordinator is known. The caller then asks the local coordinator, which returns the right error if it does not own
-   * the id.
+   * coordinator is known. The caller then asks the local coordinator, which returns the appropriate error if it is not
+   * responsible for the transactional id.
    */
   #remoteCoordinator({ transactionalId }: Producer): number | null {
     const { coordinatorOf, brokerId } = this.#options;
@@ -70,9 +70,9 @@ export class RemoteTransactions implements TransactionVerifier {
   }
 
   #resultsOf(coordinator: number, verification: Verification): Promise<Verified> {
-    // An id that arrived as invalid UTF-8 can be too long to send, because each invalid byte is re-encoded as three
-    // bytes. No producer can have initialized such an id. Do not send it, because the encoding error would also fail
-    // the other transactions in the same request.
+    // A transactional id that arrived as invalid UTF-8 can be too long to send, because each invalid byte is re-encoded
+    // as three bytes. Such an id cannot belong to an initialized producer. It is not sent, because the encoding error
+    // would also fail the other transactions in the same request.
     const isSendable = Buffer.byteLength(verification.producer.transactionalId) <= MAX_STRING_BYTES;
     return isSendable
       ? this.#requests.send(coordinator, verification)

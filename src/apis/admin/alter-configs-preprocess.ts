@@ -50,7 +50,7 @@ export const repeatedResourceProblem: Problem = invalidRequest(
   'The request lists this resource more than once. List it once.',
 );
 
-/** Checks for duplicate keys, and for a null value in a change for which `needsValue` returns true. */
+/** Returns a problem if a key is listed twice, or if a change that `needsValue` selects has a null value. */
 export function configsProblem<T extends NamedValue>(
   configs: readonly T[],
   needsValue: (config: T) => boolean,

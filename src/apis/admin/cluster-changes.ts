@@ -1,7 +1,7 @@
 /**
- * Sends topic creations (automatic, internal and startup topics) and clients' config changes to the active controller,
- * whether that is local or remote. As in Kafka, a remote controller authorizes the client that caused a change. If no
- * client caused the change, the controller authorizes this broker.
+ * Sends topic creations and clients' config changes to the active controller, which may be local or remote. The topics
+ * are auto-created topics, internal topics, and topics that are created at startup. As in Kafka, a remote controller
+ * authorizes the client that caused a change. If no client caused the change, the controller authorizes this broker.
  */
 
 import type { Timer } from '../../base/clock.ts';

@@ -1,4 +1,4 @@
-/** The controller operations that brokers call. They reject with NOT_CONTROLLER on a standby controller. */
+/** The controller operations that are available to brokers. A standby controller rejects them with NOT_CONTROLLER. */
 import type { Controller } from '../../controller/controller.ts';
 
 export type ControllerOfBrokers = Pick<

@@ -9,7 +9,10 @@ import type { TopicController } from './topic-controller.ts';
 
 export interface InternalTopicSettings {
   readonly numPartitions: number;
-  /** This is evaluated on each attempt, because the developer profile adapts the factor to the number of brokers. */
+  /**
+   * Returns the replication factor. It is called for each creation attempt, because the developer profile adapts the
+   * replication factor to the number of brokers.
+   */
   readonly replicationFactor: () => number;
   readonly configs: Readonly<Record<string, string>>;
 }

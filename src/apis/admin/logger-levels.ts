@@ -1,6 +1,6 @@
 /**
- * Dynamic log levels (KIP-412): the logger interface that IncrementalAlterConfigs and DescribeConfigs use, and the
- * rules for changing a level. The loggers are `root` and one per source folder.
+ * Implements dynamic log levels (KIP-412). This module defines the logger interface that IncrementalAlterConfigs and
+ * DescribeConfigs use, and the rules for changing a level. There is a `root` logger, and one logger per source folder.
  */
 import { configOperation } from '../../config/incremental-configs.ts';
 import type { ErrorName } from '../../wire/errors.ts';

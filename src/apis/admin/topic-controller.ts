@@ -19,14 +19,14 @@ export interface TopicError {
 
 /** Waits until this broker's metadata reflects topics that a remote controller has just created or deleted. */
 export interface TopicVisibility {
-  /** Resolves when `isShown` is true for the image that responses are built from, or after a timeout. */
+  /** Resolves when `isShown` returns true for this broker's metadata image, or after a timeout. */
   untilVisible(isShown: (image: MetadataImage) => boolean): Promise<void>;
 }
 
 /**
- * Each command resolves when its records are committed *and* its effect is visible on this broker, or `timeoutMs` has
- * passed. Visible means that the leaders of new partitions serve requests, and that no response lists a deleted topic.
- * A command that fails as a whole (no controller, timeout) rejects with a KafkaError.
+ * Each command resolves when its records are committed *and* its effect is visible on this broker. It waits no longer
+ * than `timeoutMs`. A new partition is visible when its leader serves requests, and a deletion is visible when no
+ * response lists the topic. A command that fails as a whole (no controller, timeout) rejects with a KafkaError.
  */
 export interface TopicController {
   /** Returns one result per topic, in the order of `topics`. Each result lists the configs as Kafka does. */
@@ -50,7 +50,7 @@ export interface TopicController {
     context: RequestContext,
   ): Promise<ReadonlyMap<Uuid, TopicError>>;
 
-  /** One result per topic name. */
+  /** Returns one result per topic name. */
   createPartitions(
     command: {
       readonly topics: readonly CreatePartitionsTopic[];

@@ -1,4 +1,4 @@
-/** Connects the topic APIs to the controller, and creates topics automatically when a client names them. */
+/** Connects the topic APIs to the controller, and auto-creates the unknown topics that clients request. */
 
 import type { Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -52,13 +52,13 @@ export interface AutoTopicsOptions {
 }
 
 /**
- * This timeout is short because automatic creation delays the whole Metadata response, including the existing topics,
- * and the client waits only for its `request.timeout.ms`.
+ * How long a Metadata request waits for topics to be auto-created. The timeout is short because the wait delays the
+ * whole response, including the existing topics, and the client gives up after its `request.timeout.ms`.
  */
 const CREATION_TIMEOUT_MS = 2000;
 const LOGGED_TOPICS_MAX = 10;
 
-/** Creates topics with the broker's defaults when a client names them. */
+/** Auto-creates the unknown topics that a client requests, using the broker's default settings. */
 export class AutoTopics implements AutoTopicCreation {
   readonly #options: AutoTopicsOptions;
 
@@ -75,8 +75,9 @@ export class AutoTopics implements AutoTopicCreation {
     try {
       await withinTimeout(timer, CREATION_TIMEOUT_MS, () => this.#create(topics, context));
     } catch (error) {
-      // The Metadata response lists the topics that exist, and the client asks again for the others. If the controller
-      // rejected a topic, an event that names the setting involved has already been logged, so debug level is enough.
+      // The failure does not fail the Metadata request: the response lists the topics that exist, and the client asks
+      // again for the others. If the controller rejected a topic, the rejection has already been logged with the
+      // relevant setting, so debug level is enough here.
       const level = error instanceof TopicCreationError && !isRetriable(error) ? 'debug' : 'warn';
       logger[level]('topics could not be created automatically', {
         topics: topics.slice(0, LOGGED_TOPICS_MAX),
@@ -128,7 +129,7 @@ export async function createMissingTopics(
   const results = await changes.createTopics({ topics, validateOnly: false, ...options });
   for (const { name = '', errorCode = 0, errorMessage } of results) {
     const error = errorName(errorCode);
-    // Two clients may name the same new topic at the same time.
+    // TOPIC_ALREADY_EXISTS is not a failure, because two clients may request the same new topic at the same time.
     if (error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS') {
       throw new TopicCreationError(name, error, errorMessage ?? error);
     }

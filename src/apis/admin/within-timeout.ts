@@ -2,8 +2,8 @@ import type { Timer } from '../../base/clock.ts';
 import { KafkaError } from '../../wire/errors.ts';
 
 /**
- * Runs a command with a timeout. As in Kafka, the command does not start if the timeout is not positive, and it keeps
- * running after the timeout has expired.
+ * Runs a command with a timeout. As in Kafka, the command does not start if the timeout is zero or negative. A command
+ * that has started is not cancelled when the timeout expires.
  */
 export function withinTimeout<T>(timer: Timer, timeoutMs: number, command: () => Promise<T>): Promise<T> {
   if (timeoutMs <= 0) return Promise.reject(new KafkaError('REQUEST_TIMED_OUT'));

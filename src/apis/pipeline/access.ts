@@ -1,8 +1,8 @@
 /**
  * Declares the permissions that a handler requires of its caller. The `access` field is mandatory, so a handler without
- * a declaration does not compile. Dispatch enforces the requirements that apply to the whole request before the handler
- * runs. Requirements that reject or hide individual items of a request are declared here too, but the handler checks
- * those through `context.permissions`.
+ * a declaration does not compile. If a requirement applies to the whole request, the dispatcher enforces it before the
+ * handler runs. If a requirement applies to individual items of a request, it is declared in the same way, but the
+ * handler must check it through `context.permissions`, and then reject or hide the item.
  */
 import {
   AUTHORIZATION_ERRORS,
@@ -18,8 +18,8 @@ export interface Requirement<Request> {
   readonly operation: Operation;
   readonly type: ResourceType;
   /**
-   * Returns the resource on which the whole request depends, or null if the requirement does not apply to this request.
-   * This function is omitted if the handler checks the requirement itself.
+   * Returns the name of the resource that must be authorized for the whole request, or null if the requirement does not
+   * apply to this request. This function is omitted if the handler checks the requirement itself.
    */
   readonly resourceOf?: (request: Request, apiVersion: number) => string | null;
 }

@@ -2,19 +2,20 @@
  * Enforces client quotas (KIP-13, 55, 124, 219, 599). This module finds the quota that applies to a request, records
  * the usage, and computes the throttle time.
  *
- * A request is subject to the quota of the first entity in this list that has one. All clients that match the entity
- * share its quota. Where parentheses follow, each distinct user or client id named there gets a separate allowance:
+ * A request is subject to the quota of the first entity in the following list that has a quota. All clients that match
+ * the entity share that quota, except where the list says that usage is tracked separately.
  * 1. user and client id
- * 2. user and default client id (client id)
+ * 2. user and default client id (tracked separately for each client id)
  * 3. user
- * 4. default user and client id (user)
- * 5. default user and default client id (both)
- * 6. default user (user)
+ * 4. default user and client id (tracked separately for each user)
+ * 5. default user and default client id (tracked separately for each pair of user and client id)
+ * 6. default user (tracked separately for each user)
  * 7. client id
- * 8. default client id (client id)
+ * 8. default client id (tracked separately for each client id)
  *
- * The user is the name of the authenticated principal: the owner for a delegation token, and the original client for a
- * forwarded request. Clients without a quota are not measured. Each kind of quota has its own table.
+ * The user is the name of the authenticated principal. For a delegation token, that is the token's owner. For a
+ * forwarded request, it is the original client. The usage of clients without a quota is not measured. Each kind of
+ * quota has its own `QuotaTable`.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { MutationQuota } from '../../controller/mutation-quota.ts';
@@ -103,8 +104,9 @@ export class ClientQuotas {
   }
 
   /**
-   * With `strict`, mutations are rejected while the quota is exceeded. Older request versions have no error code for
-   * that, so their mutations are applied and the client is only throttled.
+   * Returns the controller mutation quota for a request. With `strict`, mutations are rejected while the quota is
+   * exceeded. Older request versions have no error code for such a rejection, so their mutations are applied and the
+   * client is only throttled.
    */
   mutations(context: RequestContext, strict: boolean): RequestMutationQuota {
     const { clock } = this.#options;
@@ -126,7 +128,7 @@ export class ClientQuotas {
   }
 }
 
-/** Used for requests from other nodes, to which client quotas do not apply. */
+/** A quota that never throttles. It is used for requests from other nodes, which are exempt from client quotas. */
 export const noTimeQuota: TimeQuota = { measuresTime: false, chargeTime: () => 0 };
 
 class Mutations implements RequestMutationQuota {
@@ -166,8 +168,8 @@ interface Quota<Usage> {
 }
 
 /**
- * Names are truncated to this length when they are used as keys for usage, because a client id or a user name may be
- * many kilobytes long.
+ * The maximum length of a user name or client id in a key of the usage table. A name may be many kilobytes long, so
+ * longer names are truncated to bound memory use.
  */
 const NAME_LENGTH_MAX = 1000;
 const ABSENT = '';
@@ -175,7 +177,7 @@ const ABSENT = '';
 const DEFAULT = '<';
 const SEPARATOR = '|';
 
-/** The quotas of one kind by entity, and the usage of the clients that they apply to. */
+/** Holds one kind of quota: the limit of each entity, and the measured usage of the clients that have a limit. */
 class QuotaTable<Usage extends { readonly lastEventMs: number }> {
   readonly #key: string;
   #limits = new Map<string, number>();
@@ -226,7 +228,10 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
     );
   }
 
-  /** Returns an entity's limit, with the usage that is tracked for `user` and `client`. */
+  /**
+   * Looks up the limit of the entity that `entityUser` and `entityClient` identify, and returns null if it has none.
+   * Otherwise returns the limit together with the usage tracker for `user` and `client`.
+   */
   #quota(entityUser: string, entityClient: string, user: string, client: string, nowMs: number): Quota<Usage> | null {
     const limit = this.#limits.get(entityKey(entityUser, entityClient));
     if (limit === undefined) return null;
@@ -235,7 +240,7 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
   }
 }
 
-/** Returns the entity's name for this entity type, or '' if it has no part of that type. */
+/** Returns the name of the entity's user or client id, as selected by `entityType`, or '' if the entity has none. */
 function nameOf(entity: readonly QuotaEntityPart[], entityType: string): string {
   const part = entity.find((each) => each.entityType === entityType);
   if (part === undefined) return ABSENT;

@@ -10,8 +10,8 @@
  * - A synchronous handler's response is returned synchronously, unless the message is large enough to be decoded or
  *   encoded in time slices (large-messages.ts).
  * - A request that fails with an unexpected exception is logged with its content.
- * - The throttle time in a response is the larger of two values: the one from the handler's own quota, and the one from
- *   the request time quota. `net` mutes the connection for that long.
+ * - The throttle time in a response is the larger of the time that the handler set and the time that the request time
+ *   quota imposes. The network layer (`net`) mutes the connection for that long.
  */
 
 import { inspect } from 'node:util';
@@ -45,7 +45,7 @@ import type { ResponseObserver } from './response-observer.ts';
 /** A handler with its message types hidden behind `serve`, so that all handlers fit in one table. */
 export interface Api {
   readonly apiKey: number;
-  /** `Produce`, `Fetch`, … */
+  /** The name of the API, such as `Produce` or `Fetch`. */
   readonly name: string;
   readonly versions: VersionRange;
   readonly advertised: VersionRange;
@@ -91,7 +91,7 @@ export interface DispatchOptions {
   readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
   /** The event-loop time budget for handling requests, which is used to time-slice very large messages. */
   readonly timeBudget?: SliceBudget;
-  /** Called when an assertion fails in a handler. The node should stop. */
+  /** Called when an assertion fails in a handler. The callback should stop the node. */
   readonly onBrokenInvariant?: (error: AssertionError) => void;
 }
 
@@ -99,7 +99,7 @@ const UNEXPECTED_ERROR_MESSAGE = "The request failed with an internal error. See
 const HEADER_START_BYTES = 8;
 const LOGGED_REQUEST_LENGTH = 2000;
 
-/** Returns the function that `net` calls with each frame. That function neither throws nor rejects. */
+/** Returns the function that the network layer calls with each frame. That function neither throws nor rejects. */
 export function createDispatch(
   options: DispatchOptions,
 ): (frame: Buffer, connection: ConnectionContext) => Reply | Promise<Reply> {
@@ -330,7 +330,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
       const { timeBudget } = dependencies;
       let body: ValueOf<Req> | Promise<ValueOf<Req>>;
       try {
-        // Bytes after the body are ignored, as in Kafka, because librdkafka sends some with Metadata.
+        // As in Kafka, any bytes after the body are ignored, because librdkafka sends extra bytes in Metadata requests.
         body =
           isSliceable && timeBudget !== null && isLargeRequest(usage)
             ? runTimeSliced(usage.charged(decodeInSteps(request, apiVersion, reader)), timeBudget)

@@ -39,7 +39,7 @@ const PRINCIPAL_VERSION = 0;
 const VERSION_BYTES = 2;
 const BROKER_DENIED = 'The broker may not forward requests to the controller, because it lacks ClusterAction.';
 
-/** The client on whose behalf a request is forwarded. The controller authorizes it and charges its quotas. */
+/** The client on whose behalf a request is forwarded. The controller checks this client's ACLs and quotas. */
 export type ForwardedClient = Pick<RequestContext, 'clientId' | 'correlationId'> & {
   readonly connection: Pick<RequestContext['connection'], 'principal' | 'clientAddress' | 'isTokenAuthenticated'>;
 };
@@ -76,7 +76,7 @@ export class ForwardedRequests implements Forwarding {
   ): Promise<InputOf<Res>> {
     // The cast is safe: a decoded request can be encoded again, because absent fields hold their defaults.
     const response = await this.ask(exchange, context.apiVersion, body as unknown as InputOf<Req>, context);
-    // Likewise, a decoded response has every field that the encoder requires.
+    // This cast is safe too, because a decoded response has every field that the encoder requires.
     return response as unknown as InputOf<Res>;
   }
 

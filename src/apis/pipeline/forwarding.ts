@@ -13,8 +13,8 @@ import { errorCodesOf } from './response-errors.ts';
 
 export interface Forwarding {
   /**
-   * Calls `here` if the active controller is in this process, and `elsewhere` otherwise. Retries as long as they reject
-   * with NOT_CONTROLLER, and rejects with REQUEST_TIMED_OUT if no controller responds in time.
+   * Calls `here` if the active controller is in this process, and `elsewhere` otherwise. The call is retried for as
+   * long as it rejects with NOT_CONTROLLER. Rejects with REQUEST_TIMED_OUT if no controller responds in time.
    */
   atActiveController<T>(routes: { readonly here: () => Promise<T>; readonly elsewhere: () => Promise<T> }): Promise<T>;
   /**
@@ -57,8 +57,9 @@ export function forwarded<Req extends MessageSchema, Res extends MessageSchema>(
 }
 
 /**
- * Wraps a handler so that a NOT_CONTROLLER code anywhere in its response discards the response and fails the whole
- * request. The forwarding broker then retries the request, and the client never sees that error.
+ * Wraps a handler to detect that the controller is no longer active. If NOT_CONTROLLER appears anywhere in the
+ * response, the response is discarded and the whole request fails. The forwarding broker then retries the request, so
+ * the client never sees that error.
  */
 export function ofActiveController<Req extends MessageSchema, Res extends MessageSchema>(
   handler: Handler<Req, Res>,

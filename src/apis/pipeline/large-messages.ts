@@ -1,7 +1,7 @@
 /**
- * Decides which requests are decoded, and which responses are encoded, in time slices. The generators that do so are
- * slower than the plain codecs, so they are used only for messages that would otherwise block the event loop for
- * several milliseconds.
+ * Decides which requests are decoded, and which responses are encoded, in time slices. The time-sliced codecs are
+ * generators, which are slower than the plain codecs. They are therefore used only for messages that would otherwise
+ * block the event loop for several milliseconds.
  */
 import { fetchRequest } from '../../wire/schema/fetch.ts';
 import { produceRequest } from '../../wire/schema/produce.ts';
@@ -11,9 +11,10 @@ const LARGE_REQUEST_BYTES = 128 * 1024;
 const LARGE_RESPONSE_ELEMENTS = 2000;
 
 /**
- * Produce and Fetch are never time-sliced, because their size comes from records, which the codecs do not parse.
- * Pipelined Produce requests must also reach their handler in arrival order, and a Fetch response refers to memory in
- * the log's tail cache.
+ * Produce and Fetch messages are never decoded or encoded in time slices, for three reasons:
+ * 1. Their size comes from records, which the codecs do not parse.
+ * 2. Pipelined Produce requests must reach their handler in arrival order.
+ * 3. A Fetch response refers to memory in the log's tail cache.
  */
 export function mayBeTimeSliced(apiKey: number): boolean {
   return apiKey !== produceRequest.apiKey && apiKey !== fetchRequest.apiKey;

@@ -1,6 +1,7 @@
 /**
- * Prepares messages for the log. Long lists are truncated, and secret configs are hidden. Bytes are never shown, which
- * covers records, SASL messages, salted passwords, token HMACs and the contents of an Envelope.
+ * Prepares requests and responses for logging. Long lists are truncated, and secret configs are hidden. The contents of
+ * byte fields are never shown. These fields include records, SASL messages, salted passwords, token HMACs and the
+ * contents of an Envelope.
  */
 import { findKey, isSensitive } from '../../config/config-key.ts';
 import { configResourceType } from '../../config/config-resource.ts';
@@ -25,7 +26,7 @@ export function loggableMessage(apiName: string, message: unknown): Loggable {
     case 'CreateTopics':
       return withoutSecretConfigs(shown, 'topics');
     case 'SaslAuthenticate':
-      // The size of a PLAIN message would reveal the length of the password.
+      // Even the size is hidden, because the size of a SASL/PLAIN message would reveal the length of the password.
       return { ...shown, authBytes: HIDDEN };
     default:
       return shown;

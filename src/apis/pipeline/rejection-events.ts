@@ -1,6 +1,7 @@
 /**
- * Reports rejected requests about groups, transactions and configs, with the setting involved. Errors that are part of
- * normal protocol operation, such as MEMBER_ID_REQUIRED or NOT_COORDINATOR, are not reported.
+ * Logs an event when a request about a group, a transaction or a config is rejected. The event names the relevant
+ * setting. Errors that are part of normal protocol operation, such as MEMBER_ID_REQUIRED or NOT_COORDINATOR, are not
+ * logged.
  */
 import type { EventSink } from '../../base/event-log.ts';
 import { type ErrorName, errorCode, errorName } from '../../wire/errors.ts';

@@ -1,6 +1,7 @@
 /**
- * Observes requests in dispatch, for the request metrics and the request log. Like Kafka's `kafka.request.logger`, the
- * log has one DEBUG line per completed request. If both are disabled, the cost per request is a single check.
+ * Observes the requests that are dispatched, and feeds the request metrics and the request log. Like Kafka's
+ * `kafka.request.logger`, the log has one DEBUG line per completed request. If both the metrics and the log are
+ * disabled, the cost per request is a single check.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -41,7 +42,7 @@ export class RequestMonitor {
     });
   }
 
-  /** Also records the request in the metrics called `name`, such as FetchConsumer. */
+  /** Counts the request under a second metric name, such as FetchConsumer, in addition to the name of its API. */
   alsoAs(name: string, context: RequestContext): void {
     const { metrics } = this.#options;
     if (metrics !== null) context.times?.alsoAs(metrics.of(name));

@@ -12,7 +12,10 @@ const RESPONSE_ENTRIES_MAX = 1_000_000;
 export class RequestUsage {
   /** The size of the whole request in bytes, including its header. */
   readonly requestSize: number;
-  /** Reported to the client. The connection is also muted for this long after the response (KIP-219). */
+  /**
+   * The throttle time that is reported to the client. The connection is also muted for this long after the response
+   * (KIP-219).
+   */
   throttleTimeMs = 0;
   /** True if the request's time has been charged to a quota, or is exempt from client quotas. */
   timeCharged = false;
@@ -20,7 +23,7 @@ export class RequestUsage {
   readonly #clock: Clock | null;
   #busyMs = 0;
   #responseEntries = 0;
-  /** The start of the current period of work on the request, or null while the handler waits. */
+  /** The time at which work on the request last started or resumed, or null while the handler is waiting. */
   #busySinceMs: number | null;
 
   constructor(requestSize: number, clock: Clock | null) {

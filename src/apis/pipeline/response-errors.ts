@@ -16,7 +16,7 @@ interface Errors {
 }
 
 export function errorCodesOf(schema: MessageSchema): ErrorCodes {
-  /** Computed on first use. */
+  /** The value is undefined until it is computed on first use. */
   let errors: Errors | null | undefined;
   return (response, count) => {
     if (errors === undefined) errors = errorsIn(schema.fields);

@@ -9,13 +9,13 @@ import type { RequestContext } from '../handler.ts';
 
 export type ResponseObserver = (request: unknown, response: unknown, context: RequestContext) => void;
 
-/** Builds an entry for the map of observers by API key that dispatch takes. */
+/** Builds one entry of the dispatcher's `observers` map, which is keyed by API key. */
 export function observerOf<Req extends MessageSchema, Res extends MessageSchema>(
   request: Req,
   _response: Res,
   observe: (request: ValueOf<Req>, response: InputOf<Res>, context: RequestContext) => void,
 ): readonly [apiKey: number, ResponseObserver] {
-  // Dispatch calls an observer only with the messages of its API key.
+  // The cast is safe, because the dispatcher calls an observer only with the messages of its API key.
   return [request.apiKey ?? -1, observe as ResponseObserver];
 }
 

@@ -16,8 +16,8 @@ export interface TopicEventServices {
 }
 
 /**
- * These errors are not logged. Applications create and delete topics without checking first, and they retry when no
- * controller responds.
+ * The errors that are too routine to log. Applications often create or delete a topic without first checking whether it
+ * exists, and they retry when no controller responds.
  */
 const routineErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'TOPIC_ALREADY_EXISTS',
@@ -68,13 +68,13 @@ export function topicObservers(services: TopicEventServices): (readonly [number,
   ];
 }
 
-/** Reports the topics that a client wanted to have auto-created, but that cannot be created. */
+/** Reports the topics that a client asked to auto-create but that cannot be created. */
 export function metadataObserver(
   events: EventSink,
   isAutoCreationEnabled: () => boolean,
 ): readonly [number, ResponseObserver] {
   return observerOf(metadataRequest, metadataResponse, (request, response, client) => {
-    // Without the flag the client only checks whether the topics exist.
+    // A client that does not allow auto-creation is only checking whether the topics exist, so nothing is reported.
     if (!request.allowAutoTopicCreation) return;
     const report = (error: ErrorName, message: string, details?: Readonly<Record<string, unknown>>): void => {
       const code = errorCode(error);
@@ -111,7 +111,8 @@ export function reportCreation(
     if (error === 'NONE') {
       if (origin.cause !== 'broker' || !isInternalTopic(topic)) reportCreated(services, topic, origin);
     } else if (origin.cause === 'broker') {
-      // If a topic listed in the configuration cannot be created, startup fails with its own message.
+      // Other errors are not reported here. If a topic that is listed in the configuration cannot be created, startup
+      // fails with a separate error message.
       if (error === 'INVALID_REPLICATION_FACTOR') reportTooFewBrokers(services, topic, factors.get(topic) ?? 0);
     } else if (!routineErrors.has(error)) {
       const usesDefault = error === 'INVALID_REPLICATION_FACTOR' && factors.get(topic) === BROKER_DEFAULT;

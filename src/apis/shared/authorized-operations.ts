@@ -1,6 +1,7 @@
 /**
- * The bit fields of authorized operations (KIP-430), in which the bit index is the code of an ACL operation. Without an
- * authorizer, every operation that applies to the resource is allowed.
+ * Builds the bit fields that report a client's authorized operations (KIP-430). Each ACL operation is represented by
+ * the bit whose index is the operation's code. Without an authorizer, every operation that applies to the resource is
+ * allowed.
  */
 
 import { CLUSTER_RESOURCE_NAME, OPERATION_CODES, type Operation } from '../../security/authorization/acl-types.ts';

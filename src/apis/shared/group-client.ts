@@ -1,7 +1,10 @@
 import type { GroupClient } from '../../coordinator/group/group-coordinator.ts';
 import type { RequestContext } from '../handler.ts';
 
-/** Describes the client of a request to the group coordinator. A missing client id counts as an empty one, as in Kafka. */
+/**
+ * Returns the client details that the group coordinator needs. As in Kafka, a missing client id is treated as an empty
+ * string.
+ */
 export function groupClientOf({ clientId, connection, permissions }: RequestContext): GroupClient {
   const client = { clientId: clientId ?? '', clientHost: `/${connection.clientAddress}` };
   if (!permissions.isEnforced) return client;

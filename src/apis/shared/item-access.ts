@@ -7,7 +7,7 @@ export interface Split<T> {
   readonly denied: readonly T[];
 }
 
-/** Separates the items that a request names by whether the client may perform the operation on them. */
+/** Splits the items of a request into those on which the client may perform the operation, and the rest. */
 export function splitByAccess<T>(
   permissions: Permissions,
   operation: Operation,

@@ -52,9 +52,9 @@ export function aliveBrokers(
 }
 
 /**
- * Returns the controller id to report to clients. They cannot reach a KRaft controller, so Kafka reports a random
- * broker, which forwards their requests (KIP-590). This broker reports itself unless it is fenced. The result is -1 if
- * all brokers are fenced.
+ * Returns the controller id to report to clients. Clients cannot reach a KRaft controller, so Kafka reports the id of a
+ * random broker, which forwards their requests (KIP-590). This broker reports its own id unless it is fenced. The
+ * result is -1 if all brokers are fenced.
  */
 export function controllerIdForClients(view: MetadataView): number {
   const { image, brokerId } = view;
@@ -65,9 +65,9 @@ export function controllerIdForClients(view: MetadataView): number {
 
 /** A partition's replicas as Metadata and DescribeTopicPartitions report them on one listener. */
 export interface PartitionView {
-  /** -1 if the leader cannot be reached. */
+  /** The id of the leader, or -1 if the leader cannot be reached. */
   readonly leaderId: number;
-  /** The leader is registered but has no listener of this name. */
+  /** True if the leader is registered but does not have the listener that the client connected through. */
   readonly leaderLacksListener: boolean;
   readonly offlineReplicas: number[];
 }

@@ -2,10 +2,12 @@
  * Briefly delays a Produce request for partitions that this broker does not know yet.
  *
  * In a cluster, a client can learn of a new topic from one broker before the partition's leader knows the topic. This
- * happens more often than with Apache Kafka, because the Metadata request that creates a topic already returns it.
+ * happens more often than with Apache Kafka, because Ottla returns an auto-created topic in the response to the same
+ * Metadata request that created it.
+ *
  * Rejecting the Produce request could make kafkajs lose records. When kafkajs retries the rejected part of a `send`, it
- * assigns keyless records to partitions again, and drops any record whose new partition is on a broker that has already
- * responded.
+ * assigns keyless records to partitions again. It then drops any record whose new partition is on a broker that has
+ * already responded.
  */
 import type { Timer } from '../../base/clock.ts';
 import type { AppendEntry } from '../../replication/append-records.ts';
@@ -16,7 +18,10 @@ const CHECK_INTERVAL_MS = 10;
 
 export interface NewTopicWaitOptions {
   readonly partitions: PartitionLookup;
-  /** A single broker never needs to wait, because it knows every topic that it has reported to a client. */
+  /**
+   * Whether the cluster has other brokers. A single broker never needs to wait, because it knows every topic that it
+   * has reported to a client.
+   */
   readonly hasPeers: () => boolean;
   readonly timer: Timer;
 }

@@ -1,5 +1,6 @@
 /**
- * Reports a batch that Produce rejected, with the topic config involved. This code does not run for accepted batches.
+ * Logs an event for a batch that Produce rejected. The event names the relevant topic config. This code does not run
+ * for accepted batches.
  */
 import type { EventSink } from '../../base/event-log.ts';
 import type { EntryResult } from '../../replication/append-records.ts';
@@ -48,8 +49,8 @@ function explain(
 ): readonly [message: string, details: object] {
   const config = partition?.log.config;
   const bytes = records?.length;
-  // If this error has a reason, the batch exceeded the limit on decompressed size, which no setting can change. Only
-  // the error without a reason is caused by `max.message.bytes`.
+  // MESSAGE_TOO_LARGE has two causes. If `reason` is null, the batch exceeded `max.message.bytes`. Otherwise the batch
+  // exceeded the limit on decompressed size, which no setting can change.
   if (error === 'MESSAGE_TOO_LARGE' && reason === null) {
     const details = { bytes, setting: 'max.message.bytes', limit: config?.maxMessageBytes };
     return ['records rejected: the batch is too large', details];
@@ -74,7 +75,10 @@ function explain(
   return ['records rejected', { reason }];
 }
 
-/** Returns the config whose limit the timestamp exceeded. It parses the record's message from log/log-validator.ts. */
+/**
+ * Returns the name of the config whose limit a record's timestamp violated. The function finds it by parsing the error
+ * message that log/log-validator.ts produced.
+ */
 function timestampSetting(reason: string | null): string | null {
   const [, timestamp, earliest] = /has timestamp (-?\d+), .* \[(-?\d+),/.exec(reason ?? '') ?? [];
   if (timestamp === undefined || earliest === undefined) return null;

@@ -2,9 +2,9 @@
  * Checks with the transaction coordinator before a batch may open a transaction in a partition (KIP-890). Without this
  * check, a batch that arrives after its transaction has ended would open a hanging transaction.
  *
- *     Produce up to v10    the partition must have been added     otherwise INVALID_TXN_STATE
- *     Produce v11          the same                               otherwise TRANSACTION_ABORTABLE
- *     Produce v12 and up   the partition is added implicitly
+ * - Up to Produce version 10, the producer must have added the partition, or the batch fails with INVALID_TXN_STATE.
+ * - Version 11 has the same rule, but the error is TRANSACTION_ABORTABLE.
+ * - From version 12, the broker adds the partition to the transaction implicitly.
  *
  * Later batches of an open transaction are not checked, because the transaction was verified with its first batch.
  */
@@ -81,7 +81,8 @@ export class ProduceVerification {
   }
 
   /**
-   * Retries CONCURRENT_TRANSACTIONS here, because the previous transaction's markers take only milliseconds to write.
+   * Adds the partitions to the transaction. The broker retries CONCURRENT_TRANSACTIONS itself instead of returning it
+   * to the producer, because the previous transaction's markers take only milliseconds to write.
    */
   async #add(
     producer: Parameters<TransactionCoordinator['verifyPartitions']>[0],
@@ -133,9 +134,9 @@ function withVerification(
     case 'not-transactional':
       return entry;
     case 'failed':
-      // The error is recorded in the entry, because this broker may become the partition's leader before the append.
-      // The unverified batch would then be accepted, and would open a transaction that the coordinator does not know
-      // about.
+      // The error is stored in the entry so that the append is certain to fail. Otherwise, if this broker became the
+      // partition's leader before the append, it would accept the unverified batch. That batch would open a transaction
+      // that the coordinator does not know about.
       return { ...entry, verification: { kind: 'refused', error: start.error, message: null } };
     case 'ongoing':
       return { ...entry, verification: { kind: 'verified', guard: start.guard } };

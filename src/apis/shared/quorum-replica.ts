@@ -39,7 +39,7 @@ export interface QuorumServices {
   readonly quorum: QuorumReplica;
 }
 
-/** The limits for requests that neither wait nor return records. */
+/** The limits to pass for requests that do not wait and do not return records. */
 export const NO_LIMITS: RequestLimits = { maxWaitMs: 0, maxBytes: 0 };
 
 /** Returns INCONSISTENT_CLUSTER_ID if the request names another cluster. A request may omit the cluster id. */

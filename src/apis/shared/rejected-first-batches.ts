@@ -2,12 +2,13 @@
  * Keeps a pipelining producer's second batch from overtaking its first one.
  *
  * A log accepts any sequence number from an unknown producer. Suppose that the first batch is rejected with a retriable
- * error, for example because the leader does not know a new topic yet, and the second one is appended a moment later.
+ * error, for example because the leader does not know a new topic yet, and the second batch is appended a moment later.
  * Every retry of the first batch is then out of order, and its records fail after `delivery.timeout.ms` (KAFKA-15591).
- * The batches that directly follow a rejected first batch on its connection are therefore rejected too, once each, and
- * the producer retries all of them in order.
  *
- * This module must reject no other batch, because an extra error can make kafkajs lose records. See
+ * To prevent this, the broker also rejects the batches that directly follow a rejected first batch on the same
+ * connection. It rejects each of them only once, and the producer then retries all of them in order.
+ *
+ * This module must not reject any other batch, because an extra error can make kafkajs lose records. See
  * `rewindsWholeRequest`.
  */
 import type { AppendEntry } from '../../replication/append-records.ts';
@@ -24,7 +25,7 @@ const RETRIED_ERRORS: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'NOT_ENOUGH_REPLICAS',
   'KAFKA_STORAGE_ERROR',
 ]);
-/** The oldest entry is evicted when a connection exceeds this limit. */
+/** The maximum number of partitions that are tracked per connection. Beyond it, the oldest entry is evicted. */
 const PARTITIONS_PER_CONNECTION_MAX = 1000;
 const TOPIC_NAME_LENGTH_MAX = 249;
 
@@ -65,7 +66,10 @@ export class RejectedFirstBatches {
   }
 }
 
-/** Null if the entry has no batch of an idempotent producer. The batch has not been validated yet. */
+/**
+ * Returns a key for the entry's producer and partition, or null if the batch is not from an idempotent producer. The
+ * batch has not been validated yet, so it may be malformed.
+ */
 function keyOf({ topic, topicId, partition, records }: AppendEntry): string | null {
   if (!isIdempotentBatch(records) || topic.length > TOPIC_NAME_LENGTH_MAX) return null;
   return `${batch.producerId(records, 0)} ${batch.producerEpoch(records, 0)} ${partition} ${topicId ?? topic}`;

@@ -51,7 +51,7 @@ export function splitPrincipal(principal: string): WirePrincipal {
   return { principalType: principal.slice(0, colon), principalName: principal.slice(colon + 1) };
 }
 
-/** The fields that name a token's owner and, from version 3, its requester in a response. */
+/** Returns the response fields that identify a token's owner. From version 3, they also identify its requester. */
 export function ownerFields(
   { owner, requester }: { readonly owner: string; readonly requester: string },
   { apiVersion }: RequestContext,

@@ -1,10 +1,10 @@
 /**
  * Protects kafkajs from errors that Apache Kafka would not return.
  *
- * When one partition of a Produce request fails, kafkajs rewinds the sequence numbers of all partitions in the request.
- * Its next batch to a partition that was appended then looks like a duplicate, and is acknowledged without being
- * stored. An error that is specific to Ottla must therefore either not apply to such a client, or fail the whole
- * request before anything is appended.
+ * When one partition of a Produce request fails, kafkajs rewinds the sequence numbers of all partitions in the request,
+ * including the partitions that succeeded. Its next batch to such a partition looks like a duplicate, so the broker
+ * acknowledges the batch without storing it. To avoid this data loss, an error that is specific to Ottla must either
+ * never be sent to kafkajs, or fail the whole request before anything is appended.
  */
 import type { AppendEntry } from '../../replication/append-records.ts';
 import { DECOMPRESSED_SIZE_MAX } from '../../wire/records/compression.ts';
@@ -30,7 +30,10 @@ export function rejectAllIfOneIsTooLarge(entries: readonly AppendEntry[]): reado
   return entries.map((entry) => ({ ...entry, rejection: TOO_LARGE }));
 }
 
-/** Returns a rejection reason (or null) for each batch, or null if the broker has capacity for all of them. */
+/**
+ * Returns null if the broker has capacity for all batches. Otherwise returns one element per batch: the reason for
+ * rejecting the batch, or null if the batch is admitted.
+ */
 export type Admit = (entries: readonly AppendEntry[], isIdempotent: boolean) => readonly (string | null)[] | null;
 
 /**
@@ -52,8 +55,8 @@ export function rejectUnadmitted(
 }
 
 /**
- * Reads the decompressed size from the trailer of a gzip batch; gzip is the only codec that kafkajs ships. If the
- * trailer is wrong, batch validation still enforces the limit.
+ * Whether the trailer of a gzip batch declares a decompressed size above the limit. Only gzip is checked, because it is
+ * the only codec that kafkajs ships. If the trailer is wrong, batch validation still enforces the limit.
  */
 function announcesTooLargeSize({ records }: AppendEntry): boolean {
   if (!isIdempotentBatch(records) || batch.compressionType(batch.attributes(records, 0)) !== 'gzip') return false;
