@@ -18,8 +18,8 @@ const BACKLOG_KILOBYTES_MIN = 1024;
  */
 const POLL_INTERVAL_MS_MIN = 10;
 /**
- * The poll interval is at least this multiple of the duration of the fastest poll. Polls are therefore less frequent in
- * containers that emulate /proc in a user-space process, where each poll is far slower.
+ * The minimum poll interval is this factor times the shortest time that a poll has taken. Polls are therefore less
+ * frequent in containers that emulate /proc in a user-space process, where each poll is far slower.
  */
 const POLL_INTERVAL_FACTOR = 100;
 /**

@@ -385,7 +385,7 @@ export class Partition {
     return lowWatermark;
   }
 
-  /** Whether the replica could become leader in a clean election, even if it never fetched from this leader again. */
+  /** Whether the replica could become leader in a clean election, even without any further fetch from this leader. */
   #canBeElected(replica: number): boolean {
     const { isr, elr = [] } = this.#state;
     return isr.includes(replica) || elr.includes(replica) || this.#pendingIsr?.includes(replica) === true;

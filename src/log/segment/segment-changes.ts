@@ -58,7 +58,7 @@ function rollTo(log: LogState, baseOffset: Offset, nowMs: number): void {
   beginSegment(log, baseOffset, nowMs);
   if (previous.size > 0) previous.unloadIndexes();
   else removeSegments(log, [log.segments.takeEmpty(previous)]);
-  // Sync after the queued writes. The writer reports a failure to the log directory.
+  // Sync the previous segment after its queued writes. If the sync fails, the writer notifies the log directory.
   if (previous.size > 0) {
     log.writer
       .drained()

@@ -152,7 +152,8 @@ export function includes(operations: number, operation: number): boolean {
 function operationsOf(acl: AclBinding): number {
   const { operation } = acl;
   if (operation === ALL_OPERATIONS) return EVERY_OPERATION;
-  // JavaScript shifts modulo 32, so a large code from a later Kafka release would select a known operation's bit.
+  // A later Kafka release may define an operation code above 31. JavaScript takes a shift count modulo 32, so such a
+  // code would set the bit of a different operation.
   if (operation < 0 || operation > 31) return 0;
   const own = 1 << operation;
   if (isDeny(acl)) return own;
