@@ -320,8 +320,8 @@ const coordinatorRows: Rows = {
   'offsets.retention.minutes': commits,
   'offsets.topic.compression.codec': [
     probes.offsets,
-    ['is -2147483648, which is not the ID of a compression codec', { value: '0', outcome: 'committed' }],
-    [`is ${INT_MAX}, which is not the ID of a compression codec`, { value: '4', outcome: 'committed' }],
+    ['refused', { value: '0', outcome: 'committed' }],
+    ['refused', { value: '4', outcome: 'committed' }],
   ],
   'offsets.topic.num.partitions': [probes.offsets, 'committed', 'unavailable'],
   'offsets.topic.replication.factor': [probes.offsets, 'committed', 'unavailable'],
