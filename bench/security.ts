@@ -36,7 +36,7 @@ const WARM_UP_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 0, quick: 2, 
 const RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 5, full: 9 };
 const RECORDS: Readonly<Record<BenchSize, number>> = { smoke: 1000, quick: 200_000, full: 400_000 };
 /** With one record in each request, authorization has its largest share of the work. */
-const SINGLE_RECORD_REQUESTS: Readonly<Record<BenchSize, number>> = { smoke: 500, quick: 60_000, full: 120_000 };
+const SINGLE_RECORD_REQUESTS: Readonly<Record<BenchSize, number>> = { smoke: 500, quick: 25_000, full: 120_000 };
 
 const batched = { recordBytes: RECORD_BYTES, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 const unbatched = { ...batched, recordBytes: 100, batchBytes: 0 } as const;
