@@ -31,17 +31,22 @@ async function smokeRows(name: string, ...options: string[]): Promise<readonly B
 
 const goalsOf = (name: string) => goals.filter(({ bench }) => bench === name);
 
+/** Each benchmark that is tried against both servers, with the number of its rows that must have Apache Kafka's figure. */
+const allComparisons: [string, number][] = [
+  ['produce', 4],
+  ['consume', 4],
+  ['latency', 7],
+  ['small-producers', 2],
+  ['idle', 3],
+  ['partitions', 4],
+  ['recovery', 3],
+  ['compaction', 2],
+];
+/** They start Apache Kafka many times, so only `npm run test:bench` runs more than the first. */
+const comparisons = process.env['OTTLA_BENCH_TESTS'] === 'full' ? allComparisons : allComparisons.slice(0, 1);
+
 describe.skipIf(java.kind === 'missing')(suiteTitle('benches beside Apache Kafka', java), () => {
-  test.each([
-    ['produce', 4],
-    ['consume', 4],
-    ['latency', 7],
-    ['small-producers', 2],
-    ['idle', 3],
-    ['partitions', 4],
-    ['recovery', 3],
-    ['compaction', 2],
-  ])('%s runs against both servers', { timeout: 600_000 }, async (name, count) => {
+  test.each(comparisons)('%s runs against both servers', { timeout: 600_000 }, async (name, count) => {
     const rows = await smokeRows(name);
     expect(rows.filter(({ apache }) => apache !== undefined && apache >= 0).length).toBeGreaterThanOrEqual(count);
     for (const goal of goalsOf(name)) {
