@@ -8,7 +8,9 @@
  *
  * Later batches of an open transaction are not checked, because the transaction was verified with its first batch.
  */
+
 import type { Clock, Timer } from '../../base/clock.ts';
+import { sleep } from '../../base/sleep.ts';
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts';
 import type { TopicPartitions } from '../../coordinator/transaction/transaction-metadata.ts';
 import type { AppendEntry, TransactionVerification } from '../../replication/append-records.ts';
@@ -93,9 +95,7 @@ export class ProduceVerification {
       const error = await transactions.addPartitions({ ...producer, clientTransactionVersion });
       const waitedMs = clock.monotonicMs() - startedMs;
       if (error !== 'CONCURRENT_TRANSACTIONS' || waitedMs >= transactionSettings.retryBackoffMaxMs) return () => error;
-      await new Promise<void>((resolve) => {
-        timer.schedule(transactionSettings.retryBackoffMs, resolve);
-      });
+      await sleep(timer, transactionSettings.retryBackoffMs);
     }
   }
 }

@@ -2,9 +2,11 @@
  * The security of the connections that a node opens. As in Kafka, a connection uses the protocol, the stores and the
  * login module of the listener that it dials, whether or not this node binds that listener.
  */
+
 import type { Logger } from '../../base/logger.ts';
 import { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
+import { usesSasl, usesTls } from '../../config/listener-protocols.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { RegistrationError } from '../../controller/registration-error.ts';
@@ -73,7 +75,7 @@ export class NodePeers {
     const { name, securityProtocol } = this.#listener(listener);
     return securedSockets({
       openSocket: platform.openSocket,
-      tls: securityProtocol.endsWith('SSL') ? () => tls.clientOptions(name)! : null,
+      tls: usesTls(securityProtocol) ? () => tls.clientOptions(name)! : null,
       login: this.#logins.get(listener)?.login ?? null,
       clientId,
       clock: platform.clock,
@@ -102,7 +104,7 @@ export class NodePeers {
   async loadLogin(listener: PeerListener): Promise<void> {
     const { config, jaasFile, platform } = this.#options;
     const { name, securityProtocol } = this.#listener(listener);
-    if (!securityProtocol.startsWith('SASL')) return;
+    if (!usesSasl(securityProtocol)) return;
     const setting = MECHANISM_SETTINGS[listener];
     const mechanism = config.text(setting);
     if (!isSaslMechanism(mechanism)) {

@@ -2,11 +2,13 @@
  * The server side of SASL on a node's listeners. The mechanisms are built at startup, and again when the dynamic
  * configuration changes `sasl.enabled.mechanisms` or a `sasl.jaas.config`. Open sessions are not affected by that.
  */
+
 import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
+import { usesSasl } from '../../config/listener-protocols.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import { readFailure } from '../../config/read-failure.ts';
 import type { MetricSource } from '../../metrics/metric-family.ts';
@@ -51,7 +53,7 @@ export class NodeSasl {
     this.#settings = brokerConfig.current;
     this.#jwks = new JwksEndpoints(platform, logger);
     this.#listenerNames = brokerConfig.node.listeners
-      .filter(({ securityProtocol }) => securityProtocol.startsWith('SASL_'))
+      .filter(({ securityProtocol }) => usesSasl(securityProtocol))
       .map(({ name }) => name);
   }
 

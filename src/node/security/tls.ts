@@ -6,12 +6,14 @@
  * therefore opens only after its dynamic configs have been applied. If such a change cannot be applied at startup, the
  * listener refuses all connections.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
+import { usesTls } from '../../config/listener-protocols.ts';
 import type { ClientTls, ServerTls } from '../../net/tls-context.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 import { validityProblem } from '../../security/tls/store-changes.ts';
@@ -114,8 +116,7 @@ export class NodeTls {
    */
   clientOptions(listenerName: string): ClientTls | undefined {
     const securityProtocol = this.#options.brokerConfig.node.securityProtocols.get(listenerName);
-    const usesTls = securityProtocol === 'SSL' || securityProtocol === 'SASL_SSL';
-    return usesTls ? this.#current(listenerName).client : undefined;
+    return securityProtocol !== undefined && usesTls(securityProtocol) ? this.#current(listenerName).client : undefined;
   }
 
   /**
