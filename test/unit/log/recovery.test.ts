@@ -406,7 +406,7 @@ describe('a clean start', () => {
     expect(await readValues(second.log, 48)).toEqual(['value 48', 'value 49', 'more']);
   });
 
-  test('an index that is missing, torn, padded with zeros or wrong is built anew', async () => {
+  test('an index that is missing, torn, padded with zeros or wrong is rebuilt', async () => {
     const fileSystem = new SimulatedDisk();
     const first = await openLog(fileSystem, { indexIntervalBytes: 100 });
     for (let i = 0; i < 30; i++) await append(first.log, batchOf([`value ${i}`]));
@@ -581,7 +581,7 @@ describe('the log directory', () => {
     expect(reopened.read(1, 100, { minOneBatch: true, endOffset: 3 })).toMatchObject({ error: 'OFFSET_OUT_OF_RANGE' });
   });
 
-  test('a log whose records end before its start offset begins anew there', async () => {
+  test('a log whose records end before its start offset is reset to that offset', async () => {
     const fileSystem = new SimulatedDisk();
     const time = new VirtualTime();
     const { log } = await openLog(fileSystem, {}, { time });
@@ -597,7 +597,7 @@ describe('the log directory', () => {
     expect(await readValues(reopened)).toEqual(['d']);
   });
 
-  test('a leader epoch checkpoint that is broken is built anew, also by a start behind one that was killed', async () => {
+  test('a leader epoch checkpoint that is broken is rebuilt, even if the previous start was killed', async () => {
     const fileSystem = new SimulatedDisk();
     const { log, directory } = await openLog(fileSystem);
     for (const epoch of [3, 5, 7]) {
