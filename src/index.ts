@@ -42,6 +42,8 @@ import { LocalCluster } from './local/local-cluster.ts';
 import { LocalSecurity, placeOfNode, type SecurityOptions, securityOptionsProblem } from './local/local-security.ts';
 import { Node } from './node.ts';
 import type { AuthorizerFunction } from './security/authorization/authorization-request.ts';
+import { Testkit } from './testkit/api/testkit.ts';
+import { localBackend } from './testkit/backend.ts';
 
 export type { LogSink } from './base/logger.ts';
 export { OttlaError, type OttlaErrorCode } from './base/ottla-error.ts';
@@ -50,6 +52,14 @@ export type { ChangedConfigs, NewTopic, Policies } from './controller/policies.t
 export { ClusterError, StartError, WantedTopicError } from './node/public-errors.ts';
 export type { Operation as AclOperation, ResourceType as AclResourceType } from './security/authorization/acl-types.ts';
 export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/authorization-request.ts';
+export { TestkitError } from './testkit/api/errors.ts';
+export type { EventFilter, KafkaEvent } from './testkit/api/events.ts';
+export type { Fault, FaultRule, FaultStatus } from './testkit/api/faults.ts';
+export type * from './testkit/api/groups.ts';
+export type { KafkaRecord, NewRecord, RecordPosition, RecordsOptions } from './testkit/api/records.ts';
+export type { ResetOptions, Snapshot } from './testkit/api/snapshots.ts';
+export type { Testkit } from './testkit/api/testkit.ts';
+export type * from './testkit/api/topics.ts';
 
 /**
  * Kafka settings by name, such as `{ 'num.partitions': 3 }`. Numbers and booleans are converted to strings, and entries
@@ -200,11 +210,12 @@ let startCluster: (options: ClusterOptions) => Promise<Cluster>;
  * A running Kafka broker in this process. Create one with {@link Broker.start}. Brokers are independent of each other,
  * so a process can run many of them.
  */
-export class Broker implements AsyncDisposable {
+export class Broker extends Testkit implements AsyncDisposable {
   readonly #node: Node;
   readonly #caCertificate: string | null;
 
   private constructor(node: Node, caCertificate: string | null) {
+    super(localBackend(() => node.testkit.cluster, 'owner'));
     this.#node = node;
     this.#caCertificate = caCertificate;
   }
@@ -327,11 +338,12 @@ export class Broker implements AsyncDisposable {
  * (`OTTLA_NO_SUCH_BROKER`) or the cluster has been stopped (`OTTLA_NOT_RUNNING`). Calls for the same broker run one at
  * a time, in the order in which they were made.
  */
-export class Cluster implements AsyncDisposable {
+export class Cluster extends Testkit implements AsyncDisposable {
   readonly #cluster: LocalCluster;
 
   /** Use `Broker.start({ brokers })` to create a cluster. */
   private constructor(cluster: LocalCluster) {
+    super(localBackend(() => cluster.links, 'owner'));
     this.#cluster = cluster;
   }
 

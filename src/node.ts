@@ -17,6 +17,7 @@ import type { NodeConfig } from './config/node-config.ts';
 import type { LogDirectories } from './log/directory/log-directories.ts';
 import { DispatchGate } from './net/dispatch-gate.ts';
 import type { SocketServer } from './net/socket-server.ts';
+import type { BrokerParts } from './node/broker.ts';
 import { BrokerRole, NO_BROKER_EPOCH } from './node/broker-role.ts';
 import { newControllerDispatch } from './node/controller-apis.ts';
 import { openQuorum, startControllerOnly, startControllerTasks } from './node/controller-role.ts';
@@ -24,6 +25,8 @@ import { NodeContext } from './node/node-context.ts';
 import { type NodeOptions, startError } from './node/node-options.ts';
 import { NodeStorage } from './node/node-storage.ts';
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts';
+import { TestkitError } from './testkit/api/errors.ts';
+import type { TestkitNode } from './testkit/link/cluster-links.ts';
 
 /** How long in-flight requests may take to finish when the node stops. */
 const STOP_GRACE_MS = 1000;
@@ -37,6 +40,7 @@ export class Node {
   readonly #storage: NodeStorage;
   #quorum: MetadataQuorum | null = null;
   #brokerRole: BrokerRole | null = null;
+  #broker: BrokerParts | null = null;
   #stopping: Promise<void> | null = null;
   /** The fatal error that stopped the node, if any. */
   #failure: Error | null = null;
@@ -87,6 +91,12 @@ export class Node {
   get advertised(): readonly Listener[] {
     const { addresses } = this.#context;
     return addresses.advertisesDialledAddress ? [] : addresses.advertised;
+  }
+
+  /** The broker's side of the control API. Throws a TestkitError on a controller-only node. */
+  get testkit(): TestkitNode {
+    if (this.#broker !== null) return this.#broker.testkit;
+    throw new TestkitError('OTTLA_NOT_ENABLED', 'The control API needs a broker, but this node is only a controller.');
   }
 
   /** Every bound address, as `host:port`. */
@@ -162,6 +172,7 @@ export class Node {
       : null;
     this.#brokerRole = role;
     const broker = role === null ? null : await role.start(brokerServer, brokerGate);
+    this.#broker = broker;
     if (broker === null) await startControllerOnly(context, quorum);
 
     // Wait for the dynamic TLS configs to be applied, so that no client is served with an outdated key store or trust

@@ -11,7 +11,18 @@ export type OttlaErrorCode =
   | 'OTTLA_START_FAILED'
   | 'OTTLA_NO_SUCH_BROKER'
   | 'OTTLA_NOT_RUNNING'
-  | 'OTTLA_CLUSTER_FAILED';
+  | 'OTTLA_CLUSTER_FAILED'
+  | 'OTTLA_INVALID_ARGUMENT'
+  | 'OTTLA_NOT_FOUND'
+  | 'OTTLA_ALREADY_EXISTS'
+  | 'OTTLA_TIMEOUT'
+  | 'OTTLA_NOT_AUTHENTICATED'
+  | 'OTTLA_NOT_AUTHORIZED'
+  | 'OTTLA_NOT_ENABLED'
+  | 'OTTLA_LIMIT_EXCEEDED'
+  | 'OTTLA_FAULT_NOT_HIT'
+  | 'OTTLA_REQUEST_FAILED'
+  | 'OTTLA_UNREACHABLE';
 
 /**
  * The base class of the errors with which the library's promises reject. Programs should check `code`, because the

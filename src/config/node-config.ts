@@ -10,6 +10,7 @@ import type { ConfigNote } from './given-settings.ts';
 import type { StartTopic } from './image-variables.ts';
 import {
   type Endpoint,
+  isLoopback,
   type Listener,
   listenerName,
   parseBootstrapServers,
@@ -97,6 +98,8 @@ export class NodeConfig extends BrokerSettings {
   readonly metadataLogDir: string;
   /** The address of the metrics and health endpoints, or null if they are disabled. */
   readonly metricsEndpoint: Endpoint | null;
+  /** The names of the listeners that also serve the HTTP API. */
+  readonly httpListenerNames: ReadonlySet<string>;
   /** The maximum numbers of groups and committed offsets in a metrics scrape. */
   readonly groupMetricsLimits: { readonly groups: number; readonly offsets: number };
   /** `ottla.ephemeral.max.bytes`, or null to derive the limit from the available memory. */
@@ -177,6 +180,7 @@ export class NodeConfig extends BrokerSettings {
     this.logDirs = this.listOrNull('log.dirs') ?? this.list('log.dir');
     this.metadataLogDir = this.textOrNull('metadata.log.dir') ?? this.logDirs[0]!;
     this.metricsEndpoint = this.#metricsEndpoint();
+    this.httpListenerNames = this.#httpListenerNames();
     this.groupMetricsLimits = {
       groups: Number(resolve(ottlaConfigs, 'ottla.metrics.max.groups', this.settings).value),
       offsets: Number(resolve(ottlaConfigs, 'ottla.metrics.max.group.offsets', this.settings).value),
@@ -238,6 +242,14 @@ export class NodeConfig extends BrokerSettings {
       );
     }
     return name;
+  }
+
+  /** Faults and events are powers that a Kafka client does not have, so by default only this machine gets them. */
+  #httpListenerNames(): Set<string> {
+    const isEnabled = resolve(ottlaConfigs, 'ottla.http.enable', this.settings).value;
+    const isDefault = ({ bindAddresses }: BoundListener): boolean =>
+      this.profile === 'developer' && bindAddresses.length > 0 && bindAddresses.every(isLoopback);
+    return new Set(this.brokerListeners.filter((listener) => isEnabled ?? isDefault(listener)).map(({ name }) => name));
   }
 
   #metricsEndpoint(): Endpoint | null {

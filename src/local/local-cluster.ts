@@ -22,6 +22,8 @@ import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import type { AuthorizerFunction } from '../security/authorization/authorization-request.ts';
+import { TestkitError } from '../testkit/api/errors.ts';
+import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
 import {
   brokerPorts,
   ClusterDirectory,
@@ -32,6 +34,7 @@ import {
   refuseMemberSettings,
 } from './cluster-layout.ts';
 import { createTopicsAt } from './cluster-topics.ts';
+import { embeddedLinks } from './embedded-links.ts';
 import type { LocalSecurity } from './local-security.ts';
 import { OwnConnections } from './own-connections.ts';
 
@@ -71,6 +74,8 @@ export class LocalCluster {
   readonly #members: ReadonlyMap<number, Member>;
   readonly #ownConnections = new OwnConnections();
   readonly #openSocket = this.#ownConnections.track(systemPlatform.openSocket);
+  readonly #stopped = new AbortController();
+  #links: ClusterLinks | null = null;
   #stopping: Promise<void> | null = null;
 
   private constructor(
@@ -156,6 +161,12 @@ export class LocalCluster {
     return [...this.#members.values()].map(({ port }) => `${address}:${port}`).join(',');
   }
 
+  /** The control API's links to the brokers. They are function calls, so they also reach an isolated broker. */
+  get links(): ClusterLinks {
+    this.#links ??= embeddedLinks(this.#members, this.#stopped.signal);
+    return this.#links;
+  }
+
   /** The active controller's node ID, or null if there is none. */
   get controllerId(): number | null {
     return this.#reachable().find(({ quorum }) => quorum.controller.active)?.nodeId ?? null;
@@ -217,6 +228,7 @@ export class LocalCluster {
   }
 
   async #stop(): Promise<void> {
+    this.#stopped.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The cluster has been stopped.'));
     const members = [...this.#members.values()];
     await Promise.allSettled(members.map(({ change }) => change));
     for (const member of members) member.network.mend();
@@ -282,6 +294,7 @@ export class LocalCluster {
       clusterId: layout.clusterId,
       quorum: memberQuorum(layout, nodeId, this.#directory.isFormed),
       topics: [],
+      embeddedCluster: () => this.links,
       policies: policies ?? {},
       authorizer: authorizer && { authorize: authorizer, isFromNode: this.#ownConnections.has },
       ...(othersFailed === undefined ? {} : { othersFailed }),

@@ -264,7 +264,10 @@ export class NodeConnection implements NodeClient {
   #write(request: Request, versions: NodeVersions): void {
     const { exchange, options } = request;
     try {
-      const apiVersion = this.#commonVersion(exchange.request, options.versions, versions);
+      const apiVersion =
+        options.isUnlisted === true
+          ? parseVersions(exchange.request.versions).max
+          : this.#commonVersion(exchange.request, options.versions, versions);
       const body = typeof options.body === 'function' ? options.body(apiVersion) : options.body;
       this.#writeFrame(exchange.request, apiVersion, body, request, (reader) => {
         const response = { apiVersion, body: decodeFrom(exchange.response, apiVersion, reader) };

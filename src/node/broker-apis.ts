@@ -7,6 +7,7 @@ import { AutoTopics, LocalTopicController } from '../apis/admin/topic-service.ts
 import type { ReplicaSelector } from '../apis/fetch.ts';
 import { configsView, createApiTable, createDispatch } from '../apis/index.ts';
 import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
+import type { Api, ApiTable, DispatchOptions } from '../apis/pipeline/dispatch.ts';
 import type { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
 import { rejectionObservers } from '../apis/pipeline/rejection-events.ts';
 import type { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
@@ -39,7 +40,7 @@ import type { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { nearestReplica } from '../replication/nearest-replica.ts';
 import type { ReplicaMoves } from '../replication/replica-moves.ts';
-import type { Authorizer } from '../security/authorization/permissions.ts';
+import { ALL_PERMISSIONS, type Authorizer } from '../security/authorization/permissions.ts';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
 import { newDelegationTokens } from './security/tokens.ts';
@@ -85,6 +86,7 @@ export interface ServingParts {
   readonly fetchSessions: FetchSessionCache;
   readonly moves: ReplicaMoves;
   readonly coordinators: BrokerCoordinators;
+  readonly unlistedApi: (apiKey: number) => Api | undefined;
 }
 
 /**
@@ -95,7 +97,15 @@ const FETCH_RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
 /** The size limit of a Fetch response when many responses are still unsent. */
 const FETCH_RESPONSE_BYTES_MIN = 64 * 1024;
 
-export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingParts): Dispatch {
+export interface BrokerApis {
+  readonly table: ApiTable;
+  /** Serves the requests that arrive on the broker's listeners. */
+  readonly dispatch: Dispatch;
+  /** Serves the control API's own requests, which faults and resets do not affect. */
+  readonly testkitDispatch: Dispatch;
+}
+
+export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): BrokerApis {
   const { config, brokerConfig, controller, clock, timer, logger, events } = options;
   const { image, changes, coordinators } = parts;
   const { groups, transactions } = coordinators;
@@ -194,7 +204,7 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
     },
     internalTopics,
   });
-  return createDispatch({
+  const shared: DispatchOptions = {
     authorizer: options.authorizer,
     table,
     observers: new Map([
@@ -208,7 +218,14 @@ export function newBrokerDispatch(options: BrokerApisOptions, parts: ServingPart
     timeBudget: options.requestBudget,
     logger: logger.child('apis'),
     onBrokenInvariant: options.onBrokenInvariant,
-  });
+  };
+  const permissionsOf: Authorizer['permissionsOf'] = (connection, apiName) =>
+    connection.isOwner === true ? ALL_PERMISSIONS : options.authorizer.permissionsOf(connection, apiName);
+  return {
+    table,
+    dispatch: createDispatch({ ...shared, unlisted: parts.unlistedApi }),
+    testkitDispatch: createDispatch({ ...shared, authorizer: { permissionsOf } }),
+  };
 }
 
 /**

@@ -32,7 +32,8 @@ import { createWantedTopics } from './wanted-topics.ts';
 
 export const NO_BROKER_EPOCH = -1;
 
-export interface BrokerRoleOptions extends Pick<NodeOptions, 'topics' | 'observer' | 'othersFailed'> {
+export interface BrokerRoleOptions
+  extends Pick<NodeOptions, 'topics' | 'observer' | 'othersFailed' | 'ephemeral' | 'embeddedCluster'> {
   readonly storage: NodeStorage;
   readonly logDirectories: LogDirectories;
   readonly metadataQuorum: MetadataQuorum;
@@ -203,6 +204,9 @@ export class BrokerRole {
       quorum: quorumReplica(this.#quorum),
       replicaClients: this.#clients('interBroker', 'replica'),
       peerClients: this.#clients('interBroker', 'broker'),
+      testkitClients: () => this.#clients('interBroker', 'testkit'),
+      embeddedCluster: this.#options.embeddedCluster,
+      ephemeral: this.#options.ephemeral,
       brokerEpoch: () => lifecycle.brokerEpoch,
       logDirectories,
       directoryPath: (directory) => storage.resolve(directory),

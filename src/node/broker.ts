@@ -30,16 +30,18 @@ import { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { IsrChanges } from '../replication/isr-changes.ts';
 import { ReplicaFetchers } from '../replication/replica-fetchers.ts';
 import { ReplicaMoves } from '../replication/replica-moves.ts';
+import { LINK_API_KEY } from '../testkit/link/peer-protocol.ts';
 import { KafkaError } from '../wire/errors.ts';
 import type { NodeClients } from '../wire/node-client.ts';
-import { type BrokerApisOptions, newBrokerDispatch } from './broker-apis.ts';
+import { newBrokerApis } from './broker-apis.ts';
 import { BrokerCoordinators, type BrokerCoordinatorsOptions } from './broker-coordinators.ts';
+import { BrokerTestkit, type BrokerTestkitOptions } from './broker-testkit.ts';
 import { cleanerSettings } from './settings/cleaner-settings.ts';
 import { ReplicationThrottles } from './settings/replication-throttles.ts';
 import { updateStoredSettings } from './settings/stored-settings.ts';
 import { TopicSettings } from './settings/topic-settings.ts';
 
-export interface BrokerOptions extends BrokerCoordinatorsOptions, BrokerApisOptions {
+export interface BrokerOptions extends BrokerCoordinatorsOptions, BrokerTestkitOptions {
   readonly readBuffers: BufferPool | undefined;
   /** The channel to the active controller for the broker's own requests. */
   readonly channel: ControllerChannel;
@@ -75,6 +77,8 @@ export class BrokerParts {
   readonly #moves: ReplicaMoves;
   readonly #fetchSessions: FetchSessionCache;
   readonly #coordinators: BrokerCoordinators;
+  readonly #newTestkit: () => BrokerTestkit;
+  #testkit: BrokerTestkit | null = null;
   #image: MetadataImage = emptyImage;
   #stopped = false;
 
@@ -105,8 +109,20 @@ export class BrokerParts {
     const forwarding = new ForwardedRequests({ channel, clock, timer, timeoutMs });
     const changes = new ClusterChanges({ forwarding, image, timer, events: options.events });
     this.changes = changes;
-    const parts = { image, changes, forwarding, peers, partitions, fetchSessions, moves, coordinators };
-    this.dispatch = newBrokerDispatch(options, parts);
+    const unlistedApi = (apiKey: number) => (apiKey === LINK_API_KEY ? this.testkit.linkApi : undefined);
+    const parts = { image, changes, forwarding, peers, partitions, fetchSessions, moves, coordinators, unlistedApi };
+    const apis = newBrokerApis(options, parts);
+    this.dispatch = apis.dispatch;
+    this.#newTestkit = () => new BrokerTestkit(options, parts, apis);
+  }
+
+  /** The broker's side of the control API, which is created on first use. */
+  get testkit(): BrokerTestkit {
+    if (this.#testkit === null) {
+      this.#testkit = this.#newTestkit();
+      if (this.#stopped) this.#testkit.close();
+    }
+    return this.#testkit;
   }
 
   /** Returns the config and assigned directory of a log found on disk, or null if the log is stray. */
@@ -184,6 +200,7 @@ export class BrokerParts {
   /** Completes all pending requests. The owner of the logs closes them afterwards. */
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.#testkit?.close();
     const movesEnded = this.#moves.close();
     this.#coordinators.close();
     this.#fetchers.close();

@@ -15,6 +15,7 @@ import { BindError } from '../net/socket-server.ts';
 import { FormatError, type FormatOptions } from '../quorum/format.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { QuorumStorageError } from '../quorum/quorum-storage.ts';
+import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
 import type { BrokerParts } from './broker.ts';
 import { MonitoringPortError } from './monitoring.ts';
 import type { Platform } from './platform.ts';
@@ -42,6 +43,8 @@ export interface NodeOptions {
   readonly policies?: Policies;
   /** The authorizer function of an embedded broker. */
   readonly authorizer?: EmbeddedAuthorizer | undefined;
+  /** Returns the links through which the control API reaches the brokers of an embedded cluster. */
+  readonly embeddedCluster?: () => ClusterLinks;
   readonly logger: Logger;
   /** Lets a test inject disk faults. Defaults to the platform's file system, or to memory for an ephemeral node. */
   readonly fileSystem?: FileSystem;

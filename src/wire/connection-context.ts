@@ -19,6 +19,8 @@ export interface ConnectionContext {
    * describe the connection from the forwarding broker.
    */
   readonly isForwarded?: boolean;
+  /** True if the control API sends the request for the program that embeds the broker, which is never denied. */
+  readonly isOwner?: boolean;
   /**
    * The progress of a SASL login: `handshake` until the client has chosen a mechanism, then `exchange`, and undefined
    * once the login has succeeded. `principal` must not be used while this field is set.

@@ -33,6 +33,7 @@ const rules: Record<string, readonly string[]> = {
   workers: ['base', 'io', 'log'],
   apis: [...SERVED, 'peers'],
   http: SERVED,
+  testkit: [...SERVED, 'apis', 'io', 'log', 'net'],
   console: SERVED,
   net: ['base', 'wire', 'security', 'metrics'],
 };
@@ -48,7 +49,7 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:dns/promises': ['net/'],
   'node:fs': ['io/', 'cli/', 'net/socket-fast-path.ts'],
   'node:fs/promises': ['io/'],
-  'node:http': ['http/', 'console/', 'net/http-post.ts'],
+  'node:http': ['http/', 'testkit/http/', 'console/', 'net/http-post.ts'],
   'node:child_process': ['cli/', 'io/'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],

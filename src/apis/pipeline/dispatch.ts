@@ -82,6 +82,8 @@ export interface DispatchDependencies {
 
 export interface DispatchOptions {
   readonly table: ApiTable;
+  /** Looks up an API that is not in `table`, and that ApiVersions therefore does not list. */
+  readonly unlisted?: (apiKey: number) => Api | undefined;
   readonly authorizer: Authorizer;
   readonly clock: Clock;
   readonly quotas: TimeQuota;
@@ -129,7 +131,7 @@ export function createDispatch(
     }
     const apiKey = frame.readInt16BE(0);
     const apiVersion = frame.readInt16BE(2);
-    const api = table.get(apiKey);
+    const api = table.get(apiKey) ?? options.unlisted?.(apiKey);
     if (api === undefined)
       return { close: `unknown API key ${apiKey} (version ${apiVersion}), perhaps not a Kafka client` };
     if (apiVersion < api.versions.min || apiVersion > api.versions.max) {

@@ -8,17 +8,15 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { sleep } from '../../base/sleep.ts';
 import type { Controller } from '../../controller/controller.ts';
 import type { ControllerChannel } from '../../peers/controller-channel.ts';
-import { decodeFrom, encode, encodeInto } from '../../wire/codec.ts';
+import { encode } from '../../wire/codec.ts';
 import { errorName, KafkaError } from '../../wire/errors.ts';
-import { Reader } from '../../wire/reader.ts';
+import type { Exchange } from '../../wire/node-client.ts';
 import { defaultPrincipalData } from '../../wire/schema/default-principal-data.ts';
 import { envelopeRequest, envelopeResponse } from '../../wire/schema/envelope.ts';
-import { requestHeader } from '../../wire/schema/request-header.ts';
-import { responseHeader } from '../../wire/schema/response-header.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
-import { parseVersions } from '../../wire/versions.ts';
-import { Writer } from '../../wire/writer.ts';
+import type { VersionRange } from '../../wire/versions.ts';
 import type { RequestContext } from '../handler.ts';
+import { decodeResponse, encodeRequest } from './embedded-requests.ts';
 import type { Forwarding } from './forwarding.ts';
 
 export interface ForwardedRequestsOptions {
@@ -29,11 +27,6 @@ export interface ForwardedRequestsOptions {
   readonly timeoutMs: number;
 }
 
-type Exchange<Req extends MessageSchema, Res extends MessageSchema> = {
-  readonly request: Req;
-  readonly response: Res;
-};
-
 const RETRY_MS = 50;
 const PRINCIPAL_VERSION = 0;
 const VERSION_BYTES = 2;
@@ -41,7 +34,10 @@ const BROKER_DENIED = 'The broker may not forward requests to the controller, be
 
 /** The client on whose behalf a request is forwarded. The controller checks this client's ACLs and quotas. */
 export type ForwardedClient = Pick<RequestContext, 'clientId' | 'correlationId'> & {
-  readonly connection: Pick<RequestContext['connection'], 'principal' | 'clientAddress' | 'isTokenAuthenticated'>;
+  readonly connection: Pick<
+    RequestContext['connection'],
+    'principal' | 'clientAddress' | 'isTokenAuthenticated' | 'isOwner'
+  >;
 };
 
 export class ForwardedRequests implements Forwarding {
@@ -87,6 +83,8 @@ export class ForwardedRequests implements Forwarding {
     body: InputOf<Req>,
     { clientId, correlationId, connection }: ForwardedClient,
   ): Promise<ValueOf<Res>> {
+    // The controller does not know the broker's owner, so the broker sends the request under its own principal.
+    if (connection.isOwner === true) return this.askAsBroker(exchange, body, { min: apiVersion, max: apiVersion });
     const response = await this.#send({
       requestData: encodeRequest(exchange.request, { apiVersion, clientId, correlationId }, body),
       requestPrincipal: encodePrincipal(connection),
@@ -102,8 +100,10 @@ export class ForwardedRequests implements Forwarding {
   async askAsBroker<Req extends MessageSchema, Res extends MessageSchema>(
     exchange: Exchange<Req, Res>,
     body: InputOf<Req>,
+    versions?: VersionRange,
   ): Promise<ValueOf<Res>> {
-    const response = await this.#options.channel.send(exchange, { body }).catch((error: unknown) => {
+    const options = versions === undefined ? { body } : { body, versions };
+    const response = await this.#options.channel.send(exchange, options).catch((error: unknown) => {
       throw error instanceof KafkaError ? error : new KafkaError('NOT_CONTROLLER');
     });
     return response.body;
@@ -120,40 +120,6 @@ export class ForwardedRequests implements Forwarding {
     if (responseData === null) throw new KafkaError('UNKNOWN_SERVER_ERROR');
     return responseData;
   }
-}
-
-function isFlexible(schema: MessageSchema, apiVersion: number): boolean {
-  const { min, max } = parseVersions(schema.flexibleVersions);
-  return apiVersion >= min && apiVersion <= max;
-}
-
-function encodeRequest<Req extends MessageSchema>(
-  schema: Req,
-  header: { readonly apiVersion: number; readonly clientId: string | null; readonly correlationId: number },
-  body: InputOf<Req>,
-): Buffer {
-  const { apiVersion, clientId, correlationId } = header;
-  const writer = new Writer();
-  const requestApiKey = schema.apiKey ?? -1;
-  const headerVersion = isFlexible(schema, apiVersion) ? 2 : 1;
-  encodeInto(
-    requestHeader,
-    headerVersion,
-    { requestApiKey, requestApiVersion: apiVersion, correlationId, clientId },
-    writer,
-  );
-  encodeInto(schema, apiVersion, body, writer);
-  return Buffer.concat(writer.chunks());
-}
-
-function decodeResponse<Req extends MessageSchema, Res extends MessageSchema>(
-  { request, response }: Exchange<Req, Res>,
-  apiVersion: number,
-  bytes: Buffer,
-): ValueOf<Res> {
-  const reader = new Reader(bytes);
-  decodeFrom(responseHeader, isFlexible(request, apiVersion) ? 1 : 0, reader);
-  return decodeFrom(response, apiVersion, reader);
 }
 
 /** Serializes a principal as Apache Kafka's brokers do: an int16 version, followed by the message. */

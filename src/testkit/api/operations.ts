@@ -1,0 +1,54 @@
+/** The operations of the control API, with their inputs and outputs. Every front end calls them through a `Backend`. */
+import type { EventFilter, EventPage } from './events.ts';
+import type { FaultRule, FaultStatus } from './faults.ts';
+import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
+import type { NewRecord, RecordData, RecordPosition, RecordsOptions } from './records.ts';
+import type { ResetOptions, Snapshot } from './snapshots.ts';
+import type { TopicDetails, TopicOptions, TopicSummary } from './topics.ts';
+
+type NoInput = Readonly<Record<string, never>>;
+
+export interface Operations {
+  produce: { input: { topic: string; records: readonly NewRecord[] }; output: RecordPosition[] };
+  records: { input: RecordsOptions & { topic: string }; output: RecordData[] };
+
+  listTopics: { input: { internal?: boolean }; output: TopicSummary[] };
+  describeTopic: { input: { topic: string }; output: TopicDetails };
+  createTopic: { input: TopicOptions & { name: string }; output: TopicDetails };
+  deleteTopic: { input: { topic: string }; output: null };
+
+  listGroups: { input: NoInput; output: GroupSummary[] };
+  describeGroup: { input: { group: string }; output: GroupDetails };
+  seekGroup: { input: SeekOptions & { group: string }; output: GroupPartition[] };
+  deleteGroup: { input: { group: string }; output: null };
+  wait: { input: WaitCondition; output: null };
+
+  addFault: { input: FaultRule; output: FaultStatus };
+  listFaults: { input: NoInput; output: FaultStatus[] };
+  describeFault: { input: { id: string }; output: FaultStatus };
+  waitForFault: { input: { id: string; timeoutMs?: number }; output: FaultStatus };
+  releaseFault: { input: { id: string }; output: null };
+  removeFault: { input: { id: string }; output: null };
+  verifyFaults: { input: NoInput; output: null };
+
+  advance: { input: { duration: string | number }; output: null };
+  expireMember: { input: { group: string; memberId: string }; output: null };
+
+  snapshot: { input: NoInput; output: Snapshot };
+  deleteSnapshot: { input: { id: string }; output: null };
+  reset: { input: ResetOptions & { snapshot?: string }; output: null };
+
+  /** With `waitMs`, the call waits that long for an event if there is none after the cursor. */
+  events: { input: EventFilter & { after?: string; waitMs?: number }; output: EventPage };
+}
+
+export type OperationName = keyof Operations;
+export type Input<Name extends OperationName> = Operations[Name]['input'];
+export type Output<Name extends OperationName> = Operations[Name]['output'];
+
+/** Validates an operation's input and runs it. Rejects with a TestkitError. */
+export type Backend = <Name extends OperationName>(
+  name: Name,
+  input: Input<Name>,
+  signal?: AbortSignal,
+) => Promise<Output<Name>>;

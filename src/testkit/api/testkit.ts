@@ -1,0 +1,141 @@
+import { TestkitError } from './errors.ts';
+import type { EventFilter, KafkaEvent } from './events.ts';
+import type { Fault, FaultRule, FaultStatus } from './faults.ts';
+import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
+import type { Backend } from './operations.ts';
+import { KafkaRecord, type NewRecord, type RecordPosition, type RecordsOptions } from './records.ts';
+import type { ResetOptions, Snapshot } from './snapshots.ts';
+import type { TopicDetails, TopicOptions, TopicSummary } from './topics.ts';
+
+/**
+ * The methods that `Broker`, `Cluster` and the result of `connect()` have in common. Each method rejects with a
+ * {@link TestkitError}.
+ */
+export abstract class Testkit {
+  readonly #call: Backend;
+
+  protected constructor(backend: Backend) {
+    this.#call = backend;
+  }
+
+  /** Writes records, and resolves with their positions when all in-sync replicas have them. */
+  async produce(topic: string, records: readonly NewRecord[]): Promise<RecordPosition[]> {
+    return this.#call('produce', { topic, records });
+  }
+
+  /** Reads a topic's committed records from the start, without joining a group. */
+  async records(topic: string, options?: RecordsOptions): Promise<KafkaRecord[]> {
+    const records = await this.#call('records', { ...optional(options), topic });
+    return records.map((record) => new KafkaRecord(record));
+  }
+
+  /** Waits until a group or a topic meets a condition. After a timeout, the error says what was seen instead. */
+  async waitFor(condition: WaitCondition): Promise<void> {
+    await this.#call('wait', condition);
+  }
+
+  async topics(options?: { readonly internal?: boolean }): Promise<TopicSummary[]> {
+    return this.#call('listTopics', optional(options));
+  }
+
+  async topic(name: string): Promise<TopicDetails> {
+    return this.#call('describeTopic', { topic: name });
+  }
+
+  /** Creates a topic, and resolves when every partition has a leader. */
+  async createTopic(name: string, options?: TopicOptions): Promise<TopicDetails> {
+    return this.#call('createTopic', { ...optional(options), name });
+  }
+
+  async deleteTopic(name: string): Promise<void> {
+    await this.#call('deleteTopic', { topic: name });
+  }
+
+  async groups(): Promise<GroupSummary[]> {
+    return this.#call('listGroups', {});
+  }
+
+  /** Describes a group, with its members and its lag. */
+  async group(id: string): Promise<GroupDetails> {
+    return this.#call('describeGroup', { group: id });
+  }
+
+  /** Changes the committed offsets of a group that has no members. */
+  async seek(group: string, options: SeekOptions): Promise<GroupPartition[]> {
+    return this.#call('seekGroup', { ...optional(options), group });
+  }
+
+  async deleteGroup(id: string): Promise<void> {
+    await this.#call('deleteGroup', { group: id });
+  }
+
+  /** Installs a fault, which affects the matching requests of Kafka clients. */
+  async fault(rule: FaultRule): Promise<Fault> {
+    const { id } = await this.#call('addFault', rule);
+    return {
+      id,
+      hit: async (options) => void (await this.#call('waitForFault', { ...optional(options), id })),
+      hits: async () => (await this.#call('describeFault', { id })).hits,
+      release: async () => void (await this.#call('releaseFault', { id })),
+      remove: async () => void (await this.#call('removeFault', { id })),
+    };
+  }
+
+  async faults(): Promise<FaultStatus[]> {
+    return this.#call('listFaults', {});
+  }
+
+  /** Rejects if an installed fault was never hit, and names the request that came closest to matching it. */
+  async verifyFaults(): Promise<void> {
+    await this.#call('verifyFaults', {});
+  }
+
+  /**
+   * Ages the existing data by a duration, such as `'8d'` or a number of milliseconds. Resolves when the retention,
+   * compaction and expiry that became due are done. The broker must be ephemeral.
+   */
+  async advance(duration: string | number): Promise<void> {
+    await this.#call('advance', { duration });
+  }
+
+  /** Removes a member from its group, as if its session had timed out. */
+  async expireMember(group: string, memberId: string): Promise<void> {
+    await this.#call('expireMember', { group, memberId });
+  }
+
+  /** Saves the topics, records, configs and committed offsets, for `reset` and for `Broker.start({ from })`. */
+  async snapshot(): Promise<Snapshot> {
+    return this.#call('snapshot', {});
+  }
+
+  /** Frees the memory of a snapshot. */
+  async deleteSnapshot(snapshot: Snapshot | string): Promise<void> {
+    await this.#call('deleteSnapshot', { id: idOf(snapshot) });
+  }
+
+  /** Returns to a snapshot, or to the state at startup. Clients stay connected, and offsets keep increasing. */
+  async reset(snapshot?: Snapshot | string, options?: ResetOptions): Promise<void> {
+    await this.#call('reset', {
+      ...optional(options),
+      ...(snapshot === undefined ? {} : { snapshot: idOf(snapshot) }),
+    });
+  }
+
+  /** Returns the recent events that match the filter, oldest first. */
+  async events(filter?: EventFilter): Promise<KafkaEvent[]> {
+    return [...(await this.#call('events', optional(filter))).events];
+  }
+}
+
+/** Spreading a value that is not an object would hide the caller's mistake. */
+function optional<Options extends object>(options: Options | undefined): Options {
+  if (options === undefined) return {} as Options;
+  if (typeof options === 'object' && options !== null && !Array.isArray(options)) return options;
+  throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'The options must be an object, such as { timeoutMs: 5000 }.');
+}
+
+function idOf(snapshot: Snapshot | string): string {
+  const id: unknown = typeof snapshot === 'string' ? snapshot : snapshot?.id;
+  if (typeof id === 'string') return id;
+  throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'The snapshot must be a result of snapshot(), or its id.');
+}

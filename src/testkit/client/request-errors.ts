@@ -1,0 +1,32 @@
+/** Turns the error codes of Kafka responses into the errors of the control API. */
+import type { OttlaErrorCode } from '../../base/ottla-error.ts';
+import { type ErrorName, errorName, errors } from '../../wire/errors.ts';
+import { TestkitError } from '../api/errors.ts';
+
+function codeOf(error: ErrorName): OttlaErrorCode {
+  if (error.endsWith('_AUTHORIZATION_FAILED')) return 'OTTLA_NOT_AUTHORIZED';
+  if (error === 'UNKNOWN_TOPIC_OR_PARTITION' || error === 'GROUP_ID_NOT_FOUND') return 'OTTLA_NOT_FOUND';
+  return error === 'TOPIC_ALREADY_EXISTS' ? 'OTTLA_ALREADY_EXISTS' : 'OTTLA_REQUEST_FAILED';
+}
+
+/** `action` completes the sentence "Could not …", as in `create topic "orders"`. */
+export function requestError(action: string, error: ErrorName, message?: string | null): TestkitError {
+  const text = `Could not ${action}: ${error}.${message ? ` ${message}` : ''}`;
+  return new TestkitError(codeOf(error), text, { kafkaError: error });
+}
+
+/** Throws a TestkitError if a response, or an item of a response, has an error code. */
+export function assertSuccess(action: string, result: { errorCode: number; errorMessage?: string | null }): void {
+  if (result.errorCode !== 0) throw requestError(action, errorName(result.errorCode), result.errorMessage);
+}
+
+/** Whether a call may succeed if it is repeated with fresh metadata. */
+export function isRetriable(error: unknown): boolean {
+  if (!(error instanceof TestkitError)) return false;
+  if (error.code === 'OTTLA_UNREACHABLE') return true;
+  return (
+    error.code === 'OTTLA_REQUEST_FAILED' &&
+    error.kafkaError !== null &&
+    'retriable' in errors[error.kafkaError as ErrorName]
+  );
+}

@@ -1,0 +1,36 @@
+/** The table of all operations, and the function that runs one for a caller. */
+import { CLUSTER_RESOURCE_NAME, displayName } from '../security/authorization/acl-types.ts';
+import { adminOperations } from './admin/operations.ts';
+import { TestkitError } from './api/errors.ts';
+import type { OperationName, Output } from './api/operations.ts';
+import { checkedInput } from './checked-input.ts';
+import { eventOperations } from './events/operations.ts';
+import { faultOperations } from './faults/operations.ts';
+import type { OperationTable } from './operation.ts';
+import { recordOperations } from './records/operations.ts';
+import { resetOperations } from './reset/operations.ts';
+import type { Session } from './session.ts';
+import { timeOperations } from './time/operations.ts';
+
+export const OPERATIONS = {
+  ...recordOperations,
+  ...adminOperations,
+  ...faultOperations,
+  ...timeOperations,
+  ...resetOperations,
+  ...eventOperations,
+} as OperationTable<OperationName>;
+
+export async function runOperation<Name extends OperationName>(
+  session: Session,
+  name: Name,
+  input: unknown,
+): Promise<Output<Name>> {
+  const operation = OPERATIONS[name];
+  const { clusterAccess } = operation;
+  if (clusterAccess !== null && !session.permissions().allows(clusterAccess, 'CLUSTER', CLUSTER_RESOURCE_NAME)) {
+    const message = `${name} needs the ${displayName(clusterAccess)} permission on the cluster.`;
+    throw new TestkitError('OTTLA_NOT_AUTHORIZED', message, { kafkaError: 'CLUSTER_AUTHORIZATION_FAILED' });
+  }
+  return operation.run(session, checkedInput(name, operation, input));
+}

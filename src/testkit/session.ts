@@ -1,0 +1,53 @@
+/** What an operation works with during one call. */
+import type { Clock, Timer } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
+import { TestkitError } from './api/errors.ts';
+import { ClusterClient } from './client/cluster-client.ts';
+import type { Caller, ClusterLinks } from './link/cluster-links.ts';
+
+/** The context of an operation that uses only the Kafka protocol, and therefore also works against Apache Kafka. */
+export interface ClientSession {
+  readonly client: ClusterClient;
+  readonly clock: Clock;
+  readonly timer: Timer;
+  readonly random: Random;
+  /** Aborts when the caller has gone or the broker stops. The reason is a TestkitError. */
+  readonly signal: AbortSignal;
+}
+
+/** The context of an operation inside an Ottla broker. Its `client` acts with the caller's permissions. */
+export interface Session extends ClientSession {
+  readonly cluster: ClusterLinks;
+  readonly caller: Caller;
+  permissions(): Permissions;
+}
+
+/** Runs `action` in a session that ends when `signal` aborts or the cluster stops. */
+export async function inSession<T>(
+  { cluster, caller, signal }: { cluster: ClusterLinks; caller: Caller; signal?: AbortSignal | undefined },
+  action: (session: Session) => Promise<T>,
+): Promise<T> {
+  const { clock, timer, random } = cluster.home;
+  const ended = new AbortController();
+  const cancel = (): void => ended.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The call was cancelled.'));
+  const stop = (): void => ended.abort(cluster.stopped.reason);
+  cluster.stopped.throwIfAborted();
+  if (signal?.aborted === true) cancel();
+  signal?.addEventListener('abort', cancel);
+  cluster.stopped.addEventListener('abort', stop);
+  const waits = { clock, timer, signal: ended.signal };
+  try {
+    return await action({
+      ...waits,
+      random,
+      cluster,
+      caller,
+      client: new ClusterClient({ ...waits, brokers: cluster.brokersFor(caller) }),
+      permissions: () => cluster.home.permissionsOf(caller),
+    });
+  } finally {
+    signal?.removeEventListener('abort', cancel);
+    cluster.stopped.removeEventListener('abort', stop);
+  }
+}
