@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { SlowestFirst } from './test/support/sequencer.ts';
 import { findSuites } from './test/support/suites.ts';
 
 const suites = findSuites(import.meta.dirname);
@@ -25,6 +26,7 @@ export default defineConfig({
     ],
     // Ends each run with one line, and makes a skip a failure in CI.
     reporters: ['default', './test/support/summary-reporter.ts'],
+    sequence: { sequencer: SlowestFirst },
     pool: 'forks',
     maxWorkers: 2,
     // A net for what hangs; a busy machine is no reason to fail. A test says more only where it takes minutes by itself.

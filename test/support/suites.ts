@@ -39,6 +39,25 @@ const OTHER_COMPAT_FILES = [
   'test/release/stored-data.test.ts',
 ];
 
+/** The files that take more than a minute, slowest first. */
+export const SLOWEST_FILES = [
+  'test/compat/java/tools.test.ts',
+  'test/compat/java/handover.test.ts',
+  'test/compat/readme/readme.test.ts',
+  'test/compat/tools/tools.test.ts',
+  'test/chaos/sim/sim.test.ts',
+  'test/compat/java/mixed-cluster.test.ts',
+  'test/compat/install/npm.test.ts',
+  'test/compat/differential/differential.test.ts',
+  'test/compat/java/connect.test.ts',
+  'test/compat/java/quorum.test.ts',
+  'test/compat/java/streams.test.ts',
+  'test/compat/java/clients.test.ts',
+  'test/compat/security/authorization.test.ts',
+  'test/compat/clients/python.test.ts',
+  'test/chaos/process/transactional-copy.test.ts',
+];
+
 /** A file that patches or measures its process must not share that process with other files. */
 const USES_PROCESS_STATE =
   /\bvi\.(spyOn|useFakeTimers|setSystemTime|mock|doMock|stub\w+)\(|\bprocess\.(memoryUsage|chdir|on|once)\b|\bprocess\.env\S+ = |\/proc\/self|node:v8/;
@@ -73,4 +92,4 @@ export function findSuites(root: string): Suites {
 }
 
 /** Every file that the lists above name, so that a test can find entries that are out of date. */
-export const listedFiles: readonly string[] = [...QUICK_COMPAT_FILES, ...OTHER_COMPAT_FILES];
+export const listedFiles: readonly string[] = [...QUICK_COMPAT_FILES, ...OTHER_COMPAT_FILES, ...SLOWEST_FILES];

@@ -42,8 +42,22 @@ const allComparisons: [string, number][] = [
   ['recovery', 3],
   ['compaction', 2],
 ];
-/** They start Apache Kafka many times, so only `npm run test:bench` runs more than the first. */
-const comparisons = process.env['OTTLA_BENCH_TESTS'] === 'full' ? allComparisons : allComparisons.slice(0, 1);
+const QUICK_ALONE = ['clients', 'cluster', 'groups', 'transactions', 'log'];
+const SLOW_ALONE = [
+  'start',
+  'fsync',
+  'replicas',
+  'brokers',
+  'connections',
+  'wire',
+  'failover',
+  'cluster-partitions',
+  'stalls',
+  'security',
+];
+/** Only `npm run test:bench` runs the comparisons and the slow benchmarks, because together they take a quarter of an hour. */
+const isFull = process.env['OTTLA_BENCH_TESTS'] === 'full';
+const comparisons = isFull ? allComparisons : [];
 
 describe.skipIf(java.kind === 'missing')(suiteTitle('benches beside Apache Kafka', java), () => {
   test.each(comparisons)('%s runs against both servers', { timeout: 600_000 }, async (name, count) => {
@@ -58,23 +72,7 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('benches beside Apache Kafka
   });
 
   // The starts of Apache Kafka would be most of the time, and those above prove them: Ottla runs alone.
-  test.each([
-    'start',
-    'fsync',
-    'clients',
-    'replicas',
-    'brokers',
-    'cluster',
-    'connections',
-    'groups',
-    'transactions',
-    'wire',
-    'log',
-    'failover',
-    'cluster-partitions',
-    'stalls',
-    'security',
-  ])('%s runs', { timeout: 600_000 }, async (name) => {
+  test.each(isFull ? [...QUICK_ALONE, ...SLOW_ALONE] : QUICK_ALONE)('%s runs', { timeout: 600_000 }, async (name) => {
     const rows = await smokeRows(name, '--alone');
     expect(rows).not.toEqual([]);
     for (const goal of goalsOf(name)) {
