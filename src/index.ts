@@ -53,7 +53,7 @@ export { ClusterError, StartError, WantedTopicError } from './node/public-errors
 export type { Operation as AclOperation, ResourceType as AclResourceType } from './security/authorization/acl-types.ts';
 export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/authorization-request.ts';
 export { TestkitError } from './testkit/api/errors.ts';
-export type { EventFilter, KafkaEvent } from './testkit/api/events.ts';
+export type { EventFilter, EventKind, EventOptions, KafkaEvent } from './testkit/api/events.ts';
 export type { Fault, FaultRule, FaultStatus } from './testkit/api/faults.ts';
 export type * from './testkit/api/groups.ts';
 export type { KafkaRecord, NewRecord, RecordPosition, RecordsOptions } from './testkit/api/records.ts';

@@ -1,6 +1,6 @@
 /**
- * Logs the events that clients cause, one line per event. Lines are rate-limited, because a client can repeat any event
- * at will.
+ * Records the events that clients cause, and logs one line per event. Every event is kept in `recent`, whatever the log
+ * level. Lines are rate-limited, because a client can repeat any event at will.
  *
  * Lines are grouped into classes, and each class has its own limit per time window. A window starts with the first line
  * of its class. A line is suppressed if its class has reached the limit, or if a line with the same `repeatKey` was
@@ -11,6 +11,7 @@
  */
 import type { Clock, Timer, TimerHandle } from './clock.ts';
 import type { Logger } from './logger.ts';
+import { RecentEvents } from './recent-events.ts';
 
 /** Maps each kind of event to its logger name and its log level. */
 const KINDS = {
@@ -22,24 +23,45 @@ const KINDS = {
   rebalance: ['coordinator', 'info'],
   'record-rejected': ['apis', 'warn'],
   'request-rejected': ['apis', 'warn'],
+  'offset-out-of-range': ['apis', 'info'],
+  'transaction-aborted': ['coordinator', 'info'],
+  'producer-fenced': ['coordinator', 'warn'],
+  'leader-changed': ['controller', 'info'],
+  'login-denied': ['net', 'warn'],
   'access-denied': ['apis', 'warn'],
+  'client-throttled': ['apis', 'info'],
+  'address-unreachable': ['net', 'warn'],
   'internal-topic-unavailable': ['coordinator', 'warn'],
 } as const;
 
+export type BrokerEventKind = keyof typeof KINDS;
+
+export const eventKinds = (): BrokerEventKind[] => Object.keys(KINDS) as BrokerEventKind[];
+
 export interface BrokerEvent {
-  readonly kind: keyof typeof KINDS;
+  readonly kind: BrokerEventKind;
   /** Overrides the default log level for this kind of event. */
-  readonly level?: 'error';
+  readonly level?: 'warn' | 'error';
+  /** The text of the log line. It leaves names and numbers to `fields`, so that it is easy to search for. */
   readonly message: string;
+  /** One sentence that says what happened and why, with the names and numbers in it. The default is `message`. */
+  readonly explanation?: string;
   /**
    * The fields of the log line. Fields that are null, undefined or empty are left out. `error` must be the name of a
    * Kafka error, because each distinct value gets its own rate limit.
    */
   readonly fields: Readonly<Record<string, unknown>> & { readonly error?: string };
   /**
-   * Set this for events that recur when a client retries. Only the first event with this key is logged in each window.
+   * Set this for events that recur when a client retries. Only the first event with this key is logged in each window,
+   * and `recent` keeps only the latest, with a count.
    */
   readonly repeatKey?: string;
+}
+
+/** The content of an event in `EventLog.recent`. */
+export interface RecordedEvent {
+  readonly explanation: string;
+  readonly fields: Readonly<Record<string, unknown>>;
 }
 
 export interface EventSink {
@@ -61,6 +83,7 @@ interface Limit {
 const EVENT_LIMIT: Limit = { linesMax: 50, windowMs: 10_000 };
 const REPEATED_EVENT_LIMIT: Limit = { linesMax: 20, windowMs: 60_000 };
 const TEXT_LENGTH_MAX = 500;
+const EXPLANATION_LENGTH_MAX = 1000;
 
 interface Window {
   readonly endMs: number;
@@ -82,20 +105,28 @@ interface LineClass {
 }
 
 export class EventLog implements EventSink {
+  readonly recent: RecentEvents;
   readonly #options: EventLogOptions;
   readonly #windows = new Map<string, Window>();
   #closed = false;
 
   constructor(options: EventLogOptions) {
     this.#options = options;
+    this.recent = new RecentEvents(options.clock);
   }
 
-  report({ kind, level: ownLevel, message, fields, repeatKey }: BrokerEvent): void {
+  report({ kind, level: ownLevel, message, explanation = message, fields, repeatKey }: BrokerEvent): void {
+    const key = repeatKey?.slice(0, 2 * TEXT_LENGTH_MAX);
+    const recorded: RecordedEvent = {
+      explanation: truncated(explanation, EXPLANATION_LENGTH_MAX),
+      fields: loggable(fields),
+    };
+    this.recent.add(kind, recorded, key === undefined ? undefined : `${fields.error} ${key}`);
     const [name, usualLevel] = KINDS[kind];
     const level = ownLevel ?? usualLevel;
     const lineClass: LineClass = { name, level, fields: { event: kind, error: fields.error } };
-    if (!this.#admit(lineClass, repeatKey?.slice(0, 2 * TEXT_LENGTH_MAX))) return;
-    this.#options.logger.child(name)[level](message, { event: kind, ...loggable(fields) });
+    if (!this.#admit(lineClass, key)) return;
+    this.#options.logger.child(name)[level](message, { event: kind, ...recorded.fields });
   }
 
   /**
@@ -171,13 +202,21 @@ function summarize(window: Window): void {
   window.suppressedCount = 0;
 }
 
-function loggable(fields: object): object {
-  const present = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null && value !== '');
-  return Object.fromEntries(present.map(([key, value]) => [key, shortened(value)]));
+function loggable(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  const present: Record<string, unknown> = {};
+  for (const key in fields) {
+    const value = fields[key];
+    if (value !== undefined && value !== null && value !== '') present[key] = shortened(value);
+  }
+  return present;
 }
 
 /** Shortens long values, because clients choose their own ids and reason strings, which may be megabytes long. */
 function shortened(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(shortened);
-  return typeof value === 'string' && value.length > TEXT_LENGTH_MAX ? `${value.slice(0, TEXT_LENGTH_MAX)}…` : value;
+  return typeof value === 'string' ? truncated(value, TEXT_LENGTH_MAX) : value;
+}
+
+function truncated(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
 }

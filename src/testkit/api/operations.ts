@@ -1,5 +1,5 @@
 /** The operations of the control API, with their inputs and outputs. Every front end calls them through a `Backend`. */
-import type { EventFilter, EventPage } from './events.ts';
+import type { EventOptions, EventPage } from './events.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
 import type { NewRecord, RecordData, RecordPosition, RecordsOptions } from './records.ts';
@@ -39,7 +39,7 @@ export interface Operations {
   reset: { input: ResetOptions & { snapshot?: string }; output: null };
 
   /** With `waitMs`, the call waits that long for an event if there is none after the cursor. */
-  events: { input: EventFilter & { after?: string; waitMs?: number }; output: EventPage };
+  events: { input: EventOptions & { after?: string }; output: EventPage };
 }
 
 export type OperationName = keyof Operations;

@@ -1,5 +1,5 @@
 import { TestkitError } from './errors.ts';
-import type { EventFilter, KafkaEvent } from './events.ts';
+import type { EventOptions, KafkaEvent } from './events.ts';
 import type { Fault, FaultRule, FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
 import type { Backend } from './operations.ts';
@@ -121,9 +121,9 @@ export abstract class Testkit {
     });
   }
 
-  /** Returns the recent events that match the filter, oldest first. */
-  async events(filter?: EventFilter): Promise<KafkaEvent[]> {
-    return [...(await this.#call('events', optional(filter))).events];
+  /** Returns the recent events that match the options, oldest first. */
+  async events(options?: EventOptions): Promise<KafkaEvent[]> {
+    return [...(await this.#call('events', optional(options))).events];
   }
 }
 

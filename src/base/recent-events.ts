@@ -1,0 +1,117 @@
+/**
+ * Keeps a node's most recent events in memory for the control API.
+ *
+ * A client can cause events at will, so two rules stop it from pushing out the events that a user is looking for. Each
+ * kind of event has its own ring with its own limits, and a repeat replaces the event that it repeats.
+ *
+ * An event is stored as JSON text. That makes its size exact, and it keeps no reference to a request's strings, which a
+ * truncated copy would do.
+ */
+import type { Clock } from './clock.ts';
+
+export const EVENTS_PER_KIND_MAX = 1000;
+export const EVENT_BYTES_PER_KIND_MAX = 1024 * 1024;
+/** V8 stores a string in one or two bytes per character. */
+const BYTES_PER_CHARACTER = 2;
+
+export interface StoredEvent {
+  readonly kind: string;
+  /** The position in the order of all events of this node. A repeat gets a new position. */
+  readonly sequence: number;
+  /** The position of the first occurrence. */
+  readonly firstSequence: number;
+  readonly timeMs: number;
+  readonly firstTimeMs: number;
+  readonly count: number;
+  /** The content of the latest occurrence. */
+  readonly json: string;
+}
+
+interface Ring {
+  /** The events in the order of their positions, by repeat key or else by position. */
+  readonly events: Map<string | number, StoredEvent>;
+  bytes: number;
+  /** The position of the newest event that was dropped to make space. */
+  droppedSequence: number;
+}
+
+export class RecentEvents {
+  readonly #clock: Clock;
+  readonly #rings = new Map<string, Ring>();
+  readonly #watchers = new Set<() => void>();
+  #sequence = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** The position of the newest event, or 0 if there has been none. */
+  get sequence(): number {
+    return this.#sequence;
+  }
+
+  add(kind: string, content: object, repeatKey?: string): void {
+    const ring = this.#ringOf(kind);
+    const sequence = ++this.#sequence;
+    const key = repeatKey === undefined ? sequence : JSON.stringify(repeatKey);
+    const repeated = ring.events.get(key);
+    if (repeated !== undefined) remove(ring, key, repeated);
+    const timeMs = this.#clock.nowMs();
+    const event: StoredEvent = {
+      kind,
+      sequence,
+      firstSequence: repeated?.firstSequence ?? sequence,
+      timeMs,
+      firstTimeMs: repeated?.firstTimeMs ?? timeMs,
+      count: (repeated?.count ?? 0) + 1,
+      json: JSON.stringify(content),
+    };
+    ring.events.set(key, event);
+    ring.bytes += bytesOf(key, event);
+    while (ring.events.size > EVENTS_PER_KIND_MAX || ring.bytes > EVENT_BYTES_PER_KIND_MAX) {
+      const [oldestKey, oldest] = ring.events.entries().next().value!;
+      remove(ring, oldestKey, oldest);
+      ring.droppedSequence = oldest.sequence;
+    }
+    for (const watcher of this.#watchers) watcher();
+  }
+
+  /** Returns the events of the given kinds after a position, oldest first, and whether any of them were dropped. */
+  after(sequence: number, kinds: Iterable<string> = this.#rings.keys()): { events: StoredEvent[]; dropped: boolean } {
+    const rings = [...new Set(kinds)].flatMap((kind) => this.#rings.get(kind) ?? []);
+    const events = rings.flatMap((ring) => [...ring.events.values()].filter((event) => event.sequence > sequence));
+    return {
+      events: events.sort((a, b) => a.sequence - b.sequence),
+      dropped: rings.some((ring) => ring.droppedSequence > sequence),
+    };
+  }
+
+  /** Calls `watcher` after each new event, until the returned function is called. */
+  watch(watcher: () => void): () => void {
+    this.#watchers.add(watcher);
+    return () => void this.#watchers.delete(watcher);
+  }
+
+  /** Forgets all events. Positions continue from where they were, so a reader's position stays valid. */
+  clear(): void {
+    this.#rings.clear();
+  }
+
+  #ringOf(kind: string): Ring {
+    let ring = this.#rings.get(kind);
+    if (ring === undefined) {
+      ring = { events: new Map(), bytes: 0, droppedSequence: 0 };
+      this.#rings.set(kind, ring);
+    }
+    return ring;
+  }
+}
+
+function remove(ring: Ring, key: string | number, event: StoredEvent): void {
+  ring.events.delete(key);
+  ring.bytes -= bytesOf(key, event);
+}
+
+function bytesOf(key: string | number, { json }: StoredEvent): number {
+  return (json.length + (typeof key === 'string' ? key.length : 0)) * BYTES_PER_CHARACTER;
+}

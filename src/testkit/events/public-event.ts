@@ -1,0 +1,48 @@
+/** Converts a stored event to its public form, and matches it against a filter. */
+import type { BrokerEventKind, RecordedEvent } from '../../base/event-log.ts';
+import type { StoredEvent } from '../../base/recent-events.ts';
+import type { EventFilter, KafkaEvent } from '../api/events.ts';
+import { positionText } from './cursor.ts';
+
+export function publicEvent(stored: StoredEvent, nodeId: number, incarnation: string): KafkaEvent {
+  const { explanation, fields } = JSON.parse(stored.json) as RecordedEvent;
+  const { topic, group, transactionalId, clientId, error, setting, ...details } = fields;
+  // The log lines of denials and of config changes name a resource, and those of Metadata requests list topics.
+  const resource = (type: string): unknown =>
+    details['resourceType'] === type ? (details['resourceName'] ?? details['resource']) : undefined;
+  const named = {
+    topic: topic ?? resource('TOPIC') ?? topicsOf(details)[0],
+    group: group ?? resource('GROUP'),
+    transactionalId: transactionalId ?? resource('TRANSACTIONAL_ID'),
+    clientId,
+    error,
+    setting,
+  };
+  return {
+    id: positionText(nodeId, { incarnation, sequence: stored.firstSequence }),
+    time: stored.timeMs,
+    kind: stored.kind as BrokerEventKind,
+    message: explanation.replace(/\p{Cc}/gu, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`),
+    count: stored.count,
+    firstTime: stored.firstTimeMs,
+    nodeId,
+    ...Object.fromEntries(Object.entries(named).filter(([, value]) => typeof value === 'string')),
+    details,
+  };
+}
+
+/** Checks every field of the filter except `kind`, which selects the rings to read. */
+export function matches(event: KafkaEvent, filter: EventFilter): boolean {
+  const { topic, since = 0 } = filter;
+  return (
+    event.time >= since &&
+    (topic === undefined || topic === event.topic || topicsOf(event.details).includes(topic)) &&
+    (['group', 'transactionalId', 'clientId', 'nodeId'] as const).every(
+      (field) => filter[field] === undefined || filter[field] === event[field],
+    )
+  );
+}
+
+function topicsOf({ topics }: KafkaEvent['details']): readonly unknown[] {
+  return Array.isArray(topics) ? topics : [];
+}
