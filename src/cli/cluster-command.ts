@@ -77,6 +77,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     metricsPorts,
     overrides,
     security: security.flags,
+    startup: { topics },
     ephemeral,
     pretty,
     script: process.argv[1]!,

@@ -12,6 +12,7 @@ import { providerAccess } from '../io/regular-file.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { FormatOptions } from '../quorum/format.ts';
+import type { StartupState } from '../testkit/reset/startup-state.ts';
 import { createLogger } from './logger.ts';
 import { ownMachine } from './machine.ts';
 import { prepareForLoad } from './process-tuning.ts';
@@ -35,6 +36,8 @@ export interface MemberStart {
   readonly overrides: readonly (readonly [string, string])[];
   /** Keys and passwords are sent in this message rather than as process arguments, which other users can read. */
   readonly security: SecurityFlags | undefined;
+  /** The supervisor creates the topics. A broker needs them only for the control API's `reset`. */
+  readonly startup: StartupState;
   readonly ephemeral: boolean;
   /** True for human-readable log lines, false for JSON lines that include the node ID. */
   readonly pretty: boolean;
@@ -129,6 +132,7 @@ async function start(member: MemberStart): Promise<Node> {
     clusterId,
     quorum,
     topics: [],
+    startup: member.startup,
     logger: createLogger({ pretty, isTerminal: pretty, fields: { node: nodeId } }),
     platform: { ...systemPlatform, machine: ownMachine() },
     onFatal: () => process.exit(1),

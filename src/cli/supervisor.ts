@@ -17,7 +17,7 @@ import {
   memberSettings,
   nodeIdsOf,
 } from '../local/cluster-layout.ts';
-import type { MemberCommand, MemberReport } from './cluster-member.ts';
+import type { MemberCommand, MemberReport, MemberStart } from './cluster-member.ts';
 import { MEMBER_COMMAND } from './command-line.ts';
 import { openOutput, STDERR, STDOUT } from './logger.ts';
 import type { BrokerFacts } from './running-brokers.ts';
@@ -34,6 +34,7 @@ export interface SupervisorOptions {
   readonly metricsPorts: readonly number[] | null;
   readonly overrides: ReadonlyMap<string, string>;
   readonly security: SecurityFlags | undefined;
+  readonly startup: MemberStart['startup'];
   readonly ephemeral: boolean;
   readonly pretty: boolean;
   /** The script that this process runs. */
@@ -173,7 +174,10 @@ export class Supervisor {
     const { script, directory, host, metricsPorts, overrides, ephemeral, pretty } = this.#options;
     const { layout, isFormed } = directory;
     const { nodeId } = member;
-    const child = fork(script, [MEMBER_COMMAND], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+    const child = fork(script, [MEMBER_COMMAND], {
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      serialization: 'advanced',
+    });
     member.child = child;
     this.#reportChange();
     // Do not reword this message: programs written against earlier releases search the log for it.
@@ -199,6 +203,7 @@ export class Supervisor {
       flags: [...flags],
       overrides: [...overrides],
       security: this.#options.security,
+      startup: this.#options.startup,
       ephemeral,
       pretty,
     });

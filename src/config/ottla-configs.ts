@@ -38,6 +38,10 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'Port for /metrics, /healthz and /readyz; 0 picks a free port. They are disabled if it is not set.',
   }),
+  'ottla.reset.enable': key('BOOLEAN', 'false', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: "Allows the control API's reset, which deletes all records, on a broker that keeps its data on disk. An ephemeral broker always allows it.",
+  }),
   'ottla.sasl.jaas.file': key('STRING', null, 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'Path of a JAAS file with a KafkaServer section. -Djava.security.auth.login.config in KAFKA_OPTS also sets it.',

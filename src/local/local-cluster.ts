@@ -294,6 +294,7 @@ export class LocalCluster {
       clusterId: layout.clusterId,
       quorum: memberQuorum(layout, nodeId, this.#directory.isFormed),
       topics: [],
+      startup: { topics: this.#options.topics },
       embeddedCluster: () => this.links,
       policies: policies ?? {},
       authorizer: authorizer && { authorize: authorizer, isFromNode: this.#ownConnections.has },

@@ -18,6 +18,7 @@ import type { BrokerWatch } from '../peers/broker-watch.ts';
 import { CONTROLLER_CHANNEL, ControllerChannel } from '../peers/controller-channel.ts';
 import { DirectoryReports } from '../peers/directory-reports.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import type { BrokerStartup } from '../testkit/reset/startup-state.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { CompactionThread } from '../workers/compaction-thread.ts';
 import { BrokerParts } from './broker.ts';
@@ -33,7 +34,7 @@ import { createWantedTopics } from './wanted-topics.ts';
 export const NO_BROKER_EPOCH = -1;
 
 export interface BrokerRoleOptions
-  extends Pick<NodeOptions, 'topics' | 'observer' | 'othersFailed' | 'ephemeral' | 'embeddedCluster'> {
+  extends Pick<NodeOptions, 'topics' | 'startup' | 'observer' | 'othersFailed' | 'ephemeral' | 'embeddedCluster'> {
   readonly storage: NodeStorage;
   readonly logDirectories: LogDirectories;
   readonly metadataQuorum: MetadataQuorum;
@@ -46,6 +47,7 @@ export class BrokerRole {
   readonly #options: BrokerRoleOptions;
   readonly #quorum: MetadataQuorum;
   #lifecycle: BrokerLifecycle | null = null;
+  #startupMetadata: BrokerStartup['metadata'] | null = null;
 
   constructor(node: NodeContext, options: BrokerRoleOptions) {
     this.#node = node;
@@ -107,6 +109,7 @@ export class BrokerRole {
     started.push({ name: 'directory reports', stop: () => reports.close() });
     this.addControlledShutdown();
     await createWantedTopics(broker.changes, topics, platform);
+    this.#startupMetadata = { configs: quorum.image.configs, highestOffset: quorum.image.highestOffset };
     gate.open(broker.dispatch);
     return broker;
   }
@@ -207,6 +210,10 @@ export class BrokerRole {
       testkitClients: () => this.#clients('interBroker', 'testkit'),
       embeddedCluster: this.#options.embeddedCluster,
       ephemeral: this.#options.ephemeral,
+      startup: () => ({
+        ...(this.#options.startup ?? { topics: this.#options.topics }),
+        metadata: this.#startupMetadata ?? this.#quorum.image,
+      }),
       brokerEpoch: () => lifecycle.brokerEpoch,
       logDirectories,
       directoryPath: (directory) => storage.resolve(directory),

@@ -16,6 +16,7 @@ import type { BrokerApis, BrokerApisOptions, ServingParts } from './broker-apis.
 export interface BrokerTestkitOptions extends BrokerApisOptions {
   readonly ephemeral: boolean;
   readonly random: Random;
+  readonly startup: TestkitNode['startup'];
   /** Returns the connections for the control API's calls to other brokers. */
   readonly testkitClients: () => NodeClients;
   /** Returns the links within an embedded cluster, which replace those connections. */
@@ -37,6 +38,7 @@ export class BrokerTestkit implements TestkitNode {
   readonly groups: TestkitNode['groups'];
   readonly transactions: TestkitNode['transactions'];
   readonly image: TestkitNode['image'];
+  readonly startup: TestkitNode['startup'];
   readonly cluster: ClusterLinks;
   readonly stopped: AbortSignal;
   /** The private API that other brokers call. */
@@ -66,6 +68,7 @@ export class BrokerTestkit implements TestkitNode {
     this.groups = parts.coordinators.groups;
     this.transactions = parts.coordinators.transactions;
     this.image = parts.image;
+    this.startup = options.startup;
     this.stopped = this.#stop.signal;
     setMaxListeners(0, this.stopped);
     this.#peerLinks = new PeerLinks(options.testkitClients());

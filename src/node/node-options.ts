@@ -16,6 +16,7 @@ import { FormatError, type FormatOptions } from '../quorum/format.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { QuorumStorageError } from '../quorum/quorum-storage.ts';
 import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
+import type { StartupState } from '../testkit/reset/startup-state.ts';
 import type { BrokerParts } from './broker.ts';
 import { MonitoringPortError } from './monitoring.ts';
 import type { Platform } from './platform.ts';
@@ -39,6 +40,8 @@ export interface NodeOptions {
   readonly quorum?: FormatOptions['quorum'];
   /** Topics to create at startup unless they exist. */
   readonly topics: readonly TopicSpec[];
+  /** The state that the control API's `reset` returns to. Defaults to `topics`. */
+  readonly startup?: StartupState;
   /** The policy callbacks of an embedded broker. */
   readonly policies?: Policies;
   /** The authorizer function of an embedded broker. */

@@ -15,6 +15,7 @@ import type { Permissions } from '../../security/authorization/permissions.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
 import type { VersionRange } from '../../wire/versions.ts';
 import type { Brokers } from '../client/cluster-client.ts';
+import type { BrokerStartup } from '../reset/startup-state.ts';
 
 /**
  * On whose behalf an operation runs. The `owner` is the program that embeds the broker, or the broker itself, and is
@@ -89,6 +90,7 @@ export interface TestkitNode {
   /** Aborts when this broker stops. The reason is a TestkitError. */
   readonly stopped: AbortSignal;
   image(): MetadataImage;
+  startup(): BrokerStartup;
   permissionsOf(caller: Caller): Permissions;
   /** Returns the versions of an API that the broker serves. */
   versionsOf(apiKey: number): VersionRange | undefined;
