@@ -2,6 +2,8 @@ export interface GroupSummary {
   readonly id: string;
   /** The group protocol in lower case, such as `classic` or `consumer`. */
   readonly type: string;
+  /** What the members are, such as `consumer` or `connect`. It is empty if the group only has offsets. */
+  readonly protocolType: string;
   /** Kafka's name of the state, such as `Stable` or `Empty`. */
   readonly state: string;
 }
@@ -11,6 +13,7 @@ export interface GroupMember {
   readonly instanceId: string | null;
   readonly clientId: string;
   readonly host: string;
+  /** It is empty while a classic group rebalances, and for members that are not consumers. */
   readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
 }
 
@@ -21,6 +24,10 @@ export interface GroupPartition {
   readonly committedOffset: number | null;
   /** `null` if the partition has no leader. Its lag is then unknown too. */
   readonly endOffset: number | null;
+  /**
+   * The number of offsets from the next record that the group has to process to the end. It is 0 if only transaction
+   * markers and aborted records are left.
+   */
   readonly lag: number | null;
   /** The member to which the partition is assigned. */
   readonly memberId: string | null;
@@ -37,12 +44,25 @@ export interface GroupDetails extends GroupSummary {
 export interface SeekOptions {
   /** The start or end of the log, an offset, or the first record at or after a time in milliseconds since the epoch. */
   readonly to: 'earliest' | 'latest' | { readonly offset: number } | { readonly timestamp: number };
-  /** Defaults to every topic for which the group has committed an offset. */
+  /** Defaults to every topic for which the group has committed an offset. With a topic, the group need not exist. */
   readonly topic?: string;
+  /** Defaults to every partition of the topic. */
   readonly partition?: number;
 }
 
 export type WaitCondition = (
-  | { readonly group: string; readonly members?: number; readonly lag?: number }
-  | { readonly topic: string; readonly leaders?: boolean }
+  | {
+      /** The group must exist. Without `members` or `lag`, it must be stable with any number of members. */
+      readonly group: string;
+      /** The group is stable with exactly this many members, and every member has its assignment. */
+      readonly members?: number;
+      /** The total lag is at most this. */
+      readonly lag?: number;
+    }
+  | {
+      /** The topic must exist. */
+      readonly topic: string;
+      /** Every partition has a live leader. */
+      readonly leaders?: boolean;
+    }
 ) & { readonly timeoutMs?: number };

@@ -27,6 +27,6 @@ export interface PartitionDetails {
 export interface TopicDetails extends TopicSummary {
   readonly id: string;
   readonly partitions: readonly PartitionDetails[];
-  /** The settings that are set on the topic itself. */
+  /** The settings that are set on the topic itself. It is empty if the caller lacks the DescribeConfigs permission. */
   readonly configs: Readonly<Record<string, string>>;
 }

@@ -43,7 +43,8 @@ export function hasUserData(assignment: Buffer): boolean {
   return (decodeAssignment(assignment)?.userData?.length ?? 0) > 0;
 }
 
-function decodeAssignment(bytes: Buffer): ConsumerProtocolAssignment | null {
+/** Returns null for a member without an assignment. Throws WireError if the bytes are malformed. */
+export function decodeAssignment(bytes: Buffer): ConsumerProtocolAssignment | null {
   if (bytes.length === 0) return null;
   const reader = new Reader(bytes);
   return decodeFrom(consumerProtocolAssignment, Math.min(reader.int16(), HIGHEST_VERSION), reader);

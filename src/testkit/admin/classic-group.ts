@@ -1,0 +1,78 @@
+/** Describes a classic group. This type includes Kafka Connect's groups, and groups that only have offsets. */
+import { decodeAssignment, readSubscription } from '../../coordinator/group/consumer/embedded-protocol.ts';
+import { errorName } from '../../wire/errors.ts';
+import type { ConsumerProtocolSubscription } from '../../wire/schema/consumer-protocol-subscription.ts';
+import { describeGroupsRequest, describeGroupsResponse } from '../../wire/schema/describe-groups.ts';
+import { WireError } from '../../wire/wire-error.ts';
+import { quoted } from '../checked-input.ts';
+import { assertSuccess } from '../client/request-errors.ts';
+import { type GroupAddress, type Membership, sortedAssignment } from './group-type.ts';
+import { partitionName } from './phrases.ts';
+
+const VERSION_BYTES = 2;
+
+export async function describeClassicGroup({ client, id, coordinator }: GroupAddress): Promise<Membership | null> {
+  const { body } = await client.send(
+    coordinator,
+    { request: describeGroupsRequest, response: describeGroupsResponse },
+    { body: { groups: [id] } },
+  );
+  const group = body.groups[0]!;
+  if (errorName(group.errorCode) === 'GROUP_ID_NOT_FOUND') return null;
+  assertSuccess(`describe group ${quoted(id)}`, group);
+  // Before version 6, this state is the only sign of an unknown group.
+  if (group.groupState === 'Dead') return null;
+
+  const { protocolType, groupState: state } = group;
+  // Other protocols have formats of their own. During a rebalance, the members' data is absent or out of date.
+  const isReadable = protocolType === 'consumer' && state === 'Stable';
+  const members = group.members.map((member) => {
+    const assignment = isReadable ? unlessMalformed(() => decodeAssignment(member.memberAssignment)) : null;
+    return {
+      memberId: member.memberId,
+      instanceId: member.groupInstanceId,
+      clientId: member.clientId,
+      host: member.clientHost.replace(/^\//, ''),
+      assignment: sortedAssignment(assignment?.assignedPartitions ?? []),
+    };
+  });
+  const subscriptions = isReadable ? group.members.flatMap(({ memberMetadata }) => subscriptionOf(memberMetadata)) : [];
+  const topics = [
+    ...subscriptions.flatMap((subscription) => subscription.topics),
+    ...members.flatMap(({ assignment }) => assignment.map(({ topic }) => topic)),
+  ];
+  const previouslyOwned = new Set(
+    subscriptions
+      .flatMap(({ ownedPartitions }) => ownedPartitions)
+      .flatMap(({ topic, partitions }) => partitions.map((partition) => partitionName({ topic, partition }))),
+  );
+  return {
+    id,
+    type: 'classic',
+    protocolType,
+    state,
+    members,
+    subscribedTopics: state === 'Stable' || members.length === 0 ? new Set(topics) : null,
+    // A cooperative rebalance (KIP-429) has two rounds. Between them the group is stable, but the partitions that change
+    // hands belong to nobody. Any other partition may stay unassigned, because the clients choose the assignor.
+    mustAssign: (partition) => previouslyOwned.has(partitionName(partition)),
+  };
+}
+
+function subscriptionOf(metadata: Buffer): ConsumerProtocolSubscription[] {
+  // Some clients write their assignor's version in front of a subscription that has only the fields of version 0.
+  const asVersion0 = (): Buffer => Buffer.concat([Buffer.alloc(VERSION_BYTES), metadata.subarray(VERSION_BYTES)]);
+  const subscription =
+    unlessMalformed(() => readSubscription(metadata)) ?? unlessMalformed(() => readSubscription(asVersion0()));
+  return subscription === null ? [] : [subscription];
+}
+
+/** The coordinator stores these bytes without checking them. */
+function unlessMalformed<T>(decode: () => T): T | null {
+  try {
+    return decode();
+  } catch (error) {
+    if (error instanceof WireError || error instanceof RangeError) return null;
+    throw error;
+  }
+}

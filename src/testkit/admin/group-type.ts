@@ -1,0 +1,29 @@
+/** What the operations on groups need from each type of group. */
+import type { TopicPartition } from '../../base/topic-partition.ts';
+import type { GroupMember, GroupSummary } from '../api/groups.ts';
+import type { ClusterClient } from '../client/cluster-client.ts';
+
+export interface Membership extends GroupSummary {
+  readonly members: readonly GroupMember[];
+  /** The topics that the members subscribe to, which need not exist. It is null while the coordinator does not say. */
+  readonly subscribedTopics: ReadonlySet<string> | null;
+  /** Whether a stable group has yet to finish a rebalance if this subscribed partition belongs to no member. */
+  mustAssign(partition: TopicPartition): boolean;
+}
+
+export interface GroupAddress {
+  readonly client: ClusterClient;
+  readonly id: string;
+  /** The node ID of the group's coordinator. */
+  readonly coordinator: number;
+}
+
+/** Describes a group, or resolves with null if there is no group of this type with the ID. */
+export type GroupType = (group: GroupAddress) => Promise<Membership | null>;
+
+export function sortedAssignment(assignment: GroupMember['assignment']): GroupMember['assignment'] {
+  return assignment
+    .filter(({ partitions }) => partitions.length > 0)
+    .map(({ topic, partitions }) => ({ topic, partitions: [...partitions].sort((a, b) => a - b) }))
+    .sort((a, b) => (a.topic < b.topic ? -1 : 1));
+}

@@ -1,0 +1,22 @@
+/** Lists the groups of all coordinators. Unlike FindCoordinator, ListGroups never creates `__consumer_offsets`. */
+import { listGroupsRequest, listGroupsResponse } from '../../wire/schema/list-groups.ts';
+import type { GroupSummary } from '../api/groups.ts';
+import type { ClusterClient } from '../client/cluster-client.ts';
+import { assertSuccess } from '../client/request-errors.ts';
+
+export async function listGroups(client: ClusterClient): Promise<GroupSummary[]> {
+  // While a coordinator moves, two brokers may list the same group.
+  const groups = new Map<string, GroupSummary>();
+  const { brokers } = await client.metadata([]);
+  const requests = brokers.map(async ({ nodeId }) => {
+    const exchange = { request: listGroupsRequest, response: listGroupsResponse };
+    const { body } = await client.send(nodeId, exchange, { body: {} });
+    assertSuccess(`list the groups of broker ${nodeId}`, body);
+    for (const { groupId: id, groupType, groupState, protocolType } of body.groups) {
+      // The response has no type before version 5, and no state before version 4.
+      groups.set(id, { id, type: groupType.toLowerCase() || 'classic', protocolType, state: groupState || 'Unknown' });
+    }
+  });
+  await Promise.all(requests);
+  return [...groups.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+}

@@ -1,0 +1,89 @@
+/** Looks up the offsets of many partitions, with one ListOffsets request per leader. */
+import type { TopicPartition } from '../../base/topic-partition.ts';
+import { errorName } from '../../wire/errors.ts';
+import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
+import type { ClusterClient, TopicMetadata } from '../client/cluster-client.ts';
+import { requestError } from '../client/request-errors.ts';
+import { partitionName } from './phrases.ts';
+
+export const EARLIEST = -2;
+export const LATEST = -1;
+const CONSUMER_REPLICA_ID = -1;
+
+export interface LocatedPartition extends TopicPartition {
+  readonly leader: number | null;
+}
+
+export interface LogRange {
+  readonly startOffset: number;
+  /** The high watermark. */
+  readonly endOffset: number;
+}
+
+export function partitionsOf({ name, partitions }: TopicMetadata): LocatedPartition[] {
+  return partitions
+    .map(({ partitionIndex, leaderId }) => ({
+      topic: name!,
+      partition: partitionIndex,
+      leader: leaderId < 0 ? null : leaderId,
+    }))
+    .sort((a, b) => a.partition - b.partition);
+}
+
+export function groupedBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (!groups.get(key)?.push(item)) groups.set(key, [item]);
+  }
+  return groups;
+}
+
+/**
+ * Returns the first offset at or after a timestamp, by partition name. The result omits a partition that has no leader,
+ * or no record that is recent enough.
+ */
+export async function offsetsAt(
+  client: ClusterClient,
+  partitions: readonly LocatedPartition[],
+  timestamp: number,
+): Promise<Map<string, number>> {
+  const offsets = new Map<string, number>();
+  const requests = [...groupedBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
+    if (leader === null) return;
+    const topics = [...groupedBy(led, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+      name,
+      partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
+    }));
+    const { body } = await client.send(
+      leader,
+      { request: listOffsetsRequest, response: listOffsetsResponse },
+      { body: { replicaId: CONSUMER_REPLICA_ID, topics } },
+    );
+    for (const { name: topic, partitions: results } of body.topics) {
+      for (const { partitionIndex, errorCode, offset } of results) {
+        const name = partitionName({ topic, partition: partitionIndex });
+        if (errorCode !== 0) {
+          // The metadata has just named this partition, so a leader that does not know it has yet to catch up.
+          const error = errorName(errorCode);
+          const cause = error === 'UNKNOWN_TOPIC_OR_PARTITION' ? 'NOT_LEADER_OR_FOLLOWER' : error;
+          throw requestError(`read the offsets of ${name} from broker ${leader}`, cause);
+        }
+        if (offset >= 0) offsets.set(name, offset);
+      }
+    }
+  });
+  await Promise.all(requests);
+  return offsets;
+}
+
+/** Returns the range of each partition that has a leader, by partition name. */
+export async function logRanges(
+  client: ClusterClient,
+  partitions: readonly LocatedPartition[],
+): Promise<Map<string, LogRange>> {
+  // The start is read first, so that it cannot have passed the end that is read.
+  const starts = await offsetsAt(client, partitions, EARLIEST);
+  const ends = await offsetsAt(client, partitions, LATEST);
+  return new Map([...ends].map(([name, endOffset]) => [name, { startOffset: starts.get(name) ?? 0, endOffset }]));
+}
