@@ -183,7 +183,7 @@ export class Node {
     started.push({
       name: 'connections',
       stop: () => {
-        broker?.partitions.endFetchWaits();
+        broker?.endRequestWaits();
         return brokerServer.stop(STOP_GRACE_MS);
       },
       kill: () => brokerServer.stop(0),

@@ -9,6 +9,7 @@ import { configsView, createApiTable, createDispatch } from '../apis/index.ts';
 import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
 import type { Api, ApiTable, DispatchOptions } from '../apis/pipeline/dispatch.ts';
 import type { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
+import { Interception } from '../apis/pipeline/interception.ts';
 import { rejectionObservers } from '../apis/pipeline/rejection-events.ts';
 import type { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
 import { metadataObserver, topicObservers } from '../apis/pipeline/topic-events.ts';
@@ -101,6 +102,8 @@ export interface BrokerApis {
   readonly table: ApiTable;
   /** Serves the requests that arrive on the broker's listeners. */
   readonly dispatch: Dispatch;
+  /** The interception point of `dispatch`. */
+  readonly interception: Interception;
   /** Serves the control API's own requests, which faults and resets do not affect. */
   readonly testkitDispatch: Dispatch;
 }
@@ -221,9 +224,11 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   };
   const permissionsOf: Authorizer['permissionsOf'] = (connection, apiName) =>
     connection.isOwner === true ? ALL_PERMISSIONS : options.authorizer.permissionsOf(connection, apiName);
+  const interception = new Interception();
   return {
     table,
-    dispatch: createDispatch({ ...shared, unlisted: parts.unlistedApi }),
+    interception,
+    dispatch: createDispatch({ ...shared, unlisted: parts.unlistedApi, interception }),
     testkitDispatch: createDispatch({ ...shared, authorizer: { permissionsOf } }),
   };
 }

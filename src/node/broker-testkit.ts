@@ -39,6 +39,9 @@ export class BrokerTestkit implements TestkitNode {
   readonly transactions: TestkitNode['transactions'];
   readonly image: TestkitNode['image'];
   readonly startup: TestkitNode['startup'];
+  readonly fetchSessions: TestkitNode['fetchSessions'];
+  readonly apis: TestkitNode['apis'];
+  readonly interception: TestkitNode['interception'];
   readonly cluster: ClusterLinks;
   readonly stopped: AbortSignal;
   /** The private API that other brokers call. */
@@ -69,6 +72,9 @@ export class BrokerTestkit implements TestkitNode {
     this.transactions = parts.coordinators.transactions;
     this.image = parts.image;
     this.startup = options.startup;
+    this.fetchSessions = parts.fetchSessions;
+    this.apis = apis.table;
+    this.interception = apis.interception;
     this.stopped = this.#stop.signal;
     setMaxListeners(0, this.stopped);
     this.#peerLinks = new PeerLinks(options.testkitClients());

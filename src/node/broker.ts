@@ -197,6 +197,12 @@ export class BrokerParts {
     this.#coordinators.topicsChanged(changes, image);
   }
 
+  /** Ends the waits of fetches and of intercepted requests, so that the connections can close without delay. */
+  endRequestWaits(): void {
+    this.#partitions.endFetchWaits();
+    this.#testkit?.interception.interceptor?.close();
+  }
+
   /** Completes all pending requests. The owner of the logs closes them afterwards. */
   async stop(): Promise<void> {
     this.#stopped = true;

@@ -35,6 +35,7 @@ import { unsupportedApiVersionsResponse } from '../api-versions.ts';
 import type { Handler, RequestContext } from '../handler.ts';
 import { type Access, enforceAccess } from './access.ts';
 import type { TimeQuota } from './client-quotas.ts';
+import { Interception, ReplacedResponse } from './interception.ts';
 import { isLargeRequest, isLargeResponse, mayBeTimeSliced } from './large-messages.ts';
 import { loggableMessage } from './loggable-message.ts';
 import type { RequestMonitor } from './request-monitor.ts';
@@ -76,6 +77,7 @@ export interface DispatchDependencies {
   /** If null, messages are never decoded or encoded in time slices. */
   readonly timeBudget: SliceBudget | null;
   readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
+  readonly interception: Interception;
   /** Reports an exception that is not a KafkaError. */
   unexpected(error: unknown, apiName: string, request: unknown, context: RequestContext): void;
 }
@@ -93,6 +95,8 @@ export interface DispatchOptions {
   readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
   /** The event-loop time budget for handling requests, which is used to time-slice very large messages. */
   readonly timeBudget?: SliceBudget;
+  /** Lets the control API intercept the requests. */
+  readonly interception?: Interception;
   /** Called when an assertion fails in a handler. The callback should stop the node. */
   readonly onBrokenInvariant?: (error: AssertionError) => void;
 }
@@ -112,6 +116,7 @@ export function createDispatch(
     monitor,
     timeBudget: options.timeBudget ?? null,
     observers: options.observers,
+    interception: options.interception ?? new Interception(),
     unexpected(error, apiName, request, context) {
       options.logger.error(`${apiName} failed unexpectedly`, {
         apiVersion: context.apiVersion,
@@ -239,6 +244,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     context: RequestContext,
     dependencies: DispatchDependencies,
   ): Reply | Promise<Reply> => {
+    if (error instanceof ReplacedResponse) return replace(error, body, context, dependencies);
     let errorName: ErrorName = 'UNKNOWN_SERVER_ERROR';
     let message: string | null = UNEXPECTED_ERROR_MESSAGE;
     if (error instanceof KafkaError) {
@@ -265,6 +271,20 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     }
   };
 
+  const replace = (
+    { original, replacement, message }: ReplacedResponse,
+    body: ValueOf<Req>,
+    context: RequestContext,
+    dependencies: DispatchDependencies,
+  ): Reply | Promise<Reply> => {
+    try {
+      if (original !== null) dependencies.observers?.get(apiKey)?.(body, original, context);
+      return replacement === null ? { close: message } : respond(replacement as InputOf<Res>, context, dependencies);
+    } catch (error) {
+      return fail(error, body, context, dependencies);
+    }
+  };
+
   const settle = (
     body: InputOf<Res> | null,
     requestBody: ValueOf<Req>,
@@ -288,12 +308,13 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     dependencies: DispatchDependencies,
   ): Reply | Promise<Reply> => {
     const { times, usage } = context;
+    const { interceptor, pendingCounts } = dependencies.interception;
     dependencies.monitor?.decoded({ apiKey, name }, body, context);
     let result: InputOf<Res> | null | Promise<InputOf<Res> | null>;
     try {
       if (context.connection.loginPhase !== undefined) enforceLogin(apiKey, context.connection);
       enforceAccess(handler.access, body, context);
-      result = handler.handle(body, context);
+      result = interceptor === null ? handler.handle(body, context) : interceptor.handle(handler, body, context);
     } catch (error) {
       return fail(error, body, context, dependencies);
     }
@@ -304,7 +325,9 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     }
     times?.handled();
     usage.pause();
+    pendingCounts[apiKey]!++;
     const resumed = (respond: () => Reply | Promise<Reply>): Reply | Promise<Reply> => {
+      pendingCounts[apiKey]!--;
       usage.resume();
       const reply = respond();
       times?.answered();

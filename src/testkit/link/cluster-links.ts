@@ -1,5 +1,7 @@
 /** How the control API reaches the brokers of its cluster: by function calls in one process, or else by connections. */
 
+import type { ApiTable } from '../../apis/pipeline/dispatch.ts';
+import type { Interception } from '../../apis/pipeline/interception.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { EventLog } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -10,6 +12,7 @@ import type { GroupCoordinatorService } from '../../coordinator/group/group-coor
 import type { TransactionCoordinatorService } from '../../coordinator/transaction/transaction-coordinator-service.ts';
 import type { LogDirectories } from '../../log/directory/log-directories.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import type { FetchSessionCache } from '../../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../../replication/hosted-partitions.ts';
 import type { Permissions } from '../../security/authorization/permissions.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
@@ -85,6 +88,10 @@ export interface TestkitNode {
   readonly partitions: HostedPartitions;
   readonly groups: GroupCoordinatorService;
   readonly transactions: TransactionCoordinatorService;
+  readonly fetchSessions: FetchSessionCache;
+  readonly apis: ApiTable;
+  /** The interception point for requests that arrive on the listeners. Use it through `faults/client-gate.ts`. */
+  readonly interception: Interception;
   /** The links from this broker to all brokers of the cluster. */
   readonly cluster: ClusterLinks;
   /** Aborts when this broker stops. The reason is a TestkitError. */

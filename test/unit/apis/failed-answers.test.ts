@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { type ApiServices, createApiTable } from '../../../src/apis/index.ts';
+import { Interception } from '../../../src/apis/pipeline/interception.ts';
 import { KafkaError } from '../../../src/wire/errors.ts';
 import { Reader } from '../../../src/wire/reader.ts';
 import { readGolden } from '../../support/golden.ts';
@@ -25,6 +26,7 @@ test('every API and version has an answer for a request that failed as a whole',
         quotas: noQuotas,
         monitor: null,
         timeBudget: null,
+        interception: new Interception(),
         unexpected: (error) => {
           const text = String(error);
           // What these services hand out is no data; only an answer that cannot be written is of interest.
