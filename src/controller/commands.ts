@@ -94,6 +94,7 @@ export interface CommandTable {
   };
   /** The response is true if more tokens may have expired. */
   removeExpiredTokens: { readonly command: { readonly nowMs: number }; readonly response: boolean };
+  ageTokens: { readonly command: { readonly durationMs: number; readonly nowMs: number }; readonly response: null };
   createAcls: { readonly command: CreateAclsCommand; readonly response: readonly ControlFailure[] };
   deleteAcls: {
     readonly command: { readonly filters: readonly AclFilter[] };

@@ -183,6 +183,8 @@ export class ControllerMachine {
         return yield* this.tokens.changeExpiry(command);
       case 'removeExpiredTokens':
         return this.tokens.removeExpired(command.nowMs);
+      case 'ageTokens':
+        return this.tokens.age(command);
       case 'createAcls':
         return yield* this.acls.create(command);
       case 'deleteAcls':

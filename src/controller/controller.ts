@@ -477,6 +477,11 @@ export class Controller {
     return this.#run({ kind: 'electUncleanLeaders' });
   }
 
+  /** Makes every delegation token older by `durationMs`, and removes those that expire as a result. */
+  async ageTokens(durationMs: number): Promise<null> {
+    return this.#run({ kind: 'ageTokens', durationMs, nowMs: this.#options.clock.nowMs() });
+  }
+
   /** Removes expired delegation tokens. Returns true if there may be more. */
   async removeExpiredTokens(): Promise<boolean> {
     return this.#run({ kind: 'removeExpiredTokens', nowMs: this.#options.clock.nowMs() });

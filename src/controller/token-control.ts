@@ -84,6 +84,20 @@ export class TokenControl {
     return { records, response: false, append: 'batches' };
   }
 
+  /** Moves every token's timestamps into the past, for the control API. Tokens that expire as a result are removed. */
+  age({ durationMs, nowMs }: { readonly durationMs: number; readonly nowMs: number }): ControlResult<null> {
+    const records = [...this.#tokens.values()].flatMap((token) => {
+      const aged = {
+        ...token,
+        issueTimestamp: token.issueTimestamp - durationMs,
+        maxTimestamp: token.maxTimestamp - durationMs,
+        expirationTimestamp: token.expirationTimestamp - durationMs,
+      };
+      return hasExpired(aged, nowMs) ? [removal(token)] : stored(aged).records;
+    });
+    return { records, response: null, append: 'batches' };
+  }
+
   *#find(isToken: TokenExpiryChange['isToken']): Steps<DelegationTokenRecord | null> {
     let count = 0;
     for (const token of this.#tokens.values()) {

@@ -5,6 +5,7 @@
  *     running ──kill──> down ──restart──> running
  *        └──isolate──> isolated ──heal──> running
  */
+import { Ages } from '../base/ages.ts';
 import type { Logger } from '../base/logger.ts';
 import { systemRandom } from '../base/system.ts';
 import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
@@ -74,6 +75,7 @@ export class LocalCluster {
   readonly #members: ReadonlyMap<number, Member>;
   readonly #ownConnections = new OwnConnections();
   readonly #openSocket = this.#ownConnections.track(systemPlatform.openSocket);
+  readonly #ages = new Ages();
   readonly #stopped = new AbortController();
   #links: ClusterLinks | null = null;
   #stopping: Promise<void> | null = null;
@@ -296,6 +298,7 @@ export class LocalCluster {
       topics: [],
       startup: { topics: this.#options.topics },
       embeddedCluster: () => this.links,
+      ages: this.#ages,
       policies: policies ?? {},
       authorizer: authorizer && { authorize: authorizer, isFromNode: this.#ownConnections.has },
       ...(othersFailed === undefined ? {} : { othersFailed }),

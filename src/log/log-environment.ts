@@ -1,3 +1,4 @@
+import type { Ages } from '../base/ages.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
@@ -28,6 +29,7 @@ export interface LogEnvironment {
    */
   endOfIteration(action: () => void): void;
   readonly producerIdExpirationMs: () => number;
+  readonly ages?: Ages | undefined;
   /** Reports a disk failure. The directory goes offline and stops all its logs, including the calling log. */
   storageFailed(error: StorageError): void;
   /**

@@ -28,6 +28,7 @@ export interface PartitionLogOptions {
 
 export class LogState {
   readonly topicPartition: TopicPartition;
+  readonly topicId: Uuid;
   readonly environment: LogEnvironment;
   readonly leaderEpochs: LeaderEpochCache;
   readonly producerState: ProducerState;
@@ -55,8 +56,9 @@ export class LogState {
   /** Aborts the running compaction and discards its remaining output. Null if none is running. */
   onAbortCleaning: (() => void) | null = null;
 
-  constructor({ topicPartition, directory, config, environment, loaded }: PartitionLogOptions) {
+  constructor({ topicPartition, topicId, directory, config, environment, loaded }: PartitionLogOptions) {
     this.topicPartition = topicPartition;
+    this.topicId = topicId;
     this.environment = environment;
     this.leaderEpochs = loaded.leaderEpochs;
     this.producerState = loaded.producerState;
@@ -93,6 +95,11 @@ export class LogState {
   fileCreated(): void {
     this.writer.addUnsyncedPath(`${this.directory}/${PARTITION_METADATA}`);
     this.writer.addUnsyncedPath(this.directory);
+  }
+
+  /** Returns the age that the control API has added to the record at `offset` (base/ages.ts). */
+  addedAgeMs(offset: Offset): number {
+    return this.environment.ages?.ofRecord(this.topicId, this.topicPartition.partition, offset) ?? 0;
   }
 
   /** Whether the log is closed or deleted, or its disk has failed. */

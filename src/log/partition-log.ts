@@ -13,7 +13,7 @@
 
 import { assert } from '../base/assert.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
-import type { Long } from '../base/long.ts';
+import { clampLong, type Long } from '../base/long.ts';
 import { runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
@@ -43,7 +43,13 @@ import type {
 } from './log-types.ts';
 import { type AppendOrigin, type ValidationOptions, validateAndAssignOffsets } from './log-validator.ts';
 import { checkReadyBatches } from './ready-batches.ts';
-import { deleteSegmentsBefore, roll, rollIfNeeded, takeProducerSnapshot } from './segment/segment-changes.ts';
+import {
+  deleteSegmentsBefore,
+  roll,
+  rollIfAged,
+  rollIfNeeded,
+  takeProducerSnapshot,
+} from './segment/segment-changes.ts';
 import { deleteOldSegments } from './segment/segment-deletion.ts';
 import type { AbortedTransaction } from './segment/transaction-index.ts';
 import type { StorageError } from './storage-error.ts';
@@ -336,6 +342,20 @@ export class PartitionLog {
   }
 
   /**
+   * Called when the records that exist now are about to be aged (base/ages.ts). Retention deletes whole segments, so
+   * the aged records must not share a segment with later ones. A log that is only compacted keeps its active segment,
+   * because a roll would expose it to the cleaner before `segment.ms` has passed.
+   */
+  prepareAging(): void {
+    if (this.config.cleanupPolicy.delete) roll(this.#state);
+  }
+
+  /** Rolls if the active segment is older than `segment.ms`, without waiting for the next append. */
+  rollIfAged(): void {
+    rollIfAged(this.#state);
+  }
+
+  /**
    * Deletes the inactive segments that end at or before `offset`, together with the producer snapshots below the new
    * first segment, and advances the log start offset to that segment. Returns the number of deleted segments.
    */
@@ -519,7 +539,12 @@ export class PartitionLog {
 
   /** Removes the producers that have been idle for `producer.id.expiration.ms`. */
   removeExpiredProducers(): void {
-    this.#state.producerState.removeExpired(this.#state.environment.clock.nowMs());
+    const { producerState, environment } = this.#state;
+    producerState.removeExpired(environment.clock.nowMs(), ({ lastTimestampMs, lastDataOffset }) => {
+      // The timestamp covers a marker after the last batch. The offset covers a new batch with an old timestamp.
+      const ageMs = environment.ages?.ofTime(clampLong(lastTimestampMs)) ?? 0;
+      return lastDataOffset < this.logStartOffset ? ageMs : Math.min(ageMs, this.#state.addedAgeMs(lastDataOffset));
+    });
   }
 
   activeProducers(): ActiveProducer[] {

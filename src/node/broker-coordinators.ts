@@ -9,6 +9,7 @@ import {
   offsetsTopicConfigs,
   transactionTopicConfigs,
 } from '../apis/admin/internal-topic-creation.ts';
+import type { Ages } from '../base/ages.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventLog } from '../base/event-log.ts';
 import type { Random } from '../base/random.ts';
@@ -46,6 +47,7 @@ export interface BrokerCoordinatorsOptions {
   readonly timeBudget: TimeBudget;
   readonly random: Random;
   readonly events: EventLog;
+  readonly ages: Ages;
 }
 
 const COORDINATOR_QUEUE_COUNT_MAX = 10_000;
@@ -140,6 +142,7 @@ export class BrokerCoordinators {
         transactionalIdExpirationMs: config.number('transactional.id.expiration.ms'),
         removeExpiredIntervalMs: config.number('transaction.remove.expired.transaction.cleanup.interval.ms'),
         transactionVersion: () => this.#image().features.get('transaction.version') ?? 0,
+        ages: this.#options.ages,
       },
       maxTimeoutMs: config.number('transaction.max.timeout.ms'),
       partitionCount: () =>
@@ -172,6 +175,7 @@ export class BrokerCoordinators {
         offsetMetadataSizeMax: config.number('offset.metadata.max.bytes'),
         offsetsRetentionMs: config.number('offsets.retention.minutes') * MS_PER_MINUTE,
         offsetsRetentionCheckIntervalMs: config.number('offsets.retention.check.interval.ms'),
+        ages: this.#options.ages,
         consumer: consumerGroupConfig(this.#options, this.#image),
       },
       partitionCount: () =>

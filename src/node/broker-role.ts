@@ -230,6 +230,7 @@ export class BrokerRole {
       logger: node.logger,
       loggerLevels: node.loggerLevels,
       events: node.events,
+      ages: node.ages,
       requestMonitor: node.requestMonitor,
       authorizer: node.authorizer,
       quotas: node.clientQuotas,

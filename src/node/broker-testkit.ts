@@ -14,6 +14,8 @@ import type { VersionRange } from '../wire/versions.ts';
 import type { BrokerApis, BrokerApisOptions, ServingParts } from './broker-apis.ts';
 
 export interface BrokerTestkitOptions extends BrokerApisOptions {
+  readonly ages: TestkitNode['ages'];
+  readonly timeBudget: TestkitNode['timeBudget'];
   readonly ephemeral: boolean;
   readonly random: Random;
   readonly startup: TestkitNode['startup'];
@@ -33,6 +35,9 @@ export class BrokerTestkit implements TestkitNode {
   readonly random: TestkitNode['random'];
   readonly logger: TestkitNode['logger'];
   readonly events: TestkitNode['events'];
+  readonly ages: TestkitNode['ages'];
+  readonly timeBudget: TestkitNode['timeBudget'];
+  readonly controller: TestkitNode['controller'];
   readonly logDirectories: TestkitNode['logDirectories'];
   readonly partitions: TestkitNode['partitions'];
   readonly groups: TestkitNode['groups'];
@@ -66,6 +71,9 @@ export class BrokerTestkit implements TestkitNode {
     this.random = options.random;
     this.logger = options.logger.child('http');
     this.events = options.events;
+    this.ages = options.ages;
+    this.timeBudget = options.timeBudget;
+    this.controller = options.controller;
     this.logDirectories = options.logDirectories;
     this.partitions = parts.partitions;
     this.groups = parts.coordinators.groups;

@@ -2,6 +2,7 @@
 
 import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
 import { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
+import { Ages } from '../base/ages.ts';
 import { EventLog } from '../base/event-log.ts';
 import { LoggerLevelTable, leveledLogger } from '../base/leveled-logger.ts';
 import type { Logger } from '../base/logger.ts';
@@ -34,6 +35,7 @@ export interface NodeContextOptions {
   readonly config: NodeConfig;
   readonly logger: Logger;
   readonly platform?: Platform;
+  readonly ages?: Ages;
   readonly authorizer?: EmbeddedAuthorizer | undefined;
 }
 
@@ -44,6 +46,7 @@ export class NodeContext {
   readonly logger: Logger;
   readonly loggerLevels = new LoggerLevelTable();
   readonly events: EventLog;
+  readonly ages: Ages;
   /** Each component adds itself here when it starts, which determines the shutdown order. */
   readonly started: StartedParts;
   readonly addresses: NodeAddresses;
@@ -63,13 +66,14 @@ export class NodeContext {
   clusterId = '';
 
   constructor(
-    { config, logger, platform = systemPlatform, authorizer }: NodeContextOptions,
+    { config, logger, platform = systemPlatform, ages = new Ages(), authorizer }: NodeContextOptions,
     fatal: (error: Error) => void,
   ) {
     const { clock, timer, random, nextIteration } = platform;
     this.config = config;
     this.platform = platform;
     this.fatal = fatal;
+    this.ages = ages;
     this.loggerLevels.setLevel('root', config.logLevel);
     this.logger = leveledLogger(logger, this.loggerLevels);
     this.started = new StartedParts(this.logger);

@@ -1,5 +1,6 @@
 /** The options for starting a node, and the mapping of startup failures to StartError. */
 
+import type { Ages } from '../base/ages.ts';
 import type { Logger } from '../base/logger.ts';
 import type { OttlaErrorCode } from '../base/ottla-error.ts';
 import { PackageLoadError } from '../base/packages.ts';
@@ -48,6 +49,8 @@ export interface NodeOptions {
   readonly authorizer?: EmbeddedAuthorizer | undefined;
   /** Returns the links through which the control API reaches the brokers of an embedded cluster. */
   readonly embeddedCluster?: () => ClusterLinks;
+  /** The brokers of an embedded cluster share their ages, so that a restart does not lose them. */
+  readonly ages?: Ages;
   readonly logger: Logger;
   /** Lets a test inject disk faults. Defaults to the platform's file system, or to memory for an ephemeral node. */
   readonly fileSystem?: FileSystem;

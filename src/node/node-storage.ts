@@ -164,6 +164,7 @@ export class NodeStorage {
       timer: platform.timer,
       random: platform.random,
       logger: logger.child('log'),
+      ages: this.#node.ages,
       producerIdExpirationMs: () => brokerConfig.current.number('producer.id.expiration.ms'),
       logStartOffsetCheckpointIntervalMs: config.number('log.flush.start.offset.checkpoint.interval.ms'),
       recoveryPointCheckpointIntervalMs: config.number('log.flush.offset.checkpoint.interval.ms'),

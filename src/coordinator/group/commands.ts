@@ -132,6 +132,11 @@ export type GroupCommand =
       /** The offset of the metadata image in which topics were created, or null if this change created no topics. */
       readonly createdAtVersion: number | null;
     }
+  // The control API.
+  /** `memberId` may also be the instance id of a static member. */
+  | { readonly kind: 'expireMember'; readonly groupId: string; readonly memberId: string }
+  /** Runs one slice of an expiry pass that is independent of the periodic one. The response is true after the last. */
+  | { readonly kind: 'expireOffsetsNow'; readonly isFirstSlice: boolean }
   // Timers.
   | {
       readonly kind: 'consumerMemberExpired';
@@ -172,6 +177,11 @@ export type GroupCommand =
 
 export type DeletedGroup = { readonly groupId: string; readonly error: ErrorName };
 
+export type MemberExpiry =
+  | { readonly kind: 'expired' }
+  | { readonly kind: 'unknownGroup' }
+  | { readonly kind: 'unknownMember'; readonly memberIds: readonly string[] };
+
 /** The response type of each kind of command. joinGroup and syncGroup respond through a reply effect instead. */
 export interface GroupResponses {
   consumerHeartbeat: ConsumerGroupHeartbeatResult;
@@ -195,6 +205,8 @@ export interface GroupResponses {
   joinPhaseExpired: null;
   syncPhaseExpired: null;
   expireOffsets: null;
+  expireOffsetsNow: boolean;
+  expireMember: MemberExpiry;
   groupCreated: null;
   assignmentWritten: null;
   staticMemberWritten: null;

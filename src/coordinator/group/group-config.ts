@@ -1,3 +1,4 @@
+import type { Ages } from '../../base/ages.ts';
 import type { ConsumerGroupConfig } from './consumer/consumer-group-config.ts';
 
 /** The value of `newMemberJoinTimeoutMs`. Kafka fixes it at five minutes. */
@@ -20,6 +21,7 @@ export interface GroupConfig {
   readonly offsetsRetentionMs: number;
   /** `offsets.retention.check.interval.ms`. */
   readonly offsetsRetentionCheckIntervalMs: number;
+  readonly ages?: Ages;
   /** The settings of KIP-848 groups. */
   readonly consumer: ConsumerGroupConfig;
 }

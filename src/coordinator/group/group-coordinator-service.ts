@@ -24,6 +24,7 @@ import {
   type GroupResponse,
   type GroupResponses,
   joinGroupFailure,
+  type MemberExpiry,
   syncGroupFailure,
 } from './commands.ts';
 import { noConsumerGroup } from './consumer/consumer-group-description.ts';
@@ -390,6 +391,21 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       results.push(...chunk);
     }
     return results;
+  }
+
+  /** Removes a member as if its session had timed out. `memberId` may also be a static member's instance id. */
+  async expireMember(groupId: string, memberId: string): Promise<MemberExpiry | ErrorName> {
+    const outcome = await this.#submitTo(this.partitionFor(groupId), { kind: 'expireMember', groupId, memberId });
+    return outcome.kind === 'done' ? outcome.value : toGroupError(outcome.error);
+  }
+
+  /** Deletes a partition's expired offsets without waiting for the timer. Returns false if the caller should retry. */
+  async expireNow(partition: number): Promise<boolean> {
+    for (let isFirstSlice = true; ; isFirstSlice = false) {
+      const outcome = await this.#submitTo(partition, { kind: 'expireOffsetsNow', isFirstSlice });
+      if (outcome.kind === 'failed' || outcome.value) return outcome.kind === 'done';
+      await this.#options.timeBudget.nextIteration();
+    }
   }
 
   #submitInChunks<Result>(

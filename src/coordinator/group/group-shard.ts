@@ -19,6 +19,7 @@ import {
   type GroupEffect,
   type GroupReply,
   type GroupResponse,
+  type MemberExpiry,
 } from './commands.ts';
 import { ConsumerClassicMembers } from './consumer/consumer-classic-members.ts';
 import { noConsumerGroup } from './consumer/consumer-group-description.ts';
@@ -52,6 +53,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   readonly #lookup: GroupLookup;
   readonly #groupOffsets: GroupOffsets;
   readonly #expiry: OffsetExpiry;
+  #requestedExpiry: OffsetExpiry | null = null;
 
   constructor(config: GroupConfig, registry: SnapshotRegistry) {
     this.#config = config;
@@ -109,6 +111,12 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         return decision.build(null, true);
       case 'expireOffsets':
         return this.#expireOffsets(decision);
+      case 'expireOffsetsNow':
+        if (command.isFirstSlice) this.#requestedExpiry = null;
+        this.#requestedExpiry ??= new OffsetExpiry(this.#config, this.#lookup, this.#offsets);
+        return decision.build(this.#requestedExpiry.runSlice(decision), true);
+      case 'expireMember':
+        return decision.build(this.#expireMember(command, decision));
       case 'groupCreated':
         this.#classic.groupCreated(command.requestId, command.error, decision);
         return decision.build(null);
@@ -187,6 +195,32 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       default:
         unreachable(command);
     }
+  }
+
+  /** Unlike a timer, this also expires a classic member that is waiting for a JoinGroup or SyncGroup response. */
+  #expireMember(
+    { groupId, memberId }: Extract<GroupCommand, { kind: 'expireMember' }>,
+    decision: DecisionBuilder,
+  ): MemberExpiry {
+    if (this.#lookup.forWrite(groupId) === undefined) return { kind: 'unknownGroup' };
+    const consumerGroup = this.#consumer.get(groupId);
+    const classicGroup = consumerGroup === undefined ? this.#classic.get(groupId) : undefined;
+    const classicMembers = [...(classicGroup?.members.values() ?? [])];
+    const members =
+      consumerGroup === undefined
+        ? classicMembers.map(({ memberId, groupInstanceId }) => ({ memberId, instanceId: groupInstanceId }))
+        : [...consumerGroup.members()];
+    const found = members.find((member) => member.memberId === memberId || member.instanceId === memberId)?.memberId;
+    if (found === undefined)
+      return {
+        kind: 'unknownMember',
+        memberIds: members.flatMap((member) => [member.memberId, member.instanceId ?? []].flat()),
+      };
+    if (classicGroup === undefined) {
+      this.#classicMembers.expired(groupId, found);
+      this.#consumer.memberExpired(groupId, found, 'session-timeout', decision);
+    } else this.#classic.rebalance.endSession(classicGroup, classicGroup.members.get(found)!, decision);
+    return { kind: 'expired' };
   }
 
   #expireOffsets(decision: DecisionBuilder): GroupDecision {

@@ -29,6 +29,8 @@ export type TransactionCommand =
   | { readonly kind: 'abortTimedOut'; readonly producer: ProducerOfTransaction; readonly newProducerId: number }
   /** The transaction's marker has been written to all of its partitions. */
   | { readonly kind: 'markersWritten'; readonly producer: ProducerOfTransaction; readonly decidedAtMs: number }
+  /** Runs one slice of an expiry pass that is independent of the periodic one. The response is true after the last. */
+  | { readonly kind: 'removeExpiredNow'; readonly isFirstSlice: boolean }
   // Timers.
   | { readonly kind: 'abortAllTimedOut' }
   | { readonly kind: 'removeExpired' }
@@ -50,6 +52,7 @@ export interface TransactionResponses {
   markersWritten: null;
   abortAllTimedOut: null;
   removeExpired: null;
+  removeExpiredNow: boolean;
   decided: null;
 }
 

@@ -226,6 +226,22 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
   }
 
   /**
+   * Aborts a partition's timed-out transactions and removes its expired transactional ids, without waiting for the
+   * timers. Returns false if the caller should retry, for example because markers are still being written.
+   */
+  async expireNow(partition: number): Promise<boolean> {
+    if ((await this.#submitTo(partition, { kind: 'abortAllTimedOut' })).kind === 'failed') return false;
+    for (let isFirstSlice = true; ; isFirstSlice = false) {
+      const outcome = await this.#submitTo(partition, { kind: 'removeExpiredNow', isFirstSlice });
+      if (outcome.kind === 'failed') return false;
+      if (outcome.value) break;
+      await this.#options.timeBudget.nextIteration();
+    }
+    const pending = this.#runtime.read(partition, (shard) => shard.hasUnfinishedAborts(this.#options.clock.nowMs()));
+    return pending.kind === 'done' && !pending.value;
+  }
+
+  /**
    * Runs a command, and runs it again with a new producer id if the shard asks for one. The id is not allocated in
    * advance, because most commands do not need it.
    */

@@ -7,6 +7,7 @@
  * in PrepareCommit or PrepareAbort, every request for its transactional id fails with CONCURRENT_TRANSACTIONS. An id
  * therefore never has two transactions at once.
  */
+import type { Ages } from '../../base/ages.ts';
 import { unreachable } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
@@ -58,6 +59,7 @@ export interface TransactionConfig {
   readonly removeExpiredIntervalMs: number;
   /** The cluster's finalized transaction.version. */
   readonly transactionVersion: () => number;
+  readonly ages?: Ages;
 }
 
 const ABORT_KEY = 'abort timed out transactions';
@@ -66,6 +68,7 @@ const EXPIRY_KEY = 'remove expired transactional ids';
 const EXPIRY_SLICE_COST_MAX = 4000;
 const EXPIRY_TOMBSTONE_COST = 20;
 
+type ExpiryPass = Iterator<[string, TransactionMetadata]>;
 type InitCommand = Extract<TransactionCommand, { kind: 'initProducerId' }>;
 
 export class TransactionShard
@@ -75,7 +78,9 @@ export class TransactionShard
   readonly #statePartition: number;
   readonly #transactions: TimelineMap<string, TransactionMetadata>;
   /** The ids that the current expiry pass has yet to check, or null between passes. */
-  #expiring: Iterator<[string, TransactionMetadata]> | null = null;
+  #expiring: ExpiryPass | null = null;
+  /** The same for the pass that `removeExpiredNow` runs. */
+  #expiringNow: ExpiryPass | null = null;
 
   constructor(config: TransactionConfig, statePartition: number, registry: SnapshotRegistry) {
     this.#config = config;
@@ -101,6 +106,8 @@ export class TransactionShard
         return this.#abortAllTimedOut(nowMs);
       case 'removeExpired':
         return this.#removeExpired(nowMs);
+      case 'removeExpiredNow':
+        return this.#removeExpiredNow(command.isFirstSlice, nowMs);
       case 'decided':
         return this.#decided(command.transactionalIds, command.error);
       default:
@@ -354,7 +361,7 @@ export class TransactionShard
     const decisions: [string, TransactionMetadata][] = [];
     const effects: TransactionEffect[] = [];
     for (const [transactionalId, metadata] of this.#transactions) {
-      if (!isTimedOut(metadata, nowMs)) continue;
+      if (!this.#isTimedOut(metadata, nowMs)) continue;
       if (bumpsEpoch(transactionVersion) && isEpochExhausted(metadata.producerEpoch)) {
         const { producerId, producerEpoch } = metadata;
         const producer = { transactionalId, producerId, producerEpoch };
@@ -372,34 +379,58 @@ export class TransactionShard
 
   #abortTimedOut(producer: ProducerOfTransaction, newProducerId: number, nowMs: number): TransactionDecision {
     const metadata = this.#transactions.get(producer.transactionalId);
-    if (metadata === undefined || !isTimedOut(metadata, nowMs)) return respond(null);
+    if (metadata === undefined || !this.#isTimedOut(metadata, nowMs)) return respond(null);
     if (checkProducer(metadata, producer) !== 'NONE') return respond(null);
     const transactionVersion = this.#config.transactionVersion();
     const next = fenced(metadata, { transactionVersion, nextProducerId: newProducerId, nowMs });
     return this.#decide([[producer.transactionalId, next]], null);
   }
 
+  #isTimedOut({ state, startTimestampMs, timeoutMs }: TransactionMetadata, nowMs: number): boolean {
+    return state === 'Ongoing' && this.#elapsedMs(startTimestampMs, nowMs) > timeoutMs;
+  }
+
+  #elapsedMs(sinceMs: number, nowMs: number): number {
+    return nowMs - sinceMs + (this.#config.ages?.ofTime(sinceMs) ?? 0);
+  }
+
+  /** Whether a transaction has timed out or is being aborted, and so may still block consumers. */
+  hasUnfinishedAborts(nowMs: number): boolean {
+    return [...this.#transactions.values()].some(
+      (metadata) => metadata.state === 'PrepareAbort' || this.#isTimedOut(metadata, nowMs),
+    );
+  }
+
+  #removeExpired(nowMs: number): TransactionDecision {
+    this.#expiring ??= this.#transactions.entries();
+    const { records, isLast } = this.#expireSlice(this.#expiring, nowMs);
+    if (isLast) this.#expiring = null;
+    const timer = this.#scheduleExpiry(isLast ? this.#config.removeExpiredIntervalMs : 0);
+    return { records, response: null, effects: [timer], divisible: true };
+  }
+
+  #removeExpiredNow(isFirstSlice: boolean, nowMs: number): TransactionDecision {
+    if (isFirstSlice || this.#expiringNow === null) this.#expiringNow = this.#transactions.entries();
+    const { records, isLast } = this.#expireSlice(this.#expiringNow, nowMs);
+    return { records, response: isLast, effects: [], divisible: true };
+  }
+
   /**
    * Runs one slice of the pass that removes transactional ids that have not been used for
    * `transactional.id.expiration.ms`. An id with an open transaction never expires.
    */
-  #removeExpired(nowMs: number): TransactionDecision {
+  #expireSlice(pass: ExpiryPass, nowMs: number): { records: TransactionLogRecord[]; isLast: boolean } {
     const records: TransactionLogRecord[] = [];
-    this.#expiring ??= this.#transactions.entries();
-    for (let budget = EXPIRY_SLICE_COST_MAX; budget > 0 && this.#expiring !== null; budget--) {
-      const next = this.#expiring.next();
-      if (next.done === true) {
-        this.#expiring = null;
-        break;
-      }
+    for (let budget = EXPIRY_SLICE_COST_MAX; budget > 0; budget--) {
+      const next = pass.next();
+      if (next.done === true) return { records, isLast: true };
       const [transactionalId, { state, lastUpdateTimestampMs }] = next.value;
       if (state !== 'Empty' && state !== 'CompleteCommit' && state !== 'CompleteAbort') continue;
-      if (nowMs - lastUpdateTimestampMs < this.#config.transactionalIdExpirationMs) continue;
+      if (this.#elapsedMs(lastUpdateTimestampMs, nowMs) < this.#config.transactionalIdExpirationMs) continue;
       records.push(newTransactionTombstone(transactionalId));
       budget -= EXPIRY_TOMBSTONE_COST;
     }
-    const timer = this.#scheduleExpiry(this.#expiring === null ? this.#config.removeExpiredIntervalMs : 0);
-    return { records, response: null, effects: [timer], divisible: true };
+    return { records, isLast: false };
   }
 
   #scheduleExpiry(delayMs: number): TransactionEffect {
@@ -521,8 +552,4 @@ function retriedEnd(
   if (metadata.producerEpoch === producerEpoch + 1) return 'of-last-epoch';
   const exhausted = isEpochExhausted(producerEpoch) && metadata.producerEpoch === 0;
   return exhausted && metadata.previousProducerId === producerId ? 'of-exhausted-epoch' : null;
-}
-
-function isTimedOut(metadata: TransactionMetadata, nowMs: number): boolean {
-  return metadata.state === 'Ongoing' && metadata.startTimestampMs + metadata.timeoutMs < nowMs;
 }

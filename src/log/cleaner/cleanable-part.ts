@@ -29,8 +29,10 @@ export function cleanablePart(input: {
   readonly lastStableOffset: Offset;
   readonly checkpointOffset: Offset | null;
   readonly nowMs: number;
+  /** Returns the age that the control API has added to the record at an offset. */
+  readonly addedAgeMs: (offset: Offset) => number;
 }): CleanablePart {
-  const { segments, config, logStartOffset, logEndOffset, lastStableOffset, nowMs } = input;
+  const { segments, config, logStartOffset, logEndOffset, lastStableOffset, nowMs, addedAgeMs } = input;
   const checkpointOffset = input.checkpointOffset ?? logStartOffset;
   const isCheckpointInvalid = checkpointOffset < logStartOffset || checkpointOffset > logEndOffset;
   const firstDirtyOffset = isCheckpointInvalid ? logStartOffset : checkpointOffset;
@@ -38,9 +40,10 @@ export function cleanablePart(input: {
   let uncleanable = Math.min(lastStableOffset, segments.active.baseOffset);
   if (config.minCompactionLagMs > 0) {
     const youngestMs = nowMs - config.minCompactionLagMs;
-    const young = segments
-      .closedFrom(firstDirtyOffset)
-      .find(({ largestTimestampMs }) => largestTimestampMs > youngestMs);
+    const young = segments.closedFrom(firstDirtyOffset).find(({ largestTimestampMs }, index, closed) => {
+      const lastOffset = (closed[index + 1] ?? segments.active).baseOffset - 1;
+      return largestTimestampMs - addedAgeMs(lastOffset) > youngestMs;
+    });
     if (young !== undefined) uncleanable = Math.min(uncleanable, young.baseOffset);
   }
   uncleanable = Math.max(firstDirtyOffset, uncleanable);
@@ -58,7 +61,7 @@ export function cleanablePart(input: {
     const untilMs = nowMs - config.maxCompactionLagMs;
     return segments
       .closedFrom(firstDirtyOffset)
-      .some((segment) => segment.size > 0 && segment.firstTimestampMs < untilMs);
+      .some((segment) => segment.size > 0 && segment.firstTimestampMs - addedAgeMs(segment.baseOffset) < untilMs);
   };
   const isDue =
     totalBytes > 0 &&

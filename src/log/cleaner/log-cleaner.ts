@@ -11,12 +11,15 @@
  * that offset, because compacting a range twice is harmless, but it is never ahead. The compaction itself is delegated
  * to a runner, which works in a worker thread or in small steps on the event loop.
  */
+
+import type { Ages } from '../../base/ages.ts';
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
+import { isInternalTopic } from '../../base/topic-name.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import { readOffsetCheckpoint, writeOffsetCheckpoint } from '../directory/checkpoint-file.ts';
 import type { LogConfig } from '../log-config.ts';
@@ -77,13 +80,13 @@ export interface CleanerDirectory {
   readonly timer: Timer;
   readonly random: Random;
   readonly logger: Logger;
+  readonly ages?: Ages | undefined;
   logs(): Iterable<PartitionLog>;
   storageFailed(error: unknown): void;
 }
 
 interface DueLog {
   readonly log: PartitionLog;
-  readonly highWatermark: Offset;
   readonly part: CleanablePart;
 }
 
@@ -171,11 +174,38 @@ export class LogCleaner {
     if (this.#stopped) return;
     this.#timer = this.#directory.timer.schedule(delayMs, () => {
       this.#timer = null;
-      this.#currentPass = this.cleanOne().then(
-        (cleaned) => this.#wait(cleaned ? 0 : this.#options.settings().backoffMs),
-        (error: unknown) => this.#directory.storageFailed(error),
-      );
+      this.#currentPass = this.#waitAfter(this.cleanOne());
     });
+  }
+
+  #waitAfter(pass: Promise<boolean>): Promise<void> {
+    return pass.then(
+      (cleaned) => this.#wait(cleaned ? 0 : this.#options.settings().backoffMs),
+      (error: unknown) => this.#directory.storageFailed(error),
+    );
+  }
+
+  /**
+   * Compacts every user topic's log from its start, after the running compaction. The dirty ratio is ignored, so that
+   * the result does not depend on record sizes, and so that expired tombstones leave logs that have no new records.
+   */
+  cleanNow(): Promise<void> {
+    this.#currentPass = this.#waitAfter(this.#cleanAllAfter(this.#currentPass));
+    return this.#currentPass;
+  }
+
+  async #cleanAllAfter(previous: Promise<void> | null): Promise<boolean> {
+    await previous;
+    this.#timer?.cancel();
+    this.#timer = null;
+    await runTimeSliced(this.#deleteOldSegments(), this.#options.timeBudget, () => !this.#stopped);
+    for (const log of [...this.#directory.logs()]) {
+      if (this.#stopped) break;
+      const highWatermark = isInternalTopic(log.topicPartition.topic) ? null : this.#cleanableUntil(log);
+      const part = highWatermark === null ? null : log.cleanablePart(null, highWatermark);
+      if (part !== null && part.dirtyRatio > 0) await this.#clean({ log, part });
+    }
+    return false;
   }
 
   /**
@@ -187,8 +217,11 @@ export class LogCleaner {
     if (retention instanceof Promise) await retention;
     if (this.#stopped) return false;
     const due = this.#mostDue();
-    if (due === null || this.#stopped) return false;
-    const { path, random, clock } = this.#directory;
+    return due === null || this.#stopped ? false : this.#clean(due);
+  }
+
+  async #clean(due: DueLog): Promise<boolean> {
+    const { path, random, clock, ages } = this.#directory;
     const { topic, partition } = due.log.topicPartition;
     const name = partitionDirectoryName(topic, partition);
     // Give the log an entry in the cleaner checkpoint before any segment is replaced. The entry tells recovery that the
@@ -199,7 +232,9 @@ export class LogCleaner {
     let aborted = false;
     try {
       const settings = this.#options.settings();
-      const job = compactionJob(due, settings, clock.nowMs(), random.bytes(HASH_KEY_SIZE));
+      // Delete horizons are written and compared on a clock that includes every advance of the control API.
+      const nowMs = clock.nowMs() + (ages?.table.totalMs ?? 0);
+      const job = compactionJob(due, settings, nowMs, random.bytes(HASH_KEY_SIZE));
       const compaction = this.#options.runner.start(job, {
         bytesPerSecond: settings.bytesPerSecond,
         onGroup: (group) => {
@@ -252,17 +287,21 @@ export class LogCleaner {
   #mostDue(): DueLog | null {
     let most: DueLog | null = null;
     for (const log of this.#directory.logs()) {
-      if (!log.config.cleanupPolicy.compact || log.offline) continue;
-      const highWatermark = this.#options.highWatermark(log);
+      const highWatermark = this.#cleanableUntil(log);
       if (highWatermark === null) continue;
-      if (this.#isUncleanable(log)) continue;
       const name = partitionDirectoryName(log.topicPartition.topic, log.topicPartition.partition);
       const part = log.cleanablePart(this.#checkpoints.get(name) ?? null, highWatermark);
       if (part === null) continue;
       if (part.isCheckpointInvalid) this.#checkpoints.set(name, part.firstDirtyOffset);
-      if (part.isDue && (most === null || part.dirtyRatio > most.part.dirtyRatio)) most = { log, highWatermark, part };
+      if (part.isDue && (most === null || part.dirtyRatio > most.part.dirtyRatio)) most = { log, part };
     }
     return most;
+  }
+
+  /** Returns the log's high watermark, or null if the log must not be compacted now. */
+  #cleanableUntil(log: PartitionLog): Offset | null {
+    if (!log.config.cleanupPolicy.compact || log.offline || this.#isUncleanable(log)) return null;
+    return this.#options.highWatermark(log);
   }
 
   #isUncleanable(log: PartitionLog): boolean {

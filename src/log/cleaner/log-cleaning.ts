@@ -24,6 +24,7 @@ export function cleanablePart(
       lastStableOffset: log.lastStableOffset(highWatermark),
       checkpointOffset,
       nowMs: log.environment.clock.nowMs(),
+      addedAgeMs: (offset) => log.addedAgeMs(offset),
     });
   } catch (error) {
     log.diskFailed(error);

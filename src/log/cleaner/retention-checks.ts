@@ -55,6 +55,11 @@ export class RetentionChecks {
     for (const check of this.#checks) check.start();
   }
 
+  /** Runs both checks once, outside their schedule. */
+  async runNow(): Promise<void> {
+    for (const check of this.#checks) await check.runNow();
+  }
+
   stop(): void {
     for (const check of this.#checks) check.stop();
   }
@@ -98,6 +103,10 @@ class PeriodicCheck {
     this.#schedule(this.#options.initialDelayMs);
   }
 
+  async runNow(): Promise<void> {
+    await runTimeSliced(this.#visitAll(), this.#options.timeBudget, () => !this.#stopped);
+  }
+
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
@@ -112,11 +121,15 @@ class PeriodicCheck {
   }
 
   *#pass(): Steps<void> {
-    const { logs, visit, intervalMs } = this.#options;
+    yield* this.#visitAll();
+    this.#schedule(this.#options.intervalMs);
+  }
+
+  *#visitAll(): Steps<void> {
+    const { logs, visit } = this.#options;
     for (const log of [...logs()]) {
       yield* visit(log);
       yield;
     }
-    this.#schedule(intervalMs);
   }
 }

@@ -17,6 +17,8 @@ export interface RetentionInput {
   readonly logEndOffset: Offset;
   readonly highWatermark: Offset;
   readonly nowMs: number;
+  /** Returns the age that the control API has added to the record at an offset. */
+  readonly addedAgeMs: (offset: Offset) => number;
 }
 
 /** Returns the number of segments that can be deleted, counted from the oldest. */
@@ -38,7 +40,11 @@ export function deletableSegmentCount(input: RetentionInput): number {
     while (count < committed && excess >= segments[count]!.size) excess -= segments[count++]!.size;
   }
   if (config.retentionMs >= 0) {
-    while (count < committed && nowMs - segments[count]!.largestTimestampMs > config.retentionMs) count++;
+    const ageMs = (index: number): number =>
+      nowMs -
+      segments[index]!.largestTimestampMs +
+      input.addedAgeMs((segments[index + 1]?.baseOffset ?? logEndOffset) - 1);
+    while (count < committed && ageMs(count) > config.retentionMs) count++;
   }
   return count;
 }

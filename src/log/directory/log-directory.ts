@@ -10,6 +10,7 @@
  * may lag behind the logs but are never ahead of them. Idle logs need no timers: retention uses one timer for the whole
  * directory, and other timers run only while work is pending.
  */
+import type { Ages } from '../../base/ages.ts';
 import { assert } from '../../base/assert.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Offset } from '../../base/flavor.ts';
@@ -75,6 +76,7 @@ export interface LogDirectoryOptions extends SegmentWritesOptions {
   readonly logger: Logger;
   /** `producer.id.expiration.ms` */
   readonly producerIdExpirationMs: () => number;
+  readonly ages?: Ages;
   /** `log.flush.offset.checkpoint.interval.ms`. No checkpoint is written unless an offset has changed. */
   readonly recoveryPointCheckpointIntervalMs: number;
   /** `log.flush.start.offset.checkpoint.interval.ms`. It applies only if it is below LOG_START_CHECKPOINT_DELAY_MS. */
@@ -197,6 +199,7 @@ export class LogDirectory {
       writes,
       endOfIteration: options.endOfIteration ?? microtask,
       producerIdExpirationMs: options.producerIdExpirationMs,
+      ages: options.ages,
       storageFailed: (error) => this.#goOffline(error),
       reserveSpace: (bytes, log) => {
         this.checkMemoryRetention(log);
@@ -666,6 +669,12 @@ export class LogDirectory {
       options,
     );
     this.#cleaner.start();
+  }
+
+  /** Applies retention, producer expiry and compaction without waiting for their timers. */
+  async cleanNow(): Promise<void> {
+    await this.#retention?.runNow();
+    await this.#cleaner?.cleanNow();
   }
 
   cleanerSettingsChanged(): void {

@@ -596,9 +596,9 @@ export class ProducerState {
     return this.#ongoing.length === 0 ? null : this.#ongoing[0]!.firstOffset;
   }
 
-  removeExpired(nowMs: number): void {
+  removeExpired(nowMs: number, addedAgeMs?: (entry: ProducerEntry) => number): void {
     for (const entry of this.producers()) {
-      if (this.#isExpired(entry, nowMs)) this.#producers?.delete(entry.producerId);
+      if (this.#isExpired(entry, nowMs + (addedAgeMs?.(entry) ?? 0))) this.#producers?.delete(entry.producerId);
     }
     for (const [producerId, { startedMs }] of this.#verifications ?? []) {
       if (nowMs - startedMs >= this.#expirationMs()) this.#verifications?.delete(producerId);

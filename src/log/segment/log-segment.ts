@@ -164,15 +164,27 @@ export class LogSegment {
   }
 
   /** Whether the log must roll before an append with this size, largest timestamp and last offset. */
-  shouldRoll(config: LogConfig, sizeInBytes: number, maxTimestampMs: Long, lastOffset: Offset, nowMs: number): boolean {
+  shouldRoll(
+    config: LogConfig,
+    sizeInBytes: number,
+    maxTimestampMs: Long,
+    lastOffset: Offset,
+    nowMs: number,
+    addedAgeMs: number,
+  ): boolean {
     if (lastOffset - this.baseOffset > RELATIVE_OFFSET_MAX) return true;
     if (this.size === 0) return false;
     return (
       this.size > config.segmentBytes - sizeInBytes ||
-      this.#timeWaitedMs(nowMs, maxTimestampMs) > this.#segmentMs(config) - this.#rollJitterMs ||
+      this.isTimeToRoll(config, maxTimestampMs, nowMs, addedAgeMs) ||
       this.offsetIndex.isFull(config.segmentIndexBytes) ||
       this.timeIndex.isFull(config.segmentIndexBytes)
     );
+  }
+
+  /** Whether `segment.ms` has passed for an append with this largest timestamp. */
+  isTimeToRoll(config: LogConfig, maxTimestampMs: Long, nowMs: number, addedAgeMs: number): boolean {
+    return this.#timeWaitedMs(nowMs, maxTimestampMs) + addedAgeMs > this.#segmentMs(config) - this.#rollJitterMs;
   }
 
   /**

@@ -16,7 +16,10 @@ export function rollIfNeeded(
   lastOffset: Offset,
   nowMs: number,
 ): void {
-  if (!log.segments.active.shouldRoll(log.config, sizeInBytes, maxTimestampMs, lastOffset, nowMs)) {
+  const { active } = log.segments;
+  if (
+    !active.shouldRoll(log.config, sizeInBytes, maxTimestampMs, lastOffset, nowMs, log.addedAgeMs(active.baseOffset))
+  ) {
     keepRecentSnapshot(log.producerState, log.logEndOffset, sizeInBytes);
     return;
   }
@@ -35,6 +38,17 @@ export function roll(log: LogState): void {
   if (log.offline || log.segments.active.size === 0) return;
   try {
     rollTo(log, log.logEndOffset, log.environment.clock.nowMs());
+  } catch (error) {
+    log.diskFailed(error);
+  }
+}
+
+/** Rolls if the active segment is older than `segment.ms`, without waiting for the next append. */
+export function rollIfAged(log: LogState): void {
+  const { active } = log.segments;
+  const nowMs = log.environment.clock.nowMs();
+  try {
+    if (active.isTimeToRoll(log.config, nowMs, nowMs, log.addedAgeMs(active.baseOffset))) roll(log);
   } catch (error) {
     log.diskFailed(error);
   }

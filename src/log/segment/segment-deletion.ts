@@ -69,7 +69,8 @@ function* readTimestamps(log: LogState): Steps<void> {
   for (let index = 0; !log.offline && index + 1 < log.segments.count; index++) {
     const segments = log.segments.all();
     if (segments[index + 1]!.baseOffset <= log.logStartOffset) continue;
-    if (nowMs - segments[index]!.largestTimestampMs <= retentionMs) return;
+    const addedAgeMs = log.addedAgeMs(segments[index + 1]!.baseOffset - 1);
+    if (nowMs - segments[index]!.largestTimestampMs + addedAgeMs <= retentionMs) return;
     yield;
   }
 }
@@ -84,6 +85,7 @@ function endOfDeletable(log: LogState, highWatermark: Offset): Offset | null {
     // A raft quorum commits records once a majority has them, so the high watermark may be ahead of the local file.
     highWatermark: Math.min(highWatermark, log.writer.writtenEndOffset),
     nowMs: log.environment.clock.nowMs(),
+    addedAgeMs: (offset) => log.addedAgeMs(offset),
   });
   if (count === log.segments.count) roll(log);
   // On a full disk the roll fails, and the active segment is then not deleted.

@@ -2,12 +2,15 @@
 
 import type { ApiTable } from '../../apis/pipeline/dispatch.ts';
 import type { Interception } from '../../apis/pipeline/interception.ts';
+import type { Ages } from '../../base/ages.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { EventLog } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
+import type { TimeBudget } from '../../base/time-budget.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
+import type { Controller } from '../../controller/controller.ts';
 import type { GroupCoordinatorService } from '../../coordinator/group/group-coordinator-service.ts';
 import type { TransactionCoordinatorService } from '../../coordinator/transaction/transaction-coordinator-service.ts';
 import type { LogDirectories } from '../../log/directory/log-directories.ts';
@@ -84,6 +87,9 @@ export interface TestkitNode {
   readonly random: Random;
   readonly logger: Logger;
   readonly events: EventLog;
+  readonly ages: Ages;
+  readonly timeBudget: TimeBudget;
+  readonly controller: Controller;
   readonly logDirectories: LogDirectories;
   readonly partitions: HostedPartitions;
   readonly groups: GroupCoordinatorService;

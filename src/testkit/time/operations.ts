@@ -1,6 +1,52 @@
+import * as v from 'valibot';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
+import { advance, leadAdvance } from './advance.ts';
+import { ageTokens, awaitMetadata, cleanLogs, expireInCoordinator, markLogs, updateAges } from './advance-steps.ts';
+import { parseDuration } from './duration.ts';
+import { expireInGroup, expireMember } from './expire-member.ts';
 
-export const timeOperations: OperationTable<never> = {};
+const NAME_LENGTH_MAX = 8000;
 
-export const timeNodeOperations: NodeOperations = [];
+const name = (description: string) =>
+  v.pipe(
+    v.string(),
+    v.nonEmpty('must have at least one character'),
+    v.maxLength(NAME_LENGTH_MAX, `must have at most ${NAME_LENGTH_MAX} characters`),
+    v.description(description),
+  );
+
+export const timeOperations: OperationTable<'advance' | 'expireMember'> = {
+  advance: {
+    input: () =>
+      v.strictObject({
+        duration: v.pipe(
+          v.union([v.string(), v.number()], 'must be a duration such as "8d", or a number of milliseconds'),
+          v.description('A duration such as `8d`, `1h30m` or `500ms`, or a number of milliseconds. At most 3650 days.'),
+        ),
+      }),
+    clusterAccess: 'ALTER',
+    run: async ({ cluster }, { duration }) =>
+      advance(cluster, parseDuration(duration, { subject: 'advance: the duration' })),
+  },
+  expireMember: {
+    input: () =>
+      v.strictObject({
+        group: name('The ID of the group.'),
+        memberId: name('The ID of the member, or the `group.instance.id` of a static member.'),
+      }),
+    clusterAccess: 'ALTER',
+    run: expireMember,
+  },
+};
+
+export const timeNodeOperations: NodeOperations = [
+  leadAdvance,
+  markLogs,
+  updateAges,
+  ageTokens,
+  awaitMetadata,
+  expireInCoordinator,
+  cleanLogs,
+  expireInGroup,
+];

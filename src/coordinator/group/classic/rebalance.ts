@@ -171,6 +171,12 @@ export class Rebalance {
     // A member with a pending request cannot send heartbeats, so it does not expire. The exception is a new member
     // whose first join has timed out.
     if (!member.isNew && (member.awaitingJoin !== null || member.awaitingSync !== null)) return;
+    this.endSession(group, member, decision);
+  }
+
+  /** Removes a member whose session has timed out, and rebalances the group. */
+  endSession(group: ClassicGroup, member: ClassicMember, decision: DecisionBuilder): void {
+    const { memberId } = member;
     const cause = 'session-timeout';
     const timeoutMs = member.isNew ? this.#config.newMemberJoinTimeoutMs : member.sessionTimeoutMs;
     this.removeMember(group, member, { cause, timeoutMs }, decision);

@@ -77,10 +77,10 @@ export class OffsetExpiry {
       if (next.done === true) break;
       remaining--;
       const { topic, partition, committed } = next.value;
-      const expired =
-        committed.expireTimestampMs === null
-          ? decision.nowMs - retentionStart(committed) >= this.#config.offsetsRetentionMs
-          : decision.nowMs >= committed.expireTimestampMs;
+      const { expireTimestampMs, commitTimestampMs } = committed;
+      const startMs = expireTimestampMs === null ? retentionStart(committed) : commitTimestampMs;
+      const nowMs = decision.nowMs + (this.#config.ages?.ofTime(startMs) ?? 0);
+      const expired = nowMs >= (expireTimestampMs ?? startMs + this.#config.offsetsRetentionMs);
       if (!expired || group.isSubscribedTo(topic)) continue;
       if (this.#offsets.hasPending(groupId, topic, partition)) continue;
       decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
