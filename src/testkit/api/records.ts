@@ -1,3 +1,5 @@
+import { TestkitError } from './errors.ts';
+
 /** A record to produce. A key, value or header value is a string, bytes or `null`; anything else is written as JSON. */
 export interface NewRecord {
   readonly key?: unknown;
@@ -5,10 +7,10 @@ export interface NewRecord {
   readonly value: unknown;
   /** An object, or a list of `[name, value]` pairs if a name is repeated. */
   readonly headers?: Readonly<Record<string, unknown>> | readonly (readonly [string, unknown])[];
-  /** Defaults to the partition that the Java client would choose for the key. */
+  /** Defaults to the partition that the Java client would choose for the key, and to 0 for a record without a key. */
   readonly partition?: number;
   /** Milliseconds since the epoch. Defaults to the current time. */
-  readonly timestamp?: number;
+  readonly timestamp?: number | bigint;
 }
 
 /** Where a record is stored. */
@@ -26,12 +28,16 @@ export interface RecordData extends RecordPosition {
   readonly value: Buffer | null;
   /** Every header in its original order, including repeated names. */
   readonly rawHeaders: readonly (readonly [string, Buffer | null])[];
+  /** Present only if the timestamp is beyond 2^53, as it is in nanoseconds. `timestamp` is then rounded. */
+  readonly exactTimestamp?: bigint;
+  /** Present only if the record's transaction has not committed. Only `read_uncommitted` returns such records. */
+  readonly transaction?: 'aborted' | 'open';
 }
 
 export interface RecordsOptions {
   /** Waits until the topic has this many records. By default, the call returns the records that exist now. */
   readonly atLeast?: number;
-  /** The time limit for `atLeast`. */
+  /** The time limit for `atLeast`. Defaults to 4000. */
   readonly timeoutMs?: number;
   /** Reads only this partition. */
   readonly partition?: number;
@@ -40,6 +46,8 @@ export interface RecordsOptions {
   /** Defaults to `read_committed`, which omits the records of aborted and open transactions. */
   readonly isolation?: 'read_committed' | 'read_uncommitted';
 }
+
+const SHOWN_LENGTH_MAX = 60;
 
 /** A record that was read from a topic. */
 export class KafkaRecord implements RecordData {
@@ -50,6 +58,8 @@ export class KafkaRecord implements RecordData {
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly rawHeaders: RecordData['rawHeaders'];
+  declare readonly exactTimestamp?: bigint;
+  declare readonly transaction?: 'aborted' | 'open';
   /** The headers as UTF-8 text. If a name is repeated, the last value is used. */
   readonly headers: Readonly<Record<string, string | null>>;
 
@@ -62,6 +72,8 @@ export class KafkaRecord implements RecordData {
     this.value = data.value;
     this.rawHeaders = data.rawHeaders;
     this.headers = Object.fromEntries(data.rawHeaders.map(([name, value]) => [name, value?.toString() ?? null]));
+    if (data.exactTimestamp !== undefined) this.exactTimestamp = data.exactTimestamp;
+    if (data.transaction !== undefined) this.transaction = data.transaction;
   }
 
   /** Returns the value as UTF-8 text, or `null` for a tombstone. */
@@ -71,6 +83,14 @@ export class KafkaRecord implements RecordData {
 
   /** Parses the value as JSON. Returns `null` for a tombstone. */
   json<T = unknown>(): T {
-    return JSON.parse(this.text() ?? 'null');
+    const text = this.text() ?? 'null';
+    try {
+      return JSON.parse(text);
+    } catch (cause) {
+      const record = `offset ${this.offset} in partition ${this.partition} of topic "${this.topic}"`;
+      const start = JSON.stringify(text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}…` : text);
+      const message = `The value at ${record} is not JSON: ${start}. Read it with text(), or use its bytes in value.`;
+      throw new TestkitError('OTTLA_INVALID_ARGUMENT', message, { cause });
+    }
   }
 }

@@ -30,3 +30,13 @@ export function isRetriable(error: unknown): boolean {
     'retriable' in errors[error.kafkaError as ErrorName]
   );
 }
+
+/**
+ * Returns the error for a partition that the metadata lists. The partition's leader may not have learned of a new topic
+ * yet, so UNKNOWN_TOPIC_OR_PARTITION is retriable here.
+ */
+export function partitionError(action: string, error: ErrorName, message?: string | null): TestkitError {
+  const failure = requestError(action, error, message);
+  if (error !== 'UNKNOWN_TOPIC_OR_PARTITION') return failure;
+  return new TestkitError('OTTLA_REQUEST_FAILED', failure.message, { kafkaError: error });
+}

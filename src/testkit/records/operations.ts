@@ -1,3 +1,58 @@
+import * as v from 'valibot';
+import { CHEAP_ITEMS_PER_STEP, runTimeSliced, type Steps } from '../../base/steps.ts';
+import type { NewRecord } from '../api/records.ts';
+import { integer } from '../checked-input.ts';
+import { timeSlices } from '../client/time-slices.ts';
+import { timeoutField } from '../client/waiting.ts';
 import type { OperationTable } from '../operation.ts';
+import type { ClientSession } from '../session.ts';
+import { type EncodedRecord, encodeRecord, newRecordSchema, PARTITION_MAX } from './encoded-record.ts';
+import { produceRecords } from './producer.ts';
+import { readTopic } from './read-topic.ts';
+import { RECORDS_MAX } from './record-collection.ts';
 
-export const recordOperations: OperationTable<never> = {};
+const optional = (schema: v.GenericSchema, description: string) =>
+  v.optional(v.pipe(schema, v.description(description)));
+const topicField = () => v.pipe(v.string('must be the name of a topic'), v.description('The name of the topic.'));
+
+export const recordOperations: OperationTable<'produce' | 'records', ClientSession> = {
+  produce: {
+    input: () =>
+      v.strictObject({
+        topic: topicField(),
+        records: v.pipe(
+          v.array(newRecordSchema(), 'must be an array, such as [{ key: "a", value: "text" }]'),
+          v.maxLength(RECORDS_MAX, `must have at most ${RECORDS_MAX} records in one call`),
+          v.description('The records to write. Each partition receives its records in this order.'),
+        ),
+      }),
+    clusterAccess: null,
+    async run(session, { topic, records }) {
+      return produceRecords(session, topic, await runTimeSliced(encodeAll(records), timeSlices(session)));
+    },
+  },
+  records: {
+    input: () =>
+      v.strictObject({
+        topic: topicField(),
+        atLeast: optional(integer(0, RECORDS_MAX), 'Waits until the topic exists and has this many records.'),
+        timeoutMs: v.pipe(timeoutField(), v.description('The time limit for atLeast, in milliseconds.')),
+        partition: optional(integer(0, PARTITION_MAX), 'Reads only this partition.'),
+        max: optional(integer(1, RECORDS_MAX), 'Returns at most this many records, starting with the oldest.'),
+        isolation: optional(
+          v.picklist(['read_committed', 'read_uncommitted']),
+          'Defaults to read_committed, which omits the records of aborted and open transactions.',
+        ),
+      }),
+    clusterAccess: null,
+    run: readTopic,
+  },
+};
+
+function* encodeAll(records: readonly NewRecord[]): Steps<EncodedRecord[]> {
+  const encoded: EncodedRecord[] = [];
+  for (const record of records) {
+    if (encoded.push(encodeRecord(record, encoded.length)) % CHEAP_ITEMS_PER_STEP === 0) yield;
+  }
+  return encoded;
+}

@@ -1,0 +1,70 @@
+/** Reads the batches of a Fetch response, and finds out which of them belong to aborted transactions. */
+import { controlRecordType } from '../../wire/records/control-batch.ts';
+import * as header from '../../wire/records/record-batch.ts';
+import { batches, ensureValidBatch, readRecords } from '../../wire/records/records.ts';
+import type { RecordData } from '../api/records.ts';
+import { NO_HEADERS } from './encoded-record.ts';
+import type { FetchedPartition } from './partition-requests.ts';
+
+/** Yields the complete batches. A response may end with part of a batch. */
+export function* batchesOf({ records }: FetchedPartition): Generator<Buffer> {
+  if (records === null) return;
+  for (const { position, sizeInBytes } of batches(records)) yield records.subarray(position, position + sizeInBytes);
+}
+
+/** Returns null for a batch that is not a transaction marker, or whose marker compaction has removed. */
+export function markerIn(batch: Buffer): 'abort' | 'commit' | null {
+  if (!header.isControl(header.attributes(batch, 0))) return null;
+  const type = controlRecordType(readRecords(batch)[0]?.key ?? null);
+  return type === 'abort' || type === 'commit' ? type : null;
+}
+
+/**
+ * Returns a function that must be called for each batch of a `read_committed` response in order. The response lists
+ * where each aborted transaction starts, and the producer's next abort marker ends it (KIP-98).
+ */
+export function abortedBatchTest({ abortedTransactions }: FetchedPartition): (batch: Buffer) => boolean {
+  const upcoming = [...(abortedTransactions ?? [])].sort((a, b) => b.firstOffset - a.firstOffset);
+  const aborting = new Set<number>();
+  return (batch) => {
+    if (!header.isTransactional(header.attributes(batch, 0))) return false;
+    const lastOffset = header.lastOffset(batch, 0);
+    while (upcoming.length > 0 && upcoming.at(-1)!.firstOffset <= lastOffset) aborting.add(upcoming.pop()!.producerId);
+    const producerId = header.producerId(batch, 0);
+    if (markerIn(batch) === 'abort') aborting.delete(producerId);
+    return aborting.has(producerId);
+  };
+}
+
+export interface BatchSource {
+  readonly topic: string;
+  readonly partition: number;
+  /** A batch may begin before the offset that was fetched. The records before this offset are omitted. */
+  readonly startOffset: number;
+  readonly endOffset: number;
+  readonly transaction: RecordData['transaction'];
+}
+
+/** Appends the batch's records to `records`, and returns their size. Throws RecordError. */
+export function decodeBatch(batch: Buffer, source: BatchSource, records: RecordData[]): number {
+  const { topic, partition, transaction } = source;
+  let bytes = 0;
+  ensureValidBatch(batch, 0);
+  for (const { offset, timestamp, key, value, headers } of readRecords(batch)) {
+    if (offset < source.startOffset || offset >= source.endOffset) continue;
+    const rawHeaders = headers.length === 0 ? NO_HEADERS : headers.map((item) => [item.key, item.value] as const);
+    let record: RecordData = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
+    if (typeof timestamp === 'bigint') record = { ...record, exactTimestamp: timestamp };
+    if (transaction !== undefined) record = { ...record, transaction };
+    records.push(record);
+    bytes += recordSize(record);
+  }
+  return bytes;
+}
+
+/** The size of a record's key, value and headers. */
+export function recordSize({ key, value, rawHeaders }: RecordData): number {
+  let bytes = (key?.length ?? 0) + (value?.length ?? 0);
+  for (const [name, item] of rawHeaders) bytes += name.length + (item?.length ?? 0);
+  return bytes;
+}
