@@ -2,9 +2,10 @@
  * One broker process of `ottla --brokers N`. It exchanges messages with its supervisor over Node's IPC channel. If the
  * channel closes, the supervisor has died, and the broker shuts down.
  *
- *     supervisor: start ──> leave ──> stop
- *     broker:              serving | failed   left             (exits)
+ *     supervisor: start ──> (admit) ──> leave ──> stop
+ *     broker:     serving | failed      left      (exits)
  */
+
 import { systemTimer } from '../base/system.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
 import type { SecurityFlags } from '../config/security-flags.ts';
@@ -12,6 +13,7 @@ import { providerAccess } from '../io/regular-file.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { FormatOptions } from '../quorum/format.ts';
+import { ClientGate } from '../testkit/faults/client-gate.ts';
 import type { StartupState } from '../testkit/reset/startup-state.ts';
 import { createLogger } from './logger.ts';
 import { ownMachine } from './machine.ts';
@@ -23,6 +25,9 @@ import { STOP_SIGNALS } from './stop-signals.ts';
  * after its own controlled shutdown, so that the quorum stays available until the other brokers have finished theirs.
  */
 const OTHERS_LEAVE_MS = 500;
+const SEEDING_HOLD = 'seeding';
+/** This outlasts every timeout of the supervisor's seeding. */
+const SEEDING_HOLD_MS = 600_000;
 
 /** The supervisor's first message, which configures the broker. It must be serializable. */
 export interface MemberStart {
@@ -38,6 +43,8 @@ export interface MemberStart {
   readonly security: SecurityFlags | undefined;
   /** The supervisor creates the topics. A broker needs them only for the control API's `reset`. */
   readonly startup: StartupState;
+  /** Holds the requests of clients until `admit`, so that neither they nor `ottla wait` see a part of the seeds. */
+  readonly holdsClients: boolean;
   readonly ephemeral: boolean;
   /** True for human-readable log lines, false for JSON lines that include the node ID. */
   readonly pretty: boolean;
@@ -47,7 +54,11 @@ export interface MemberStart {
  * `leave` makes the broker hand over its partitions but keep running. To stop the cluster, the supervisor sends `leave`
  * to all brokers, waits until they have left, and then sends `stop`. To stop a single broker, it sends only `stop`.
  */
-export type MemberCommand = MemberStart | { readonly kind: 'leave' } | { readonly kind: 'stop' };
+export type MemberCommand =
+  | MemberStart
+  | { readonly kind: 'admit' }
+  | { readonly kind: 'leave' }
+  | { readonly kind: 'stop' };
 
 export type MemberReport =
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
@@ -66,6 +77,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
   }
   let node: Node | null = null;
   let stopping = false;
+  let isAdmitted = false;
   const stop = (): void => {
     if (stopping) return;
     stopping = true;
@@ -93,6 +105,8 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         void start(command).then(
           (started) => {
             node = started;
+            if (command.holdsClients && !isAdmitted)
+              node.testkit.service(ClientGate).hold(SEEDING_HOLD, SEEDING_HOLD_MS);
             report({ kind: 'serving', bootstrapServers: started.bootstrapServers });
           },
           (error: unknown) => {
@@ -103,6 +117,10 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
             process.exitCode = 1;
           },
         );
+        break;
+      case 'admit':
+        isAdmitted = true;
+        if (!stopping) node?.testkit.service(ClientGate).resume(SEEDING_HOLD);
         break;
       case 'leave':
         void (node?.leaveCluster() ?? Promise.resolve()).finally(() => report({ kind: 'left' }));

@@ -35,6 +35,8 @@ export interface SupervisorOptions {
   readonly overrides: ReadonlyMap<string, string>;
   readonly security: SecurityFlags | undefined;
   readonly startup: MemberStart['startup'];
+  /** Makes the brokers hold the requests of clients until `admitClients` is called. */
+  readonly holdsClients?: boolean;
   readonly ephemeral: boolean;
   readonly pretty: boolean;
   /** The script that this process runs. */
@@ -69,11 +71,13 @@ export class Supervisor {
   readonly #members: readonly Member[];
   #isRunning = false;
   #isStopping = false;
+  #holdsClients: boolean;
   #wake: () => void = () => {};
   #startFailure: Error | null = null;
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
+    this.#holdsClients = options.holdsClients === true;
     this.#members = nodeIdsOf(options.directory.layout).map((nodeId, index) => ({
       nodeId,
       port: options.ports[index] ?? 0,
@@ -98,6 +102,11 @@ export class Supervisor {
     }
     this.#isRunning = true;
     this.#options.directory.formed();
+  }
+
+  admitClients(): void {
+    this.#holdsClients = false;
+    for (const { child } of this.#members) if (child !== null) send(child, { kind: 'admit' });
   }
 
   /** The addresses of all brokers. */
@@ -204,6 +213,7 @@ export class Supervisor {
       overrides: [...overrides],
       security: this.#options.security,
       startup: this.#options.startup,
+      holdsClients: this.#holdsClients,
       ephemeral,
       pretty,
     });

@@ -9,7 +9,8 @@ export function decodeProperties(bytes: Buffer): string {
   return text;
 }
 
-function decode(bytes: Buffer): string {
+/** Returns null if the bytes are not UTF-16. The text must begin with a byte order mark or an ASCII character. */
+export function decodeUtf16(bytes: Buffer): string | null {
   const [first, second] = bytes;
   const pairs = bytes.subarray(0, bytes.length - (bytes.length % 2));
   // UTF-16 without a byte order mark is recognized by a zero byte in the first character, which is always ASCII.
@@ -17,6 +18,12 @@ function decode(bytes: Buffer): string {
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
     return Buffer.from(pairs).swap16().toString('utf16le');
   }
+  return null;
+}
+
+function decode(bytes: Buffer): string {
+  const utf16 = decodeUtf16(bytes);
+  if (utf16 !== null) return utf16;
   if (isUtf8(bytes)) return bytes.toString('utf8');
   return bytes.toString('latin1').replace(/^\xef\xbb\xbf/, '');
 }

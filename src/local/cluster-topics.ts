@@ -17,11 +17,17 @@ import { NodeTls } from '../node/security/tls.ts';
 import { createWantedTopics } from '../node/wanted-topics.ts';
 import type { NodeAddress } from '../peers/controller-channel.ts';
 import { KafkaError } from '../wire/errors.ts';
+import type { NodeClients } from '../wire/node-client.ts';
 import { createTopicsRequest, createTopicsResponse } from '../wire/schema/create-topics.ts';
 
 const CLIENT_ID = 'ottla';
 const TIMEOUT_MS = 30_000;
 const RECONNECT_BACKOFF_MS = 50;
+
+interface ConnectionOptions {
+  readonly openSocket?: NodeSocketFactory;
+  readonly clientId?: string;
+}
 
 /**
  * Creates the topics that do not exist yet. `config` is the configuration of any one of the brokers. Rejects with
@@ -31,25 +37,10 @@ export async function createTopicsAt(
   { host, port }: NodeAddress,
   topics: readonly TopicSpec[],
   config: NodeConfig,
-  openSocket: NodeSocketFactory = systemPlatform.openSocket,
+  connection: ConnectionOptions = {},
 ): Promise<void> {
   if (topics.length === 0) return;
-  const client = nodeClients(
-    {
-      openSocket: await socketsOf(config, openSocket),
-      clock: systemClock,
-      timer: systemTimer,
-      random: systemRandom,
-      logger: silentLogger,
-    },
-    {
-      clientId: CLIENT_ID,
-      requestTimeoutMs: TIMEOUT_MS,
-      reconnectBackoffMs: RECONNECT_BACKOFF_MS,
-      reconnectBackoffMaxMs: RECONNECT_BACKOFF_MS,
-      requestsInFlightMax: 1,
-    },
-  )({ host, port });
+  const client = (await clientsOf(config, connection))({ host, port });
   try {
     await createWantedTopics(
       {
@@ -70,11 +61,38 @@ export async function createTopicsAt(
   }
 }
 
+/** Returns clients that have the same credentials as the nodes. */
+export async function clientsOf(
+  config: NodeConfig,
+  { openSocket = systemPlatform.openSocket, clientId = CLIENT_ID }: ConnectionOptions,
+): Promise<NodeClients> {
+  return nodeClients(
+    {
+      openSocket: await socketsOf(config, openSocket, clientId),
+      clock: systemClock,
+      timer: systemTimer,
+      random: systemRandom,
+      logger: silentLogger,
+    },
+    {
+      clientId,
+      requestTimeoutMs: TIMEOUT_MS,
+      reconnectBackoffMs: RECONNECT_BACKOFF_MS,
+      reconnectBackoffMaxMs: RECONNECT_BACKOFF_MS,
+      requestsInFlightMax: 1,
+    },
+  );
+}
+
 /**
  * Returns a socket factory with the nodes' TLS and SASL settings. It logs nothing, because the brokers have already
  * logged any warnings about these settings.
  */
-async function socketsOf(config: NodeConfig, openSocket: NodeSocketFactory): Promise<NodeSocketFactory> {
+async function socketsOf(
+  config: NodeConfig,
+  openSocket: NodeSocketFactory,
+  clientId: string,
+): Promise<NodeSocketFactory> {
   const readFile = (path: string): Buffer => systemPlatform.fileSystem.readFile(path);
   const logger = silentLogger;
   const brokerConfig = new DynamicBrokerConfig(config);
@@ -90,5 +108,5 @@ async function socketsOf(config: NodeConfig, openSocket: NodeSocketFactory): Pro
     logger,
   });
   await peers.loadLogin('interBroker');
-  return peers.sockets('interBroker', CLIENT_ID);
+  return peers.sockets('interBroker', clientId);
 }

@@ -5,6 +5,7 @@
  *     running ──kill──> down ──restart──> running
  *        └──isolate──> isolated ──heal──> running
  */
+
 import { Ages } from '../base/ages.ts';
 import type { Logger } from '../base/logger.ts';
 import { systemRandom } from '../base/system.ts';
@@ -20,11 +21,15 @@ import { FreePorts } from '../net/free-ports.ts';
 import { SeverableNetwork } from '../net/severable-network.ts';
 import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { systemPlatform } from '../node/platform.ts';
+import { loadSeedsIn } from '../node/startup-seeds.ts';
 import { Node } from '../node.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import type { AuthorizerFunction } from '../security/authorization/authorization-request.ts';
 import { TestkitError } from '../testkit/api/errors.ts';
 import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
+import { hasSeedingWork } from '../testkit/seeds/load-seeds.ts';
+import type { Seed } from '../testkit/seeds/seed.ts';
+import { SeedJournal } from '../testkit/seeds/seed-journal.ts';
 import {
   brokerPorts,
   ClusterDirectory,
@@ -49,6 +54,7 @@ export interface LocalClusterOptions {
   readonly settings: ReadonlyMap<string, string>;
   readonly security: LocalSecurity;
   readonly topics: readonly TopicSpec[];
+  readonly seeds?: readonly Seed[];
   readonly policies?: Policies | undefined;
   readonly authorizer?: AuthorizerFunction | undefined;
   /** Each line carries the node's id as `node`. */
@@ -130,12 +136,10 @@ export class LocalCluster {
       await cluster.#startAll();
       directory.formed();
       const first = cluster.#members.get(1)!;
-      await createTopicsAt(
-        { host: options.host, port: first.port },
-        topics,
-        cluster.#configOf(first),
-        cluster.#openSocket,
-      );
+      await createTopicsAt({ host: options.host, port: first.port }, topics, cluster.#configOf(first), {
+        openSocket: cluster.#openSocket,
+      });
+      await cluster.#loadSeeds();
     } catch (error) {
       await cluster.stop();
       directory.undoFirstStart();
@@ -270,6 +274,12 @@ export class LocalCluster {
     if (failure.signal.aborted) throw failure.signal.reason;
   }
 
+  async #loadSeeds(): Promise<void> {
+    const { dataDir, seeds = [], logger } = this.#options;
+    const seeding = { seeds, journal: dataDir === null ? null : new SeedJournal(new NodeFileSystem(), dataDir) };
+    if (hasSeedingWork(seeding)) await loadSeedsIn(this.links, { ...seeding, logger: logger.child('cluster') });
+  }
+
   #configOf({ nodeId, port }: Member): NodeConfig {
     const { brokers, host, settings, security } = this.#options;
     const dataDir = this.#directory.memberPath(nodeId);
@@ -296,7 +306,7 @@ export class LocalCluster {
       clusterId: layout.clusterId,
       quorum: memberQuorum(layout, nodeId, this.#directory.isFormed),
       topics: [],
-      startup: { topics: this.#options.topics },
+      startup: { topics: this.#options.topics, seeds: this.#options.seeds },
       embeddedCluster: () => this.links,
       ages: this.#ages,
       policies: policies ?? {},

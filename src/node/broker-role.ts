@@ -34,7 +34,10 @@ import { createWantedTopics } from './wanted-topics.ts';
 export const NO_BROKER_EPOCH = -1;
 
 export interface BrokerRoleOptions
-  extends Pick<NodeOptions, 'topics' | 'startup' | 'observer' | 'othersFailed' | 'ephemeral' | 'embeddedCluster'> {
+  extends Pick<
+    NodeOptions,
+    'topics' | 'seeds' | 'startup' | 'observer' | 'othersFailed' | 'ephemeral' | 'embeddedCluster'
+  > {
   readonly storage: NodeStorage;
   readonly logDirectories: LogDirectories;
   readonly metadataQuorum: MetadataQuorum;
@@ -211,7 +214,7 @@ export class BrokerRole {
       embeddedCluster: this.#options.embeddedCluster,
       ephemeral: this.#options.ephemeral,
       startup: () => ({
-        ...(this.#options.startup ?? { topics: this.#options.topics }),
+        ...(this.#options.startup ?? { topics: this.#options.topics, seeds: this.#options.seeds }),
         metadata: this.#startupMetadata ?? this.#quorum.image,
       }),
       brokerEpoch: () => lifecycle.brokerEpoch,

@@ -18,6 +18,7 @@ import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { QuorumStorageError } from '../quorum/quorum-storage.ts';
 import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
 import type { StartupState } from '../testkit/reset/startup-state.ts';
+import type { Seed } from '../testkit/seeds/seed.ts';
 import type { BrokerParts } from './broker.ts';
 import { MonitoringPortError } from './monitoring.ts';
 import type { Platform } from './platform.ts';
@@ -41,6 +42,8 @@ export interface NodeOptions {
   readonly quorum?: FormatOptions['quorum'];
   /** Topics to create at startup unless they exist. */
   readonly topics: readonly TopicSpec[];
+  /** Records to write to some of these topics at startup, unless a topic has been written to before. */
+  readonly seeds?: readonly Seed[];
   /** The state that the control API's `reset` returns to. Defaults to `topics`. */
   readonly startup?: StartupState;
   /** The policy callbacks of an embedded broker. */

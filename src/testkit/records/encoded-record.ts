@@ -14,8 +14,18 @@ export interface EncodedRecord extends NewRecord {
   readonly timestamp?: Long;
 }
 
+/** The limit on the records of one call, and of one topic's seed. */
+export const RECORDS_MAX = 100_000;
 export const PARTITION_MAX = 2 ** 31 - 1;
 export const NO_HEADERS: RecordData['rawHeaders'] = [];
+
+export function newRecordsSchema(): v.GenericSchema {
+  return v.pipe(
+    v.array(newRecordSchema(), 'must be an array, such as [{ key: "a", value: "text" }]'),
+    v.maxLength(RECORDS_MAX, `must have at most ${RECORDS_MAX} records`),
+    v.description('The records to write. Each partition receives its records in this order.'),
+  );
+}
 
 export function newRecordSchema(): v.GenericSchema {
   const content = 'A string is written as UTF-8, null as null, and anything else as JSON.';
@@ -57,24 +67,26 @@ function isHeaders(headers: unknown): boolean {
   return headers.every((pair) => Array.isArray(pair) && pair.length === 2 && typeof pair[0] === 'string');
 }
 
-/** Encodes a record that matches `newRecordSchema`. `index` is its position in the call, for error messages. */
-export function encodeRecord({ key, value, headers, partition, timestamp }: NewRecord, index: number): EncodedRecord {
+/** Encodes a record that matches `newRecordSchema`. `index` and `subject` name it in error messages. */
+export function encodeRecord(record: NewRecord, index: number, subject = 'produce'): EncodedRecord {
+  const { key, value, headers, partition, timestamp } = record;
+  const place = { subject, index };
   const pairs: readonly (readonly [string, unknown])[] = Array.isArray(headers)
     ? headers
     : Object.entries(headers ?? {});
   return {
-    key: bytesOf(key, index, 'key'),
-    value: bytesOf(value, index, 'value'),
+    key: bytesOf(key, place, 'key'),
+    value: bytesOf(value, place, 'value'),
     headers:
       pairs.length === 0
         ? NO_HEADERS
-        : pairs.flatMap(([name, item]) => (item === undefined ? [] : [[name, bytesOf(item, index, 'headers')]])),
+        : pairs.flatMap(([name, item]) => (item === undefined ? [] : [[name, bytesOf(item, place, 'headers')]])),
     ...(partition === undefined ? {} : { partition }),
     ...(timestamp === undefined ? {} : { timestamp: typeof timestamp === 'bigint' ? toLong(timestamp) : timestamp }),
   };
 }
 
-function bytesOf(content: unknown, index: number, field: string): Buffer | null {
+function bytesOf(content: unknown, place: { subject: string; index: number }, field: string): Buffer | null {
   if (content === null || content === undefined) return null;
   if (typeof content === 'string') return Buffer.from(content);
   if (Buffer.isBuffer(content)) return content;
@@ -83,7 +95,7 @@ function bytesOf(content: unknown, index: number, field: string): Buffer | null 
   try {
     return Buffer.from(jsonOf(content));
   } catch (cause) {
-    const message = `produce: records[${index}].${field} cannot be written as JSON: ${errorMessage(cause)}`;
+    const message = `${place.subject}: records[${place.index}].${field} cannot be written as JSON: ${errorMessage(cause)}`;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', message, { cause });
   }
 }

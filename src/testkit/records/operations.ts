@@ -6,10 +6,9 @@ import { timeSlices } from '../client/time-slices.ts';
 import { timeoutField } from '../client/waiting.ts';
 import type { OperationTable } from '../operation.ts';
 import type { ClientSession } from '../session.ts';
-import { type EncodedRecord, encodeRecord, newRecordSchema, PARTITION_MAX } from './encoded-record.ts';
+import { type EncodedRecord, encodeRecord, newRecordsSchema, PARTITION_MAX, RECORDS_MAX } from './encoded-record.ts';
 import { produceRecords } from './producer.ts';
 import { readTopic } from './read-topic.ts';
-import { RECORDS_MAX } from './record-collection.ts';
 
 const optional = (schema: v.GenericSchema, description: string) =>
   v.optional(v.pipe(schema, v.description(description)));
@@ -20,11 +19,7 @@ export const recordOperations: OperationTable<'produce' | 'records', ClientSessi
     input: () =>
       v.strictObject({
         topic: topicField(),
-        records: v.pipe(
-          v.array(newRecordSchema(), 'must be an array, such as [{ key: "a", value: "text" }]'),
-          v.maxLength(RECORDS_MAX, `must have at most ${RECORDS_MAX} records in one call`),
-          v.description('The records to write. Each partition receives its records in this order.'),
-        ),
+        records: newRecordsSchema(),
       }),
     clusterAccess: null,
     async run(session, { topic, records }) {

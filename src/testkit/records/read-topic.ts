@@ -70,15 +70,14 @@ async function collect(
  */
 async function awaitMarkers(session: ClientSession, name: string): Promise<void> {
   const { client, clock } = session;
-  const { brokers, topics } = await client.metadata([name]);
-  const topic = topics[0]!;
+  const topic = await client.topic(name);
   const partitions = topic.partitions.map(({ partitionIndex }) => partitionIndex);
-  const ordered = { ...topic, partitions: topic.partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex) };
   const deadlineMs = clock.monotonicMs() + MARKER_WAIT_MS;
   while (clock.monotonicMs() < deadlineMs) {
-    const ends = await offsetsAt(client, ordered, { partitions, timestamp: LATEST, isolation: 'read_uncommitted' });
-    const stable = await offsetsAt(client, ordered, { partitions, timestamp: LATEST, isolation: 'read_committed' });
+    const ends = await offsetsAt(client, topic, { partitions, timestamp: LATEST, isolation: 'read_uncommitted' });
+    const stable = await offsetsAt(client, topic, { partitions, timestamp: LATEST, isolation: 'read_committed' });
     if (partitions.every((partition) => stable.get(partition)! >= ends.get(partition)!)) return;
+    const { brokers } = await client.metadata([]);
     const exchange = { request: listTransactionsRequest, response: listTransactionsResponse };
     const body = { stateFilters: ['PrepareCommit', 'PrepareAbort'] };
     const responses = await Promise.all(brokers.map(({ nodeId }) => client.send(nodeId, exchange, { body })));

@@ -1,10 +1,11 @@
 /** Holds the result of `records` while it is read, in a defined order and within limits. */
+
 import { TestkitError } from '../api/errors.ts';
 import type { RecordData } from '../api/records.ts';
 import { quoted } from '../checked-input.ts';
+import { RECORDS_MAX } from './encoded-record.ts';
 import { recordSize } from './fetched-batches.ts';
 
-export const RECORDS_MAX = 100_000;
 export const RESULT_BYTES_MAX = 128 * 1024 * 1024;
 
 interface Entry {

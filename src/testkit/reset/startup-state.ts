@@ -2,13 +2,17 @@
  * What a broker was started with, which `reset()` returns to. It holds only references to the startup options, so a
  * broker that never resets pays nothing. The first reset turns it into a snapshot.
  */
+
 import type { TopicSpec } from '../../config/topic-spec.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import type { Seed } from '../seeds/seed.ts';
 import type { StoredSnapshot } from './stored-snapshot.ts';
 
 /** Every broker of a local cluster gets the same value, because any of them may serve the reset. */
 export interface StartupState {
   readonly topics: readonly TopicSpec[];
+  /** The initial records of some of the topics. */
+  readonly seeds?: readonly Seed[] | undefined;
   /** The snapshot of `Broker.start({ from })`. Its topics take precedence over `topics`. */
   readonly from?: StoredSnapshot | undefined;
 }

@@ -1,0 +1,16 @@
+/** Loads the seeds of a broker or a local cluster, and reports a failure as a StartError. */
+import { TestkitError } from '../testkit/api/errors.ts';
+import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
+import { loadSeeds, type Seeding } from '../testkit/seeds/load-seeds.ts';
+import { inSession } from '../testkit/session.ts';
+import { StartError } from './public-errors.ts';
+
+export function loadSeedsIn(cluster: ClusterLinks, seeding: Seeding): Promise<void> {
+  return inSession({ cluster, caller: 'owner' }, (session) => loadSeeds(session, seeding)).catch(rejectSeeds);
+}
+
+export function rejectSeeds(cause: unknown): never {
+  if (!(cause instanceof TestkitError)) throw cause;
+  const code = cause.code === 'OTTLA_INVALID_ARGUMENT' ? 'OTTLA_INVALID_OPTION' : 'OTTLA_START_FAILED';
+  throw new StartError(cause.message, { code, cause });
+}
