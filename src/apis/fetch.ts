@@ -59,6 +59,8 @@ export interface FetchServices {
   readonly replicaSelector: ReplicaSelector | null;
   readonly quotas: Pick<ClientQuotas, 'chargeFetched' | 'refundFetched' | 'chargeTime' | 'fetchBytesMax'>;
   readonly monitor?: Pick<RequestMonitor, 'alsoAs'>;
+  /** Called for each partition for which a consumer receives OFFSET_OUT_OF_RANGE. */
+  readonly onOffsetOutOfRange?: (fetch: FetchResult['request'], context: RequestContext) => void;
 }
 
 /** Returns the preferred read replica for a consumer with this rack and listener, or null for the leader. */
@@ -326,6 +328,7 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
   let last: (typeof responses)[number] | null = null;
   for (const result of selected.results) {
     const { topic, topicId } = result.request;
+    if (result.error === 'OFFSET_OUT_OF_RANGE' && !fromFollower) services.onOffsetOutOfRange?.(result.request, context);
     // Consecutive partitions of a topic share a response entry, as in Kafka. A fetch session rotates the order of its
     // partitions, so one topic may have several entries.
     if (last === null || last.topicId !== topicId || last.topic !== topic) {

@@ -45,7 +45,7 @@ export function initProducerIdHandler(
     ],
     versions: { min: 0, max: 5 },
 
-    async handle(request, { apiVersion, permissions }) {
+    async handle(request, { apiVersion, clientId, permissions }) {
       const { transactionalId, transactionTimeoutMs, producerId, producerEpoch } = request;
       if (transactionalId === null && !mayWriteIdempotently(permissions))
         return refused('CLUSTER_AUTHORIZATION_FAILED');
@@ -55,6 +55,7 @@ export function initProducerIdHandler(
         timeoutMs: transactionTimeoutMs,
         producerId,
         producerEpoch,
+        clientId,
       });
       const unknown = result.error === 'PRODUCER_FENCED' && apiVersion < firstVersionWithFenced;
       if (result.error !== 'NONE') return refused(unknown ? 'INVALID_PRODUCER_EPOCH' : result.error);

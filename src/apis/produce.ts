@@ -121,7 +121,9 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
         const finish = (known: readonly EntryResult[]) => {
           for (let i = 0; i < known.length; i++) {
             const result = known[i]!;
-            if (result.error !== 'NONE') services.onBatchRejected?.({ ...entries.known[i]!, result }, context);
+            if (result.error === 'NONE') continue;
+            const { transactionalId } = request;
+            services.onBatchRejected?.({ ...entries.known[i]!, result, transactionalId }, context);
           }
           return respond(services, request, context, entries.refused, known);
         };

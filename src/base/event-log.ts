@@ -41,7 +41,7 @@ export const eventKinds = (): BrokerEventKind[] => Object.keys(KINDS) as BrokerE
 export interface BrokerEvent {
   readonly kind: BrokerEventKind;
   /** Overrides the default log level for this kind of event. */
-  readonly level?: 'warn' | 'error';
+  readonly level?: 'debug' | 'warn' | 'error';
   /** The text of the log line. It leaves names and numbers to `fields`, so that it is easy to search for. */
   readonly message: string;
   /** One sentence that says what happened and why, with the names and numbers in it. The default is `message`. */
@@ -100,7 +100,7 @@ interface Window {
  */
 interface LineClass {
   readonly name: string;
-  readonly level: 'info' | 'warn' | 'error';
+  readonly level: 'debug' | 'info' | 'warn' | 'error';
   readonly fields: { readonly event?: string; readonly error?: string | undefined };
 }
 
@@ -115,18 +115,23 @@ export class EventLog implements EventSink {
     this.recent = new RecentEvents(options.clock);
   }
 
-  report({ kind, level: ownLevel, message, explanation = message, fields, repeatKey }: BrokerEvent): void {
-    const key = repeatKey?.slice(0, 2 * TEXT_LENGTH_MAX);
-    const recorded: RecordedEvent = {
-      explanation: truncated(explanation, EXPLANATION_LENGTH_MAX),
-      fields: loggable(fields),
-    };
-    this.recent.add(kind, recorded, key === undefined ? undefined : `${fields.error} ${key}`);
+  report(event: BrokerEvent): void {
+    const { kind, level: ownLevel, message, fields } = event;
+    const recorded = this.record(event);
     const [name, usualLevel] = KINDS[kind];
     const level = ownLevel ?? usualLevel;
     const lineClass: LineClass = { name, level, fields: { event: kind, error: fields.error } };
-    if (!this.#admit(lineClass, key)) return;
+    if (!this.#admit(lineClass, repeatKeyOf(event))) return;
     this.#options.logger.child(name)[level](message, { event: kind, ...recorded.fields });
+  }
+
+  /** Adds an event to `recent` without logging it. This is for a caller that writes the log line itself. */
+  record(event: BrokerEvent): RecordedEvent {
+    const { kind, message, explanation = message, fields } = event;
+    const recorded = { explanation: truncated(explanation, EXPLANATION_LENGTH_MAX), fields: loggable(fields) };
+    const repeatKey = repeatKeyOf(event);
+    this.recent.add(kind, recorded, repeatKey === undefined ? undefined : `${fields.error} ${repeatKey}`);
+    return recorded;
   }
 
   /**
@@ -193,6 +198,10 @@ export class EventLog implements EventSink {
     this.#windows.set(key, window);
     return window;
   }
+}
+
+function repeatKeyOf({ repeatKey }: BrokerEvent): string | undefined {
+  return repeatKey?.slice(0, 2 * TEXT_LENGTH_MAX);
 }
 
 function summarize(window: Window): void {

@@ -79,7 +79,11 @@ export interface FailedAppend {
   readonly kind: 'failed';
   readonly error: ErrorName;
   readonly message: string | null;
-  readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[];
+  readonly recordErrors: readonly {
+    readonly batchIndex: number;
+    readonly message: string | null;
+    readonly setting?: string;
+  }[];
   readonly logStartOffset: Offset;
   /**
    * Set together with DUPLICATE_SEQUENCE_NUMBER, which means that the batch is a duplicate of a batch older than the

@@ -67,10 +67,14 @@ export interface ValidBatch {
   readonly recompressed: boolean;
 }
 
+export type RecordSetting = 'cleanup.policy' | 'message.timestamp.before.max.ms' | 'message.timestamp.after.max.ms';
+
 export interface BatchRecordError {
   /** The index of the record in the batch. */
   readonly batchIndex: number;
   readonly message: string;
+  /** The topic config that the record violates. */
+  readonly setting?: RecordSetting;
 }
 
 export interface InvalidBatch {
@@ -309,13 +313,13 @@ class RecordValidator {
     return null;
   }
 
-  /**
-   * If you change the error message of this method or the next one, update apis/shared/produce-events.ts, which
-   * recognises both messages by their wording.
-   */
   #refuseKey(batchIndex: number): void {
     const { topic, partition } = this.#options;
-    this.#refuse(batchIndex, `The record has no key, but ${topic}-${partition} is compacted. Give every record a key.`);
+    this.#refuse(
+      batchIndex,
+      `The record has no key, but ${topic}-${partition} is compacted. Give every record a key.`,
+      'cleanup.policy',
+    );
   }
 
   #refuseTimestamp(batchIndex: number, timestamp: Long, cursor: RecordCursor): void {
@@ -328,6 +332,7 @@ class RecordValidator {
       batchIndex,
       `The record at offset ${offset} has timestamp ${timestamp}, but the topic accepts only [${earliest}, ${latest}]. ` +
         "Check the producer's clock and the topic's timestamp limits.",
+      timestamp < earliest ? 'message.timestamp.before.max.ms' : 'message.timestamp.after.max.ms',
     );
   }
 
@@ -343,8 +348,9 @@ class RecordValidator {
     );
   }
 
-  #refuse(batchIndex: number, message: string): void {
-    if (this.#errorCount++ < RECORD_ERRORS_MAX) this.#errors.push({ batchIndex, message });
+  #refuse(batchIndex: number, message: string, setting?: RecordSetting): void {
+    if (this.#errorCount++ >= RECORD_ERRORS_MAX) return;
+    this.#errors.push({ batchIndex, message, ...(setting === undefined ? {} : { setting }) });
   }
 
   #refusal(): InvalidBatch {

@@ -10,9 +10,11 @@ import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
 import type { Api, ApiTable, DispatchOptions } from '../apis/pipeline/dispatch.ts';
 import type { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
 import { Interception } from '../apis/pipeline/interception.ts';
+import { producerObservers } from '../apis/pipeline/producer-events.ts';
 import { rejectionObservers } from '../apis/pipeline/rejection-events.ts';
 import type { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
 import { metadataObserver, topicObservers } from '../apis/pipeline/topic-events.ts';
+import { reportOffsetOutOfRange } from '../apis/shared/fetch-events.ts';
 import type { MetadataView } from '../apis/shared/metadata-view.ts';
 import { waitForNewTopics } from '../apis/shared/new-topic-wait.ts';
 import { reportRejectedBatch } from '../apis/shared/produce-events.ts';
@@ -126,6 +128,13 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       NO_LEADER,
     peers: parts.peers,
   });
+  const eventServices = {
+    events,
+    partitions: parts.partitions,
+    transactions,
+    maxTimeoutMs: config.number('transaction.max.timeout.ms'),
+    nowMs: () => clock.nowMs(),
+  };
   const table = createApiTable({
     metadata: metadataView(options, image),
     timeBudget: options.requestBudget,
@@ -167,7 +176,8 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
         brokerConfig.current.number('fetch.max.bytes'),
         options.responseSizeLimit(FETCH_RESPONSE_BYTES_MIN, FETCH_RESPONSE_BYTES_MAX),
       ),
-    onBatchRejected: (batch, client) => reportRejectedBatch({ events, partitions: parts.partitions }, batch, client),
+    onBatchRejected: (batch, client) => reportRejectedBatch(eventServices, batch, client),
+    onOffsetOutOfRange: (fetch, client) => reportOffsetOutOfRange(eventServices, fetch, client),
     waitForNewTopics: (entries) =>
       waitForNewTopics(
         { partitions: parts.partitions, timer: options.timer, hasPeers: () => image().brokers.size > 1 },
@@ -213,7 +223,8 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     observers: new Map([
       ...topicObservers({ events, image }),
       metadataObserver(events, () => brokerConfig.current.boolean('auto.create.topics.enable')),
-      ...rejectionObservers({ events, limitOf: (setting) => config.number(setting) }),
+      ...producerObservers(eventServices),
+      ...rejectionObservers({ ...eventServices, limitOf: (setting) => config.number(setting) }),
     ]),
     clock,
     quotas: options.quotas,
@@ -222,8 +233,8 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     logger: logger.child('apis'),
     onBrokenInvariant: options.onBrokenInvariant,
   };
-  const permissionsOf: Authorizer['permissionsOf'] = (connection, apiName) =>
-    connection.isOwner === true ? ALL_PERMISSIONS : options.authorizer.permissionsOf(connection, apiName);
+  const permissionsOf: Authorizer['permissionsOf'] = (connection, apiName, clientId) =>
+    connection.isOwner === true ? ALL_PERMISSIONS : options.authorizer.permissionsOf(connection, apiName, clientId);
   const interception = new Interception();
   return {
     table,

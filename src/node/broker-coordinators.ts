@@ -156,6 +156,7 @@ export class BrokerCoordinators {
       clock,
       timer,
       logger: events.limitedLogger('coordinator'),
+      events,
       loadBufferSize: config.number('transaction.state.log.load.buffer.size'),
       timeBudget,
       writeTimeoutMs: config.number('request.timeout.ms'),

@@ -28,6 +28,7 @@ import { assignedDirectoryId, deleteUnassignedLogs, type LogIdentity } from '../
 import { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { IsrChanges } from '../replication/isr-changes.ts';
+import { reportLeaderChanges } from '../replication/leader-events.ts';
 import { ReplicaFetchers } from '../replication/replica-fetchers.ts';
 import { ReplicaMoves } from '../replication/replica-moves.ts';
 import { LINK_API_KEY } from '../testkit/link/peer-protocol.ts';
@@ -195,6 +196,8 @@ export class BrokerParts {
     }
     for (const { name } of changes.deletedTopics) this.#topicSettings.forget(name);
     this.#coordinators.topicsChanged(changes, image);
+    const { events, config, brokerEpoch } = this.#options;
+    reportLeaderChanges(events, { brokerId: config.nodeId, brokerEpoch: brokerEpoch() }, changes, image);
   }
 
   /** Ends the waits of fetches and of intercepted requests, so that the connections can close without delay. */

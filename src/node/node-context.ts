@@ -124,7 +124,7 @@ export class NodeContext {
       logger: this.logger.child('config'),
     });
     this.authorizer = this.authorization.authorizer;
-    this.clientQuotas = newClientQuotas(config, clock);
+    this.clientQuotas = newClientQuotas(config, clock, this.events);
     this.requestMonitor = new RequestMonitor({
       clock,
       metrics: this.monitoring.requests,

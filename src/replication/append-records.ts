@@ -71,7 +71,11 @@ export interface AppendRequest {
 export interface EntryResult {
   error: ErrorName;
   readonly message: string | null;
-  readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[];
+  readonly recordErrors: readonly {
+    readonly batchIndex: number;
+    readonly message: string | null;
+    readonly setting?: string;
+  }[];
   /** -1 if nothing was appended. */
   readonly baseOffset: Offset;
   readonly logAppendTimeMs: Long;

@@ -18,12 +18,14 @@
  * quota has its own `QuotaTable`.
  */
 import type { Clock } from '../../base/clock.ts';
+import type { EventSink } from '../../base/event-log.ts';
 import type { MutationQuota } from '../../controller/mutation-quota.ts';
 import type { ClientQuotaImage, QuotaEntityPart } from '../../metadata/metadata-image.ts';
 import { type RateWindow, SampledRate } from '../../metrics/sampled-rate.ts';
 import { TokenBucket } from '../../metrics/token-bucket.ts';
 import { UsageTable } from '../../metrics/usage-table.ts';
 import type { RequestContext } from '../handler.ts';
+import { clientFields, clientName } from './response-observer.ts';
 
 export interface ClientQuotasOptions {
   readonly clock: Clock;
@@ -31,6 +33,7 @@ export interface ClientQuotasOptions {
   readonly window: RateWindow;
   /** `controller.quota.window.num`, `controller.quota.window.size.seconds` */
   readonly controllerWindow: RateWindow;
+  readonly events?: EventSink | undefined;
 }
 
 export type TimeQuota = Pick<ClientQuotas, 'chargeTime' | 'measuresTime'>;
@@ -79,7 +82,7 @@ export class ClientQuotas {
     const percentOfSecond = (usage.busyMs() / 1000) * PERCENT;
     // The throttle time is capped at one quota window, because the request time quota is meant to share the broker
     // fairly, and not to enforce an exact limit.
-    return Math.min(this.#charge(this.#request, context, percentOfSecond), this.#options.window.sampleMs);
+    return this.#charge(this.#request, context, percentOfSecond, this.#options.window.sampleMs);
   }
 
   chargeProduced(context: RequestContext, bytes: number): number {
@@ -112,15 +115,36 @@ export class ClientQuotas {
     const { clock } = this.#options;
     const nowMs = () => Math.floor(clock.monotonicMs());
     const quota = this.#mutation.of(context, nowMs());
-    return quota === null ? unlimitedMutations : new Mutations(quota, strict, nowMs);
+    if (quota === null) return unlimitedMutations;
+    return new Mutations(quota, strict, nowMs, (delayMs) =>
+      this.#throttled(context, this.#mutation.key, quota.limit, delayMs),
+    );
   }
 
-  #charge(table: QuotaTable<SampledRate>, context: RequestContext, value: number): number {
+  #charge(
+    table: QuotaTable<SampledRate>,
+    context: RequestContext,
+    value: number,
+    delayMaxMs = THROTTLE_TIME_MAX,
+  ): number {
     const nowMs = this.#nowMs();
     const found = table.of(context, nowMs);
     if (found === null) return 0;
     found.usage.record(value, nowMs);
-    return Math.min(found.usage.delayMs(found.limit, nowMs), THROTTLE_TIME_MAX);
+    const delayMs = Math.min(found.usage.delayMs(found.limit, nowMs), delayMaxMs);
+    if (delayMs > 0) this.#throttled(context, table.key, found.limit, delayMs);
+    return delayMs;
+  }
+
+  #throttled(context: RequestContext, setting: string, limit: number, throttleTimeMs: number): void {
+    const { principal } = context.connection;
+    this.#options.events?.report({
+      kind: 'client-throttled',
+      message: 'client throttled',
+      explanation: `${clientName(context)} was throttled for ${throttleTimeMs} ms because it exceeded its ${setting} quota of ${limit}`,
+      fields: { setting, limit, throttleTimeMs, principal, ...clientFields(context) },
+      repeatKey: `${setting} ${principal} ${context.clientId}`,
+    });
   }
 
   #nowMs(): number {
@@ -135,12 +159,14 @@ class Mutations implements RequestMutationQuota {
   readonly #quota: Quota<TokenBucket>;
   readonly #strict: boolean;
   readonly #nowMs: () => number;
+  readonly #onThrottled: (delayMs: number) => void;
   #untilMs = 0;
 
-  constructor(quota: Quota<TokenBucket>, strict: boolean, nowMs: () => number) {
+  constructor(quota: Quota<TokenBucket>, strict: boolean, nowMs: () => number, onThrottled: (delayMs: number) => void) {
     this.#quota = quota;
     this.#strict = strict;
     this.#nowMs = nowMs;
+    this.#onThrottled = onThrottled;
   }
 
   take(partitionCount: number): boolean {
@@ -150,8 +176,10 @@ class Mutations implements RequestMutationQuota {
     // anyway, so the bucket goes further below zero.
     if (!this.#strict) usage.take(partitionCount, limit, nowMs);
     const delayMs = usage.delayMs(limit, nowMs);
-    if (delayMs > 0) this.#untilMs = nowMs + delayMs;
-    else if (this.#strict) usage.take(partitionCount, limit, nowMs);
+    if (delayMs > 0) {
+      if (this.#untilMs === 0) this.#onThrottled(delayMs);
+      this.#untilMs = nowMs + delayMs;
+    } else if (this.#strict) usage.take(partitionCount, limit, nowMs);
     return !this.#strict || delayMs === 0;
   }
 
@@ -179,12 +207,12 @@ const SEPARATOR = '|';
 
 /** Holds one kind of quota: the limit of each entity, and the measured usage of the clients that have a limit. */
 class QuotaTable<Usage extends { readonly lastEventMs: number }> {
-  readonly #key: string;
+  readonly key: string;
   #limits = new Map<string, number>();
   readonly #usages: UsageTable<Usage>;
 
   constructor(key: string, newUsage: () => Usage) {
-    this.#key = key;
+    this.key = key;
     this.#usages = new UsageTable(newUsage);
   }
 
@@ -195,7 +223,7 @@ class QuotaTable<Usage extends { readonly lastEventMs: number }> {
   update(quotas: readonly ClientQuotaImage[]): void {
     this.#limits = new Map();
     for (const { entity, values } of quotas) {
-      const limit = values.get(this.#key);
+      const limit = values.get(this.key);
       if (limit !== undefined) this.#limits.set(entityKey(nameOf(entity, 'user'), nameOf(entity, 'client-id')), limit);
     }
   }

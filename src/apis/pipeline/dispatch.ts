@@ -168,7 +168,7 @@ export function createDispatch(
         clientId: header.clientId,
         correlationId: header.correlationId,
         connection,
-        permissions: authorizer.permissionsOf(connection, api.name),
+        permissions: authorizer.permissionsOf(connection, api.name, header.clientId),
         receivedAtMs: clock.nowMs(),
         usage: new RequestUsage(frame.length, options.quotas.measuresTime ? clock : null),
         times,

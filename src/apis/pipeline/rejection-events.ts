@@ -1,30 +1,29 @@
 /**
- * Logs an event when a request about a group, a transaction or a config is rejected. The event names the relevant
+ * Logs an event when a request about a group or a config is rejected. The event names the relevant
  * setting. Errors that are part of normal protocol operation, such as MEMBER_ID_REQUIRED or NOT_COORDINATOR, are not
  * logged.
  */
-import type { EventSink } from '../../base/event-log.ts';
+import { firstSentence } from '../../base/phrases.ts';
+import { configResourceType } from '../../config/config-resource.ts';
 import { type ErrorName, errorCode, errorName } from '../../wire/errors.ts';
 import { alterConfigsRequest, alterConfigsResponse } from '../../wire/schema/alter-configs.ts';
 import {
   consumerGroupHeartbeatRequest,
   consumerGroupHeartbeatResponse,
 } from '../../wire/schema/consumer-group-heartbeat.ts';
-import { endTxnRequest, endTxnResponse } from '../../wire/schema/end-txn.ts';
 import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
 } from '../../wire/schema/incremental-alter-configs.ts';
-import { initProducerIdRequest, initProducerIdResponse } from '../../wire/schema/init-producer-id.ts';
 import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-group.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../../wire/schema/offset-commit.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
 import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../wire/schema/txn-offset-commit.ts';
 import type { InputOf } from '../../wire/schema.ts';
-import { type Client, observerOf, type ResponseObserver, rejectionEvent } from './response-observer.ts';
+import { type ProducerEventServices, reportIfFenced } from './producer-events.ts';
+import { because, type Client, observerOf, type ResponseObserver, rejectionEvent } from './response-observer.ts';
 
-export interface RejectionServices {
-  readonly events: EventSink;
+export interface RejectionServices extends ProducerEventServices {
   /** The value of a numeric broker setting. */
   readonly limitOf: (setting: LimitSetting) => number;
 }
@@ -34,17 +33,28 @@ type LimitSetting =
   | 'group.max.session.timeout.ms'
   | 'group.max.size'
   | 'group.consumer.max.size'
-  | 'offset.metadata.max.bytes'
-  | 'transaction.max.timeout.ms';
+  | 'offset.metadata.max.bytes';
 
-type Explanation = readonly [why: string, details?: Readonly<Record<string, unknown>>];
+type Explanation = readonly [why: string, details?: Details];
 
-export function rejectionObservers({ events, limitOf }: RejectionServices): (readonly [number, ResponseObserver])[] {
+interface Details {
+  readonly [field: string]: unknown;
+  readonly setting?: string;
+  readonly limit?: number;
+  readonly requested?: number;
+  readonly reason?: string | null | undefined;
+}
+
+export function rejectionObservers(services: RejectionServices): (readonly [number, ResponseObserver])[] {
+  const { events, limitOf } = services;
   const limit = (setting: LimitSetting) => ({ setting, limit: limitOf(setting) });
   const joinRejected = (group: string, error: ErrorName, explanation: Explanation | null, client: Client): void => {
     if (explanation === null) return;
     const [why, details] = explanation;
-    events.report(rejectionEvent({ message: `member rejected: ${why}`, error, subject: { group }, details }, client));
+    const predicate = `could not join group ${group} because ${why}${factsOf(details)}`;
+    events.report(
+      rejectionEvent({ message: `member rejected: ${why}`, predicate, error, subject: { group }, details }, client),
+    );
   };
   const offsetsCommitted = (
     { groupId: group }: { readonly groupId: string },
@@ -56,7 +66,8 @@ export function rejectionObservers({ events, limitOf }: RejectionServices): (rea
     if (!topics.some(({ partitions = [] }) => partitions.some((partition) => partition.errorCode === code))) return;
     const message = 'offset commit rejected: its metadata is too large';
     const details = limit('offset.metadata.max.bytes');
-    events.report(rejectionEvent({ message, error, subject: { group }, details }, client));
+    const predicate = `could not commit an offset of group ${group} because its metadata is too large${factsOf(details)}`;
+    events.report(rejectionEvent({ message, predicate, error, subject: { group }, details }, client));
   };
   const configsAltered = (
     { validateOnly }: { readonly validateOnly: boolean },
@@ -64,11 +75,16 @@ export function rejectionObservers({ events, limitOf }: RejectionServices): (rea
     client: Client,
   ): void => {
     if (validateOnly) return;
-    for (const { resourceName: resource, errorCode = 0, errorMessage: reason } of responses) {
+    for (const { resourceName: resource, resourceType: type, errorCode = 0, errorMessage: reason } of responses) {
       const error = errorName(errorCode);
       if (error !== 'INVALID_CONFIG' && error !== 'INVALID_REQUEST' && error !== 'POLICY_VIOLATION') continue;
       const message = 'configuration change rejected';
-      events.report(rejectionEvent({ message, error, subject: { resource }, details: { reason } }, client));
+      const predicate = `could not change the configuration of ${resource || 'the cluster'}${because(error, reason)}`;
+      const details = {
+        reason,
+        resourceType: type === configResourceType.TOPIC ? 'TOPIC' : type === configResourceType.GROUP ? 'GROUP' : null,
+      };
+      events.report(rejectionEvent({ message, predicate, error, subject: { resource }, details }, client));
     }
   };
   return [
@@ -112,27 +128,21 @@ export function rejectionObservers({ events, limitOf }: RejectionServices): (rea
       joinRejected(request.groupId, error, explain(), client);
     }),
     observerOf(offsetCommitRequest, offsetCommitResponse, offsetsCommitted),
-    observerOf(txnOffsetCommitRequest, txnOffsetCommitResponse, offsetsCommitted),
-    observerOf(initProducerIdRequest, initProducerIdResponse, (request, { errorCode = 0 }, client) => {
-      const error = errorName(errorCode);
-      if (error !== 'INVALID_TRANSACTION_TIMEOUT') return;
-      const { transactionalId, transactionTimeoutMs: requested } = request;
-      const message = 'producer rejected: its transaction timeout is out of range';
-      const details = { requested, ...limit('transaction.max.timeout.ms') };
-      events.report(rejectionEvent({ message, error, subject: { transactionalId }, details }, client));
-    }),
-    observerOf(endTxnRequest, endTxnResponse, ({ transactionalId }, { errorCode = 0 }, client) => {
-      const error = errorName(errorCode);
-      if (error !== 'PRODUCER_FENCED' && error !== 'INVALID_PRODUCER_EPOCH') return;
-      const message = 'producer fenced: its transaction timed out, or another producer uses its transactional id';
-      events.report(rejectionEvent({ message, error, subject: { transactionalId } }, client));
+    observerOf(txnOffsetCommitRequest, txnOffsetCommitResponse, (request, response, client) => {
+      offsetsCommitted(request, response, client);
+      reportIfFenced(services, request, errorName(response.topics?.[0]?.partitions?.[0]?.errorCode ?? 0), client);
     }),
     observerOf(saslHandshakeRequest, saslHandshakeResponse, ({ mechanism }, _response, client) => {
       const protocol = client.connection.securityProtocol;
-      const message = protocol.startsWith('SASL_')
-        ? 'a client repeated the SASL handshake, but its session has no lifetime or was renewed within the last second'
-        : `a client asked for SASL, but the listener is ${protocol}; set its security.protocol to ${protocol}`;
-      events.report(rejectionEvent({ message, error: 'ILLEGAL_SASL_STATE', subject: { mechanism } }, client));
+      const isRepeat = protocol.startsWith('SASL_');
+      const predicate = isRepeat
+        ? 'repeated the SASL handshake, but its session has no lifetime or was renewed within the last second'
+        : `asked for SASL, but the listener is ${protocol}; set its security.protocol to ${protocol}`;
+      const message = `a client ${predicate}`;
+      const details = { setting: isRepeat ? 'connections.max.reauth.ms' : 'security.protocol' };
+      events.report(
+        rejectionEvent({ message, predicate, error: 'ILLEGAL_SASL_STATE', subject: { mechanism }, details }, client),
+      );
     }),
     observerOf(alterConfigsRequest, alterConfigsResponse, configsAltered),
     observerOf(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, configsAltered),
@@ -140,6 +150,16 @@ export function rejectionObservers({ events, limitOf }: RejectionServices): (rea
 }
 
 const LOGGED_PROTOCOLS_MAX = 10;
+
+/** Returns the numbers and the setting behind a rejection, in parentheses after a space. */
+function factsOf({ requested, setting, limit, reason }: Details = {}): string {
+  const facts = [
+    ...(reason ? [firstSentence(reason)] : []),
+    ...(requested === undefined ? [] : [`it asked for ${requested} ms`]),
+    ...(setting === undefined ? [] : [limit === undefined ? `see ${setting}` : `${setting} is ${limit}`]),
+  ];
+  return facts.length === 0 ? '' : ` (${facts.join('; ')})`;
+}
 
 /** Explains the errors that the classic and consumer group protocols share. */
 function explainMembership(error: ErrorName, instanceId: string | null): Explanation | null {

@@ -3,6 +3,7 @@
  * the client is connected to, so each event is logged once per cluster.
  */
 import type { BrokerEvent } from '../../base/event-log.ts';
+import { clientPhrase, firstSentence } from '../../base/phrases.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import type { RequestContext } from '../handler.ts';
@@ -29,8 +30,19 @@ export function clientFields({ clientId, connection }: Client): Readonly<Record<
   return { clientId, clientAddress: connection.clientAddress };
 }
 
+export function clientName({ clientId, connection }: Client): string {
+  return clientPhrase(clientId, connection.clientAddress);
+}
+
+/** Ends a predicate with the error message that the client received, or else with the name of the error. */
+export function because(error: ErrorName, reason: string | null | undefined): string {
+  return reason ? `: ${firstSentence(reason)}` : ` because of ${error}`;
+}
+
 export interface Rejection {
   readonly message: string;
+  /** The event's explanation without its subject, which is the client: "could not join group g because …". */
+  readonly predicate: string;
   readonly error: ErrorName;
   /** The log field that names the topic, group or transactional id. */
   readonly subject: Readonly<Record<string, unknown>>;
@@ -39,13 +51,14 @@ export interface Rejection {
 }
 
 export function rejectionEvent(
-  { message, error, subject, details }: Rejection,
+  { message, predicate, error, subject, details }: Rejection,
   client: Client,
   kind: 'request-rejected' | 'record-rejected' = 'request-rejected',
 ): BrokerEvent {
   return {
     kind,
     message,
+    explanation: `${clientName(client)} ${predicate}`,
     fields: { ...subject, error, ...details, ...clientFields(client) },
     repeatKey: `${message} ${Object.values(subject).join()} ${client.clientId}`,
   };

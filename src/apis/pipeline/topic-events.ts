@@ -1,5 +1,6 @@
 /** Reports topics that were created or deleted, and requests about topics that were rejected. */
 import type { EventSink } from '../../base/event-log.ts';
+import { counted } from '../../base/phrases.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { type ErrorName, errorCode, errorName } from '../../wire/errors.ts';
@@ -8,7 +9,15 @@ import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/cre
 import { deleteTopicsRequest, deleteTopicsResponse } from '../../wire/schema/delete-topics.ts';
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
 import type { CreatableTopic, CreatableTopicResult } from '../admin/topic-controller.ts';
-import { type Client, clientFields, observerOf, type ResponseObserver, rejectionEvent } from './response-observer.ts';
+import {
+  because,
+  type Client,
+  clientFields,
+  clientName,
+  observerOf,
+  type ResponseObserver,
+  rejectionEvent,
+} from './response-observer.ts';
 
 export interface TopicEventServices {
   readonly events: EventSink;
@@ -48,11 +57,16 @@ export function topicObservers(services: TopicEventServices): (readonly [number,
           events.report({
             kind: 'topic-deleted',
             message: 'topic deleted',
+            explanation: `${clientName(client)} deleted topic ${topic}`,
             fields: { topic, ...clientFields(client) },
           });
         } else if (!routineErrors.has(error)) {
-          const details = { reason, setting: error === 'TOPIC_DELETION_DISABLED' ? 'delete.topic.enable' : null };
-          events.report(rejectionEvent({ message: 'topic not deleted', error, subject: { topic }, details }, client));
+          const setting = error === 'TOPIC_DELETION_DISABLED' ? 'delete.topic.enable' : null;
+          const predicate = `could not delete topic ${topic}${setting === null ? because(error, reason) : ` because ${setting} is false`}`;
+          const details = { reason, setting };
+          events.report(
+            rejectionEvent({ message: 'topic not deleted', predicate, error, subject: { topic }, details }, client),
+          );
         }
       }
     }),
@@ -62,7 +76,8 @@ export function topicObservers(services: TopicEventServices): (readonly [number,
         const error = errorName(errorCode);
         if (error === 'NONE' || routineErrors.has(error)) continue;
         const message = 'partitions not added';
-        events.report(rejectionEvent({ message, error, subject: { topic }, details: { reason } }, client));
+        const predicate = `could not add partitions to topic ${topic}${because(error, reason)}`;
+        events.report(rejectionEvent({ message, predicate, error, subject: { topic }, details: { reason } }, client));
       }
     }),
   ];
@@ -76,17 +91,26 @@ export function metadataObserver(
   return observerOf(metadataRequest, metadataResponse, (request, response, client) => {
     // A client that does not allow auto-creation is only checking whether the topics exist, so nothing is reported.
     if (!request.allowAutoTopicCreation) return;
-    const report = (error: ErrorName, message: string, details?: Readonly<Record<string, unknown>>): void => {
+    const report = (
+      error: ErrorName,
+      message: string,
+      why: string,
+      details?: Readonly<Record<string, unknown>>,
+    ): void => {
       const code = errorCode(error);
       const failed = (response.topics ?? []).filter((topic) => topic.errorCode === code);
       if (failed.length === 0) return;
       const topics = failed.slice(0, LOGGED_TOPICS_MAX).map(({ name }) => name);
-      events.report(rejectionEvent({ message, error, subject: { topics }, details }, client));
+      const predicate = `asked for ${topics.length === 1 ? 'topic' : 'topics'} ${topics.join(', ')}, which ${why}`;
+      events.report(rejectionEvent({ message, predicate, error, subject: { topics }, details }, client));
     };
-    report('INVALID_TOPIC_EXCEPTION', 'topic name is invalid');
+    report('INVALID_TOPIC_EXCEPTION', 'topic name is invalid', 'cannot be created under that name');
     if (isAutoCreationEnabled()) return;
+    const setting = 'auto.create.topics.enable';
     const message = 'topic does not exist, and automatic topic creation is off';
-    report('UNKNOWN_TOPIC_OR_PARTITION', message, { setting: 'auto.create.topics.enable' });
+    report('UNKNOWN_TOPIC_OR_PARTITION', message, `cannot be found or created because ${setting} is false`, {
+      setting,
+    });
   });
 }
 
@@ -117,8 +141,9 @@ export function reportCreation(
     } else if (!routineErrors.has(error)) {
       const usesDefault = error === 'INVALID_REPLICATION_FACTOR' && factors.get(topic) === BROKER_DEFAULT;
       const details = { reason, setting: usesDefault ? 'default.replication.factor' : null };
+      const predicate = `could not create topic ${topic}${because(error, reason)}`;
       events.report(
-        rejectionEvent({ message: 'topic not created', error, subject: { topic }, details }, origin.client),
+        rejectionEvent({ message: 'topic not created', predicate, error, subject: { topic }, details }, origin.client),
       );
     }
   }
@@ -127,15 +152,25 @@ export function reportCreation(
 function reportCreated({ events, image }: TopicEventServices, topic: string, origin: CreationOrigin): void {
   // The partition count and replication factor come from the image, because responses before v5 lack them.
   const partitions = image().topicsByName.get(topic)?.partitions;
+  const replicationFactor = partitions?.get(0)?.replicas.length;
   const implicit = origin.cause === 'implicit';
+  const layout =
+    partitions === undefined
+      ? ''
+      : ` with ${counted(partitions.size, 'partition')} and a replication factor of ${replicationFactor}`;
+  const creator = origin.cause === 'broker' ? 'the broker' : clientName(origin.client);
   events.report({
     kind: 'topic-created',
     message: 'topic created',
+    explanation: implicit
+      ? `topic ${topic} was created implicitly${layout} because ${creator} asked for it and auto.create.topics.enable is true`
+      : `${creator} created topic ${topic}${layout}`,
     fields: {
       topic,
       partitions: partitions?.size,
-      replicationFactor: partitions?.get(0)?.replicas.length,
+      replicationFactor,
       implicit,
+      setting: implicit ? 'auto.create.topics.enable' : null,
       ...(origin.cause === 'broker' ? {} : clientFields(origin.client)),
     },
   });

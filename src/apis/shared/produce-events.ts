@@ -2,18 +2,21 @@
  * Logs an event for a batch that Produce rejected. The event names the relevant topic config. This code does not run
  * for accepted batches.
  */
-import type { EventSink } from '../../base/event-log.ts';
+import { counted } from '../../base/phrases.ts';
 import type { EntryResult } from '../../replication/append-records.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionLookup } from '../../replication/partition-lookup.ts';
 import type { ErrorName } from '../../wire/errors.ts';
-import { type Client, rejectionEvent } from '../pipeline/response-observer.ts';
+import { producerEpoch, RECORD_BATCH_OVERHEAD } from '../../wire/records/record-batch.ts';
+import { type ProducerEventServices, reportIfFenced } from '../pipeline/producer-events.ts';
+import { because, type Client, rejectionEvent } from '../pipeline/response-observer.ts';
 
 export interface RejectedBatch {
   readonly topic: string;
   readonly partition: number;
   readonly records: Buffer | null;
   readonly result: EntryResult;
+  readonly transactionalId: string | null;
 }
 
 /** These errors are not reported, because the client recovers by itself or the broker has already logged the cause. */
@@ -27,60 +30,98 @@ const unreportedErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
 ]);
 
 export function reportRejectedBatch(
-  { events, partitions }: { readonly events: EventSink; readonly partitions: PartitionLookup },
+  services: ProducerEventServices & { readonly partitions: PartitionLookup },
   batch: RejectedBatch,
   client: Client,
 ): void {
-  const { topic, result } = batch;
+  const { topic, partition, records, result, transactionalId } = batch;
   const { error } = result;
   // NOT_ENOUGH_REPLICAS with a message means that the transaction coordinator is not ready yet, which is routine.
   if (unreportedErrors.has(error) || (error === 'NOT_ENOUGH_REPLICAS' && result.message !== null)) return;
-  const found = partitions.find(topic, batch.partition);
-  const reason = result.recordErrors[0]?.message ?? result.message;
-  const [message, details] = explain(batch, reason, typeof found === 'string' ? null : found);
-  const rejection = { message, error, subject: { topic }, details: { partition: batch.partition, ...details } };
-  events.report(rejectionEvent(rejection, client, 'record-rejected'));
+  if (transactionalId !== null && records !== null && records.length >= RECORD_BATCH_OVERHEAD) {
+    reportIfFenced(services, { transactionalId, producerEpoch: producerEpoch(records, 0) }, error, client);
+  }
+  const found = services.partitions.find(topic, partition);
+  const { message, why, details } = explain(batch, typeof found === 'string' ? null : found);
+  const outcome = error === 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' ? 'got no acknowledgement from' : 'could not write to';
+  const predicate = `${outcome} ${topic}-${partition}${why}`;
+  const rejection = { message, predicate, error, subject: { topic }, details: { partition, ...details } };
+  services.events.report(rejectionEvent(rejection, client, 'record-rejected'));
 }
 
-function explain(
-  { result: { error }, records }: RejectedBatch,
-  reason: string | null,
-  partition: Partition | null,
-): readonly [message: string, details: object] {
+interface Explanation {
+  readonly message: string;
+  /** The end of the event's sentence. */
+  readonly why: string;
+  readonly details?: object;
+}
+
+function explain({ result, records }: RejectedBatch, partition: Partition | null): Explanation {
+  const { error, recordErrors } = result;
   const config = partition?.log.config;
-  const bytes = records?.length;
+  const oversized = (message: string, setting: string, limit: number | undefined): Explanation => ({
+    message,
+    why: ` because its batch of ${records?.length} bytes exceeds ${setting} (${limit})`,
+    details: { bytes: records?.length, setting, limit },
+  });
+  // A batch can have both keyless records and invalid timestamps. The error code then refers to the timestamps.
+  const cause =
+    recordErrors.find(({ setting }) => (setting === 'cleanup.policy') !== (error === 'INVALID_TIMESTAMP')) ??
+    recordErrors[0];
+  const reason = cause?.message ?? result.message;
+  const setting = cause?.setting;
   // MESSAGE_TOO_LARGE has two causes. If `reason` is null, the batch exceeded `max.message.bytes`. Otherwise the batch
   // exceeded the limit on decompressed size, which no setting can change.
   if (error === 'MESSAGE_TOO_LARGE' && reason === null) {
-    const details = { bytes, setting: 'max.message.bytes', limit: config?.maxMessageBytes };
-    return ['records rejected: the batch is too large', details];
+    return oversized('records rejected: the batch is too large', 'max.message.bytes', config?.maxMessageBytes);
   }
   if (error === 'RECORD_LIST_TOO_LARGE') {
-    const details = { bytes, setting: 'segment.bytes', limit: config?.segmentBytes };
-    return ['records rejected: the batch is larger than a segment', details];
+    return oversized('records rejected: the batch is larger than a segment', 'segment.bytes', config?.segmentBytes);
   }
   if (error === 'INVALID_TIMESTAMP') {
-    return ['records rejected: a timestamp is invalid', { setting: timestampSetting(reason), reason }];
+    const why = `${because(error, reason)}${setting === undefined ? '' : ` (see ${setting})`}`;
+    return { message: 'records rejected: a timestamp is invalid', why, details: { setting, reason } };
   }
-  if (error === 'INVALID_RECORD' && reason?.startsWith('The record has no key') === true) {
-    return ['records rejected: a compacted topic requires a key', { setting: 'cleanup.policy' }];
+  if (setting === 'cleanup.policy') {
+    const why = ` because a record has no key, and the topic's ${setting} includes compact`;
+    return { message: 'records rejected: a compacted topic requires a key', why, details: { setting } };
   }
   if (error === 'NOT_ENOUGH_REPLICAS' || error === 'NOT_ENOUGH_REPLICAS_AFTER_APPEND') {
-    const outcome = error === 'NOT_ENOUGH_REPLICAS' ? 'rejected' : 'not acknowledged';
+    const isr = partition?.state.isr;
     const limit = partition?.effectiveMinInsyncReplicas;
-    const details = { isr: partition?.state.isr, setting: 'min.insync.replicas', limit };
-    return [`records ${outcome}: too few replicas are in sync`, details];
+    return {
+      message: `records ${error === 'NOT_ENOUGH_REPLICAS' ? 'rejected' : 'not acknowledged'}: too few replicas are in sync`,
+      why:
+        isr === undefined
+          ? because(error, reason)
+          : ` because the partition has ${counted(isr.length, 'in-sync replica')}, and min.insync.replicas is ${limit}`,
+      details: { isr, setting: 'min.insync.replicas', limit },
+    };
   }
-  if (error === 'UNKNOWN_TOPIC_OR_PARTITION') return ['records rejected: the topic or partition does not exist', {}];
-  return ['records rejected', { reason }];
+  if (error === 'UNKNOWN_TOPIC_OR_PARTITION') {
+    const what = 'the topic or partition does not exist';
+    return { message: `records rejected: ${what}`, why: ` because ${what}` };
+  }
+  const known = reason === null ? meaningOf(error) : null;
+  return {
+    message: 'records rejected',
+    why: known === null ? because(error, reason) : ` because ${known}`,
+    details: { reason },
+  };
 }
 
-/**
- * Returns the name of the config whose limit a record's timestamp violated. The function finds it by parsing the error
- * message that log/log-validator.ts produced.
- */
-function timestampSetting(reason: string | null): string | null {
-  const [, timestamp, earliest] = /has timestamp (-?\d+), .* \[(-?\d+),/.exec(reason ?? '') ?? [];
-  if (timestamp === undefined || earliest === undefined) return null;
-  return BigInt(timestamp) < BigInt(earliest) ? 'message.timestamp.before.max.ms' : 'message.timestamp.after.max.ms';
+/** Explains the errors that are returned without a message. */
+function meaningOf(error: ErrorName): string | null {
+  switch (error) {
+    case 'OUT_OF_ORDER_SEQUENCE_NUMBER':
+      return "the batch's sequence number does not follow that of the producer's last batch";
+    case 'INVALID_PRODUCER_EPOCH':
+      return 'its producer epoch is out of date';
+    case 'UNKNOWN_PRODUCER_ID':
+      return 'the partition does not know its producer id';
+    case 'CORRUPT_MESSAGE':
+      return 'the batch is corrupt';
+    default:
+      return null;
+  }
 }

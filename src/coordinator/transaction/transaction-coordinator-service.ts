@@ -6,6 +6,7 @@
  * next coordinator then finds the decision in the log and continues. Writing a marker twice is harmless.
  */
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
+import type { EventSink } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
 import { runTimeSliced } from '../../base/steps.ts';
 import type { TimeBudget } from '../../base/time-budget.ts';
@@ -59,6 +60,7 @@ export interface TransactionCoordinatorOptions {
   readonly clock: Clock;
   readonly timer: Timer;
   readonly logger: Logger;
+  readonly events?: EventSink;
   /** `transaction.state.log.load.buffer.size` */
   readonly loadBufferSize: number;
   readonly timeBudget: TimeBudget;
@@ -106,6 +108,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
       clock: options.clock,
       timer: options.timer,
       logger: options.logger,
+      events: options.events,
       // Kafka never compresses this topic.
       compression: 'none',
       loadBufferSize: options.loadBufferSize,

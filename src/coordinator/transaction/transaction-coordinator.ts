@@ -20,6 +20,8 @@ export interface InitProducerIdInput {
   /** The producer's previous id and epoch (KIP-360). Both are -1 if it sent none. */
   readonly producerId: number;
   readonly producerEpoch: number;
+  /** Names the client in the event for an open transaction that this request aborts. */
+  readonly clientId?: string | null;
 }
 
 /** If there is an error, the producer id and epoch are -1. */

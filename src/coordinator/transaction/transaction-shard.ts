@@ -9,6 +9,7 @@
  */
 import type { Ages } from '../../base/ages.ts';
 import { unreachable } from '../../base/assert.ts';
+import type { BrokerEvent } from '../../base/event-log.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
 import type { ErrorName } from '../../wire/errors.ts';
@@ -33,6 +34,7 @@ import type {
   TransactionFilters,
   VerifyPartitionsInput,
 } from './transaction-coordinator.ts';
+import { transactionTakenOver, transactionTimedOut } from './transaction-events.ts';
 import {
   completed,
   containsAll,
@@ -128,7 +130,7 @@ export class TransactionShard
     if (isPrepared(metadata)) return refuse('CONCURRENT_TRANSACTIONS');
     const expects = input.producerId !== NO_PRODUCER_ID;
     if (expects && !this.#isProducerOf(metadata, input)) return refuse('PRODUCER_FENCED');
-    if (metadata.state === 'Ongoing') return this.#fenceOngoing(transactionalId, metadata, newProducerId, nowMs);
+    if (metadata.state === 'Ongoing') return this.#fenceOngoing(input, metadata, newProducerId, nowMs);
 
     const { producerEpoch, lastProducerEpoch } = metadata;
     if (isEpochExhausted(producerEpoch) && (!expects || input.producerEpoch === producerEpoch)) {
@@ -168,7 +170,7 @@ export class TransactionShard
    * InitProducerId until the abort has completed.
    */
   #fenceOngoing(
-    transactionalId: string,
+    { transactionalId, clientId }: InitCommand['input'],
     metadata: TransactionMetadata,
     newProducerId: number | null,
     nowMs: number,
@@ -178,7 +180,8 @@ export class TransactionShard
     if (rotates && newProducerId === null) return respond('needsProducerId');
     const nextProducerId = rotates ? newProducerId! : NO_PRODUCER_ID;
     const next = fenced(metadata, { transactionVersion, nextProducerId, nowMs });
-    return this.#decide([[transactionalId, next]], producerFailure('CONCURRENT_TRANSACTIONS'));
+    const events = [transactionTakenOver(transactionalId, metadata, clientId)];
+    return { ...this.#decide([[transactionalId, next]], producerFailure('CONCURRENT_TRANSACTIONS')), events };
   }
 
   #initialise(transactionalId: string, metadata: TransactionMetadata): TransactionDecision {
@@ -360,6 +363,7 @@ export class TransactionShard
     const transactionVersion = this.#config.transactionVersion();
     const decisions: [string, TransactionMetadata][] = [];
     const effects: TransactionEffect[] = [];
+    const events: BrokerEvent[] = [];
     for (const [transactionalId, metadata] of this.#transactions) {
       if (!this.#isTimedOut(metadata, nowMs)) continue;
       if (bumpsEpoch(transactionVersion) && isEpochExhausted(metadata.producerEpoch)) {
@@ -371,10 +375,11 @@ export class TransactionShard
       }
       const next = fenced(metadata, { transactionVersion, nextProducerId: NO_PRODUCER_ID, nowMs });
       decisions.push([transactionalId, next]);
+      events.push(transactionTimedOut(transactionalId, metadata));
     }
     effects.push(this.#schedule(ABORT_KEY, this.#config.abortTimedOutIntervalMs, { kind: 'abortAllTimedOut' }));
     if (decisions.length === 0) return { ...respond(null), effects };
-    return { ...this.#decide(decisions, null), effects, divisible: true };
+    return { ...this.#decide(decisions, null), effects, events, divisible: true };
   }
 
   #abortTimedOut(producer: ProducerOfTransaction, newProducerId: number, nowMs: number): TransactionDecision {
@@ -383,7 +388,8 @@ export class TransactionShard
     if (checkProducer(metadata, producer) !== 'NONE') return respond(null);
     const transactionVersion = this.#config.transactionVersion();
     const next = fenced(metadata, { transactionVersion, nextProducerId: newProducerId, nowMs });
-    return this.#decide([[producer.transactionalId, next]], null);
+    const events = [transactionTimedOut(producer.transactionalId, metadata)];
+    return { ...this.#decide([[producer.transactionalId, next]], null), events };
   }
 
   #isTimedOut({ state, startTimestampMs, timeoutMs }: TransactionMetadata, nowMs: number): boolean {

@@ -15,6 +15,7 @@ export interface Caller {
   readonly clientAddress: string;
   readonly listenerName: string;
   readonly apiName: string;
+  readonly clientId?: string | null | undefined;
 }
 
 export interface Action {
@@ -74,6 +75,7 @@ export class Denials {
       kind: 'access-denied',
       ...(level === undefined ? {} : { level }),
       message: `access denied: ${reason}`,
+      explanation: `${caller.principal} was denied ${displayName(operation)} on ${resourceName(type, name)} in a ${caller.apiName} request because ${reason}`,
       fields: {
         ...callerFields(caller),
         operation,
@@ -91,6 +93,7 @@ export class Denials {
       kind: 'access-denied',
       message:
         'request rejected: only super users are served until the ACLs are loaded; list every node in super.users',
+      explanation: `${caller.principal} was denied a ${caller.apiName} request because only super.users are served until the ACLs are loaded`,
       fields: { ...callerFields(caller), setting: 'super.users' },
       repeatKey: `${caller.clientAddress} ${caller.principal}`,
     });
@@ -105,8 +108,12 @@ export class Denials {
   }
 }
 
-function callerFields({ principal, clientAddress, listenerName, apiName }: Caller): object {
-  return { principal, host: javaHost(clientAddress), listener: listenerName, api: apiName };
+function callerFields({ principal, clientAddress, listenerName, apiName, clientId }: Caller): object {
+  return { principal, host: javaHost(clientAddress), listener: listenerName, api: apiName, clientId };
+}
+
+function resourceName(type: ResourceType, name: string): string {
+  return type === 'CLUSTER' ? 'the cluster' : `${type.toLowerCase().replace('_', ' ')} ${name}`;
 }
 
 function addCommand({ principal, apiName }: Caller, action: Action): string {

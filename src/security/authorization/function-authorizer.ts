@@ -16,10 +16,10 @@ export interface FunctionAuthorizerOptions {
 
 export function functionAuthorizer(options: FunctionAuthorizerOptions): Authorizer {
   return {
-    permissionsOf(connection, apiName): Permissions {
+    permissionsOf(connection, apiName, clientId): Permissions {
       const { principal, clientAddress, listenerName } = connection;
       if (options.superUsers.has(principal) || options.isFromNode(connection)) return SUPER_USER_PERMISSIONS;
-      const caller = { principal, clientAddress, listenerName, apiName };
+      const caller = { principal, clientAddress, listenerName, apiName, clientId };
       return {
         isEnforced: true,
         allows: (operation, type, name) => decide(options, caller, { operation, type, name }, true),

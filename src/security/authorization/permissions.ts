@@ -29,7 +29,7 @@ export interface Authorizer {
   /** This field is absent unless the authorizer uses the ACLs in the metadata log. */
   readonly acls?: AclView;
   /** Called for every request, so it must be cheap. */
-  permissionsOf(connection: ConnectionContext, apiName: string): Permissions;
+  permissionsOf(connection: ConnectionContext, apiName: string, clientId?: string | null): Permissions;
 }
 
 export const ALL_PERMISSIONS: Permissions = {

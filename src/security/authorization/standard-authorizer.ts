@@ -62,9 +62,13 @@ export class StandardAuthorizer implements Authorizer {
     this.#forgetDecisions();
   }
 
-  permissionsOf({ principal, clientAddress, listenerName }: ConnectionContext, apiName: string): Permissions {
+  permissionsOf(
+    { principal, clientAddress, listenerName }: ConnectionContext,
+    apiName: string,
+    clientId?: string | null,
+  ): Permissions {
     if (this.#options.superUsers.has(principal)) return SUPER_USER_PERMISSIONS;
-    return new AclPermissions(this, { principal, clientAddress, listenerName, apiName });
+    return new AclPermissions(this, { principal, clientAddress, listenerName, apiName, clientId });
   }
 
   allows(caller: Caller, operation: Operation, type: ResourceType, name: string): boolean {

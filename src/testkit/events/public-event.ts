@@ -1,5 +1,6 @@
 /** Converts a stored event to its public form, and matches it against a filter. */
 import type { BrokerEventKind, RecordedEvent } from '../../base/event-log.ts';
+import { printable } from '../../base/printable.ts';
 import type { StoredEvent } from '../../base/recent-events.ts';
 import type { EventFilter, KafkaEvent } from '../api/events.ts';
 import { positionText } from './cursor.ts';
@@ -22,7 +23,7 @@ export function publicEvent(stored: StoredEvent, nodeId: number, incarnation: st
     id: positionText(nodeId, { incarnation, sequence: stored.firstSequence }),
     time: stored.timeMs,
     kind: stored.kind as BrokerEventKind,
-    message: explanation.replace(/\p{Cc}/gu, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`),
+    message: printable(explanation),
     count: stored.count,
     firstTime: stored.firstTimeMs,
     nodeId,

@@ -5,6 +5,7 @@
  * Invariants: a group has soft state only while it exists in the store. A group without soft state is rebuilt from its
  * record.
  */
+
 import type { ErrorName } from '../../../wire/errors.ts';
 import {
   type AssignmentWrittenCommand,
@@ -19,6 +20,7 @@ import {
 import { groupTombstones } from '../consumer/consumer-group.ts';
 import type { GroupConfig } from '../group-config.ts';
 import type { HeartbeatInput, LeaveGroupResult, LeavingMember, SyncGroupInput } from '../group-coordinator.ts';
+import type { RebalanceTrigger } from '../group-events.ts';
 import { newGroupMetadataRecord } from '../group-records.ts';
 import type { GroupStore, PersistedClassicGroup } from '../group-store.ts';
 import { ClassicGroup } from './classic-group.ts';
@@ -212,11 +214,16 @@ export class ClassicGroups {
     if (group === undefined) {
       return { error: 'NONE', members: leaving.map((member) => left(member, 'UNKNOWN_MEMBER_ID')) };
     }
-    const members = leaving.map((member) => left(member, this.#leaveOne(group, member, decision)));
-    const first = members.find((member) => member.error === 'NONE');
-    if (first !== undefined) {
+    let trigger = null as RebalanceTrigger | null;
+    const members = leaving.map((each) => {
+      const member = group.members.get(each.memberId || (group.staticMembers.get(each.groupInstanceId ?? '') ?? ''));
+      const error = this.#leaveOne(group, each, decision);
+      if (error === 'NONE') trigger ??= { cause: 'member-left', member, reason: each.reason };
+      return left(each, error);
+    });
+    if (trigger !== null) {
       if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
-        this.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-left', memberId: first.memberId }, decision);
+        this.rebalance.maybePrepareOrCompleteJoin(group, trigger, decision);
       } else if (group.state === 'PreparingRebalance') {
         this.rebalance.maybeCompleteJoin(group, decision);
       }

@@ -131,7 +131,7 @@ function joinExisting(
   // that the member owns, so the metadata can change while the subscription stays the same.
   parts.rebalance.maybePrepareOrCompleteJoin(
     group,
-    { cause: 'member-rejoined', memberId, reason: input.reason },
+    { cause: 'member-rejoined', member, reason: input.reason },
     decision,
   );
 }
@@ -164,7 +164,7 @@ function addMember(
   // A new member does not know its id and cannot send heartbeats. A client that disconnects and retries would leave a
   // dead member behind each time. A separate timeout for the first join removes such members.
   parts.rebalance.scheduleSession(group, member, decision, parts.config.newMemberJoinTimeoutMs);
-  parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-joined', memberId }, decision);
+  parts.rebalance.maybePrepareOrCompleteJoin(group, { cause: 'member-joined', member, reason: input.reason }, decision);
 }
 
 /**
@@ -206,7 +206,7 @@ function returnAsStaticMember(
   switch (group.state) {
     case 'Stable':
       if (group.protocolName !== group.selectProtocol()) {
-        rebalance.maybePrepareOrCompleteJoin(group, { cause: 'assignor-changed', memberId: member.memberId }, decision);
+        rebalance.maybePrepareOrCompleteJoin(group, { cause: 'assignor-changed', member }, decision);
         return;
       }
       // The change does not affect the other members, so write the new member id without a rebalance.
@@ -224,7 +224,7 @@ function returnAsStaticMember(
       return;
     case 'CompletingRebalance':
       // Rebalance again, because the leader may be computing an assignment that uses the old member id.
-      rebalance.prepare(group, { cause: 'member-joined', memberId: member.memberId }, decision);
+      rebalance.prepare(group, { cause: 'member-joined', member }, decision);
       return;
     case 'PreparingRebalance':
     case 'Empty':

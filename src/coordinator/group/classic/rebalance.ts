@@ -146,13 +146,14 @@ export class Rebalance {
     if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return;
     if (group.pendingSyncMembers.size === 0) return;
     const late = [...group.pendingSyncMembers];
+    const first = group.members.get(late[0]!);
     for (const memberId of late) {
       const member = group.members.get(memberId);
       if (member !== undefined) reportRebalanceTimeout(group, member, decision);
       group.remove(memberId);
       this.cancelSession(group, memberId, decision);
     }
-    this.prepare(group, { cause: 'rebalance-timeout', memberId: late[0] }, decision);
+    this.prepare(group, { cause: 'rebalance-timeout', member: first, timeoutMs: first?.rebalanceTimeoutMs }, decision);
   }
 
   syncReceived(group: ClassicGroup, memberId: string, decision: DecisionBuilder): void {
@@ -176,12 +177,11 @@ export class Rebalance {
 
   /** Removes a member whose session has timed out, and rebalances the group. */
   endSession(group: ClassicGroup, member: ClassicMember, decision: DecisionBuilder): void {
-    const { memberId } = member;
     const cause = 'session-timeout';
     const timeoutMs = member.isNew ? this.#config.newMemberJoinTimeoutMs : member.sessionTimeoutMs;
     this.removeMember(group, member, { cause, timeoutMs }, decision);
     if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
-      this.maybePrepareOrCompleteJoin(group, { cause, memberId }, decision);
+      this.maybePrepareOrCompleteJoin(group, { cause, member, timeoutMs }, decision);
     } else if (group.state === 'PreparingRebalance' && group.hasAllMembersJoined) this.completeJoin(group, decision);
   }
 

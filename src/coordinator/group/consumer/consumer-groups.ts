@@ -450,7 +450,7 @@ export class ConsumerGroups {
     decision.records.push(newEpochRecord(groupId, group.epochs().groupEpoch + 1, hash));
     if (rest.length === 0) return;
     const cause = departure.cause === 'left' ? 'member-left' : departure.cause;
-    decision.events.push(rebalanceStarted(groupId, { cause, memberId: members[0]?.memberId }));
+    decision.events.push(rebalanceStarted(groupId, { ...departure, cause, member: members[0] }));
   }
 
   // Timers.
@@ -553,9 +553,9 @@ function reportStep(
   if (isNew || replacedId !== null) decision.events.push(memberJoined(groupId, updated, replacedId));
   if (outcome.groupEpoch === group.epochs().groupEpoch) return;
   let trigger: RebalanceTrigger = { cause: 'topics-changed' };
-  if (isNew) trigger = { cause: 'member-joined', memberId };
-  else if (outcome.subscriptionChanged) trigger = { cause: 'subscription-changed', memberId };
-  else if (outcome.mustAssign) trigger = { cause: 'assignor-changed', memberId };
+  if (isNew) trigger = { cause: 'member-joined', member: updated };
+  else if (outcome.subscriptionChanged) trigger = { cause: 'subscription-changed', member: updated };
+  else if (outcome.mustAssign) trigger = { cause: 'assignor-changed', member: updated };
   decision.events.push(rebalanceStarted(groupId, trigger));
 }
 

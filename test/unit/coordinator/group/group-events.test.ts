@@ -43,7 +43,7 @@ describe('a classic group', () => {
     group.heartbeat('c-id1');
     const members = [{ memberId: 'c-id1', groupInstanceId: null, reason: 'closing' }];
     group.handle({ kind: 'leaveGroup', groupId: 'g', members });
-    expect(group.events()).toEqual(['member-left c-id1 left closing', 'rebalance c-id1 member-left']);
+    expect(group.events()).toEqual(['member-left c-id1 left closing', 'rebalance c-id1 member-left closing']);
     group.join({ memberId: 'c-id2' });
     group.leave({ memberId: 'c-id2' });
     expect(group.events()).toEqual(['member-left c-id2 left']);
@@ -54,7 +54,7 @@ describe('a classic group', () => {
     group.fire('session 1 g c-id2');
     expect(group.events()).toEqual([
       'member-timed-out c-id2 session-timeout session.timeout.ms 10000',
-      'rebalance c-id2 session-timeout',
+      'rebalance c-id2 session-timeout session.timeout.ms 10000',
     ]);
   });
 
@@ -74,7 +74,7 @@ describe('a classic group', () => {
     group.fire('sync g');
     expect(group.events()).toEqual([
       'member-timed-out c-id2 rebalance-timeout max.poll.interval.ms 60000',
-      'rebalance c-id2 rebalance-timeout',
+      'rebalance c-id2 rebalance-timeout max.poll.interval.ms 60000',
     ]);
   });
 });
@@ -106,14 +106,14 @@ describe('a KIP-848 group', () => {
     silent.fire('consumer session 1 g b');
     expect(silent.events()).toEqual([
       'member-timed-out b session-timeout group.consumer.session.timeout.ms 45000',
-      'rebalance b session-timeout',
+      'rebalance b session-timeout group.consumer.session.timeout.ms 45000',
     ]);
     const slow = joined();
     slow.beat({ memberId: 'a', memberEpoch: 2, topicPartitions: owned('t', 0, 1) });
     slow.fire('consumer rebalance 1 g a');
     expect(slow.events()).toEqual([
       'member-timed-out a rebalance-timeout max.poll.interval.ms 60000',
-      'rebalance a rebalance-timeout',
+      'rebalance a rebalance-timeout max.poll.interval.ms 60000',
     ]);
   });
 

@@ -1,0 +1,16 @@
+/** Phrases that the explanations of events share. */
+
+/** Names a client by its client id, or by its address if it sent none. */
+export function clientPhrase(clientId: string | null | undefined, clientAddress?: string): string {
+  if (clientId) return `client ${clientId}`;
+  return clientAddress === undefined ? 'a client' : `a client at ${clientAddress}`;
+}
+
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** Returns the first sentence of an error message, without its full stop. */
+export function firstSentence(text: string): string {
+  return text.split(/\.(?: (?=[A-Z])|$)/, 1)[0]!;
+}

@@ -1,0 +1,121 @@
+/**
+ * Reports changes of partition leaders. Every broker sees each change, but only one reports it: the new leader, or the
+ * active broker with the lowest id if the partition has no leader.
+ */
+import type { BrokerEvent, EventSink } from '../base/event-log.ts';
+import { counted } from '../base/phrases.ts';
+import type { MetadataChanges } from '../metadata/metadata-delta.ts';
+import { type MetadataImage, NO_LEADER, type PartitionImage } from '../metadata/metadata-image.ts';
+
+type Cause =
+  | 'broker-stopped'
+  | 'broker-fenced'
+  | 'replica-offline'
+  | 'replica-returned'
+  | 'reassignment'
+  | 'preferred-election'
+  | 'unclean-election';
+
+/** The partitions of one topic that changed in the same way. They share one event. */
+interface Change {
+  readonly topic: string;
+  readonly previousLeader: number;
+  readonly leader: number;
+  readonly cause: Cause;
+  readonly partitions: number[];
+}
+
+const LISTED_PARTITIONS_MAX = 20;
+
+export function reportLeaderChanges(
+  events: EventSink,
+  { brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: number },
+  { changedPartitions }: MetadataChanges,
+  image: MetadataImage,
+): void {
+  // A lone broker only takes its own partitions back when it starts. A broker that is replaying the changes from before
+  // its registration would report them a second time.
+  if (image.brokers.size < 2 || image.brokers.get(brokerId)?.brokerEpoch !== brokerEpoch) return;
+  const changes = new Map<string, Change>();
+  for (const { topic, partition, previous, current } of changedPartitions) {
+    const { leader } = current;
+    if (previous === null || previous.leader === leader) continue;
+    if ((leader === NO_LEADER ? lowestActiveBroker(image) : leader) !== brokerId) continue;
+    const cause = causeOf(previous, current, image);
+    const key = `${topic.name} ${previous.leader} ${leader} ${cause}`;
+    const change = changes.get(key) ?? {
+      topic: topic.name,
+      previousLeader: previous.leader,
+      leader,
+      cause,
+      partitions: [],
+    };
+    changes.set(key, change);
+    change.partitions.push(partition);
+  }
+  for (const change of changes.values()) events.report(eventOf(change));
+}
+
+function lowestActiveBroker({ brokers }: MetadataImage): number {
+  const active = [...brokers.values()].filter(({ fenced, inControlledShutdown }) => !fenced && !inControlledShutdown);
+  return Math.min(...active.map(({ brokerId }) => brokerId));
+}
+
+function causeOf(previous: PartitionImage, current: PartitionImage, image: MetadataImage): Cause {
+  const { leader } = current;
+  if (previous.leader !== NO_LEADER && !current.replicas.includes(previous.leader)) return 'reassignment';
+  if (current.isr.includes(previous.leader) && leader !== NO_LEADER) return 'preferred-election';
+  if (
+    leader !== NO_LEADER &&
+    previous.leaderRecoveryState === 'RECOVERED' &&
+    current.leaderRecoveryState === 'RECOVERING'
+  )
+    return 'unclean-election';
+  if (previous.leader === NO_LEADER) return 'replica-returned';
+  const broker = image.brokers.get(previous.leader);
+  if (broker?.inControlledShutdown === true) return 'broker-stopped';
+  return broker === undefined || broker.fenced ? 'broker-fenced' : 'replica-offline';
+}
+
+function eventOf(change: Change): BrokerEvent {
+  const { topic, previousLeader, leader, cause, partitions } = change;
+  const what =
+    partitions.length === 1 ? `${topic}-${partitions[0]}` : `${counted(partitions.length, 'partition')} of ${topic}`;
+  const outcome = leader === NO_LEADER ? `no broker leads ${what}` : `broker ${leader} became the leader of ${what}`;
+  // Starting or stopping a cluster moves every leader, which would fill the log.
+  const isRoutine = cause === 'broker-stopped' || cause === 'replica-returned';
+  return {
+    kind: 'leader-changed',
+    ...(isRoutine ? { level: 'debug' } : {}),
+    message: 'leader changed',
+    explanation: `${outcome} because ${reasonOf(change)}`,
+    fields: {
+      topic,
+      partitions: partitions.slice(0, LISTED_PARTITIONS_MAX),
+      partitionCount: partitions.length,
+      previousLeader,
+      leader,
+      cause,
+      setting: cause === 'unclean-election' ? 'unclean.leader.election.enable' : null,
+    },
+  };
+}
+
+function reasonOf({ cause, previousLeader }: Change): string {
+  switch (cause) {
+    case 'broker-stopped':
+      return `broker ${previousLeader} is shutting down`;
+    case 'broker-fenced':
+      return `broker ${previousLeader} stopped responding and was fenced`;
+    case 'replica-offline':
+      return `the replica on broker ${previousLeader} went offline`;
+    case 'replica-returned':
+      return 'it is available again';
+    case 'reassignment':
+      return `a reassignment removed the replica on broker ${previousLeader}`;
+    case 'preferred-election':
+      return `it is the preferred replica, and took over from broker ${previousLeader}`;
+    case 'unclean-election':
+      return 'no in-sync replica was available, so acknowledged records may be lost';
+  }
+}
