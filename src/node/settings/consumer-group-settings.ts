@@ -27,6 +27,7 @@ export function consumerGroupConfig(
     migrationPolicy: String(config.parsed('group.consumer.migration.policy').value).toLowerCase() as MigrationPolicy,
     groupSizeMax: config.number('group.consumer.max.size'),
     regexRefreshIntervalMs: config.number('group.consumer.regex.refresh.interval.ms'),
+    rejoinsLostGroups: config.profile === 'developer',
     timesOf: (groupId) => {
       const overrides = image().configs.group(groupId);
       if (overrides.size > 0) return timesOf(brokerConfig.current, overrides);

@@ -26,6 +26,11 @@ export interface ConsumerGroupConfig {
   readonly migrationPolicy: MigrationPolicy;
   /** `group.consumer.regex.refresh.interval.ms`. */
   readonly regexRefreshIntervalMs: number;
+  /**
+   * Whether a member of a group that does not exist is asked to rejoin. Apache Kafka returns GROUP_ID_NOT_FOUND, which
+   * stops a consumer for good. On a developer's machine the usual cause is a broker that restarted without its data.
+   */
+  readonly rejoinsLostGroups?: boolean;
   readonly timesOf: (groupId: string) => ConsumerGroupTimes;
   readonly compileRegex: RegexCompiler;
   /** Returns the current cluster metadata. */

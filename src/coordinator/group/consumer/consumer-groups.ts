@@ -299,6 +299,7 @@ export class ConsumerGroups {
   #getOrCreate(groupId: string, joins: boolean, decision: DecisionBuilder): ConsumerGroup {
     const persisted = this.#store.get(groupId);
     if (persisted?.kind === 'consumer') return persisted;
+    if (!joins) this.#checkNotLost(groupId);
     if (persisted === undefined && !joins) {
       throw new KafkaError(
         'GROUP_ID_NOT_FOUND',
@@ -314,6 +315,15 @@ export class ConsumerGroups {
     decision.records.push(newGroupMetadataTombstone(groupId), ...records);
     for (const record of records) created.replay(record);
     return created;
+  }
+
+  /** Fences the member of a group that no longer exists, if `rejoinsLostGroups` is set. */
+  #checkNotLost(groupId: string): void {
+    const persisted = this.#store.get(groupId);
+    // An offset commit may have created an empty classic group with the same id in the meantime.
+    const isLost = persisted === undefined || (persisted.kind === 'classic' && persisted.members.length === 0);
+    if (!isLost || this.#config.rejoinsLostGroups !== true) return;
+    throw new KafkaError('UNKNOWN_MEMBER_ID', `${groupNotFoundMessage(groupId, 'consumer', false)} Rejoin the group.`);
   }
 
   /** Enforces `group.consumer.max.size`. A static member that returns with a new member id needs no extra capacity. */
@@ -388,6 +398,7 @@ export class ConsumerGroups {
     const { groupId, memberId, instanceId, memberEpoch } = input;
     const group = this.get(groupId);
     if (group === undefined) {
+      this.#checkNotLost(groupId);
       const exists = this.#store.get(groupId) !== undefined;
       throw new KafkaError('GROUP_ID_NOT_FOUND', groupNotFoundMessage(groupId, 'consumer', exists));
     }

@@ -34,7 +34,7 @@ export class GroupOffsets {
   commit(input: OffsetCommitInput, decision: DecisionBuilder): OffsetCommitResult {
     const { groupId } = input;
     const group = this.#groups.forWrite(groupId);
-    const error = group?.checkOffsetCommit(input) ?? checkCommitToUnknownGroup(input);
+    const error = group?.checkOffsetCommit(input) ?? checkCommitToUnknownGroup(input, this.#config);
     if (error !== 'NONE') return { error, topics: [] };
     group?.offsetCommitAccepted?.(input.memberId, decision);
 
@@ -221,9 +221,10 @@ export class GroupOffsets {
  * A client that sends no member information may commit to a group that does not exist. The commit creates a simple
  * group, which only stores offsets.
  */
-function checkCommitToUnknownGroup(input: OffsetCommitInput): ErrorName {
+function checkCommitToUnknownGroup(input: OffsetCommitInput, { consumer }: GroupConfig): ErrorName {
   if (input.generationIdOrMemberEpoch < 0) return 'NONE';
-  return input.apiVersion >= 9 ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION';
+  if (input.apiVersion < 9) return 'ILLEGAL_GENERATION';
+  return consumer.rejoinsLostGroups === true ? 'UNKNOWN_MEMBER_ID' : 'GROUP_ID_NOT_FOUND';
 }
 
 function checkTransactionalCommitToUnknownGroup(input: TransactionalOffsetCommitInput): ErrorName {
