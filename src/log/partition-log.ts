@@ -618,6 +618,11 @@ export class PartitionLog {
     return this.#state.writer.settled();
   }
 
+  /** If writes are paused, retries them without waiting for the next periodic attempt. */
+  retryPausedWrites(): void {
+    if (this.#state.writer.held !== null) this.#state.writer.retryHeld();
+  }
+
   /** Resolves when everything appended so far is synced. Rejects with StorageError. */
   async flush(): Promise<void> {
     await this.#state.writer.drained();

@@ -408,7 +408,10 @@ export class LogDirectories {
   admit(batches: readonly IncomingBatch[], isIdempotent: boolean): (string | null)[] | null {
     const { memoryLimit } = this.#options;
     const forAll = (reason: string | null): string[] | null => (reason === null ? null : batches.map(() => reason));
-    if (memoryLimit !== undefined) return forAll(memoryLimit.refusal());
+    if (memoryLimit !== undefined) {
+      const refusal = memoryLimit.refusal();
+      if (refusal !== null || !this.#directories[0]!.simulatesFullDisk) return forAll(refusal);
+    }
     if (!isIdempotent) return null;
     if (this.#directories.length === 1) return forAll(this.#directories[0]!.admit(batches));
     const holders = batches.map(({ topic, partition }) => this.#holder(topic, partition));

@@ -62,6 +62,7 @@ import { checkFolder, FolderTakenError } from './folder-claim.ts';
 import type { MemoryLimit } from './memory-limit.ts';
 import { PendingRemovals } from './pending-removals.ts';
 import { APPEND_RESERVE_FRACTION, DiskSpaceGuard } from './reserved-space.ts';
+import { fullVolume, type SimulatedCondition } from './simulated-condition.ts';
 
 export type { RetentionOptions };
 export { LogDirectoryLockedError };
@@ -158,6 +159,7 @@ export class LogDirectory {
   #retention: RetentionChecks | null = null;
   #memoryRetention: MemoryRetention | null = null;
   #cleaner: LogCleaner | null = null;
+  #simulatedFull: SimulatedCondition['full'] = null;
   #failure: StorageError | null = null;
   #closed = false;
 
@@ -435,7 +437,8 @@ export class LogDirectory {
   volumeSize(): VolumeSize | null {
     if (this.#failure !== null) return null;
     try {
-      return this.#options.fileSystem.volumeSize(this.path);
+      const volume = this.#options.fileSystem.volumeSize(this.path);
+      return this.#simulatedFull === null ? volume : fullVolume(volume);
     } catch (error) {
       this.#goOffline(error);
       return null;
@@ -447,6 +450,12 @@ export class LogDirectory {
    * writes to one of the target logs are paused, it returns the reason instead. No batch may then be appended.
    */
   admit(batches: readonly IncomingBatch[]): string | null {
+    const refusal = this.#refusalOf(batches);
+    if (refusal !== null) this.#simulatedFull?.refused();
+    return refusal;
+  }
+
+  #refusalOf(batches: readonly IncomingBatch[]): string | null {
     let bytes = 0;
     for (const { topic, partition, records } of batches) {
       bytes += records?.length ?? 0;
@@ -454,6 +463,19 @@ export class LogDirectory {
       if (held !== undefined) return held;
     }
     return this.#admission.admit(bytes);
+  }
+
+  /** Replaces the simulated condition of the disk. The change takes effect at once. */
+  simulate({ full, delay }: SimulatedCondition): void {
+    this.#simulatedFull = full;
+    this.#diskSpace.forgetMeasurement();
+    this.#admission.forgetMeasurement();
+    this.#environment.writes.delayBy(delay);
+    if (full === null) for (const log of this.#everyLog()) log.retryPausedWrites();
+  }
+
+  get simulatesFullDisk(): boolean {
+    return this.#simulatedFull !== null;
   }
 
   /** The number of current and future logs, which decides where a new log is placed. */
@@ -699,6 +721,7 @@ export class LogDirectory {
       this.#options.logger.info('writes resumed', { log: name });
       return;
     }
+    this.#simulatedFull?.refused();
     this.#options.logger.error('writes paused: no disk space or file descriptors left', {
       log: name,
       reason: error.message,

@@ -47,6 +47,11 @@ export class DiskSpaceGuard {
     if (this.#allowanceBytes < 0) this.#measure(bytes + bytesInFlight);
   }
 
+  /** Makes the next write measure the free space. */
+  forgetMeasurement(): void {
+    this.#allowanceBytes = 0;
+  }
+
   #measure(bytes: number): void {
     const volume = this.#volumeSize();
     this.#allowanceBytes = UNCHECKED_BYTES_MAX;

@@ -77,6 +77,11 @@ export class AppendAdmission {
     return `ENOSPC: only ${this.#freeBytes} bytes are left on the disk`;
   }
 
+  /** Makes the next request measure the free space. */
+  forgetMeasurement(): void {
+    this.#measuredMs = Number.NEGATIVE_INFINITY;
+  }
+
   #measure(nowMs: number): void {
     this.#measuredMs = nowMs;
     const volume = this.#options.volumeSize();

@@ -4,6 +4,7 @@
  * write may then block for 100 ms or more, which would delay heartbeats, elections and reads.
  */
 import type { FilePosition } from '../../base/flavor.ts';
+import { CLUSTER_METADATA_TOPIC } from '../../base/topic-name.ts';
 import type { FileHandle } from '../../io/file-system.ts';
 
 export interface SegmentWritesOptions {
@@ -25,19 +26,28 @@ const DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX = 262_144;
 const IN_FLIGHT_MAX = 256;
 
 export class SegmentWrites {
-  readonly #synchronousBytesMax: number;
+  readonly #configuredBytesMax: number;
+  #synchronousBytesMax: number;
+  #delay: (() => Promise<void>) | null = null;
   readonly #hasDiskBacklog: () => boolean;
   readonly #inFlight = new Set<Promise<void>>();
   #bytesInFlight = 0;
 
   constructor(options: SegmentWritesOptions) {
-    this.#synchronousBytesMax = options.synchronousWriteBytesMax ?? DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX;
+    this.#configuredBytesMax = options.synchronousWriteBytesMax ?? DEFAULT_SYNCHRONOUS_WRITE_BYTES_MAX;
+    this.#synchronousBytesMax = this.#configuredBytesMax;
     this.#hasDiskBacklog = options.hasDiskBacklog ?? (() => false);
   }
 
   /** The size of the writes in flight, which the disk's free space may not reflect yet. */
   get bytesInFlight(): number {
     return this.#bytesInFlight;
+  }
+
+  /** Makes each write to a partition's log wait for `delay` first, in order to simulate a slow disk. Null ends this. */
+  delayBy(delay: (() => Promise<void>) | null): void {
+    this.#delay = delay;
+    this.#synchronousBytesMax = delay === null ? this.#configuredBytesMax : -1;
   }
 
   /**
@@ -49,7 +59,10 @@ export class SegmentWrites {
       handle.writevSync(buffers, position);
       return null;
     }
-    const written = handle.writev(buffers, position);
+    const written =
+      this.#delay === null || handle.path.includes(`/${CLUSTER_METADATA_TOPIC}-0/`)
+        ? handle.writev(buffers, position)
+        : this.#delay().then(() => handle.writev(buffers, position));
     const forget = () => {
       this.#inFlight.delete(written);
       this.#bytesInFlight -= size;
