@@ -28,7 +28,15 @@ export interface RequestContext {
   readonly usage: RequestUsage;
   /** Null or absent unless request metrics or the request log are enabled. */
   readonly times?: RequestTimes | null;
+  /** Set only if a fault fails some partitions of a Produce or Fetch request. */
+  readonly injectedErrors?: InjectedErrors;
 }
+
+/** Returns the error with which a partition must fail, or undefined if the partition is to be served. */
+export type InjectedErrors = (
+  topic: string,
+  partition: number,
+) => { readonly error: ErrorName; readonly message: string } | undefined;
 
 export interface Handler<Req extends MessageSchema, Res extends MessageSchema> {
   readonly request: Req;

@@ -54,6 +54,19 @@ export class FetchSessionCache {
     return this.#sessions.size;
   }
 
+  /**
+   * Returns the partitions that a request inherits from its session, or null if `begin` would not accept the session's
+   * ID or epoch. It changes nothing.
+   */
+  partitionsOf({
+    sessionId,
+    sessionEpoch,
+  }: Pick<SessionRequest, 'sessionId' | 'sessionEpoch'>): readonly RequestedPartition[] | null {
+    if (sessionEpoch === initialSessionEpoch || sessionEpoch === finalSessionEpoch) return [];
+    const session = this.#sessions.get(sessionId);
+    return session?.sessionEpoch === sessionEpoch ? session.partitions : null;
+  }
+
   /** Creates, updates or closes the request's session, and returns the context for its response. */
   begin(request: SessionRequest): FetchContext {
     const { sessionId, sessionEpoch } = request;

@@ -42,7 +42,12 @@ export class RejectedFirstBatches {
    * Call this as soon as an entry fails without being appended, and before `screen` sees the connection's next request.
    */
   rejected(connection: ConnectionContext, entry: AppendEntry, error: ErrorName): void {
-    const key = RETRIED_ERRORS.has(error) ? keyOf(entry) : null;
+    if (RETRIED_ERRORS.has(error)) this.willBeRetried(connection, entry);
+  }
+
+  /** Like `rejected`, for a caller that knows that the producer will retry the entry. */
+  willBeRetried(connection: ConnectionContext, entry: AppendEntry): void {
+    const key = keyOf(entry);
     if (key === null) return;
     const nextSequences = this.#nextSequences.get(connection) ?? new Map<string, number>();
     const baseSequence = batch.baseSequence(entry.records!, 0);
