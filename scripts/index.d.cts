@@ -17,3 +17,6 @@ export declare const ClusterError: typeof ottla.ClusterError;
 export type ClusterError = ottla.ClusterError;
 export declare const WantedTopicError: typeof ottla.WantedTopicError;
 export type WantedTopicError = ottla.WantedTopicError;
+export declare const connect: typeof ottla.connect;
+export declare const TestkitError: typeof ottla.TestkitError;
+export type TestkitError = ottla.TestkitError;

@@ -29,6 +29,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import { inspect } from 'node:util';
 import { type LogSink, loggerTo } from './base/logger.ts';
+import { systemTimer } from './base/system.ts';
 import { isFormatted } from './cli/start-config.ts';
 import { ConfigError } from './config/config-key.ts';
 import { loadNodeConfig } from './config/node-config.ts';
@@ -42,8 +43,10 @@ import { LocalCluster } from './local/local-cluster.ts';
 import { LocalSecurity, placeOfNode, type SecurityOptions, securityOptionsProblem } from './local/local-security.ts';
 import { Node } from './node.ts';
 import type { AuthorizerFunction } from './security/authorization/authorization-request.ts';
+import type { ConnectOptions, RemoteBroker } from './testkit/api/remote.ts';
 import { Testkit } from './testkit/api/testkit.ts';
 import { localBackend } from './testkit/backend.ts';
+import { connectTo } from './testkit/remote/connect.ts';
 
 export type { LogSink } from './base/logger.ts';
 export { OttlaError, type OttlaErrorCode } from './base/ottla-error.ts';
@@ -57,6 +60,7 @@ export type { EventFilter, EventKind, EventOptions, KafkaEvent } from './testkit
 export type { Fault, FaultRule, FaultStatus } from './testkit/api/faults.ts';
 export type * from './testkit/api/groups.ts';
 export type { KafkaRecord, NewRecord, RecordPosition, RecordsOptions } from './testkit/api/records.ts';
+export type { ConnectOptions, RemoteBroker } from './testkit/api/remote.ts';
 export type { ResetOptions, Snapshot } from './testkit/api/snapshots.ts';
 export type { Testkit } from './testkit/api/testkit.ts';
 export type * from './testkit/api/topics.ts';
@@ -449,6 +453,23 @@ export class Cluster extends Testkit implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
+}
+
+/**
+ * Connects to a broker or cluster in another process, through the HTTP API on its Kafka port. The result has the same
+ * testing methods as {@link Broker}. Rejects with a {@link TestkitError} if no address serves the API.
+ *
+ * @param bootstrap One `host:port`, or several as an array or a comma-separated list. If a broker is down, calls move
+ * to the next address.
+ *
+ * @example
+ * ```ts
+ * const kafka = await connect('localhost:9092');
+ * await kafka.produce('orders', [{ key: 'a', value: { total: 12 } }]);
+ * ```
+ */
+export function connect(bootstrap: string | readonly string[], options: ConnectOptions = {}): Promise<RemoteBroker> {
+  return connectTo(bootstrap, options, systemTimer);
 }
 
 function checkUsers(users: unknown): void {

@@ -16,12 +16,14 @@ import { formatListener, type Listener } from './config/listeners.ts';
 import type { NodeConfig } from './config/node-config.ts';
 import type { LogDirectories } from './log/directory/log-directories.ts';
 import { DispatchGate } from './net/dispatch-gate.ts';
+import type { HttpService } from './net/http-connection.ts';
 import type { SocketServer } from './net/socket-server.ts';
 import type { BrokerParts } from './node/broker.ts';
 import { BrokerRole, NO_BROKER_EPOCH } from './node/broker-role.ts';
 import { newControllerDispatch } from './node/controller-apis.ts';
 import { openQuorum, startControllerOnly, startControllerTasks } from './node/controller-role.ts';
 import { NodeContext } from './node/node-context.ts';
+import { httpService } from './node/node-http.ts';
 import { type NodeOptions, startError } from './node/node-options.ts';
 import { NodeStorage } from './node/node-storage.ts';
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts';
@@ -149,7 +151,8 @@ export class Node {
     const controllerServer = this.#newServer(config.controllerListeners, controllerGate);
     addresses.bound(await controllerServer.bind());
     const brokerGate = new DispatchGate();
-    const brokerServer = this.#newServer(config.brokerListeners, brokerGate);
+    const http = httpService(context, () => this.testkit);
+    const brokerServer = this.#newServer(config.brokerListeners, brokerGate, http);
     addresses.bound(await brokerServer.reserve());
 
     const storage = this.#storage;
@@ -194,8 +197,8 @@ export class Node {
     this.#logServing(startMs);
   }
 
-  #newServer(listeners: NodeConfig['listeners'], gate: DispatchGate): SocketServer {
-    const server = this.#context.sockets.server(listeners, gate);
+  #newServer(listeners: NodeConfig['listeners'], gate: DispatchGate, http?: HttpService): SocketServer {
+    const server = this.#context.sockets.server(listeners, gate, http);
     this.#context.started.push({ name: 'sockets', stop: () => server.stop(0) });
     return server;
   }

@@ -78,6 +78,7 @@ interface StartFlags extends SecurityArguments {
   dataDir?: string;
   metricsPort?: number;
   ephemeral?: boolean;
+  http?: boolean;
   format: boolean;
   topic?: TopicSpec[];
   brokers: number;
@@ -148,6 +149,7 @@ export function parseCommandLine(
       'create this topic if it does not exist; repeatable',
       collectTopic,
     )
+    .option('--http', 'serve the HTTP API on every broker listener (default: only on loopback)')
     .option('--tls', 'encrypt all connections, with certificates from a generated CA')
     .option(
       '--user <name:password>',
@@ -162,7 +164,11 @@ export function parseCommandLine(
       command = {
         kind: 'start',
         propertiesFile: propertiesFile ?? null,
-        overrides: flags.override ?? new Map(),
+        // As an override, --http also reaches the brokers of a cluster. An explicit --override takes precedence.
+        overrides: new Map([
+          ...(flags.http ? [['ottla.http.enable', 'true'] as const] : []),
+          ...(flags.override ?? []),
+        ]),
         port: flags.port ?? null,
         host: flags.host ?? null,
         advertise: flags.advertise ?? null,

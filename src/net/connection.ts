@@ -19,6 +19,8 @@
  * - On a SASL listener, every frame passes through the SaslSession. Until the client is authenticated, frames are
  *   handled strictly one at a time and are never coalesced. They must be small, and they reserve no request memory. The
  *   first login has a deadline.
+ * - If the first bytes are an HTTP method, an HttpConnection takes over the socket. This object then stands for it in
+ *   the connection limits, the idle timeout, the response memory and the shutdown.
  * - An invalid frame or request closes the connection with one log line, and does not affect other connections.
  */
 import { type BufferPool, POOLED_SIZE_MIN } from '../base/buffer-pool.ts';
@@ -28,7 +30,8 @@ import type { TimeBudget } from '../base/time-budget.ts';
 import { type SaslListener, SaslSession } from '../security/sasl/sasl-session.ts';
 import type { ConnectionContext, Reply, SocketTimes } from '../wire/connection-context.ts';
 import { produceRequest } from '../wire/schema/produce.ts';
-import { FrameDecoder, FrameError, LENGTH_BYTES } from './frame-decoder.ts';
+import { FrameDecoder, FrameError, HttpRequestError, LENGTH_BYTES } from './frame-decoder.ts';
+import { HttpConnection, type HttpService } from './http-connection.ts';
 import type { ClientSocket } from './listening-socket.ts';
 import type { ServerMemory, SlowReader } from './server-memory.ts';
 
@@ -73,6 +76,8 @@ export interface ConnectionOptions {
   readonly coalesce?: Coalesce | undefined;
   /** Required if the peer's security protocol uses SASL. */
   readonly sasl?: SaslListener | undefined;
+  /** Without it, an HTTP request closes the connection. */
+  readonly http?: HttpService | undefined;
   readonly clock: Clock;
   readonly timer: Timer;
   /** The time budget that all connections share. */
@@ -93,6 +98,8 @@ export class Connection implements SlowReader {
   readonly #dispatch: Dispatch;
   readonly #coalesce: Coalesce | undefined;
   readonly #sasl: SaslSession | null;
+  readonly #httpService: HttpService | undefined;
+  #http: HttpConnection | null = null;
   readonly #clock: Clock;
   readonly #timer: Timer;
   readonly #timeBudget: TimeBudget;
@@ -139,6 +146,7 @@ export class Connection implements SlowReader {
     if (sasl !== null) this.#dispatch = (frame) => sasl.handle(frame);
     else this.#dispatch = options.peer.securityProtocol.startsWith('SASL_') ? refuseWithoutSasl : options.dispatch;
     this.#coalesce = options.coalesce;
+    this.#httpService = options.http;
     this.#clock = options.clock;
     this.#timer = options.timer;
     this.#timeBudget = options.timeBudget;
@@ -171,8 +179,8 @@ export class Connection implements SlowReader {
    * could wait for weeks.
    */
   lastActiveMs(): number {
-    const waitsForUs =
-      (this.#pending.length > 0 || this.#throttle !== null) && !this.#inputEnded && !this.#socket.writableNeedDrain;
+    const isBusy = this.#pending.length > 0 || this.#throttle !== null || this.#http?.isBusy === true;
+    const waitsForUs = isBusy && !this.#inputEnded && !this.#socket.writableNeedDrain;
     return waitsForUs ? this.#clock.monotonicMs() : this.#lastActiveMs;
   }
 
@@ -190,6 +198,10 @@ export class Connection implements SlowReader {
     // like unread input.
     this.#yielding = false;
     this.#pump(true);
+    if (this.#http !== null) {
+      this.#http.drain();
+      return;
+    }
     this.#draining = true;
     this.#waiting = null;
     this.#yielding = false;
@@ -312,10 +324,30 @@ export class Connection implements SlowReader {
       }
     } catch (error) {
       if (!(error instanceof FrameError)) throw error;
-      this.#refuse(error.message);
+      if (error instanceof HttpRequestError && this.#httpService !== undefined)
+        this.#handOver(this.#httpService, error);
+      else this.#refuse(error.message);
     } finally {
       if (isCorked) this.#socket.uncork();
     }
+  }
+
+  #handOver(service: HttpService, { head }: HttpRequestError): void {
+    this.#close();
+    this.#loginDeadline?.cancel();
+    if (this.#socketGone) return;
+    this.#http = new HttpConnection({
+      socket: this.#socket,
+      peer: this.peer,
+      head,
+      isInputEnded: this.#inputEnded,
+      service,
+      timer: this.#timer,
+      onActivity: () => {
+        this.#lastActiveMs = this.#clock.monotonicMs();
+        this.#countUnsent();
+      },
+    });
   }
 
   #yield(): void {

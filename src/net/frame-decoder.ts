@@ -27,6 +27,17 @@ export class FrameError extends Error {
   override name = 'FrameError';
 }
 
+/** The stream begins with an HTTP method. */
+export class HttpRequestError extends FrameError {
+  /** All bytes that the decoder has received. */
+  readonly head: Buffer;
+
+  constructor(head: Buffer) {
+    super('looks like an HTTP request');
+    this.head = head;
+  }
+}
+
 export class FrameDecoder {
   readonly #frameSizeMax: number;
   /** The unread chunks, oldest first. The first one is unread from `#position` on. */
@@ -121,8 +132,7 @@ export class FrameDecoder {
       this.#lengthSoFar = 0;
     }
     if (this.#atStart) {
-      const otherProtocol = recognise(length);
-      if (otherProtocol !== null) throw new FrameError(otherProtocol);
+      this.#refuseOtherProtocol(length);
       this.#atStart = false;
     }
     if (length < 0) throw new FrameError(`frame with a negative length (${length})`);
@@ -136,6 +146,22 @@ export class FrameDecoder {
     }
     this.#frameSize = length;
     return true;
+  }
+
+  /** Recognizes TLS, HTTP and SSH from the first four bytes of a connection, which were read as a length. */
+  #refuseOtherProtocol(length: number): void {
+    const first = Buffer.allocUnsafe(LENGTH_BYTES);
+    first.writeInt32BE(length);
+    if (first[0] === 0x16 && first[1] === 0x03 && first[2]! <= 0x04) {
+      throw new FrameError(
+        'TLS handshake on a listener without TLS (the client is set to SSL or SASL_SSL, this listener is not)',
+      );
+    }
+    const text = first.toString('latin1');
+    if (text === 'SSH-') throw new FrameError('looks like an SSH client');
+    if (/^(GET |POST|PUT |HEAD|DELE|OPTI|PATC|CONN|TRAC|PRI )$/.test(text)) {
+      throw new HttpRequestError(Buffer.concat([first, Buffer.concat(this.#chunks).subarray(this.#position)]));
+    }
   }
 
   #assemble(size: number): Buffer | null {
@@ -174,20 +200,4 @@ export class FrameDecoder {
       else this.#chunks.shift();
     }
   }
-}
-
-/**
- * Recognizes another protocol (TLS, HTTP or SSH) from the first four bytes of a connection, which were read as a
- * length.
- */
-function recognise(length: number): string | null {
-  const first = Buffer.allocUnsafe(LENGTH_BYTES);
-  first.writeInt32BE(length);
-  if (first[0] === 0x16 && first[1] === 0x03 && first[2]! <= 0x04) {
-    return 'TLS handshake on a listener without TLS (the client is set to SSL or SASL_SSL, this listener is not)';
-  }
-  const text = first.toString('latin1');
-  if (/^(GET |POST|PUT |HEAD|DELE|OPTI|PATC|CONN|TRAC|PRI )$/.test(text)) return 'looks like an HTTP request';
-  if (text === 'SSH-') return 'looks like an SSH client';
-  return null;
 }

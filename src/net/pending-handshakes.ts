@@ -66,6 +66,7 @@ export class PendingHandshakes {
     acceptTls(handshake.socket, tls, {
       secured: (socket, user) => (this.#remove(handshake) ? handshake.secured(socket, user) : discard(socket)),
       failed: (cause) => this.#fail(handshake, cause),
+      plainHttpResponse: handshake.plainHttpResponse,
     });
   }
 

@@ -22,6 +22,7 @@ import type { ConnectionContext } from '../wire/connection-context.ts';
 import { AcceptQueue, discard } from './accept-queue.ts';
 import { type Coalesce, Connection, type Dispatch } from './connection.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
+import type { HttpService } from './http-connection.ts';
 import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from './listening-socket.ts';
 import { PendingHandshakes } from './pending-handshakes.ts';
 import type { ServerMemory } from './server-memory.ts';
@@ -70,6 +71,8 @@ export interface SocketServerOptions {
    * clients.
    */
   readonly sasl?: (listenerName: string) => SaslListener | undefined;
+  /** Serves the connections that begin with an HTTP method. If it is omitted, they are closed. */
+  readonly http?: HttpService | undefined;
   /** Defaults to TCP. */
   readonly listen?: Listen;
   /** The pool to which response buffers are returned once they have been written to the kernel. */
@@ -362,6 +365,7 @@ export class SocketServer {
     this.#handshakes.add({
       socket,
       tls: () => tls(peer.listenerName),
+      plainHttpResponse: this.#options.http?.tlsRequired,
       secured: (secureSocket, user) => {
         if (user !== null) peer.principal = `User:${user}`;
         this.#serve(secureSocket, peer);
@@ -378,6 +382,7 @@ export class SocketServer {
       dispatch: this.#options.dispatch,
       coalesce: this.#options.coalesce,
       sasl: this.#options.sasl?.(peer.listenerName),
+      http: this.#options.http,
       clock: this.#options.clock,
       timer: this.#options.timer,
       timeBudget: this.#options.timeBudget,

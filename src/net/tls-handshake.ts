@@ -14,17 +14,20 @@ import { DerError } from '../security/tls/der.ts';
 import { subjectOf } from '../security/tls/distinguished-name.ts';
 import { type ServerTls, tlsErrorText } from './tls-context.ts';
 
-/** Exactly one of these is called, and never synchronously. */
+/** Exactly one of `secured` and `failed` is called, and never synchronously. */
 export interface HandshakeEvents {
   /** `user` is null for an anonymous client. */
   secured(socket: TLSSocket, user: string | null): void;
   /** The connection is closed. `cause` is null if the client left without an error, as a port probe does. */
   failed(cause: string | null): void;
+  /** Returns what to send before closing the connection of a client that speaks plain HTTP. */
+  readonly plainHttpResponse?: (() => string) | undefined;
 }
 
 type Verdict = { readonly user: string | null } | { readonly alert: number; readonly cause: string };
 type VerifyError = Error & { readonly code?: string };
 
+const PLAIN_HTTP = 'it looks like an HTTP request';
 const SERVER_SECRET_LABEL = 'SERVER_TRAFFIC_SECRET_0 ';
 
 /**
@@ -47,6 +50,8 @@ export function acceptTls(transport: Duplex, tls: ServerTls, events: HandshakeEv
   const fail = (cause: string | null): void => {
     if (isSettled) return;
     isSettled = true;
+    if (cause === PLAIN_HTTP && events.plainHttpResponse && transport.writable)
+      transport.write(events.plainHttpResponse());
     socket.destroy();
     events.failed(cause);
   };
@@ -124,7 +129,7 @@ function quoted(subject: string): string {
 function causeOf(error: NodeJS.ErrnoException): string | null {
   if (error.code === 'ECONNRESET' || error.code === 'EPIPE') return null;
   const text = tlsErrorText(error);
-  if (/^https? (proxy )?request/.test(text)) return 'it looks like an HTTP request';
+  if (/^https? (proxy )?request/.test(text)) return PLAIN_HTTP;
   if (/wrong version number|packet length too long|unknown protocol/.test(text)) {
     return 'the client does not use TLS (set its security.protocol to SSL or SASL_SSL, as on this listener)';
   }

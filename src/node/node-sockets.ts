@@ -5,6 +5,7 @@ import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { DispatchGate } from '../net/dispatch-gate.ts';
+import type { HttpService } from '../net/http-connection.ts';
 import { RequestCoalescing } from '../net/request-coalescing.ts';
 import { ServerMemory } from '../net/server-memory.ts';
 import { SocketServer } from '../net/socket-server.ts';
@@ -55,7 +56,7 @@ export class NodeSockets {
   }
 
   /** Creates a server for the listeners. The caller binds it. */
-  server(listeners: NodeConfig['listeners'], { dispatch, closed }: DispatchGate): SocketServer {
+  server(listeners: NodeConfig['listeners'], { dispatch, closed }: DispatchGate, http?: HttpService): SocketServer {
     const { config, platform, onDisconnected, logger } = this.#options;
     const limits = this.#settings.newLimits(
       listeners.map(({ name }) => name),
@@ -76,6 +77,7 @@ export class NodeSockets {
       timeBudget: this.timeBudget,
       tls: (listenerName) => this.#options.tls.serverOptions(listenerName),
       sasl: (listenerName) => this.#options.sasl.listener(listenerName),
+      http,
       listen: platform.listen,
       buffers: platform.readBuffers,
       dispatch: this.#coalescing === null ? dispatch : this.#coalescing.before(dispatch),

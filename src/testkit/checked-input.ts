@@ -15,9 +15,14 @@ export function checkedInput<Name extends OperationName>(
   operation: Definition,
   input: unknown,
 ): Input<Name> {
+  return checked(name, inputSchema(operation), input) as Input<Name>;
+}
+
+/** Returns an operation's schema, which is built on first use. */
+export function inputSchema(operation: Definition): v.GenericSchema {
   const schema = schemas.get(operation) ?? operation.input();
   schemas.set(operation, schema);
-  return checked(name, schema, input) as Input<Name>;
+  return schema;
 }
 
 /** Returns the parsed value, or throws a TestkitError whose message begins with `subject`. */

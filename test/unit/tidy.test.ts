@@ -49,7 +49,7 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:dns/promises': ['net/'],
   'node:fs': ['io/', 'cli/', 'net/socket-fast-path.ts'],
   'node:fs/promises': ['io/'],
-  'node:http': ['http/', 'testkit/http/', 'console/', 'net/http-post.ts'],
+  'node:http': ['http/', 'testkit/http/', 'testkit/remote/', 'console/', 'net/http-post.ts'],
   'node:child_process': ['cli/', 'io/'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],

@@ -13,10 +13,11 @@ import {
   SASL_MECHANISMS,
   type SaslMechanismName,
 } from './jaas.ts';
-import type { SaslExchange, ServerMechanism } from './mechanism.ts';
+import type { ServerMechanism } from './mechanism.ts';
 import { oauthBearerExchange, type TokenValidator } from './oauthbearer-server.ts';
-import { plainExchange } from './plain-server.ts';
+import { plainExchange, plainIdentity } from './plain-server.ts';
 import { ScramAccounts, type ScramSources } from './scram-accounts.ts';
+import { scramPasswordCheck } from './scram-passwords.ts';
 import { scramExchange } from './scram-server.ts';
 import { signedTokenValidator } from './signed-tokens.ts';
 import { unsecuredTokenValidator } from './unsecured-tokens.ts';
@@ -47,7 +48,7 @@ export function listenerMechanisms(
     const settings = new ListenerSettings(broker, listenerName, name);
     assertHandlerFits(settings, name);
     mechanisms.set(name, {
-      begin: exchangeFactory(settings, name, sources),
+      ...serverOf(settings, name, sources),
       reauthenticationMs: settings.number('connections.max.reauth.ms'),
     });
   }
@@ -84,28 +85,31 @@ function assertHandlerFits(settings: ListenerSettings, mechanism: SaslMechanismN
   if (!fitting.includes(handler)) throw ConfigError.invalid(name, handler, `${mechanism} needs ${fitting[0]}.`);
 }
 
-function exchangeFactory(
+function serverOf(
   settings: ListenerSettings,
   name: SaslMechanismName,
   sources: MechanismSources,
-): () => SaslExchange {
+): Pick<ServerMechanism, 'begin' | 'checkPassword'> {
   const modules = findLoginModules(settings, name, sources.jaasFile);
   if (name === 'OAUTHBEARER') {
     const validate = tokenValidator(settings, modules, sources);
-    return () => oauthBearerExchange(validate);
+    return { begin: () => oauthBearerExchange(validate) };
   }
   const passwords = passwordsOf(modules);
   const scram = scramMechanisms.find((mechanism) => mechanism.name === name);
   if (scram !== undefined) {
     const accounts = new ScramAccounts(scram, passwords, sources);
-    return () => scramExchange(scram, accounts, sources.random);
+    return {
+      begin: () => scramExchange(scram, accounts, sources.random),
+      checkPassword: scramPasswordCheck(scram, accounts),
+    };
   }
   if (passwords.size === 0) {
     sources.warn(
       `${modules[0]!.source} has no ${USER_PREFIX}<name>="password" option, so nobody can log in with PLAIN`,
     );
   }
-  return () => plainExchange(passwords);
+  return { begin: () => plainExchange(passwords), checkPassword: (login) => plainIdentity(passwords, login) };
 }
 
 /** If several modules name a user, the first password applies. A user with an empty password cannot log in. */

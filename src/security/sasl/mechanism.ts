@@ -8,8 +8,8 @@ export interface Identity {
   /** The wall-clock time at which the credential expires, which also ends the session. */
   readonly expiresAtMs?: number;
   /**
-   * Returns whether the credential has since been changed or deleted in the metadata log. It is set only for a
-   * credential from `format --add-scram`, and is called before every request.
+   * Returns whether the credential has since been changed or deleted in the metadata log. A SASL exchange sets
+   * it only for a credential from `format --add-scram`. It is called before every request.
    */
   readonly isRevoked?: () => boolean;
 }
@@ -25,8 +25,16 @@ export interface SaslStep {
 /** One login attempt. It receives the client's messages in order, and throws or rejects with SaslError. */
 export type SaslExchange = (message: Buffer) => SaslStep | Promise<SaslStep>;
 
+/** Checks a password that arrived outside a SASL exchange. Throws or rejects with SaslError. */
+export type PasswordCheck = (login: {
+  readonly userName: string;
+  readonly password: string;
+}) => Identity | Promise<Identity>;
+
 export interface ServerMechanism {
   begin(): SaslExchange;
+  /** It is omitted if the mechanism's users have no passwords. */
+  readonly checkPassword?: PasswordCheck;
   /** The longest session before the client must re-authenticate, or 0 for no limit. */
   readonly reauthenticationMs: number;
 }

@@ -56,7 +56,7 @@ export class ScramAccounts {
   /** Rejects with SaslError if there is no such user. */
   async user(name: string): Promise<ScramAccount> {
     const identity = { principal: `User:${name}` };
-    const stored = this.#stored(name);
+    const stored = this.stored(name);
     if (stored !== undefined) return { credential: stored, identity };
     const password = this.#passwords.get(name);
     if (password !== undefined) return { credential: await this.#derive(`user ${name}`, password), identity };
@@ -64,7 +64,7 @@ export class ScramAccounts {
     const credential = bootstrap.findLast((each) => each.name === name && each.mechanism === this.#mechanism.type);
     if (credential === undefined) throw invalidCredentials(`unknown user ${quoted(name)}`);
     const isRevoked = (): boolean =>
-      this.#hasMetadata() && this.#stored(name)?.storedKey.equals(credential.storedKey) !== true;
+      this.#hasMetadata() && this.stored(name)?.storedKey.equals(credential.storedKey) !== true;
     return { credential, identity: { ...identity, isRevoked } };
   }
 
@@ -80,7 +80,8 @@ export class ScramAccounts {
     return { credential, identity: { principal: owner, isToken: true, expiresAtMs } };
   }
 
-  #stored(name: string): ScramCredential | undefined {
+  /** Returns the credential that the metadata image has for a user. */
+  stored(name: string): ScramCredential | undefined {
     return this.#sources.image().scramCredentials.get(scramKey(this.#mechanism.type, name));
   }
 

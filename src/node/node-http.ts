@@ -1,0 +1,36 @@
+/** Decides who serves an HTTP connection to a broker listener. The HTTP server is created for the first one. */
+import type { HttpService } from '../net/http-connection.ts';
+import { TestkitError } from '../testkit/api/errors.ts';
+import { HttpServer } from '../testkit/http/http-server.ts';
+import { HttpError, rawErrorResponse } from '../testkit/http/responses.ts';
+import type { TestkitNode } from '../testkit/link/cluster-links.ts';
+import type { NodeContext } from './node-context.ts';
+
+/** `testkit` is called only once the listeners are open, when the broker exists. */
+export function httpService(context: NodeContext, testkit: () => TestkitNode): HttpService {
+  let server: HttpServer | null = null;
+  const serve: HttpService['serve'] = (stream, peer) => {
+    const { config, addresses, sasl, events } = context;
+    const { listenerName, clientAddress, clientPort } = peer;
+    if (config.httpListenerNames.has(listenerName)) {
+      server ??= new HttpServer({
+        node: testkit(),
+        clusterId: context.clusterId,
+        hostNames: [...addresses.advertised, ...config.brokerListeners].map(({ host }) => host),
+        sasl: (name) => sasl.listener(name),
+      });
+      return server.serve(stream, peer);
+    }
+    events.limitedLogger('net').warn('refusing an HTTP request: the HTTP API is off; --http turns it on', {
+      listener: listenerName,
+      client: `${clientAddress}:${clientPort}`,
+    });
+    const message =
+      'This is a Kafka port, and its HTTP API is off. Start the broker with --http, or set ottla.http.enable=true.';
+    stream.resume().end(rawErrorResponse(new TestkitError('OTTLA_NOT_ENABLED', message)));
+    return { isBusy: () => false, drain: () => undefined };
+  };
+  const tlsRequired = (): string =>
+    rawErrorResponse(new HttpError(400, 'OTTLA_NOT_ENABLED', 'This port uses TLS. Use https:// in place of http://.'));
+  return { serve, tlsRequired };
+}

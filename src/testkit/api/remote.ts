@@ -1,0 +1,31 @@
+import type { Backend } from './operations.ts';
+import { Testkit } from './testkit.ts';
+
+export interface ConnectOptions {
+  /** Uses HTTPS, which a TLS listener requires. It is implied by `ca`, `cert` and `key`. */
+  readonly tls?: boolean;
+  /** The certificates to trust, in PEM format, such as `Broker.caCertificate`. Defaults to those that Node.js trusts. */
+  readonly ca?: string | Buffer | null;
+  /** The client's certificate chain, in PEM format. It requires `key`. */
+  readonly cert?: string | Buffer;
+  /** The client's private key, in PEM format and not encrypted. */
+  readonly key?: string | Buffer;
+  /** A PLAIN or SCRAM user of a SASL listener. It requires `password`. */
+  readonly username?: string;
+  readonly password?: string;
+}
+
+/** A broker or cluster in another process. It holds no connection between calls, so there is nothing to close. */
+export class RemoteBroker extends Testkit {
+  /** The addresses that were passed to `connect()`, as a comma-separated list of `host:port`. */
+  readonly bootstrapServers: string;
+  /** The Kafka cluster ID at the time of `connect()`. */
+  readonly clusterId: string;
+
+  /** Use `connect()` to create one. */
+  constructor(backend: Backend, identity: { readonly bootstrapServers: string; readonly clusterId: string }) {
+    super(backend);
+    this.bootstrapServers = identity.bootstrapServers;
+    this.clusterId = identity.clusterId;
+  }
+}

@@ -1,0 +1,58 @@
+/** Assembles an operation's input from the path, the query and the body. The operation validates it afterwards. */
+import * as v from 'valibot';
+import { errorMessage } from '../../base/error-text.ts';
+import { TestkitError } from '../api/errors.ts';
+import type { OperationName } from '../api/operations.ts';
+import { inputSchema, quoted } from '../checked-input.ts';
+import { OPERATIONS } from '../operations.ts';
+import type { RouteMatch } from './router.ts';
+
+export function inputOfQuery(match: RouteMatch, query: URLSearchParams): object {
+  const { entries = {} } = inputSchema(OPERATIONS[match.name]) as { entries?: v.ObjectEntries };
+  const fields = [...new Set(query.keys())].map((field) => {
+    const schema = Object.hasOwn(entries, field) ? entries[field] : undefined;
+    const texts = query.getAll(field);
+    if (schema === undefined) return [field, texts[0]];
+    if (texts.length === 1) return [field, typed(schema, texts[0]!)];
+    if (v.is(schema, texts)) return [field, texts];
+    throw invalid(match.name, `the query parameter ${field} is given more than once.`);
+  });
+  return withPathFields(match, Object.fromEntries(fields));
+}
+
+export function assertNoQuery({ name }: RouteMatch, query: URLSearchParams): void {
+  const [field] = query.keys();
+  if (field === undefined) return;
+  throw invalid(name, `a POST request has no query parameters. Put ${quoted(field)} in the JSON body.`);
+}
+
+export function inputOfBody(match: RouteMatch, text: string): object {
+  const { name } = match;
+  let body: unknown;
+  try {
+    body = text.trim() === '' ? {} : JSON.parse(text);
+  } catch (error) {
+    throw invalid(name, `the body is not valid JSON: ${errorMessage(error)}.`);
+  }
+  if (typeof body !== 'object' || body === null || Array.isArray(body)) {
+    throw invalid(name, 'the body must be a JSON object.');
+  }
+  return withPathFields(match, body);
+}
+
+/** A parameter stays text if its field accepts that text. Otherwise it becomes the number or boolean that it spells. */
+function typed(schema: v.GenericSchema, text: string): unknown {
+  if (v.safeParse(schema, text).success) return text;
+  if (/^-?\d+(\.\d+)?$/.test(text)) return Number(text);
+  return /^(true|false)$/i.test(text) ? text.toLowerCase() === 'true' : text;
+}
+
+function withPathFields({ name, fields }: RouteMatch, others: object): object {
+  const repeated = Object.keys(fields).find((field) => Object.hasOwn(others, field));
+  if (repeated !== undefined) throw invalid(name, `${repeated} is part of the path, and cannot be given again.`);
+  return { ...others, ...fields };
+}
+
+function invalid(name: OperationName, problem: string): TestkitError {
+  return new TestkitError('OTTLA_INVALID_ARGUMENT', `${name}: ${problem}`);
+}
