@@ -33,7 +33,7 @@ const readable = {
  * Every start would load these as many small files. They are development dependencies, because users get them inside
  * the bundle.
  */
-const BUNDLED_DEPENDENCIES = /^(commander|pino|valibot|@valibot\/to-json-schema)$/;
+const BUNDLED_DEPENDENCIES = /^(commander|get-east-asian-width|pino|valibot|@valibot\/to-json-schema)$/;
 
 function newestMtimeMs(path) {
   const stat = statSync(path, { throwIfNoEntry: false });
