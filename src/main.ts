@@ -5,9 +5,11 @@ import type { Logger } from './base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from './base/system.ts';
 import { version } from './base/version.ts';
 import { banner } from './cli/banner.ts';
+import { runClientCommand } from './cli/client/run-client-command.ts';
+import type { WaitCommand } from './cli/client/wait.ts';
 import { startCluster } from './cli/cluster-command.ts';
 import { runClusterMember } from './cli/cluster-member.ts';
-import { type FormatCommand, parseCommandLine, type StartCommand, type WaitCommand } from './cli/command-line.ts';
+import { type FormatCommand, parseCommandLine, type StartCommand } from './cli/command-line.ts';
 import { runControlCommand } from './cli/control-commands.ts';
 import { formatNode } from './cli/format-command.ts';
 import { createLogger, openOutput, STDERR, STDOUT } from './cli/logger.ts';
@@ -182,6 +184,9 @@ export async function runCommandLine(): Promise<void> {
       break;
     case 'wait':
       return wait(command);
+    case 'client':
+      process.exitCode = await runClientCommand(command, process);
+      break;
     case 'format':
       format(command);
       break;

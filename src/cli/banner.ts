@@ -1,7 +1,7 @@
 /** The summary that is printed when a broker or cluster has started. */
 import { printable } from '../base/printable.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
-import { formatEndpoint, isLoopback } from '../config/listeners.ts';
+import { type Endpoint, formatEndpoint, isLoopback } from '../config/listeners.ts';
 import type { ClientSettings } from '../local/local-security.ts';
 import { invocation, shellWord } from './invocation.ts';
 import { firstAddress, type InstanceRecord } from './running-brokers.ts';
@@ -21,7 +21,7 @@ export function banner({ facts, isPublished }: InstanceRecord, { isBroker, clien
   const first = firstAddress(bootstrapServers);
   const isCluster = brokers.length > 1;
   const status = isPublished ? `${command} status --port ${first.port}` : null;
-  const next = isBroker && isPlaintext ? `kcat -b ${formatEndpoint(first)} -L` : null;
+  const firstSteps = isBroker && (isPlaintext || client !== null) ? clientCommands(command, first, client) : [];
   const lines = table([
     ['bootstrap', bootstrapServers],
     ['security', isPlaintext || client !== null ? null : securityProtocol],
@@ -37,8 +37,9 @@ export function banner({ facts, isPublished }: InstanceRecord, { isBroker, clien
     ['cluster id', facts.clusterId],
     ['data', dataText(facts.dataDirectories)],
     ['process id', isCluster ? `${pid} (supervisor)` : String(pid)],
-    ['try', [status, next].filter((text) => text !== null).join('   or   ') || null],
-    [status === null ? 'try' : '', client === null ? null : listTopicsCommand(formatEndpoint(first), client)],
+    ...[...(status === null ? [] : [status]), ...firstSteps].map(
+      (line, index) => [index === 0 ? 'try' : '', line] as const,
+    ),
     ['stop', `Ctrl-C   or   ${isPublished ? `${command} stop --port ${first.port}` : `kill ${pid}`}`],
   ]);
   return ['', `  Ottla ${version}, speaking Apache Kafka ${KAFKA_RELEASE}`, '', ...lines, ''].join('\n');
@@ -62,8 +63,14 @@ function clientRows(client: ClientSettings): (readonly [string, string])[] {
   ];
 }
 
-function listTopicsCommand(address: string, { propertiesFile }: ClientSettings): string {
-  return `kafka-topics.sh --bootstrap-server ${address} --command-config ${shellWord(propertiesFile)} --list`;
+/** Returns commands that write and read a first record, with only the flags that this broker needs. */
+function clientCommands(command: string, address: Endpoint, client: ClientSettings | null): string[] {
+  const bootstrap = formatEndpoint(address);
+  const flags = [
+    bootstrap === 'localhost:9092' ? '' : ` --bootstrap ${shellWord(bootstrap)}`,
+    client === null ? '' : ` --command-config ${shellWord(client.propertiesFile)}`,
+  ].join('');
+  return [`${command} produce greetings hello${flags}`, `${command} consume greetings --from-beginning${flags}`];
 }
 
 /**
@@ -87,6 +94,6 @@ export function dataText(dataDirectories: readonly string[]): string {
 }
 
 /** Rows without a value are left out. */
-export function table(rows: readonly (readonly [string, string | null])[]): string[] {
-  return rows.flatMap(([name, value]) => (value === null ? [] : [`    ${name.padEnd(12)}${printable(value)}`]));
+export function table(rows: readonly (readonly [string, string | null])[], indent = '    '): string[] {
+  return rows.flatMap(([name, value]) => (value === null ? [] : [`${indent}${name.padEnd(12)}${printable(value)}`]));
 }

@@ -5,6 +5,10 @@ import { type Endpoint, isWildcardAddress, parseEndpoint } from '../config/liste
 import { parseTopicSpec, type TopicSpec } from '../config/topic-spec.ts';
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
 import type { SecurityOptions } from '../local/local-security.ts';
+import type { ClientCommand } from './client/client-command.ts';
+import { isClientCommand } from './client/command-names.ts';
+import { addClientCommand } from './client/commands.ts';
+import type { WaitCommand } from './client/wait.ts';
 import type { StatusCommand, StopCommand } from './control-commands.ts';
 import type { FormatArguments } from './format-command.ts';
 import { configureHelp } from './help-text.ts';
@@ -41,13 +45,6 @@ export interface StartCommand {
   readonly security: SecurityOptions;
 }
 
-export interface WaitCommand {
-  readonly kind: 'wait';
-  readonly host: string;
-  readonly port: number;
-  readonly timeoutMs: number;
-}
-
 /** The arguments of `kafka-storage.sh format`. */
 export interface FormatCommand extends FormatArguments {
   readonly kind: 'format';
@@ -65,6 +62,7 @@ export type CommandLine =
   | StatusCommand
   | StopCommand
   | WaitCommand
+  | ClientCommand
   | FormatCommand
   | MemberCommandLine
   | { readonly kind: 'exit'; readonly code: number };
@@ -104,7 +102,6 @@ interface FormatFlags {
 }
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
-const DEFAULT_ADDRESS: Endpoint = { host: 'localhost', port: 9092 };
 const USAGE_EXIT_CODE = 2;
 /** The exit code of `format` for any error, including a usage error, as in `kafka-storage.sh format`. */
 const FORMAT_EXIT_CODE = 1;
@@ -201,17 +198,12 @@ export function parseCommandLine(
         timeoutMs: flags.timeout * 1000,
       };
     });
-  program
-    .command('wait')
-    .description('wait until a broker accepts requests')
-    .option('--bootstrap <host:port>', "the broker's address (default localhost:9092)", parseAddress)
-    .addOption(
-      new Option('--port <port>', "the broker's port on localhost").argParser(parsePort).conflicts('bootstrap'),
-    )
-    .option('--timeout <seconds>', 'give up after this many seconds', parseSeconds, 60)
-    .action(({ bootstrap, port = DEFAULT_ADDRESS.port, timeout }: SelectionFlags & { timeout: number }) => {
-      command = { kind: 'wait', ...(bootstrap ?? { ...DEFAULT_ADDRESS, port }), timeoutMs: timeout * 1000 };
+  const named = (args[0] === 'help' ? args[1] : args[0]) ?? '';
+  if (isClientCommand(named)) {
+    addClientCommand(program, named, (parsed) => {
+      command = parsed;
     });
+  }
   program.command(MEMBER_COMMAND, { hidden: true }).action(() => {
     command = { kind: 'member' };
   });

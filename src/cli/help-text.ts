@@ -1,7 +1,11 @@
 /** The parts of `--help` that are not generated from the options. */
 import type { Command } from 'commander';
+import { CLIENT_COMMANDS } from './client/command-names.ts';
 
-const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
+/** Each example is a command and a comment, which may be empty. */
+export type Examples = readonly (readonly [string, string])[];
+
+const EXAMPLES: Readonly<Record<string, Examples>> = {
   start: [
     ['ottla', 'localhost:9092, with its data in ./data'],
     ['ottla --ephemeral --topic orders:3', 'in memory, with a topic of 3 partitions'],
@@ -17,10 +21,6 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
   stop: [
     ['ottla stop', 'the broker started in this directory'],
     ['ottla stop --data-dir ../kafka', 'the broker that uses that directory'],
-  ],
-  wait: [
-    ['ottla wait', 'until localhost:9092 accepts requests'],
-    ['ottla wait --bootstrap kafka:29092 --timeout 10', 'another address, for up to 10 seconds'],
   ],
   format: [['ottla format -c server.properties -t MkU3OEVBNTcwNTJENDM2Qk --standalone', '']],
 };
@@ -42,10 +42,19 @@ export function configureHelp(program: Command, start: Command): void {
         program.description(),
         '',
         'Commands:',
-        ...commands.map((command) => `  ${command.name().padEnd(9)}${command.description()}`),
+        ...commands.map((command) => `  ${command.name().padEnd(10)}${command.description()}`),
+        '',
+        'Commands for a running broker:',
+        ...Object.entries(CLIENT_COMMANDS).map(([name, summary]) => `  ${name.padEnd(10)}${summary}`),
         '',
         startHelp.slice(startHelp.indexOf('Options:')).replace('Options:', 'Options of start:'),
-        examplesText([...EXAMPLES['start']!, EXAMPLES['wait']![0]!, EXAMPLES['stop']![0]!]),
+        examplesText([
+          ...EXAMPLES['start']!,
+          ['ottla wait', 'until localhost:9092 accepts requests'],
+          ['ottla produce greetings hello', 'write a record'],
+          ['ottla consume greetings --from-beginning', 'read it'],
+          EXAMPLES['stop']![0]!,
+        ]),
         '',
         "'ottla <command> --help' lists the options of a command, and 'ottla --version' prints the version.",
         '',
@@ -54,7 +63,7 @@ export function configureHelp(program: Command, start: Command): void {
   });
 }
 
-function examplesText(examples: readonly (readonly [string, string])[]): string {
+export function examplesText(examples: Examples): string {
   const width = Math.max(...examples.map(([command]) => command.length));
   const lines = examples.map(
     ([command, note]) => `  $ ${note === '' ? command : `${command.padEnd(width)}  # ${note}`}`,

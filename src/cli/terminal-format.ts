@@ -48,7 +48,7 @@ function valueText(value: unknown): string {
   return typeof value === 'string' && BARE_VALUE.test(value) ? value : printable(JSON.stringify(value));
 }
 
-function localTime(date: Date): string {
+export function localTime(date: Date): string {
   const clock = [date.getHours(), date.getMinutes(), date.getSeconds()].map((part) => String(part).padStart(2, '0'));
   return `${clock.join(':')}.${String(date.getMilliseconds()).padStart(3, '0')}`;
 }

@@ -2,15 +2,24 @@
 import { statSync } from 'node:fs';
 import { closestName } from '../base/closest-name.ts';
 import { printable } from '../base/printable.ts';
+import { CLIENT_COMMANDS, isClientCommand } from './client/command-names.ts';
+import { clientFlagAdvice } from './client/flag-hints.ts';
 import { shellWord } from './invocation.ts';
 
-export const COMMAND_NAMES = ['start', 'status', 'stop', 'wait', 'format', 'help'];
+const BROKER_COMMANDS = ['start', 'status', 'stop', 'format'];
+export const COMMAND_NAMES = [...BROKER_COMMANDS, ...Object.keys(CLIENT_COMMANDS), 'help'];
 
 /** What other tools call these commands. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ...['run', 'up', 'serve', 'server', 'broker'].map((word) => [word, 'ottla start'] as const),
   ...['down', 'kill', 'shutdown', 'quit'].map((word) => [word, 'ottla stop'] as const),
   ...['ps', 'ls', 'list', 'info'].map((word) => [word, 'ottla status'] as const),
+  ['send', 'ottla produce'],
+  ['producer', 'ottla produce'],
+  ['read', 'ottla consume'],
+  ['tail', 'ottla consume'],
+  ['lag', 'ottla groups'],
+  ['consumer-groups', 'ottla groups'],
   ['restart', 'ottla stop && ottla start'],
   ['cluster', 'ottla --brokers 3'],
   ['version', 'ottla --version'],
@@ -67,6 +76,7 @@ function intentionOf(word: string, flags: readonly Flag[]): string | null {
     ...COMMAND_NAMES.map((command) => [command, `ottla ${command}`] as const),
     ...SYNONYMS,
     ...flags.map((flag) => [flag.name, `ottla --${flag.name}${flag.takesValue ? ' <value>' : ''}`] as const),
+    ['topic', 'ottla topics   or   ottla --topic <value>'],
   ]);
   return meanings.get(closestName(word, meanings.keys()) ?? '') ?? null;
 }
@@ -78,14 +88,14 @@ const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
   ['--ssl', '--tls'],
   ...['-u', '--sasl', '--users', '--username', '--password'].map((flag) => [flag, '--user name:password'] as const),
   ...['-b', '--bootstrap-server', '--bootstrap-servers'].map(
-    (flag) => [flag, '--bootstrap (with wait, status or stop)'] as const,
+    (flag) => [flag, '--bootstrap (with a command such as topics, wait or stop)'] as const,
   ),
   ...['-c', '--config'].map((flag) => [flag, 'ottla start FILE'] as const),
   ...['--data', '--dir', '--log-dir', '--log-dirs'].map((flag) => [flag, '--data-dir'] as const),
   ...['--memory', '--in-memory'].map((flag) => [flag, '--ephemeral'] as const),
   ...['--verbose', '--debug'].map((flag) => [flag, '--log-level debug'] as const),
   ...['-d', '--detach', '-daemon', '--daemon'].map((flag) => [flag, 'ottla > ottla.log 2>&1 &'] as const),
-  ...COMMAND_NAMES.map((name) => [`--${name}`, `ottla ${name}`] as const),
+  ...[...BROKER_COMMANDS, 'wait', 'help'].map((name) => [`--${name}`, `ottla ${name}`] as const),
 ]);
 
 /** Adds advice to an error message of the option parser, and makes it safe for a terminal. */
@@ -96,8 +106,8 @@ export function withAdvice(message: string, args: readonly string[]): string {
     .replace(/^(error: option '--override [^']*' argument) '.*' (is invalid)/s, '$1 $2');
   const [first = '', ...rest] = withoutValue.trimEnd().split('\n');
   const unknownFlag = /^error: unknown option '([^'=]*)/.exec(first)?.[1];
-  let meant = FOREIGN_FLAGS.get(unknownFlag ?? '');
   const [command = '', operand] = args;
+  let meant = isClientCommand(command) ? clientFlagAdvice(command, unknownFlag) : FOREIGN_FLAGS.get(unknownFlag ?? '');
   if (first.startsWith('error: too many arguments') && operand !== undefined && !operand.startsWith('-')) {
     const flag = /^\d+$/.test(operand) ? '--port' : /:\d+$/.test(operand) ? '--bootstrap' : '--data-dir';
     const takesFlag = ['status', 'stop'].includes(command) || (command === 'wait' && flag !== '--data-dir');

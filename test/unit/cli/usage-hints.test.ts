@@ -1,6 +1,7 @@
 // The help text, the choice between a command and a file, and what is said about a mistyped command line.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { CLIENT_COMMANDS } from '../../../src/cli/client/command-names.ts';
 import { type CommandLine, parseCommandLine } from '../../../src/cli/command-line.ts';
 import { invocation } from '../../../src/cli/invocation.ts';
 import { temporaryFolder } from '../../support/processes.ts';
@@ -47,7 +48,8 @@ test.each(['--help', 'help', 'start --help', 'stop --help', '--port 1 --help'])(
 );
 
 test('every example of the help is accepted', () => {
-  const help = ['', 'status ', 'stop ', 'wait ', 'format '].map((name) => parse(`${name}--help`).output).join('');
+  const names = ['status', 'stop', 'format', ...Object.keys(CLIENT_COMMANDS)];
+  const help = ['help', ...names.map((name) => `${name} --help`)].map((line) => parse(line).output).join('');
   const examples = [...help.matchAll(/^ {2}\$ ottla ?(.*?)(?: {2,}.*)?$/gm)].map(([, line]) => line!);
   expect(examples.length).toBeGreaterThan(10);
   for (const line of examples) expect(parse(line).command.kind, line).not.toBe('exit');
@@ -85,7 +87,21 @@ test.each([
   ['-p 9000', '--port'],
   ['--stop', 'ottla stop'],
   ['--config server.properties', 'ottla start FILE'],
-  ['wait --bootstrap-server localhost:1', '--bootstrap'],
+  ['stop --bootstrap-server localhost:1', '--bootstrap'],
+  ['consmue orders', 'ottla consume'],
+  ['topic list', 'ottla topics'],
+  ['topics descirbe orders', 'ottla topics describe'],
+  ['topics --list', 'ottla topics list'],
+  ['topics create a --partitoins 3', '--partitions'],
+  ['groups describe a --jsno', '--json'],
+  ['groups seek a --to erliest', 'Did you mean "earliest"?'],
+  ['consume a --max-messages 1', 'Did you mean: --max'],
+  ['consume a --print ofset', 'Did you mean "offset"?'],
+  ['consume a --from-beginning --offset 1', 'cannot be used with'],
+  ['events --kind rebalnce', 'Did you mean "rebalance"?'],
+  ['advance 8days', 'Did you mean "8d"?'],
+  ['advance 8', 'needs a unit'],
+  ['wait --lag 0', 'need --group'],
   ['stop 9000', 'ottla stop --port 9000'],
   ['stop --port 1 --data-dir x', 'cannot be used with'],
   ['frobnicate', 'The commands are start, status, stop'],

@@ -1,0 +1,73 @@
+/** What the definitions of all client commands share: the connection flags, subcommands and examples. */
+import { type Command, Option } from 'commander';
+import { closestName } from '../../base/closest-name.ts';
+import type { Endpoint } from '../../config/listeners.ts';
+import { type Examples, examplesText } from '../help-text.ts';
+import type { Context } from './context.ts';
+import { EXIT_CODES_HELP } from './exit-codes.ts';
+import { addresses, wholeNumber } from './flag-values.ts';
+
+export interface ClientCommand {
+  readonly kind: 'client';
+  /** If null, the address comes from the properties file or is the default. */
+  readonly bootstrap: readonly Endpoint[] | null;
+  readonly propertiesFile: string | null;
+  readonly clientId: string;
+  readonly json: boolean;
+  /** Rejects with a TestkitError. */
+  run(context: Context): Promise<void>;
+}
+
+/** A command's action calls this with the work to do once parsing has finished. */
+export type Select = (run: ClientCommand['run']) => void;
+
+export interface ConnectionFlags {
+  bootstrap?: Endpoint[];
+  bootstrapServer?: Endpoint[];
+  port?: number;
+  commandConfig?: string;
+  json?: boolean;
+}
+
+export const DEFAULT_ADDRESS: Endpoint = { host: 'localhost', port: 9092 };
+
+/** The flags belong to the top-level command, so they are accepted both before and after a subcommand. */
+export function addConnectionFlags(command: Command): void {
+  const aliases = ['bootstrap', 'bootstrapServer'];
+  command
+    .option('-b, --bootstrap <host:port>', "the broker's address, or a list (default localhost:9092)", addresses)
+    .addOption(new Option('--bootstrap-server <host:port>').argParser(addresses).conflicts('bootstrap').hideHelp())
+    .addOption(
+      new Option('--port <port>', "the broker's port on localhost")
+        .argParser(wholeNumber(0, 65_535))
+        .conflicts(aliases),
+    )
+    .option('--command-config <file>', "a Java client's properties file, for TLS and SASL");
+  if (!command.options.some((option) => option.long === '--json')) command.option('--json', 'print the result as JSON');
+}
+
+export function bootstrapOf({ bootstrap, bootstrapServer, port }: ConnectionFlags): Endpoint[] | null {
+  return bootstrap ?? bootstrapServer ?? (port === undefined ? null : [{ ...DEFAULT_ADDRESS, port }]);
+}
+
+/** Adds the subcommand that runs if none is named. It reports any other word as a mistyped subcommand. */
+export function defaultSubcommand(parent: Command, name: string): Command {
+  return parent
+    .command(name, { isDefault: true })
+    .allowExcessArguments()
+    .hook('preAction', ({ args: [word] }) => {
+      if (word === undefined) return;
+      const usage = `ottla ${parent.name()}`;
+      if (parent.args[0] === name) parent.error(`error: '${usage} ${name}' takes no arguments.`);
+      const names = parent.commands.map((command) => command.name());
+      const meant = closestName(word, names);
+      const advice = meant === null ? `The commands are ${names.join(', ')}.` : `Did you mean: ${usage} ${meant}`;
+      parent.error(`error: '${usage}' has no command '${word}'. ${advice}`);
+    });
+}
+
+/** The examples of a command also appear in the help of its subcommands. */
+export function addExamples(command: Command, examples: Examples, note?: string): void {
+  const paragraphs = [examplesText(examples), ...(note === undefined ? [] : [note]), EXIT_CODES_HELP];
+  command.addHelpText('afterAll', `\n${paragraphs.join('\n\n')}`);
+}

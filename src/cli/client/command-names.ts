@@ -1,0 +1,19 @@
+/** The commands that act as a client of a running broker, with their summaries for `--help`. */
+export const CLIENT_COMMANDS = {
+  wait: 'wait until a broker accepts requests, or for a group or topic',
+  topics: 'list, create, describe or delete topics',
+  produce: 'write records from the arguments or standard input',
+  consume: 'print the records of a topic',
+  groups: 'list, describe, seek or delete groups, and show their lag',
+  events: 'show what happened in the broker, and why',
+  fault: 'make requests fail, wait or disconnect on purpose',
+  advance: 'age the data, so that retention and timeouts apply now',
+  snapshot: 'save the topics, records and offsets for reset',
+  reset: 'return to a snapshot or to the state at startup',
+} as const;
+
+export type ClientCommandName = keyof typeof CLIENT_COMMANDS;
+
+export function isClientCommand(word: string): word is ClientCommandName {
+  return Object.hasOwn(CLIENT_COMMANDS, word);
+}

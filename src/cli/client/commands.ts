@@ -1,0 +1,63 @@
+/** The table of client commands. Only the one that the user typed is defined, so the others do not slow startup. */
+import type { Command } from 'commander';
+import { defineAdvance } from './advance.ts';
+import {
+  addConnectionFlags,
+  bootstrapOf,
+  type ClientCommand,
+  type ConnectionFlags,
+  type Select,
+} from './client-command.ts';
+import { CLIENT_COMMANDS, type ClientCommandName } from './command-names.ts';
+import { defineConsume } from './consume.ts';
+import { defineEvents } from './events.ts';
+import { defineFault } from './fault.ts';
+import { defineGroups } from './groups.ts';
+import { defineProduce } from './produce.ts';
+import { defineReset } from './reset.ts';
+import { defineSnapshot } from './snapshot.ts';
+import { defineTopics } from './topics.ts';
+import { defineWait, type WaitCommand } from './wait.ts';
+
+export function addClientCommand(
+  program: Command,
+  name: ClientCommandName,
+  onParsed: (command: ClientCommand | WaitCommand) => void,
+): void {
+  // Without this, the program would take `-v` for itself wherever it appears, even as the value of a flag.
+  program.enablePositionalOptions(name !== 'wait');
+  const command: Command = program
+    .command(name)
+    .description(CLIENT_COMMANDS[name])
+    .enablePositionalOptions(false)
+    .configureHelp({
+      showGlobalOptions: true,
+      visibleGlobalOptions: (each) => (each === command ? [] : sharedOptions()),
+    });
+  const sharedOptions = () => command.options.filter(({ hidden }) => !hidden);
+  const select: Select = (run) => {
+    const flags = command.opts<ConnectionFlags>();
+    onParsed({
+      kind: 'client',
+      bootstrap: bootstrapOf(flags),
+      propertiesFile: flags.commandConfig ?? null,
+      clientId: `ottla-${name}`,
+      json: flags.json ?? false,
+      run,
+    });
+  };
+  const definitions: Record<ClientCommandName, (command: Command, select: Select) => void> = {
+    wait: () => defineWait(command, select, onParsed),
+    topics: defineTopics,
+    produce: defineProduce,
+    consume: defineConsume,
+    groups: defineGroups,
+    fault: defineFault,
+    advance: defineAdvance,
+    snapshot: defineSnapshot,
+    reset: defineReset,
+    events: defineEvents,
+  };
+  definitions[name](command, select);
+  addConnectionFlags(command);
+}

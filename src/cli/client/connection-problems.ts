@@ -1,0 +1,137 @@
+/**
+ * Finds out why a client cannot reach a cluster. A broker closes the connection without a word if the client lacks TLS
+ * or a login, so the cause is found with further requests, none of which contains a secret.
+ */
+import { systemClock, systemTimer } from '../../base/system.ts';
+import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
+import type { SecurityFailure } from '../../net/secured-sockets.ts';
+import { waitUntilServing } from '../../net/wait-until-serving.ts';
+import { TestkitError } from '../../testkit/api/errors.ts';
+import { errorName } from '../../wire/errors.ts';
+import type { NodeClient, NodeUnavailableError } from '../../wire/node-client.ts';
+import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
+import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
+import { invocation } from '../invocation.ts';
+import type { ClientProperties } from './client-properties.ts';
+
+export interface Probes {
+  readonly properties: ClientProperties;
+  /** Returns a connection with the TLS and SASL settings of the properties file. */
+  configured(address: Endpoint): NodeClient;
+  plaintext(address: Endpoint): NodeClient;
+}
+
+export interface FailedAddress {
+  readonly address: Endpoint;
+  readonly error: NodeUnavailableError;
+  readonly security: SecurityFailure | null;
+}
+
+/** Explains why no bootstrap address responded. Returns null if the failure seems to be temporary. */
+export async function bootstrapProblem(
+  probes: Probes,
+  failures: readonly FailedAddress[],
+): Promise<TestkitError | null> {
+  const failure = failures.find(({ security }) => security !== null) ?? failures.find(({ error }) => !error.isRefused);
+  if (failure === undefined) {
+    const addresses = failures.map(({ address }) => formatEndpoint(address)).join(', ');
+    const advice = `Start a broker with "${invocation()}", or give its address with --bootstrap.`;
+    return unreachable(`Nothing is listening at ${addresses}. ${advice}`);
+  }
+  const { address, security } = failure;
+  const { path, tls, sasl } = probes.properties;
+  const broker = `The broker at ${formatEndpoint(address)}`;
+  if (security?.layer === 'sasl') {
+    const advice = `Check security.protocol, sasl.mechanism and sasl.jaas.config in ${path}.`;
+    return new TestkitError('OTTLA_NOT_AUTHENTICATED', `${broker} refused the login. ${reasonOf(failure)}. ${advice}`);
+  }
+  const noResponse = unreachable(
+    `No Kafka broker responds at ${formatEndpoint(address)}: ${reasonOf(failure)}. Check the address in --bootstrap.`,
+  );
+  if (/no connection within|ENOTFOUND|EAI_AGAIN|UNREACH/.test(failure.error.message)) return noResponse;
+  if (security === null && (await succeeds(probes.configured(address).versions()))) {
+    const mechanisms = sasl === null ? await saslMechanismsOf(probes.configured(address)) : null;
+    if (mechanisms === null) return null;
+    const advice = settingsAdvice(path, tls === null ? 'SASL_PLAINTEXT' : 'SASL_SSL');
+    return new TestkitError(
+      'OTTLA_NOT_AUTHENTICATED',
+      `${broker} requires a login (${mechanisms.join(', ')}). ${advice}`,
+    );
+  }
+  if (tls === null) {
+    const options = { ...address, triesTlsFirst: true, timeoutMs: 0, clock: systemClock, timer: systemTimer };
+    if (!(await succeeds(waitUntilServing(options)))) return noResponse;
+    return unreachable(`${broker} requires TLS. ${settingsAdvice(path, sasl === null ? 'SSL' : 'SASL_SSL')}`);
+  }
+  if (await succeeds(probes.plaintext(address).versions())) {
+    return unreachable(
+      `${broker} does not use TLS. ${settingsAdvice(path, sasl === null ? 'PLAINTEXT' : 'SASL_PLAINTEXT')}`,
+    );
+  }
+  if (security === null) return noResponse;
+  const isClientRejected = /alert/i.test(security.reason);
+  return new TestkitError(
+    isClientRejected ? 'OTTLA_NOT_AUTHENTICATED' : 'OTTLA_UNREACHABLE',
+    `Cannot connect to ${formatEndpoint(address)}. ${reasonOf(failure)}. ` +
+      (isClientRejected
+        ? `Check that ssl.keystore.* in ${path} has a client certificate that the broker trusts.`
+        : `Check that ssl.truststore.* in ${path} has the broker's CA, and that its certificate names this host.`),
+  );
+}
+
+/**
+ * Reports a cluster that responds at `responding` but at none of its advertised addresses. Returns null if any of them
+ * can be reached, because the failure then means only that one broker is down.
+ */
+export async function advertisedProblem(
+  probes: Probes,
+  responding: Endpoint,
+  failure: FailedAddress,
+): Promise<TestkitError | null> {
+  const failed = formatEndpoint(failure.address);
+  if (failed === formatEndpoint(responding)) return null;
+  const metadata = await probes
+    .configured(responding)
+    .send({ request: metadataRequest, response: metadataResponse }, { body: { topics: [] } })
+    .catch(() => null);
+  if (metadata === null) return null;
+  const hasTimedOut = failure.error.message.includes('no connection within');
+  const candidates = metadata.body.brokers.filter((broker) => !hasTimedOut || formatEndpoint(broker) !== failed);
+  if (await succeeds(Promise.any(candidates.map((broker) => probes.configured(broker).versions())))) return null;
+  return unreachable(
+    `The broker at ${formatEndpoint(responding)} tells clients to connect to ${failed}, which cannot be reached: ` +
+      `${reasonOf(failure)}. Correct advertised.listeners on the broker, or start Ottla with --advertise ` +
+      `${formatEndpoint(responding)}.`,
+  );
+}
+
+/** Returns the mechanisms of a SASL listener, which lists them when it rejects one. Returns null for other listeners. */
+async function saslMechanismsOf(connection: NodeClient): Promise<readonly string[] | null> {
+  const response = await connection
+    .send({ request: saslHandshakeRequest, response: saslHandshakeResponse }, { body: { mechanism: 'NONE' } })
+    .catch(() => null);
+  return response !== null && errorName(response.body.errorCode) === 'UNSUPPORTED_SASL_MECHANISM'
+    ? response.body.mechanisms
+    : null;
+}
+
+function settingsAdvice(path: string | null, protocol: string): string {
+  if (path !== null) return `Set security.protocol=${protocol} in ${path}.`;
+  return 'Pass a client properties file with --command-config. With --tls or --user, Ottla writes one and prints its path at startup.';
+}
+
+function reasonOf({ error, security }: FailedAddress): string {
+  if (error.isRefused) return 'the connection was refused';
+  return (security?.reason ?? error.message.replace(/^no response from \S+ /, '')).replace(/\.$/, '');
+}
+
+function unreachable(message: string): TestkitError {
+  return new TestkitError('OTTLA_UNREACHABLE', message);
+}
+
+function succeeds(promise: Promise<unknown>): Promise<boolean> {
+  return promise.then(
+    () => true,
+    () => false,
+  );
+}

@@ -1,0 +1,23 @@
+/** What a client command works with while it runs. */
+import type { Readable } from 'node:stream';
+import type { Endpoint } from '../../config/listeners.ts';
+import type { adminOperations } from '../../testkit/admin/operations.ts';
+import type { Backend, Input, Output as Result } from '../../testkit/api/operations.ts';
+import type { ClientSession } from '../../testkit/session.ts';
+import type { ClientProperties } from './client-properties.ts';
+import type { Output } from './output.ts';
+
+export type KafkaOperation = keyof typeof adminOperations;
+
+export interface Context {
+  readonly bootstrap: readonly Endpoint[];
+  readonly properties: ClientProperties;
+  readonly session: ClientSession;
+  /** Runs an operation in this process over the Kafka protocol, so it also works against Apache Kafka. */
+  kafka<Name extends KafkaOperation>(name: Name, input: Input<Name>): Promise<Result<Name>>;
+  /** Runs an operation in the broker, through Ottla's HTTP API. */
+  readonly http: Backend;
+  readonly output: Output;
+  /** Standard input is opened only by the command that reads it. */
+  input(): Readable & { readonly isTTY?: boolean };
+}

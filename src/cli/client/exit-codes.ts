@@ -1,0 +1,25 @@
+/** The exit codes of the client commands, which let a script tell the kinds of failure apart. */
+import type { OttlaErrorCode } from '../../base/ottla-error.ts';
+
+export const EXIT_CODES_HELP =
+  'Exit codes: 0 success, 1 failed, 2 invalid usage or input, 3 not found, 4 timed out, 5 unreachable, 6 denied.';
+
+export function exitCodeOf(code: OttlaErrorCode): number {
+  switch (code) {
+    case 'OTTLA_INVALID_ARGUMENT':
+    case 'OTTLA_INVALID_CONFIG':
+      return 2;
+    case 'OTTLA_NOT_FOUND':
+      return 3;
+    case 'OTTLA_TIMEOUT':
+      return 4;
+    case 'OTTLA_UNREACHABLE':
+    case 'OTTLA_NOT_RUNNING':
+      return 5;
+    case 'OTTLA_NOT_AUTHENTICATED':
+    case 'OTTLA_NOT_AUTHORIZED':
+      return 6;
+    default:
+      return 1;
+  }
+}

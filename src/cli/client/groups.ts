@@ -1,0 +1,137 @@
+/** `ottla groups` */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { TestkitError } from '../../testkit/api/errors.ts';
+import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions } from '../../testkit/api/groups.ts';
+import { quoted, suggestion } from '../../testkit/checked-input.ts';
+import { table } from '../banner.ts';
+import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
+import type { Context } from './context.ts';
+import { given, INT32_MAX, timeMs, wholeNumber } from './flag-values.ts';
+import type { Output } from './output.ts';
+
+interface SeekFlags {
+  to?: SeekOptions['to'];
+  toTime?: number;
+  topic?: string;
+  partition?: number;
+}
+
+/** The number of groups that `list` describes at the same time. */
+const DESCRIBED_AT_ONCE = 16;
+
+export function defineGroups(groups: Command, select: Select): void {
+  defaultSubcommand(groups, 'list')
+    .description('list the groups with their lag (the default)')
+    .action(() => select(list));
+  groups
+    .command('describe <group>')
+    .description("show a group's members, and its lag in each partition")
+    .action((group: string) =>
+      select(async ({ kafka, output }) => {
+        const details = await kafka('describeGroup', { group });
+        await output.result(details, description(details, output));
+      }),
+    );
+  groups
+    .command('seek <group>')
+    .description('change the committed offsets of a group that has no members')
+    .option('--to <position>', 'earliest, latest or an offset', position)
+    .addOption(
+      new Option('--to-time <time>', 'the first record at or after a time, such as 2026-01-31T12:00Z, or 10m ago')
+        .argParser(timeMs)
+        .conflicts('to'),
+    )
+    .option('--topic <topic>', 'only this topic (default: all with a committed offset)')
+    .option('--partition <number>', 'only this partition', wholeNumber(0, INT32_MAX))
+    .action((group: string, { to, toTime, topic, partition }: SeekFlags) => {
+      const target = toTime === undefined ? to : { timestamp: toTime };
+      if (target === undefined) return groups.error('error: say where to seek, with --to or --to-time.');
+      select(async ({ kafka, output }) => {
+        const partitions = await kafka('seekGroup', { group, to: target, ...given({ topic, partition }) });
+        await output.result(partitions, partitionLines(partitions, output));
+      });
+    });
+  groups
+    .command('delete <group>')
+    .description('delete a group that has no members, with its offsets')
+    .action((group: string) =>
+      select(async ({ kafka, output }) => {
+        await kafka('deleteGroup', { group });
+        await output.done({ group, deleted: true }, `Deleted group ${quoted(group)}.`);
+      }),
+    );
+  groups
+    .command('expire <group> <member-id>')
+    .description("remove a member as if its session had timed out (needs Ottla's HTTP API)")
+    .action((group: string, memberId: string) =>
+      select(async ({ http, output }) => {
+        await http('expireMember', { group, memberId });
+        await output.done({ group, memberId, expired: true }, `Expired member ${quoted(memberId)}.`);
+      }),
+    );
+  addExamples(groups, [
+    ['ottla groups', ''],
+    ['ottla groups describe billing', ''],
+    ['ottla groups seek billing --to earliest', 'read everything again'],
+    ['ottla groups seek billing --to-time 10m --topic orders', 'read the last 10 minutes again'],
+  ]);
+}
+
+function position(text: string): SeekOptions['to'] {
+  if (text === 'earliest' || text === 'latest') return text;
+  if (/^\d+$/.test(text)) return { offset: wholeNumber(0)(text) };
+  const advice = suggestion(text, ['earliest', 'latest']);
+  throw new InvalidArgumentError(
+    `It must be earliest, latest or an offset.${advice.includes('Did you') ? advice : ''}`,
+  );
+}
+
+async function list({ kafka, output }: Context): Promise<void> {
+  // A group that was deleted meanwhile, or that this user may list but not describe, is shown without its numbers.
+  const withLag = async (group: GroupSummary) => {
+    const details = await kafka('describeGroup', { group: group.id }).catch((error: unknown) => {
+      if (error instanceof TestkitError && error.kafkaError !== null) return null;
+      throw error;
+    });
+    return { ...group, memberCount: details?.members.length ?? null, lag: details?.lag ?? null };
+  };
+  const summaries = await kafka('listGroups', {});
+  const groups = [];
+  for (let start = 0; start < summaries.length; start += DESCRIBED_AT_ONCE) {
+    groups.push(...(await Promise.all(summaries.slice(start, start + DESCRIBED_AT_ONCE).map(withLag))));
+  }
+  const rows = groups.map(({ id, type, state, memberCount, lag }) => [id, type, state, memberCount, lag]);
+  const columns = ['GROUP', 'TYPE', 'STATE', 'MEMBERS', 'LAG'];
+  await output.result(groups, output.table({ columns, rows }, 'There are no groups.'));
+}
+
+/** A pipe gets only the partitions, so that all its lines have the same columns. */
+function description({ id, type, state, lag, members, partitions }: GroupDetails, output: Output): string[] {
+  if (!output.isTerminal) return partitionLines(partitions, output);
+  const rows = members.map(({ memberId, clientId, host, assignment }) => [
+    memberId,
+    clientId,
+    host,
+    assignment.map((each) => `${each.topic}:${each.partitions.join(',')}`).join(' '),
+  ]);
+  return [
+    ...table(Object.entries({ group: id, type, state, lag: String(lag) }), ''),
+    '',
+    ...output.table({ columns: ['MEMBER', 'CLIENT', 'HOST', 'ASSIGNMENT'], rows }, 'The group has no members.'),
+    '',
+    ...partitionLines(partitions, output),
+  ];
+}
+
+function partitionLines(partitions: readonly GroupPartition[], output: Output): string[] {
+  const columns = ['TOPIC', 'PARTITION', 'COMMITTED', 'END', 'LAG', 'MEMBER'];
+  const rows = partitions.map((each) => [
+    each.topic,
+    each.partition,
+    each.committedOffset,
+    each.endOffset,
+    each.lag,
+    each.memberId,
+  ]);
+  return output.table({ columns, rows }, 'The group has no partitions.');
+}

@@ -1,0 +1,45 @@
+/** Calls Ottla's HTTP API with the CA, the client certificate and the login of a client properties file. */
+import { systemTimer } from '../../base/system.ts';
+import type { Endpoint } from '../../config/listeners.ts';
+import { TestkitError } from '../../testkit/api/errors.ts';
+import type { Backend } from '../../testkit/api/operations.ts';
+import { ApiClient } from '../../testkit/remote/api-client.ts';
+import { remoteBackend } from '../../testkit/remote/remote-backend.ts';
+import type { ClientSession } from '../../testkit/session.ts';
+import type { ClientProperties } from './client-properties.ts';
+
+export interface HttpBackendOptions {
+  readonly bootstrap: readonly Endpoint[];
+  readonly properties: ClientProperties;
+  readonly session: ClientSession;
+}
+
+export function httpBackend({ bootstrap, properties: { tls, sasl }, session }: HttpBackendOptions): Backend {
+  const [username, password] = ['username', 'password'].map((name) => sasl?.module.options.get(name));
+  const backend = remoteBackend(
+    new ApiClient({
+      addresses: bootstrap,
+      tls: tls ?? undefined,
+      login: username === undefined || password === undefined ? undefined : { username, password },
+      timer: systemTimer,
+      hints: {
+        tls: '--command-config with a file that sets security.protocol to SSL or SASL_SSL',
+        ca: "--command-config with a file whose ssl.truststore.* has the broker's CA",
+        certificate: '--command-config with a file whose ssl.keystore.* has a certificate that the broker trusts',
+        login: '--command-config with a file whose sasl.jaas.config has a PLAIN or SCRAM user',
+      },
+    }),
+  );
+  return async (name, input) => {
+    try {
+      return await backend(name, input, session.signal);
+    } catch (error) {
+      if (!(error instanceof TestkitError)) throw error;
+      if (error.code !== 'OTTLA_UNREACHABLE' && error.code !== 'OTTLA_NOT_AUTHENTICATED') throw error;
+      // HTTP shares the Kafka port and its settings. If those are wrong, a Kafka request aborts the session with the
+      // same explanation that the other commands give.
+      if (!error.message.includes('may have been applied')) await session.client.metadata([]).catch(() => null);
+      throw session.signal.aborted ? session.signal.reason : error;
+    }
+  };
+}

@@ -1,0 +1,94 @@
+/**
+ * Everything that a client command prints passes through this class. Records, names and error messages come from other
+ * programs, so their control characters are escaped on a terminal. A pipe gets the exact bytes.
+ */
+import { isUtf8 } from 'node:buffer';
+import type { Writable } from 'node:stream';
+import { printable } from '../../base/printable.ts';
+import { TestkitError } from '../../testkit/api/errors.ts';
+import { alignedLines, type Table, tabSeparatedLines } from './table.ts';
+
+export type OutputStream = Writable & { readonly isTTY?: boolean };
+
+/** The reader of standard output has gone, as in `ottla consume orders | head`. This is not a failure. */
+export class OutputClosedError extends Error {
+  override name = 'OutputClosedError';
+}
+
+export class Output {
+  readonly isJson: boolean;
+  readonly isTerminal: boolean;
+  readonly #stdout: OutputStream;
+  readonly #stderr: OutputStream;
+
+  constructor({ stdout, stderr, isJson }: { stdout: OutputStream; stderr: OutputStream; isJson: boolean }) {
+    this.isJson = isJson;
+    this.isTerminal = stdout.isTTY === true;
+    this.#stdout = stdout;
+    this.#stderr = stderr;
+    // A failed write is reported to its callback. Without a listener it would also be an uncaught exception.
+    for (const stream of [stdout, stderr]) stream.on('error', () => undefined);
+  }
+
+  /** Writes the data unchanged, and resolves when the reader has accepted it. A slow reader therefore slows the caller. */
+  write(data: string | Buffer): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#stdout.write(data, (error?: NodeJS.ErrnoException | null) => {
+        if (!error) resolve();
+        else if (error.code === 'EPIPE' || error.code === 'ECONNRESET') reject(new OutputClosedError());
+        else reject(new TestkitError('OTTLA_REQUEST_FAILED', `Cannot write to standard output: ${error.message}`));
+      });
+    });
+  }
+
+  async lines(lines: readonly string[]): Promise<void> {
+    if (lines.length > 0) await this.write(`${(this.isTerminal ? lines.map(printable) : lines).join('\n')}\n`);
+  }
+
+  /** Writes lines of JSON. Escaping does not change their meaning, so it also applies in a pipe. */
+  jsonLines(lines: readonly string[]): Promise<void> {
+    return this.lines(lines.map(printable));
+  }
+
+  /** Prints `value` with `--json`, and otherwise the lines. */
+  result(value: unknown, lines: readonly string[]): Promise<void> {
+    return this.isJson ? this.jsonLines([JSON.stringify(value)]) : this.lines(lines);
+  }
+
+  /** Reports a change. A pipe gets nothing without `--json`, because the exit code says the same. */
+  done(value: unknown, sentence: string): Promise<void> {
+    return this.result(value, this.isTerminal ? [sentence] : []);
+  }
+
+  /** Formats a table for this output. If it has no rows, a terminal gets the sentence `whenEmpty` instead. */
+  table(table: Table, whenEmpty: string): string[] {
+    if (!this.isTerminal) return tabSeparatedLines(table);
+    return table.rows.length === 0 ? [whenEmpty] : alignedLines(table);
+  }
+
+  /** Prints advice for a person, if standard error is a terminal. */
+  hint(sentence: string): void {
+    if (this.#stderr.isTTY === true) this.#stderr.write(`${printable(sentence)}\n`);
+  }
+
+  warn(message: string): void {
+    this.#stderr.write(`ottla: warning: ${printable(message)}\n`);
+  }
+
+  error({ code, message, kafkaError }: TestkitError): void {
+    const line = this.isJson ? JSON.stringify({ error: { code, message, kafkaError } }) : `ottla: ${message}`;
+    this.#stderr.write(`${printable(line)}\n`);
+  }
+}
+
+/** Shows a key or value on one line of a terminal. Data that is not UTF-8 is shown byte by byte. */
+export function terminalText(bytes: Buffer): string {
+  if (isUtf8(bytes)) return printable(bytes.toString().replaceAll('\n', '\\n').replaceAll('\t', '\\t'));
+  return bytes
+    .toString('latin1')
+    .replace(/[^ -~]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
+}
+
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}

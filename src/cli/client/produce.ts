@@ -1,0 +1,152 @@
+/** `ottla produce` */
+import { PassThrough, pipeline } from 'node:stream';
+import { type Command, Option } from 'commander';
+import { errorMessage } from '../../base/error-text.ts';
+import { TestkitError } from '../../testkit/api/errors.ts';
+import { quoted } from '../../testkit/checked-input.ts';
+import type { EncodedRecord } from '../../testkit/records/encoded-record.ts';
+import { Producer } from '../../testkit/records/producer.ts';
+import { addExamples, type Select } from './client-command.ts';
+import type { Context } from './context.ts';
+import { collectPair, INT32_MAX, keySeparator, separator, timeMs, wholeNumber } from './flag-values.ts';
+import { counted, OutputClosedError } from './output.ts';
+import { type InputFlags, type RecordParser, recordParser } from './record-input.ts';
+import { splitInput, textLines } from './split-input.ts';
+
+interface ProduceFlags extends InputFlags {
+  delimiter?: string;
+}
+
+/** This much input is read while a request is in flight, and becomes the next request. */
+const READ_AHEAD_BYTES = 256 * 1024;
+
+export function defineProduce(produce: Command, select: Select): void {
+  const textOnly = (option: Option) => option.conflicts('json');
+  produce
+    .argument('<topic>')
+    .argument('[values...]', 'one record each (default: one record for each line of standard input)')
+    .option('-k, --key <key>', 'the key of every record')
+    .addOption(
+      textOnly(new Option('--key-separator <text>', 'split each record into key and value at this text'))
+        .argParser(keySeparator)
+        .conflicts('key'),
+    )
+    .option('-H, --header <name=value>', 'add a header to every record; repeatable', collectPair)
+    .option(
+      '-p, --partition <number>',
+      "the partition (default: the Java client's choice for the key, or 0)",
+      wholeNumber(0, INT32_MAX),
+    )
+    .option('--timestamp <time>', 'the time of every record, such as 2026-01-31T12:00Z, or 10m ago', timeMs)
+    .addOption(
+      textOnly(new Option('--tombstone', 'write a null value for --key, or for each key in the input')).conflicts(
+        'keySeparator',
+      ),
+    )
+    .addOption(textOnly(new Option('--null <text>', 'write null for a key or value that equals this text')))
+    .addOption(
+      textOnly(
+        new Option('--delimiter <text>', "split the input at this text, such as '\\0'; with '', do not split it"),
+      ).argParser(separator),
+    )
+    .option('--json', 'read records as JSON Lines, and print their positions as JSON Lines')
+    .option('--repartition', 'with --json, ignore the partitions in the input')
+    .action((topic: string, values: string[], flags: ProduceFlags) => {
+      const isOneTombstone = flags.tombstone === true && flags.key !== undefined;
+      if (isOneTombstone && values.length > 0)
+        produce.error('error: a tombstone has no value. Give either --key or a list of keys.');
+      select((context) => writeAll(context, { topic, values: isOneTombstone ? [''] : values, flags }));
+    });
+  addExamples(
+    produce,
+    [
+      ['ottla produce greetings hello', ''],
+      [`ottla produce orders '{"total":12}' --key a --header source=test`, ''],
+      ['ottla produce prices --key apples --tombstone', ''],
+      ['ottla produce prices --key-separator : < prices.txt', ''],
+      ['ottla produce orders --json < orders.jsonl', ''],
+    ],
+    'With --json, each line is a record such as {"key":"a","value":{"total":12},"headers":{"source":"test"}}.',
+  );
+}
+
+async function writeAll(
+  context: Context,
+  { topic, values, flags }: { topic: string; values: readonly string[]; flags: ProduceFlags },
+): Promise<void> {
+  const { session, output } = context;
+  const producer = new Producer(session);
+  // This reports a wrong address or topic before the command waits for input.
+  await producer.check([{ topic, records: [] }]);
+  const parse = recordParser(flags);
+  const unit = values.length > 0 ? 'value' : flags.delimiter === undefined ? 'line' : 'record';
+  const input = values.length > 0 ? [values.map((value) => Buffer.from(value))] : readInput(context, flags);
+  let [read, written] = [0, 0];
+  try {
+    for await (const pieces of input) {
+      const { records, names, failure } = parseAll(pieces, parse, (index) => `${unit} ${read + index + 1}`);
+      read += pieces.length;
+      const positions =
+        records.length === 0 ? [] : await producer.send({ topic, records, nameOf: (index) => names[index]! });
+      written += positions.length;
+      // The rest of the input is written even if nobody reads the positions.
+      if (output.isJson)
+        await output.jsonLines(positions.map((each) => JSON.stringify(each))).catch(ignoreClosedOutput);
+      if (failure !== null) throw failure;
+    }
+  } catch (error) {
+    throw error instanceof TestkitError ? withProgress(error, written, flags) : error;
+  }
+  if (!output.isJson) await output.done(null, `Wrote ${counted(written, 'record')} to ${quoted(topic)}.`);
+}
+
+async function* readInput({ input, output }: Context, { delimiter }: ProduceFlags): AsyncGenerator<Buffer[]> {
+  const stdin = input();
+  if (stdin.isTTY === true) output.hint('Type one record per line. Press Ctrl-D to finish.');
+  // A failure of standard input destroys the buffer, whose iterator then throws it.
+  const buffered = pipeline(stdin, new PassThrough({ readableHighWaterMark: READ_AHEAD_BYTES }), () => undefined);
+  try {
+    yield* delimiter === undefined ? textLines(buffered) : splitInput(buffered, Buffer.from(delimiter));
+  } catch (cause) {
+    if (cause instanceof TestkitError) throw cause;
+    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot read standard input: ${errorMessage(cause)}.`, { cause });
+  }
+}
+
+/** Stops at the first bad piece, so that the records before it are written wherever the chunks of the input end. */
+function parseAll(pieces: readonly Buffer[], parse: RecordParser, nameOf: (index: number) => string) {
+  const records: EncodedRecord[] = [];
+  const names: string[] = [];
+  try {
+    for (const [index, piece] of pieces.entries()) {
+      const name = nameOf(index);
+      const record = parse(piece, name);
+      if (record === null) continue;
+      records.push(record);
+      names.push(name);
+    }
+    return { records, names, failure: null };
+  } catch (failure) {
+    return { records, names, failure };
+  }
+}
+
+function ignoreClosedOutput(error: unknown): void {
+  if (!(error instanceof OutputClosedError)) throw error;
+}
+
+function withProgress(error: TestkitError, written: number, { json, partition }: ProduceFlags): TestkitError {
+  const { code, kafkaError } = error;
+  const sentences = [error.message];
+  if (
+    json === true &&
+    partition === undefined &&
+    code === 'OTTLA_INVALID_ARGUMENT' &&
+    kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION'
+  ) {
+    sentences.push('Use --repartition to choose partitions by key.');
+  }
+  if (written > 0)
+    sentences.push(`Before this, ${counted(written, 'record')} ${written === 1 ? 'was' : 'were'} written.`);
+  return new TestkitError(code, sentences.join(' '), kafkaError === null ? {} : { kafkaError });
+}

@@ -1,0 +1,68 @@
+/** Turns one argument or line of `ottla produce` into a record. */
+import { isUtf8 } from 'node:buffer';
+import { TestkitError } from '../../testkit/api/errors.ts';
+import { quoted } from '../../testkit/checked-input.ts';
+import type { EncodedRecord } from '../../testkit/records/encoded-record.ts';
+import { newRecordFromJson } from '../../testkit/records/record-json.ts';
+import { given } from './flag-values.ts';
+
+export interface InputFlags {
+  key?: string;
+  keySeparator?: string;
+  header?: [string, string][];
+  partition?: number;
+  timestamp?: number;
+  tombstone?: boolean;
+  null?: string;
+  json?: boolean;
+  repartition?: boolean;
+}
+
+/** Returns null for a line that holds no record. Throws a TestkitError that begins with `name`, such as "line 3". */
+export type RecordParser = (piece: Buffer, name: string) => EncodedRecord | null;
+
+export function recordParser(flags: InputFlags): RecordParser {
+  const headers = (flags.header ?? []).map(([name, value]) => [name, Buffer.from(value)] as const);
+  const overrides = given({ key: bytesOf(flags.key), partition: flags.partition, timestamp: flags.timestamp });
+  if (flags.json !== true) {
+    const parse = textParser(flags);
+    return (piece, name) => ({ ...parse(piece, name), headers, ...overrides });
+  }
+  return (piece, name) => {
+    const record = jsonRecord(piece, name, flags.repartition === true);
+    return record && { ...record, headers: [...record.headers, ...headers], ...overrides };
+  };
+}
+
+function textParser(flags: InputFlags): (piece: Buffer, name: string) => Pick<EncodedRecord, 'key' | 'value'> {
+  const [separator, nullMarker] = [bytesOf(flags.keySeparator), bytesOf(flags.null)];
+  const orNull = (bytes: Buffer) => (nullMarker?.equals(bytes) === true ? null : bytes);
+  return (piece, name) => {
+    if (flags.tombstone === true) return { key: piece, value: null };
+    if (separator === undefined) return { key: null, value: orNull(piece) };
+    const end = piece.indexOf(separator);
+    if (end < 0) throw invalid(name, `there is no key separator ${quoted(separator.toString())}.`);
+    return { key: orNull(piece.subarray(0, end)), value: orNull(piece.subarray(end + separator.length)) };
+  };
+}
+
+function jsonRecord(piece: Buffer, name: string, repartition: boolean): EncodedRecord | null {
+  if (!isUtf8(piece)) throw invalid(name, 'this is not UTF-8 text. Put binary data in "valueBase64".');
+  const text = piece.toString();
+  if (text.trim() === '') return null;
+  const { partition, ...record } = newRecordFromJson(text, name);
+  if (repartition) return record;
+  // The parser ignores the partition of a record that was read from a topic. A copy needs it to keep the order.
+  const wanted: unknown = partition ?? (text.includes('"offset"') ? JSON.parse(text).partition : undefined);
+  return typeof wanted === 'number' && Number.isInteger(wanted) && wanted >= 0
+    ? { ...record, partition: wanted }
+    : record;
+}
+
+function bytesOf(text: string | undefined): Buffer | undefined {
+  return text === undefined ? undefined : Buffer.from(text);
+}
+
+function invalid(name: string, problem: string): TestkitError {
+  return new TestkitError('OTTLA_INVALID_ARGUMENT', `${name}: ${problem}`);
+}

@@ -1,0 +1,72 @@
+/** Formats the records that `ottla consume` prints. */
+import type { RecordData } from '../../testkit/api/records.ts';
+import { recordToJson } from '../../testkit/records/record-json.ts';
+import { type Output, terminalText } from './output.ts';
+
+export const FIELDS = ['partition', 'offset', 'timestamp', 'headers', 'key', 'value'] as const;
+export type Field = (typeof FIELDS)[number];
+
+export interface OutputFlags {
+  print?: Field[];
+  keySeparator?: string;
+  delimiter?: string;
+  null?: string;
+}
+
+/** A string is this program's or the user's own text. A Buffer is a record's data, which a terminal must not act on. */
+type Part = string | Buffer;
+
+export function recordFormatter(
+  flags: OutputFlags,
+  { isJson, isTerminal }: Output,
+): (records: readonly RecordData[]) => string | Buffer {
+  if (isJson) return (records) => records.map((record) => `${recordToJson(record)}\n`).join('');
+  const { keySeparator, delimiter = '\n', null: nullText = 'null' } = flags;
+  const fields: readonly Field[] = flags.print ?? (keySeparator === undefined ? ['value'] : ['key', 'value']);
+  const endings = fields.map((field, index) =>
+    index === fields.length - 1 ? delimiter : field === 'key' ? (keySeparator ?? '\t') : '\t',
+  );
+  return (records) => {
+    const parts: Part[] = [];
+    for (const record of records) {
+      for (const [index, field] of fields.entries()) {
+        for (const part of partsOf(record, field)) parts.push(part ?? nullText);
+        parts.push(endings[index]!);
+      }
+    }
+    return isTerminal
+      ? parts.map((part) => (typeof part === 'string' ? part : terminalText(part))).join('')
+      : joined(parts);
+  };
+}
+
+function partsOf(record: RecordData, field: Field): (Part | null)[] {
+  switch (field) {
+    case 'partition':
+    case 'offset':
+      return [String(record[field])];
+    case 'timestamp': {
+      const date = new Date(record.timestamp);
+      const isTime = record.timestamp >= 0 && !Number.isNaN(date.getTime());
+      return [isTime ? date.toISOString() : String(record.exactTimestamp ?? record.timestamp)];
+    }
+    case 'headers':
+      return record.rawHeaders.flatMap(([name, value], index) => [
+        index === 0 ? '' : ',',
+        Buffer.from(name),
+        '=',
+        value,
+      ]);
+    case 'key':
+    case 'value':
+      return [record[field]];
+  }
+}
+
+function joined(parts: readonly Part[]): Buffer {
+  const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0));
+  let position = 0;
+  for (const part of parts)
+    position += typeof part === 'string' ? bytes.write(part, position) : part.copy(bytes, position);
+  return bytes;
+}

@@ -1,0 +1,25 @@
+/** `ottla reset` */
+import type { Command } from 'commander';
+import { addExamples, type Select } from './client-command.ts';
+import { given } from './flag-values.ts';
+
+export function defineReset(reset: Command, select: Select): void {
+  reset
+    .argument('[snapshot]', 'an ID that "ottla snapshot" printed (default: the state at startup)')
+    .option('--delete-topics', 'delete the topics that were created since, instead of emptying them')
+    .action((snapshot: string | undefined, { deleteTopics }: { deleteTopics?: boolean }) =>
+      select(async ({ http, output }) => {
+        await http('reset', given({ snapshot, deleteTopics }));
+        const target = snapshot === undefined ? 'the state at startup' : `snapshot ${snapshot}`;
+        await output.done({ reset: true, snapshot: snapshot ?? null }, `Reset to ${target}.`);
+      }),
+    );
+  addExamples(
+    reset,
+    [
+      ['ottla reset', 'to the topics and seeds given at startup'],
+      ['ottla reset "$seeded"', 'to the result of seeded=$(ottla snapshot)'],
+    ],
+    'This deletes records, so the broker must be ephemeral or have ottla.reset.enable=true. Clients stay connected.',
+  );
+}

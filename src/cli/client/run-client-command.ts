@@ -1,0 +1,69 @@
+/** Connects a client command to the cluster and the standard streams, and turns its outcome into an exit code. */
+import { setMaxListeners } from 'node:events';
+import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
+import type { Endpoint } from '../../config/listeners.ts';
+import { adminOperations } from '../../testkit/admin/operations.ts';
+import { TestkitError } from '../../testkit/api/errors.ts';
+import { checkedInput } from '../../testkit/checked-input.ts';
+import { ClusterClient } from '../../testkit/client/cluster-client.ts';
+import { type ClientCommand, DEFAULT_ADDRESS } from './client-command.ts';
+import { type ClientProperties, loadClientProperties } from './client-properties.ts';
+import type { Context } from './context.ts';
+import { exitCodeOf } from './exit-codes.ts';
+import { addresses } from './flag-values.ts';
+import { httpBackend } from './http-backend.ts';
+import { Output, OutputClosedError, type OutputStream } from './output.ts';
+import { SocketBrokers } from './socket-brokers.ts';
+
+export interface StandardStreams {
+  readonly stdin: ReturnType<Context['input']>;
+  readonly stdout: OutputStream;
+  readonly stderr: OutputStream;
+}
+
+/** Returns the exit code. */
+export async function runClientCommand(command: ClientCommand, streams: StandardStreams): Promise<number> {
+  const output = new Output({ stdout: streams.stdout, stderr: streams.stderr, isJson: command.json });
+  const ended = new AbortController();
+  setMaxListeners(0, ended.signal);
+  let brokers: SocketBrokers | null = null;
+  try {
+    const properties = await loadClientProperties(command.propertiesFile);
+    const bootstrap = command.bootstrap ?? bootstrapIn(properties);
+    brokers = new SocketBrokers({
+      bootstrap,
+      properties,
+      clientId: command.clientId,
+      onFatal: (error) => ended.abort(error),
+    });
+    const waits = { clock: systemClock, timer: systemTimer, signal: ended.signal };
+    const session = { ...waits, random: systemRandom, client: new ClusterClient({ ...waits, brokers }) };
+    await command.run({
+      bootstrap,
+      properties,
+      session,
+      kafka: async (name, input) =>
+        adminOperations[name].run(session, checkedInput(name, adminOperations[name], input)),
+      http: httpBackend({ bootstrap, properties, session }),
+      output,
+      input: () => streams.stdin,
+    });
+    return 0;
+  } catch (error) {
+    if (error instanceof OutputClosedError) return 0;
+    if (!(error instanceof TestkitError)) throw error;
+    output.error(error);
+    return exitCodeOf(error.code);
+  } finally {
+    ended.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The command has ended.'));
+    brokers?.close();
+  }
+}
+
+function bootstrapIn({ bootstrapServers, path }: ClientProperties): readonly Endpoint[] {
+  try {
+    return bootstrapServers === null ? [DEFAULT_ADDRESS] : addresses(bootstrapServers);
+  } catch {
+    throw new TestkitError('OTTLA_INVALID_CONFIG', `bootstrap.servers in ${path} must be a list of host:port.`);
+  }
+}

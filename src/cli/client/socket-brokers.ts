@@ -1,0 +1,125 @@
+/**
+ * Reaches the brokers of a cluster through sockets. The Kafka client retries a lost connection for many seconds, which
+ * is right while a broker restarts. It is wrong if the settings can never work, so the first failures are diagnosed.
+ */
+import { silentLogger } from '../../base/logger.ts';
+import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
+import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
+import { nodeClients } from '../../net/node-clients.ts';
+import { type NodeSocketFactory, openNodeSocket } from '../../net/node-socket.ts';
+import { type SecurityFailure, securedSockets } from '../../net/secured-sockets.ts';
+import type { TestkitError } from '../../testkit/api/errors.ts';
+import type { BrokerAddress, Brokers, Sender } from '../../testkit/client/cluster-client.ts';
+import { type NodeClient, NodeUnavailableError } from '../../wire/node-client.ts';
+import type { ClientProperties } from './client-properties.ts';
+import { advertisedProblem, bootstrapProblem, type FailedAddress, type Probes } from './connection-problems.ts';
+
+export interface SocketBrokersOptions {
+  readonly bootstrap: readonly Endpoint[];
+  readonly properties: ClientProperties;
+  readonly clientId: string;
+  /** Called with a failure that retries cannot fix. */
+  readonly onFatal: (error: TestkitError) => void;
+}
+
+const CONNECT_TIMEOUT_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 30_000;
+
+export class SocketBrokers implements Brokers {
+  readonly #options: SocketBrokersOptions;
+  readonly #probes: Probes;
+  readonly #connections = new Map<string, NodeClient>();
+  readonly #securityFailures = new Map<string, SecurityFailure>();
+  readonly #bootstrapFailures = new Map<string, FailedAddress>();
+  /** The address that responded last. Until there is one, a failure means that the settings are wrong. */
+  #responding: Endpoint | null = null;
+  #advertisedCheck: Promise<TestkitError | null> | null = null;
+  #isClosed = false;
+
+  constructor(options: SocketBrokersOptions) {
+    this.#options = options;
+    const { clientId, properties } = options;
+    const { tls, sasl } = properties;
+    const secured = securedSockets({
+      openSocket: openNodeSocket,
+      tls: tls === null ? null : () => tls,
+      login: sasl?.login ?? null,
+      clientId,
+      clock: systemClock,
+      onFailure: (failure) => this.#securityFailures.set(formatEndpoint(failure.address), failure),
+    });
+    this.#probes = {
+      properties,
+      configured: (address) => this.#connection(formatEndpoint(address), address, secured),
+      plaintext: (address) => this.#connection(`plaintext ${formatEndpoint(address)}`, address, openNodeSocket),
+    };
+  }
+
+  /** The address that responded last comes first, so that a broker that is down does not delay every request. */
+  bootstrap(): readonly Sender[] {
+    const { bootstrap } = this.#options;
+    const addresses = this.#responding === null ? bootstrap : [...new Set([this.#responding, ...bootstrap])];
+    return addresses.map((address) => this.#sender(address, (error) => this.#bootstrapFailed(address, error)));
+  }
+
+  at(address: BrokerAddress): Sender {
+    return this.#sender(address, (error) => {
+      this.#advertisedCheck ??= advertisedProblem(this.#probes, this.#responding!, this.#failure(address, error));
+      return this.#advertisedCheck;
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const connection of this.#connections.values()) connection.close();
+  }
+
+  #sender(address: Endpoint, diagnose: (error: NodeUnavailableError) => Promise<TestkitError | null>): Sender {
+    return {
+      send: async (exchange, options) => {
+        try {
+          const connection = this.#probes.configured(address);
+          const response = await connection.send(exchange, { timeoutMs: REQUEST_TIMEOUT_MS, ...options });
+          this.#responding = address;
+          return response;
+        } catch (error) {
+          const problem = error instanceof NodeUnavailableError && !this.#isClosed ? await diagnose(error) : null;
+          if (problem !== null) this.#options.onFatal(problem);
+          throw problem ?? error;
+        }
+      },
+    };
+  }
+
+  async #bootstrapFailed(address: Endpoint, error: NodeUnavailableError): Promise<TestkitError | null> {
+    if (this.#responding !== null) return null;
+    this.#bootstrapFailures.set(formatEndpoint(address), this.#failure(address, error));
+    if (!this.#options.bootstrap.every((each) => this.#bootstrapFailures.has(formatEndpoint(each)))) return null;
+    const failures = [...this.#bootstrapFailures.values()];
+    this.#bootstrapFailures.clear();
+    return bootstrapProblem(this.#probes, failures);
+  }
+
+  #failure(address: Endpoint, error: NodeUnavailableError): FailedAddress {
+    return { address, error, security: this.#securityFailures.get(formatEndpoint(address)) ?? null };
+  }
+
+  #connection(key: string, address: Endpoint, openSocket: NodeSocketFactory): NodeClient {
+    let connection = this.#connections.get(key);
+    if (connection === undefined) {
+      connection = nodeClients(
+        { openSocket, clock: systemClock, timer: systemTimer, random: systemRandom, logger: silentLogger },
+        {
+          clientId: this.#options.clientId,
+          requestTimeoutMs: CONNECT_TIMEOUT_MS,
+          reconnectBackoffMs: 20,
+          reconnectBackoffMaxMs: 500,
+          requestsInFlightMax: 5,
+        },
+      )(address);
+      this.#connections.set(key, connection);
+      if (this.#isClosed) connection.close();
+    }
+    return connection;
+  }
+}

@@ -1,0 +1,53 @@
+/** Splits a stream of bytes at a delimiter, while holding only one chunk and one unfinished piece in memory. */
+import { TestkitError } from '../../testkit/api/errors.ts';
+
+/** This is more than the 100 MiB that a broker accepts in a request by default. */
+const PIECE_BYTES_MAX = 128 * 1024 * 1024;
+const CARRIAGE_RETURN = 0x0d;
+
+/**
+ * Yields the pieces that each chunk completes, so a line is available as soon as it is typed. The last piece needs no
+ * delimiter. With an empty delimiter, the whole input is one piece.
+ */
+export async function* splitInput(
+  input: AsyncIterable<Buffer> | Iterable<Buffer>,
+  delimiter: Buffer,
+  pieceBytesMax = PIECE_BYTES_MAX,
+): AsyncGenerator<Buffer[]> {
+  let parts: Buffer[] = [];
+  let partBytes = 0;
+  /** The end of the previous chunk, where a delimiter of several bytes may begin. */
+  let tail: Buffer = Buffer.alloc(0);
+  const find = (chunk: Buffer, start: number): number =>
+    delimiter.length === 0 ? -1 : chunk.indexOf(delimiter, start);
+  for await (const received of input) {
+    const chunk = tail.length === 0 ? received : Buffer.concat([tail, received]);
+    const pieces: Buffer[] = [];
+    let start = 0;
+    for (let end = find(chunk, start); end >= 0; end = find(chunk, start)) {
+      const last = chunk.subarray(start, end);
+      pieces.push(parts.length === 0 ? last : Buffer.concat([...parts, last]));
+      [parts, partBytes, start] = [[], 0, end + delimiter.length];
+    }
+    const tailStart = Math.max(start, chunk.length - Math.max(0, delimiter.length - 1));
+    if (tailStart > start) parts.push(chunk.subarray(start, tailStart));
+    partBytes += tailStart - start;
+    tail = chunk.subarray(tailStart);
+    if (pieces.length > 0) yield pieces;
+    if (partBytes > pieceBytesMax) {
+      const message = `The input has a record of more than ${pieceBytesMax} bytes. Check its line endings and --delimiter.`;
+      throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
+    }
+  }
+  if (partBytes + tail.length > 0) yield [Buffer.concat([...parts, tail])];
+}
+
+/** Yields the lines of a text file as editors save it, without a byte order mark or the CR of a CRLF. */
+export async function* textLines(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
+  let isFirst = true;
+  for await (const lines of splitInput(input, Buffer.from('\n'))) {
+    if (isFirst && lines[0]!.toString('utf8', 0, 3) === '\ufeff') lines[0] = lines[0]!.subarray(3);
+    isFirst = false;
+    yield lines.map((line) => (line[line.length - 1] === CARRIAGE_RETURN ? line.subarray(0, -1) : line));
+  }
+}

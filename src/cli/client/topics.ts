@@ -1,0 +1,101 @@
+/** `ottla topics` */
+import type { Command } from 'commander';
+import { TestkitError } from '../../testkit/api/errors.ts';
+import type { TopicDetails } from '../../testkit/api/topics.ts';
+import { quoted } from '../../testkit/checked-input.ts';
+import { table } from '../banner.ts';
+import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
+import type { Context } from './context.ts';
+import { collectPair, given, INT32_MAX, wholeNumber } from './flag-values.ts';
+import { counted, type Output } from './output.ts';
+
+interface CreateFlags {
+  partitions?: number;
+  replicas?: number;
+  config?: [string, string][];
+  ifNotExists?: boolean;
+}
+
+export function defineTopics(topics: Command, select: Select): void {
+  defaultSubcommand(topics, 'list')
+    .description('list the topics (the default)')
+    .option('--internal', "include Kafka's internal topics")
+    .action(({ internal = false }) => select((context) => list(context, internal)));
+  topics
+    .command('create <topic>')
+    .description('create a topic, and wait until its partitions have leaders')
+    .option('--partitions <count>', "the number of partitions (default: the broker's)", wholeNumber(1, INT32_MAX))
+    .option('--replicas <count>', "the replication factor (default: the broker's)", wholeNumber(1, 32_767))
+    .option('--config <name=value>', 'set a topic setting; repeatable', collectPair)
+    .option('--if-not-exists', 'succeed if the topic exists already')
+    .action((name: string, flags: CreateFlags) => select((context) => create(context, name, flags)));
+  topics
+    .command('describe <topic>')
+    .description("show a topic's partitions, offsets and settings")
+    .action((topic: string) =>
+      select(async ({ kafka, output }) => {
+        const details = await kafka('describeTopic', { topic });
+        await output.result(details, description(details, output));
+      }),
+    );
+  topics
+    .command('delete <topic>')
+    .description('delete a topic and its records')
+    .option('--if-exists', 'succeed if there is no such topic')
+    .action((topic: string, { ifExists = false }) => select((context) => remove(context, topic, ifExists)));
+  addExamples(topics, [
+    ['ottla topics', ''],
+    ['ottla topics create orders --partitions 3', ''],
+    ['ottla topics create prices --config cleanup.policy=compact', ''],
+    ['ottla topics describe orders --json', ''],
+  ]);
+}
+
+async function list({ kafka, output }: Context, internal: boolean): Promise<void> {
+  const topics = await kafka('listTopics', { internal });
+  const rows = topics.map(({ name, partitionCount, replicas }) => [name, partitionCount, replicas]);
+  const columns = ['TOPIC', 'PARTITIONS', 'REPLICAS'];
+  await output.result(topics, output.table({ columns, rows }, 'There are no topics.'));
+}
+
+async function create({ kafka, output }: Context, name: string, flags: CreateFlags): Promise<void> {
+  const { partitions, replicas, config = [], ifNotExists } = flags;
+  const input = { name, configs: Object.fromEntries(config), ...given({ partitions, replicas }) };
+  const created = await kafka('createTopic', input).catch((error: unknown) => {
+    if (ifNotExists === true && error instanceof TestkitError && error.code === 'OTTLA_ALREADY_EXISTS') return null;
+    throw error;
+  });
+  if (created === null) {
+    return output.done(await kafka('describeTopic', { topic: name }), `Topic ${quoted(name)} exists already.`);
+  }
+  await output.done(created, `Created topic ${quoted(name)} with ${counted(created.partitionCount, 'partition')}.`);
+}
+
+async function remove({ kafka, output }: Context, topic: string, ifExists: boolean): Promise<void> {
+  try {
+    await kafka('deleteTopic', { topic });
+  } catch (error) {
+    if (!ifExists || !(error instanceof TestkitError) || error.code !== 'OTTLA_NOT_FOUND') throw error;
+    return output.done({ topic, deleted: false }, `There is no topic ${quoted(topic)}.`);
+  }
+  await output.done({ topic, deleted: true }, `Deleted topic ${quoted(topic)}.`);
+}
+
+/** A pipe gets only the partitions, so that all its lines have the same columns. */
+function description({ name, id, partitions, configs }: TopicDetails, output: Output): string[] {
+  const columns = ['PARTITION', 'LEADER', 'REPLICAS', 'ISR', 'START', 'END'];
+  const rows = partitions.map((each) => [
+    each.partition,
+    each.leader,
+    each.replicas.join(','),
+    each.isr.join(','),
+    each.startOffset,
+    each.endOffset,
+  ]);
+  const lines = output.table({ columns, rows }, 'The topic has no partitions.');
+  if (!output.isTerminal) return lines;
+  const settings = Object.entries(configs).map(
+    ([key, value], index) => [index === 0 ? 'settings' : '', `${key}=${value}`] as const,
+  );
+  return [...table([['topic', name], ['id', id], ...settings], ''), '', ...lines];
+}

@@ -1,0 +1,108 @@
+/** `ottla wait` */
+import { type Command, Option } from 'commander';
+import { errorMessage } from '../../base/error-text.ts';
+import { systemClock, systemTimer } from '../../base/system.ts';
+import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
+import { waitUntilServing } from '../../net/wait-until-serving.ts';
+import { TestkitError } from '../../testkit/api/errors.ts';
+import type { WaitCondition } from '../../testkit/api/groups.ts';
+import { WAIT_MAX_MS } from '../../testkit/client/waiting.ts';
+import { addExamples, bootstrapOf, type ConnectionFlags, DEFAULT_ADDRESS, type Select } from './client-command.ts';
+import type { Context } from './context.ts';
+import { given, timeoutMs, wholeNumber } from './flag-values.ts';
+
+/** Waits only until one address responds, which needs no TLS settings or login. */
+export interface WaitCommand {
+  readonly kind: 'wait';
+  readonly host: string;
+  readonly port: number;
+  readonly timeoutMs: number;
+}
+
+interface WaitFlags extends ConnectionFlags {
+  group?: string;
+  lag?: number;
+  members?: number;
+  topic?: string;
+  timeout: number;
+}
+
+export function defineWait(wait: Command, select: Select, selectPlainWait: (command: WaitCommand) => void): void {
+  wait
+    .option('--group <group>', 'until this group is stable, or meets --lag or --members')
+    .option('--lag <records>', "until the group's lag is at most this", wholeNumber(0))
+    .option('--members <count>', 'until the group is stable with this many members', wholeNumber(0))
+    .addOption(new Option('--topic <topic>', 'until every partition of this topic has a leader').conflicts('group'))
+    .addOption(
+      new Option('--timeout <seconds>', 'give up after this many seconds').argParser(timeoutMs).default(60_000, '60'),
+    )
+    .action((flags: WaitFlags) => {
+      const condition = conditionOf(flags, wait);
+      const [address = DEFAULT_ADDRESS, ...others] = bootstrapOf(flags) ?? [];
+      if (condition === null && others.length === 0 && flags.json !== true && flags.commandConfig === undefined) {
+        selectPlainWait({ kind: 'wait', ...address, timeoutMs: flags.timeout });
+      } else select((context) => waitFor(context, condition, flags.timeout));
+    });
+  addExamples(
+    wait,
+    [
+      ['ottla wait', 'until localhost:9092 accepts requests'],
+      ['ottla wait --bootstrap kafka:29092 --timeout 10', 'another address, for up to 10 seconds'],
+      ['ottla wait --group billing --lag 0', 'until the group has committed everything'],
+      ['ottla wait --group billing --members 2', 'until two consumers have their partitions'],
+      ['ottla wait --topic orders', 'until the topic exists and has leaders'],
+    ],
+    'With only one address and --timeout, the exit code is 1 if no broker responds.',
+  );
+}
+
+function conditionOf({ group, lag, members, topic }: WaitFlags, wait: Command): WaitCondition | null {
+  const hasTarget = lag !== undefined || members !== undefined;
+  if (group === undefined && hasTarget) wait.error('error: --lag and --members need --group.');
+  if (group !== undefined) return { group, ...given({ lag, members }) };
+  return topic === undefined ? null : { topic, leaders: true };
+}
+
+async function waitFor(context: Context, condition: WaitCondition | null, limitMs: number): Promise<void> {
+  const deadlineMs = systemClock.monotonicMs() + limitMs;
+  await waitForAny(context, deadlineMs);
+  // Without a condition, one request checks the TLS and SASL settings.
+  if (condition === null) await context.session.client.metadata([]);
+  else await waitUntilMet(context, condition, deadlineMs);
+  await context.output.result({ ready: true, ...condition }, []);
+}
+
+/** The broker may still be starting, so a refused connection is not yet a failure. */
+async function waitForAny({ bootstrap, properties }: Context, deadlineMs: number): Promise<void> {
+  const probe = (address: Endpoint) =>
+    waitUntilServing({
+      ...address,
+      triesTlsFirst: properties.tls !== null,
+      timeoutMs: 100,
+      clock: systemClock,
+      timer: systemTimer,
+    });
+  for (;;) {
+    try {
+      return await Promise.any(bootstrap.map(probe));
+    } catch (error) {
+      if (systemClock.monotonicMs() < deadlineMs) continue;
+      const [cause] = (error as AggregateError).errors;
+      const reason = errorMessage(cause) || 'the connection was refused';
+      const addresses = bootstrap.map(formatEndpoint).join(', ');
+      throw new TestkitError('OTTLA_UNREACHABLE', `No broker responded at ${addresses} within --timeout: ${reason}.`);
+    }
+  }
+}
+
+/** One call may wait for only a limited time, so a longer timeout takes several. */
+async function waitUntilMet({ kafka }: Context, condition: WaitCondition, deadlineMs: number): Promise<void> {
+  for (;;) {
+    const restMs = Math.max(0, Math.ceil(deadlineMs - systemClock.monotonicMs()));
+    try {
+      return void (await kafka('wait', { ...condition, timeoutMs: Math.min(restMs, WAIT_MAX_MS) }));
+    } catch (error) {
+      if (restMs <= WAIT_MAX_MS || !(error instanceof TestkitError) || error.code !== 'OTTLA_TIMEOUT') throw error;
+    }
+  }
+}
