@@ -252,7 +252,7 @@ function withoutRepeats(partitions: RequestedPartition[]): readonly RequestedPar
 /** Separates the partitions that must be read from those that are unknown or that the client may not read. */
 function splitUnreadable(
   partitions: readonly RequestedPartition[],
-  { apiVersion: version, permissions }: RequestContext,
+  { apiVersion: version, permissions, injectedErrors }: RequestContext,
   reader: Reader,
   metadata: MetadataView,
 ): { readonly interesting: readonly RequestedPartition[]; readonly erroneous: readonly FetchResult[] } {
@@ -279,6 +279,8 @@ function splitUnreadable(
     else if (isUnknownId) error = 'UNKNOWN_TOPIC_ID';
     else if (!topicsByName.get(partition.topic)?.partitions.has(partition.partition))
       error = 'UNKNOWN_TOPIC_OR_PARTITION';
+    else if (injectedErrors !== undefined)
+      error = injectedErrors(partition.topic, partition.partition)?.error ?? 'NONE';
     if (error === 'NONE') {
       interesting?.push(partition);
       continue;
@@ -328,7 +330,13 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
   let last: (typeof responses)[number] | null = null;
   for (const result of selected.results) {
     const { topic, topicId } = result.request;
-    if (result.error === 'OFFSET_OUT_OF_RANGE' && !fromFollower) services.onOffsetOutOfRange?.(result.request, context);
+    if (
+      result.error === 'OFFSET_OUT_OF_RANGE' &&
+      !fromFollower &&
+      !context.injectedErrors?.(topic, result.request.partition)
+    ) {
+      services.onOffsetOutOfRange?.(result.request, context);
+    }
     // Consecutive partitions of a topic share a response entry, as in Kafka. A fetch session rotates the order of its
     // partitions, so one topic may have several entries.
     if (last === null || last.topicId !== topicId || last.topic !== topic) {

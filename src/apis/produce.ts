@@ -26,7 +26,7 @@ import { type AppendEntry, type EntryResult, failedEntry } from '../replication/
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { InputOf } from '../wire/codec.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
-import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
+import { type ErrorName, errorCode, errors, KafkaError } from '../wire/errors.ts';
 import { ATTRIBUTES_POSITION, attributes, isTransactional, MAGIC_POSITION } from '../wire/records/record-batch.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../wire/schema/produce.ts';
 import type { Handler, RequestContext } from './handler.ts';
@@ -121,7 +121,7 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
         const finish = (known: readonly EntryResult[]) => {
           for (let i = 0; i < known.length; i++) {
             const result = known[i]!;
-            if (result.error === 'NONE') continue;
+            if (result.error === 'NONE' || isInjected(entries.known[i]!, result, context)) continue;
             const { transactionalId } = request;
             services.onBatchRejected?.({ ...entries.known[i]!, result, transactionalId }, context);
           }
@@ -168,7 +168,8 @@ function append(
   const { connection } = context;
   const rewinds = rewindsWholeRequest(context.apiVersion);
   const screened = rewinds ? rejectAllIfOneIsTooLarge(verified) : firstBatches.screen(connection, verified);
-  const entries = services.admit === undefined ? screened : rejectUnadmitted(screened, services.admit, rewinds);
+  const admitted = services.admit === undefined ? screened : rejectUnadmitted(screened, services.admit, rewinds);
+  const entries = context.injectedErrors === undefined ? admitted : withInjectedErrors(admitted, firstBatches, context);
   const appendSome = (some: Iterable<AppendEntry>): Appended =>
     services.partitions.append({
       acks: request.acks,
@@ -187,6 +188,25 @@ function append(
     context.usage.charged(slicesInSteps(entries, services.timeBudget, appendSome)),
     services.timeBudget,
   );
+}
+
+/** An injected error is a rejection like any other, so a producer's second batch cannot overtake the failed one. */
+function withInjectedErrors(
+  entries: readonly AppendEntry[],
+  firstBatches: RejectedFirstBatches,
+  { apiVersion, connection, injectedErrors }: RequestContext,
+): AppendEntry[] {
+  return entries.map((entry) => {
+    const rejection = injectedErrors?.(entry.topic, entry.partition);
+    if (rejection === undefined) return entry;
+    const isRetriable = 'retriable' in errors[rejection.error];
+    if (isRetriable && !rewindsWholeRequest(apiVersion)) firstBatches.willBeRetried(connection, entry);
+    return { ...entry, rejection };
+  });
+}
+
+function isInjected({ topic, partition }: AppendEntry, { error }: EntryResult, context: RequestContext): boolean {
+  return context.injectedErrors?.(topic, partition)?.error === error;
 }
 
 function joined(appended: readonly Appended[]): Appended {

@@ -48,6 +48,7 @@ export interface Api {
   readonly apiKey: number;
   /** The name of the API, such as `Produce` or `Fetch`. */
   readonly name: string;
+  readonly request: MessageSchema;
   readonly versions: VersionRange;
   readonly advertised: VersionRange;
   /** The ACLs that the handler declares, for the documentation. */
@@ -346,6 +347,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
   return {
     apiKey,
     name,
+    request,
     versions,
     advertised: handler.advertised ?? versions,
     access: handler.access,

@@ -15,7 +15,8 @@ export type EventKind =
   | 'access-denied'
   | 'client-throttled'
   | 'address-unreachable'
-  | 'internal-topic-unavailable';
+  | 'internal-topic-unavailable'
+  | 'fault-hit';
 
 /** Something that happened in a broker, with its cause. */
 export interface KafkaEvent {

@@ -10,13 +10,18 @@ export interface FaultRule {
   readonly nodeId?: number;
   /** The number of matching requests to let through first. */
   readonly skip?: number;
-  /** The number of requests to affect. Defaults to 1. */
+  /** The number of requests to affect in the whole cluster. Defaults to 1. */
   readonly times?: number | 'always';
   /** With `after`, the request is applied before the effect. Defaults to `before`. */
   readonly when?: 'before' | 'after';
-  /** The name of a Kafka error, such as `NOT_ENOUGH_REPLICAS`. */
+  /**
+   * The name of a Kafka error, such as `NOT_ENOUGH_REPLICAS`. Produce, Fetch, ListOffsets and OffsetCommit fail only for
+   * the matching partitions.
+   */
   readonly error?: string;
+  /** Closes the connection instead of responding. */
   readonly disconnect?: boolean;
+  /** Delays the request, or each write of records if `disk` is `slow`. */
   readonly delayMs?: number;
   /** Holds the request until `release()` is called. */
   readonly hold?: boolean;
@@ -27,20 +32,26 @@ export interface FaultRule {
 export interface FaultStatus {
   readonly id: string;
   readonly rule: FaultRule;
+  /** An `exhausted` fault has had all its hits, and stays in the list until it is removed. */
+  readonly state: 'active' | 'exhausted' | 'removed';
   readonly hits: number;
   /** The number of requests that are being held. */
   readonly held: number;
+  /** The brokers on which the fault is in force. A restarted broker is not among them. */
+  readonly nodeIds: readonly number[];
+  /** Until the first hit, this describes the request that came closest to matching, if there was any request. */
+  readonly nearestMiss: string | null;
 }
 
 /** An installed fault. */
 export interface Fault {
   readonly id: string;
-  /** Waits for the first hit. */
+  /** Waits for the first hit, by default for 4 seconds. After a timeout, the error names the nearest miss. */
   hit(options?: { readonly timeoutMs?: number }): Promise<void>;
-  /** Returns the number of hits so far. */
+  /** Returns the number of hits so far. It also works after the fault has been removed. */
   hits(): Promise<number>;
-  /** Lets the held requests continue. */
+  /** Lets the requests that are held at this moment continue. The fault stays installed. */
   release(): Promise<void>;
-  /** Removes the fault, and lets its held requests continue. */
+  /** Removes the fault, and lets its held and delayed requests continue. */
   remove(): Promise<void>;
 }
