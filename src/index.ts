@@ -27,6 +27,7 @@
  * @module
  */
 /// <reference lib="esnext.disposable" preserve="true" />
+
 import { inspect } from 'node:util';
 import { type LogSink, loggerTo } from './base/logger.ts';
 import { systemTimer } from './base/system.ts';
@@ -41,12 +42,15 @@ import { checkOptions, invalidOption, type OptionType, typeName } from './local/
 import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { LocalCluster } from './local/local-cluster.ts';
 import { LocalSecurity, placeOfNode, type SecurityOptions, securityOptionsProblem } from './local/local-security.ts';
+import { rejectSeeds } from './node/startup-seeds.ts';
 import { Node } from './node.ts';
 import type { AuthorizerFunction } from './security/authorization/authorization-request.ts';
+import type { NewRecord } from './testkit/api/records.ts';
 import type { ConnectOptions, RemoteBroker } from './testkit/api/remote.ts';
 import { Testkit } from './testkit/api/testkit.ts';
 import { localBackend } from './testkit/backend.ts';
 import { connectTo } from './testkit/remote/connect.ts';
+import { type Seed, seedOf } from './testkit/seeds/seed.ts';
 
 export type { LogSink } from './base/logger.ts';
 export { OttlaError, type OttlaErrorCode } from './base/ottla-error.ts';
@@ -80,6 +84,11 @@ export interface BrokerTopic {
   readonly replicas?: number;
   /** Topic-level settings, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly configs?: Settings;
+  /**
+   * Records to write before `Broker.start` resolves, in the form that `produce` takes. They are written only if the topic
+   * has never had a record, so a restart does not repeat them. `reset()` restores them.
+   */
+  readonly records?: readonly NewRecord[];
 }
 
 /** A user who can log in with SASL. It has the same fields as the `sasl` option of kafkajs. */
@@ -187,6 +196,7 @@ const TOPIC_OPTION_TYPES = {
   partitions: 'number',
   replicas: 'number',
   configs: 'object',
+  records: 'object',
 } satisfies Record<keyof BrokerTopic, OptionType>;
 
 /**
@@ -285,6 +295,7 @@ export class Broker extends Testkit implements AsyncDisposable {
       ephemeral,
       format: true,
       topics: topicsOf(options),
+      seeds: seedsOf(options),
       logger,
       ...(ephemeral ? {} : { onDirectoriesLocked: () => security.save(config.metadataLogDir, logger) }),
       ...(options.policies === undefined ? {} : { policies: options.policies }),
@@ -363,6 +374,7 @@ export class Cluster extends Testkit implements AsyncDisposable {
         security: await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] })),
         settings: settingsOf(options),
         topics: topicsOf(options),
+        seeds: seedsOf(options),
         policies,
         authorizer: options.authorizer,
         logger: loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
@@ -514,6 +526,15 @@ function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
     const { name, partitions = -1, replicas = -1, configs } = topic;
     return { name, partitions, replicationFactor: replicas, configs: textOf(configs) };
   });
+}
+
+/** Call this after `topicsOf`, which checks the other fields. */
+function seedsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): Seed[] {
+  try {
+    return topics.flatMap(({ name, records }) => (records === undefined ? [] : [seedOf(name, records)]));
+  } catch (error) {
+    return rejectSeeds(error);
+  }
 }
 
 /** Rejects unknown settings. The CLI only logs a warning, as Kafka does, but an embedded broker often has no log. */

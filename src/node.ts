@@ -10,6 +10,7 @@
  * long time, and kafkajs never recovers from that wait. The ports open just before the controller can advertise this
  * broker to clients. Connections that arrive from then on are accepted, and wait until startup has finished.
  */
+
 import { logPackageFailures } from './base/packages.ts';
 import { KAFKA_RELEASE } from './base/version.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
@@ -24,11 +25,14 @@ import { newControllerDispatch } from './node/controller-apis.ts';
 import { openQuorum, startControllerOnly, startControllerTasks } from './node/controller-role.ts';
 import { NodeContext } from './node/node-context.ts';
 import { httpService } from './node/node-http.ts';
-import { type NodeOptions, startError } from './node/node-options.ts';
+import { type NodeOptions, StartError, startError } from './node/node-options.ts';
 import { NodeStorage } from './node/node-storage.ts';
+import { loadSeedsIn } from './node/startup-seeds.ts';
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts';
 import { TestkitError } from './testkit/api/errors.ts';
 import type { TestkitNode } from './testkit/link/cluster-links.ts';
+import { hasSeedingWork } from './testkit/seeds/load-seeds.ts';
+import { SeedJournal } from './testkit/seeds/seed-journal.ts';
 
 /** How long in-flight requests may take to finish when the node stops. */
 const STOP_GRACE_MS = 1000;
@@ -160,6 +164,7 @@ export class Node {
     const quorum = await this.#openQuorum(logDirectories);
     monitoring.watchNode({ servers: [brokerServer, controllerServer], quorum, logDirectories });
 
+    this.#refuseSeedsInCluster(quorum);
     await context.tls.follow(quorum);
     controllerGate.open(newControllerDispatch(context, quorum), (peer) => quorum.brokerConnections.closed(peer));
     controllerServer.open();
@@ -177,6 +182,7 @@ export class Node {
     const broker = role === null ? null : await role.start(brokerServer, brokerGate);
     this.#broker = broker;
     if (broker === null) await startControllerOnly(context, quorum);
+    else await this.#loadSeeds(broker);
 
     // Wait for the dynamic TLS configs to be applied, so that no client is served with an outdated key store or trust
     // store.
@@ -195,6 +201,26 @@ export class Node {
     // moves to other brokers. If this node is the quorum's only voter, it closes its connections first instead.
     if (!quorum.isSoleVoter) role?.addControlledShutdown();
     this.#logServing(startMs);
+  }
+
+  /** Seeds are loaded before the broker's port opens, so no other broker could replicate them. */
+  #refuseSeedsInCluster(quorum: MetadataQuorum): void {
+    const { config, seeds = [] } = this.#options;
+    if (seeds.length === 0 || (config.isBroker && quorum.isSoleVoter)) return;
+    throw new StartError(
+      'Seeds need a single broker, or a cluster that is started with --brokers. This node is one of several, so load ' +
+        'the records with "ottla produce" after the start.',
+      { code: 'OTTLA_INVALID_OPTION' },
+    );
+  }
+
+  async #loadSeeds(broker: BrokerParts): Promise<void> {
+    const { config, logger } = this.#context;
+    const storage = this.#storage;
+    const journal = this.ephemeral ? null : new SeedJournal(storage.fileSystem, storage.resolve(config.metadataLogDir));
+    const seeding = { seeds: this.#options.seeds ?? [], journal };
+    if (hasSeedingWork(seeding))
+      await loadSeedsIn(broker.testkit.cluster, { ...seeding, logger: logger.child('node') });
   }
 
   #newServer(listeners: NodeConfig['listeners'], gate: DispatchGate, http?: HttpService): SocketServer {

@@ -1,4 +1,5 @@
 // The behaviour of produce and records over sockets. It must be the same on Ottla and on Apache Kafka.
+
 import kafkajs from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
@@ -10,7 +11,8 @@ import { checkedInput } from '../../../../src/testkit/checked-input.ts';
 import { ClusterClient } from '../../../../src/testkit/client/cluster-client.ts';
 import { recordOperations } from '../../../../src/testkit/records/operations.ts';
 import { Reader, streamRecords } from '../../../../src/testkit/records/reader.ts';
-import { NodeUnavailableError } from '../../../../src/wire/node-client.ts';
+import type { ClientSession } from '../../../../src/testkit/session.ts';
+import { type NodeClient, NodeUnavailableError } from '../../../../src/wire/node-client.ts';
 
 export const PATIENT = { timeoutMs: 120_000 };
 export const texts = (records) => records.map(({ value }) => value?.toString() ?? null);
@@ -22,9 +24,9 @@ class SocketTestkit extends Testkit {}
 /** `start` resolves with the port of a new broker that has no topics. */
 export function recordScenarios(start: () => Promise<number>): void {
   let kafka: Testkit;
-  let session;
+  let session: ClientSession;
   let application: kafkajs.Kafka;
-  let socket;
+  let socket: NodeClient;
   let responsesToLose = 0;
 
   beforeAll(async () => {
