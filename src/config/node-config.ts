@@ -100,6 +100,8 @@ export class NodeConfig extends BrokerSettings {
   readonly metricsEndpoint: Endpoint | null;
   /** The names of the listeners that also serve the HTTP API. */
   readonly httpListenerNames: ReadonlySet<string>;
+  /** `ottla.reset.enable` */
+  readonly isResetEnabled: boolean;
   /** The maximum numbers of groups and committed offsets in a metrics scrape. */
   readonly groupMetricsLimits: { readonly groups: number; readonly offsets: number };
   /** `ottla.ephemeral.max.bytes`, or null to derive the limit from the available memory. */
@@ -181,6 +183,7 @@ export class NodeConfig extends BrokerSettings {
     this.metadataLogDir = this.textOrNull('metadata.log.dir') ?? this.logDirs[0]!;
     this.metricsEndpoint = this.#metricsEndpoint();
     this.httpListenerNames = this.#httpListenerNames();
+    this.isResetEnabled = resolve(ottlaConfigs, 'ottla.reset.enable', this.settings).value === true;
     this.groupMetricsLimits = {
       groups: Number(resolve(ottlaConfigs, 'ottla.metrics.max.groups', this.settings).value),
       offsets: Number(resolve(ottlaConfigs, 'ottla.metrics.max.group.offsets', this.settings).value),

@@ -247,7 +247,8 @@ class FetchRead {
     }
 
     const { log } = partition;
-    const { fetchOffset } = fetch;
+    const isBeforeReset = fetch.fetchOffset < partition.resetOffset && fetch.fetchOffset >= 0 && request.replicaId < 0;
+    const fetchOffset = isBeforeReset ? partition.resetOffset : fetch.fetchOffset;
     const preferred = request.preferredReplica?.(partition, fetchOffset) ?? null;
     if (preferred !== null) {
       this.urgent = true;
@@ -255,7 +256,7 @@ class FetchRead {
       this.results.push({ ...result, preferredReadReplica: preferred });
       return null;
     }
-    if (fetch.lastFetchedEpoch !== -1) {
+    if (fetch.lastFetchedEpoch !== -1 && !isBeforeReset) {
       const end = log.endOffsetForEpoch(fetch.lastFetchedEpoch);
       if (end === null || fetchOffset < log.logStartOffset) return this.#fail(fetch, 'OFFSET_OUT_OF_RANGE');
       if (end.leaderEpoch < fetch.lastFetchedEpoch || end.endOffset < fetchOffset) {
@@ -295,11 +296,15 @@ class FetchRead {
     if (read instanceof Promise) {
       this.#hasReadFile = true;
       return read.then((result) => {
+        const isOvertakenByReset =
+          result.kind === 'failed' && request.replicaId < 0 && fetchOffset < partition.resetOffset;
+        if (isOvertakenByReset) return this.#readPartition(fetch) ?? undefined;
         // During the read, this log may have been truncated and refilled from another leader. A follower must not
         // append the new leader's records after the old leader's diverging records, so check the leadership again.
         const error = partition.checkLeadership(fetch.currentLeaderEpoch, request.leaderOnly);
         if (error === 'NONE') this.#add(fetch, partition, offsets, result);
         else this.#fail(fetch, error);
+        return undefined;
       });
     }
     this.#add(fetch, partition, offsets, read);
@@ -328,7 +333,7 @@ class FetchRead {
     let aborted: FetchResult['abortedTransactions'] = null;
     if (isolation === 'transactions-committed') {
       try {
-        aborted = partition.log.abortedTransactions(fetch.fetchOffset, read.nextOffset);
+        aborted = partition.log.abortedTransactions(read.fetchOffset, read.nextOffset);
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
         partition.metrics.fetchFailed();

@@ -132,8 +132,15 @@ interface HostedTopic {
   readonly partitions: Map<number, Partition | 'elsewhere' | 'offline'>;
 }
 
+const DELETED_TOPICS_MAX = 1000;
+
 export class HostedPartitions implements PartitionLookup {
   readonly topicMetrics = new TopicMetricsTable();
+  /**
+   * The largest log end offset of each recently deleted topic. If a topic of that name exists at a reset, its offsets
+   * continue from there, because connected consumers still have their old positions.
+   */
+  readonly deletedEndOffsets = new Map<string, Offset>();
   readonly #options: HostedPartitionsOptions;
   readonly #logger: Logger;
   readonly #topics = new Map<string, HostedTopic>();
@@ -557,9 +564,18 @@ export class HostedPartitions implements PartitionLookup {
     this.topicMetrics.forget(name);
     for (const partition of hosted.partitions.values()) {
       if (!(partition instanceof Partition)) continue;
+      this.#rememberEndOffset(partition);
       this.#deletePartition(partition, 'UNKNOWN_TOPIC_OR_PARTITION');
       yield;
     }
+  }
+
+  #rememberEndOffset({ topic, log }: Partition): void {
+    const offsets = this.deletedEndOffsets;
+    const endOffset = Math.max(log.logEndOffset, offsets.get(topic) ?? 0);
+    offsets.delete(topic);
+    if (endOffset > 0) offsets.set(topic, endOffset);
+    if (offsets.size > DELETED_TOPICS_MAX) offsets.delete(offsets.keys().next().value!);
   }
 
   #deletePartition(partition: Partition, error: ErrorName): void {

@@ -115,6 +115,11 @@ export class Partition {
   readonly topicId: Uuid;
   #log: ReplicaLog;
   readonly metrics: TopicMetrics;
+  /**
+   * The log start offset that the control API's last reset set. A consumer that fetches below it is served from it,
+   * because after OFFSET_OUT_OF_RANGE a consumer with `auto.offset.reset=latest` would skip the records written since.
+   */
+  resetOffset: Offset = 0;
   readonly #brokerId: number;
   readonly #minInsyncReplicas: () => number;
   readonly #lagTimeMaxMs: number;
@@ -490,6 +495,7 @@ export class Partition {
         const { logStartOffset, writtenEndOffset } = this.log;
         this.#highWatermark = Math.max(logStartOffset, Math.min(this.#highWatermark, writtenEndOffset));
         this.#advancedBytes.truncateTo(writtenEndOffset);
+        this.resetOffset = Math.min(this.resetOffset, writtenEndOffset);
       },
       (error: unknown) => {
         this.#truncation = null;

@@ -3,6 +3,7 @@
  * command or as `nowMs`. `requestId` identifies a request whose response may be delayed.
  */
 import type { BrokerEvent } from '../../base/event-log.ts';
+import type { Offset } from '../../base/flavor.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { Decision, Effect } from '../shard.ts';
@@ -100,6 +101,20 @@ export interface ClassicMemberWrittenCommand {
   readonly error: ErrorName | null;
 }
 
+export interface RestoredOffset {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: Offset;
+  readonly metadata: string;
+}
+
+export interface GroupReset {
+  /** The topics that were emptied, with the new log start offset of each partition. */
+  readonly topics: ReadonlyMap<string, { readonly topicId: Uuid; readonly startOffsets: readonly Offset[] }>;
+  /** The offsets to commit, by group id. They belong to `topics`. */
+  readonly offsets: ReadonlyMap<string, readonly RestoredOffset[]>;
+}
+
 export type GroupCommand =
   | ClassicMemberWrittenCommand
   | ConsumerHeartbeatCommand
@@ -116,6 +131,7 @@ export type GroupCommand =
       readonly topics: readonly { readonly name: string; readonly partitions: readonly number[] }[];
     }
   | { readonly kind: 'deleteGroups'; readonly groupIds: readonly string[] }
+  | { readonly kind: 'resetGroups'; readonly groupIds: readonly string[]; readonly reset: GroupReset }
   | {
       readonly kind: 'topicsDeleted';
       /** The groups whose offsets are removed. If this field is absent, the command covers all groups of the shard. */
@@ -199,6 +215,7 @@ export interface GroupResponses {
   fetchOffsets: OffsetFetchResult;
   deleteOffsets: OffsetDeleteResult;
   deleteGroups: readonly DeletedGroup[];
+  resetGroups: null;
   topicsDeleted: null;
   memberExpired: null;
   initialDelayPassed: null;

@@ -21,6 +21,7 @@ import {
   type DeletedGroup,
   type GroupCommand,
   type GroupReply,
+  type GroupReset,
   type GroupResponse,
   type GroupResponses,
   joinGroupFailure,
@@ -406,6 +407,22 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       if (outcome.kind === 'failed' || outcome.value) return outcome.kind === 'done';
       await this.#options.timeBudget.nextIteration();
     }
+  }
+
+  /** Resets the groups of these partitions, and resolves with the first error. Never rejects. */
+  async resetGroups(partitions: readonly number[], reset: GroupReset): Promise<ErrorName> {
+    const restored = new Map(partitions.map((partition) => [partition, [] as string[]]));
+    for (const groupId of reset.offsets.keys()) restored.get(this.partitionFor(groupId))?.push(groupId);
+    let pending: Promise<Outcome<null>>[] = [];
+    for (const partition of partitions) {
+      const known = this.#runtime.read(partition, (shard, committed) => shard.groupIds(committed));
+      if (known.kind === 'failed') return known.error;
+      const all = [...new Set([...known.value, ...restored.get(partition)!])];
+      const submit = (groupIds: readonly string[]) =>
+        this.#submitTo(partition, { kind: 'resetGroups', groupIds, reset });
+      pending = pending.concat(await this.#submitInChunks(partition, all, submit));
+    }
+    return (await Promise.all(pending)).find((outcome) => outcome.kind === 'failed')?.error ?? 'NONE';
   }
 
   #submitInChunks<Result>(

@@ -38,6 +38,7 @@ import { GroupMigration } from './group-migration.ts';
 import type { GroupRecord, OtherGroupRecord } from './group-records.ts';
 import { GroupStore } from './group-store.ts';
 import { GroupOffsets } from './offsets/group-offsets.ts';
+import { resetGroup } from './offsets/group-reset.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
 
@@ -106,6 +107,11 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         return decision.build(this.#groupOffsets.deleteOffsets(command.groupId, command.topics, decision));
       case 'deleteGroups':
         return decision.build(command.groupIds.map((groupId) => this.#deleteGroup(groupId, decision)));
+      case 'resetGroups':
+        for (const groupId of command.groupIds) {
+          resetGroup({ groupId, group: this.#lookup.forWrite(groupId), store: this.#offsets }, command.reset, decision);
+        }
+        return decision.build(null, true);
       case 'topicsDeleted':
         this.#groupOffsets.topicsDeleted(command.topics, decision, command.groupIds);
         return decision.build(null, true);

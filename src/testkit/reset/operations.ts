@@ -1,6 +1,54 @@
+import * as v from 'valibot';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
+import { holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
+import { finishReset } from './finish-reset.ts';
+import { prepareReset, resetCluster } from './reset-cluster.ts';
+import { restoreLogs } from './restore-logs.ts';
+import { dropSnapshot, getSnapshot, putSnapshot, unknownSnapshot, unlessUnreachable } from './snapshot-store.ts';
+import { readStartupConfigs } from './startup-snapshot.ts';
+import { readBroker, takeSnapshot } from './take-snapshot.ts';
 
-export const resetOperations: OperationTable<never> = {};
+const described = (schema: v.GenericSchema, text: string): v.GenericSchema => v.pipe(schema, v.description(text));
 
-export const resetNodeOperations: NodeOperations = [];
+/** A snapshot holds the clients and copies every topic, so it needs the same permission as a reset. */
+export const resetOperations: OperationTable<'snapshot' | 'deleteSnapshot' | 'reset'> = {
+  snapshot: { input: () => v.strictObject({}), clusterAccess: 'ALTER', run: takeSnapshot },
+  deleteSnapshot: {
+    input: () => v.strictObject({ id: described(v.string(), 'The ID of the snapshot.') }),
+    clusterAccess: 'ALTER',
+    async run({ cluster }, { id }) {
+      const drops = cluster
+        .brokerIds()
+        .map((nodeId) => cluster.call(nodeId, dropSnapshot, id).catch(unlessUnreachable));
+      if (!(await Promise.all(drops)).includes(true)) throw unknownSnapshot(id);
+      return null;
+    },
+  },
+  reset: {
+    input: () =>
+      v.strictObject({
+        snapshot: v.optional(described(v.string(), 'The ID of a snapshot. The default is the state at startup.')),
+        deleteTopics: v.optional(
+          described(v.boolean(), 'Deletes the topics that the snapshot does not have, instead of emptying them.'),
+        ),
+      }),
+    clusterAccess: 'ALTER',
+    run: resetCluster,
+  },
+};
+
+export const resetNodeOperations: NodeOperations = [
+  lockBroker,
+  holdClients,
+  renewHold,
+  releaseClients,
+  readBroker,
+  putSnapshot,
+  getSnapshot,
+  dropSnapshot,
+  readStartupConfigs,
+  prepareReset,
+  restoreLogs,
+  finishReset,
+];

@@ -78,6 +78,7 @@ export function* batchPositions(batches: Buffer): Generator<number> {
 }
 
 let contents: WeakMap<Snapshot, StoredSnapshot> | undefined;
+let ids: WeakMap<StoredSnapshot, string> | undefined;
 
 /** Returns the object that `snapshot()` resolves with. It keeps the content alive, even after the broker has stopped. */
 export function snapshotHandle(id: string, stored: StoredSnapshot): Snapshot {
@@ -88,12 +89,19 @@ export function snapshotHandle(id: string, stored: StoredSnapshot): Snapshot {
   const handle = { id, topics: stored.topics.length, records, bytes: sizeOf(stored) };
   contents ??= new WeakMap();
   contents.set(handle, stored);
+  ids ??= new WeakMap();
+  ids.set(stored, id);
   return handle;
 }
 
 /** Returns the content of a snapshot that a broker in this process took, or undefined for any other object. */
 export function contentOf(handle: Snapshot): StoredSnapshot | undefined {
   return contents?.get(handle);
+}
+
+/** Returns the ID under which a broker in this process took the snapshot. */
+export function idOf(stored: StoredSnapshot): string | undefined {
+  return ids?.get(stored);
 }
 
 /** The size of the record batches. */

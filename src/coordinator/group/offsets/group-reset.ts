@@ -1,0 +1,46 @@
+/** Returns groups to a snapshot, for the control API's reset. */
+import type { DecisionBuilder, GroupReset, RestoredOffset } from '../commands.ts';
+import type { GroupOperations } from '../group-operations.ts';
+import { newOffsetCommitRecord, newOffsetCommitTombstone } from '../group-records.ts';
+import type { OffsetStore } from './offset-store.ts';
+
+/**
+ * Deletes the group unless it has members, and commits its restored offsets. A group with members also gets the log
+ * start offset for the other partitions of its subscription. Without a committed offset, a member with
+ * `auto.offset.reset=latest` would skip the records that arrive before it has a position, as during a rebalance.
+ */
+export function resetGroup(
+  { groupId, group, store }: { groupId: string; group: GroupOperations | undefined; store: OffsetStore },
+  { topics, offsets }: GroupReset,
+  decision: DecisionBuilder,
+): void {
+  const isKept = group !== undefined && group.checkDelete() !== 'NONE';
+  if (isKept && !group.hasOffsets) return;
+  const wanted = new Map<string, RestoredOffset>();
+  const want = (offset: RestoredOffset): void => void wanted.set(`${offset.partition} ${offset.topic}`, offset);
+  const committed = [...store.all(groupId)];
+  if (isKept) {
+    // A group whose subscription is unknown claims every topic, even one with an illegal name.
+    const candidates = group.isSubscribedTo('') ? new Set(committed.map(({ topic }) => topic)) : topics.keys();
+    for (const topic of candidates) {
+      if (!group.isSubscribedTo(topic)) continue;
+      for (const [partition, offset] of topics.get(topic)?.startOffsets.entries() ?? []) {
+        want({ topic, partition, offset, metadata: '' });
+      }
+    }
+  }
+  for (const offset of offsets.get(groupId) ?? []) want(offset);
+
+  for (const { topic, partition } of committed) {
+    if (isKept && wanted.has(`${partition} ${topic}`)) continue;
+    decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
+  }
+  if (!isKept && group !== undefined) decision.records.push(...group.tombstones());
+  for (const { topic, partition, offset, metadata } of wanted.values()) {
+    const { topicId } = topics.get(topic)!;
+    const current = isKept ? store.get(groupId, topic, partition) : undefined;
+    if (current?.committedOffset === offset && current.metadata === metadata && current.topicId === topicId) continue;
+    const value = { offset, leaderEpoch: -1, metadata, commitTimestamp: decision.nowMs, expireTimestamp: -1, topicId };
+    decision.records.push(newOffsetCommitRecord({ groupId, topic, partition, value }));
+  }
+}

@@ -1,0 +1,100 @@
+/** Copies a partition's committed records, for the control API's snapshots. */
+import type { Offset } from '../base/flavor.ts';
+import type { SliceBudget } from '../base/steps.ts';
+import type { ErrorName } from '../wire/errors.ts';
+import * as batch from '../wire/records/record-batch.ts';
+import { buildBatch, readRecords } from '../wire/records/records.ts';
+import type { Partition } from './partition.ts';
+import { openTransactions } from './partition-reset.ts';
+
+const READ_BYTES = 256 * 1024;
+
+export interface CommittedBatches {
+  readonly startOffset: Offset;
+  readonly endOffset: Offset;
+  /** The batches that have committed records, without their producer IDs and transactional flags. */
+  readonly batches: Buffer;
+}
+
+/**
+ * Reads up to the high watermark, so an open transaction does not hide the committed records that follow it. `count` is
+ * called with the size of each batch, and may throw to enforce a limit.
+ */
+export async function committedBatches(
+  partition: Partition,
+  { timeBudget, count }: { readonly timeBudget: SliceBudget; readonly count: (bytes: number) => void },
+): Promise<CommittedBatches | ErrorName> {
+  const startOffset = partition.log.logStartOffset;
+  const endOffset = partition.highWatermark;
+  const uncommitted = new UncommittedRanges(partition, startOffset, endOffset);
+  const copies: Buffer[] = [];
+  for (let offset = startOffset; offset < endOffset; ) {
+    if (timeBudget.isSpent()) await timeBudget.nextIteration();
+    const read = await partition.read(offset, READ_BYTES, { minOneBatch: true, endOffset });
+    if (read.kind === 'failed') return read.error;
+    const { records } = read;
+    if (records.length === 0) break;
+    for (let position = 0; position < records.length; position += batch.sizeInBytes(records, position)) {
+      const stored = records.subarray(position, position + batch.sizeInBytes(records, position));
+      if (batch.isControl(batch.attributes(stored, 0)) || uncommitted.includes(stored)) continue;
+      const copy = batch.baseOffset(stored, 0) < startOffset ? recordsFrom(stored, startOffset) : anonymous(stored);
+      if (batch.recordCount(copy, 0) === 0) continue;
+      count(copy.length);
+      copies.push(copy);
+    }
+    offset = read.nextOffset;
+  }
+  return { startOffset, endOffset, batches: Buffer.concat(copies) };
+}
+
+/** The offset ranges of the aborted and open transactions. */
+class UncommittedRanges {
+  /** Each producer's ranges, the last one first. */
+  readonly #ranges = new Map<number, { readonly firstOffset: Offset; readonly lastOffset: Offset }[]>();
+
+  constructor(partition: Partition, startOffset: Offset, endOffset: Offset) {
+    const aborted = startOffset < endOffset ? partition.log.abortedTransactions(startOffset, endOffset) : [];
+    const open = openTransactions(partition).map(({ producerId, currentTransactionStartOffset: firstOffset }) => ({
+      producerId,
+      firstOffset,
+      lastOffset: Number.POSITIVE_INFINITY,
+    }));
+    for (const range of [...aborted, ...open].reverse()) {
+      if (this.#ranges.get(range.producerId)?.push(range) === undefined) this.#ranges.set(range.producerId, [range]);
+    }
+  }
+
+  /** The batches must be passed in offset order. */
+  includes(stored: Buffer): boolean {
+    const ranges = this.#ranges.get(batch.producerId(stored, 0));
+    if (ranges === undefined || !batch.isTransactional(batch.attributes(stored, 0))) return false;
+    const offset = batch.baseOffset(stored, 0);
+    while (ranges.length > 0 && ranges.at(-1)!.lastOffset < offset) ranges.pop();
+    return ranges.length > 0 && ranges.at(-1)!.firstOffset <= offset;
+  }
+}
+
+/** A batch that kept its producer ID would rewind the sequence of that producer when it is appended again. */
+function anonymous(stored: Buffer): Buffer {
+  const copy = Buffer.from(stored);
+  if (batch.producerId(copy, 0) === batch.NO_PRODUCER_ID) return copy;
+  batch.setAttributes(copy, 0, batch.attributes(copy, 0) & ~batch.TRANSACTIONAL_FLAG);
+  batch.setProducerId(copy, 0, batch.NO_PRODUCER_ID);
+  batch.setProducerEpoch(copy, 0, batch.NO_PRODUCER_EPOCH);
+  batch.setBaseSequence(copy, 0, batch.NO_SEQUENCE);
+  batch.updateCrc(copy, 0);
+  return copy;
+}
+
+/** DeleteRecords can move the log start offset into the middle of a batch. */
+function recordsFrom(stored: Buffer, startOffset: Offset): Buffer {
+  const attributes = batch.attributes(stored, 0);
+  return buildBatch({
+    baseOffset: startOffset,
+    lastOffset: batch.lastOffset(stored, 0),
+    compressionType: batch.compressionType(attributes) ?? 'none',
+    timestampType: batch.timestampType(attributes),
+    nowMs: Number(batch.maxTimestamp(stored, 0)),
+    records: readRecords(stored).filter(({ offset }) => offset >= startOffset),
+  });
+}

@@ -1,0 +1,94 @@
+/** The last step of a reset, which needs the new offsets of all partitions: followers, checkpoints, groups and events. */
+import type { GroupReset } from '../../coordinator/group/commands.ts';
+import type { Partition } from '../../replication/partition.ts';
+import * as batch from '../../wire/records/record-batch.ts';
+import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import { ClientHold } from './client-hold.ts';
+import { coordinatedPartitions } from './held-cluster.ts';
+import { logOf, type RestoredLog, storedIn } from './restore-logs.ts';
+import { allFinished, assertDone, notReady } from './step-waits.ts';
+import { batchPositions, type StoredSnapshot } from './stored-snapshot.ts';
+
+export interface RestoredTopic {
+  readonly name: string;
+  readonly topicId: string;
+  /** In the order of the partitions. */
+  readonly logs: readonly RestoredLog[];
+}
+
+/** Returns the partitions of `__consumer_offsets` whose groups were reset. */
+export const finishReset: NodeOperation<{ key: string; snapshotId: string; topics: RestoredTopic[] }, number[]> = {
+  name: 'reset.finish',
+  async run(node, { key, snapshotId, topics }) {
+    node.service(ClientHold).assertHeld(key);
+    const coordinated = coordinatedPartitions(node);
+    const snapshot = storedIn(node, snapshotId);
+    await allFinished([saveStartOffsets(node, topics), resetGroups(node, coordinated, groupReset(snapshot, topics))]);
+    node.service(ClientHold).assertHeld(key);
+    node.events.recent.clear();
+    return coordinated;
+  },
+};
+
+/** Every replica that can be elected checkpoints the new start, so that no crash or election brings records back. */
+async function saveStartOffsets(node: TestkitNode, topics: readonly RestoredTopic[]): Promise<void> {
+  const inSync: (readonly [Partition, startOffset: number])[] = [];
+  for (const { topicId, logs } of topics) {
+    for (const { topic, partition: index, isr, leaderEpoch, startOffset } of logs) {
+      if (node.timeBudget.isSpent()) await node.timeBudget.nextIteration();
+      const partition = node.partitions.find(topic, index);
+      if (typeof partition === 'string' || partition.topicId !== topicId) continue;
+      partition.resetOffset = startOffset;
+      // A follower outside the ISR must report the new start to the leader before it can join.
+      if (!isr.includes(node.nodeId) || partition.busy !== null) continue;
+      assertDone(partition, partition.checkLeadership(leaderEpoch, false));
+      // The leader has committed this offset, so its in-sync followers need not wait for their next fetch response.
+      if (!partition.isLeader) partition.leaderOffsets({ highWatermark: startOffset, logStartOffset: startOffset });
+      logOf(node, partition)?.deleteSegmentsBefore(partition.log.logStartOffset);
+      inSync.push([partition, startOffset]);
+    }
+  }
+  await allFinished(
+    inSync.map(async ([partition, startOffset]) => {
+      if (partition.log.savedLogStartOffset < startOffset) await partition.saveLogStartOffset();
+      if (partition.log.savedLogStartOffset < startOffset) assertDone(partition, 'KAFKA_STORAGE_ERROR');
+    }),
+  );
+}
+
+async function resetGroups(node: TestkitNode, partitions: readonly number[], reset: GroupReset): Promise<void> {
+  const error = await node.groups.resetGroups(partitions, reset);
+  if (error !== 'NONE') throw notReady(`The group coordinator of broker ${node.nodeId} failed with ${error}.`);
+}
+
+function groupReset(snapshot: StoredSnapshot, topics: readonly RestoredTopic[]): GroupReset {
+  const saved = new Map(snapshot.topics.map(({ name, partitions }) => [name, partitions]));
+  const restored = new Map(topics.map(({ name, logs }) => [name, logs]));
+  return {
+    topics: new Map(
+      topics.map(({ name, topicId, logs }) => [name, { topicId, startOffsets: logs.map((log) => log.startOffset) }]),
+    ),
+    offsets: new Map(
+      snapshot.groups.map(({ groupId, offsets }) => [
+        groupId,
+        offsets.flatMap((stored) => {
+          const log = restored.get(stored.topic)?.[stored.partition];
+          const batches = saved.get(stored.topic)?.[stored.partition]?.batches;
+          if (log === undefined || batches === undefined) return [];
+          return [{ ...stored, offset: log.restoredOffset + offsetsBefore(batches, stored.offset) }];
+        }),
+      ]),
+    ),
+  };
+}
+
+/** Counts the offsets below `offset` that the batches cover. A reset closes the gaps between the batches. */
+function offsetsBefore(batches: Buffer, offset: number): number {
+  let count = 0;
+  for (const position of batchPositions(batches)) {
+    const baseOffset = batch.baseOffset(batches, position);
+    if (baseOffset >= offset) break;
+    count += Math.min(offset, batch.nextOffset(batches, position)) - baseOffset;
+  }
+  return count;
+}

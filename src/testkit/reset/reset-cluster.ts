@@ -1,0 +1,98 @@
+/**
+ * Returns the cluster to a snapshot while clients stay connected. No offset, epoch or ID goes back.
+ *
+ *     remove faults, hold clients -> topics and configs -> logs -> followers, groups and events -> release clients
+ *
+ * Each step is one call to every broker. All steps are repeated if a broker dies or a leader changes between them.
+ */
+
+import { isInternalTopic } from '../../base/topic-name.ts';
+import { groupedBy } from '../admin/log-offsets.ts';
+import { TestkitError } from '../api/errors.ts';
+import type { Input } from '../api/operations.ts';
+import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import { inSession, type Session } from '../session.ts';
+import { finishReset } from './finish-reset.ts';
+import { assertAllCoordinated, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
+import { restoreLogs } from './restore-logs.ts';
+import { restoreMetadata } from './restore-metadata.ts';
+import {
+  findSnapshot,
+  putSnapshot,
+  SnapshotInTransit,
+  SnapshotStore,
+  STARTUP_ID,
+  unknownSnapshot,
+} from './snapshot-store.ts';
+import { startupSnapshot } from './startup-snapshot.ts';
+import { allFinished, notReady } from './step-waits.ts';
+import type { StoredSnapshot } from './stored-snapshot.ts';
+
+export async function resetCluster(session: Session, input: Input<'reset'>): Promise<null> {
+  const { snapshot: id = STARTUP_ID, deleteTopics = false } = input;
+  const links = session.cluster;
+  assertEnabled(links.home);
+  const found = await findSnapshot(links, id);
+  if (found === undefined && id !== STARTUP_ID) throw unknownSnapshot(id);
+  // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
+  await inSession({ cluster: links, caller: 'owner' }, (own) =>
+    whileHeld(own, { action: 'reset the cluster', removesFaults: true }, async (cluster) => {
+      const snapshot = found ?? (await startupSnapshot(cluster));
+      await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics });
+    }),
+  );
+  return null;
+}
+
+function assertEnabled({ ephemeral, config, nodeId }: TestkitNode): void {
+  if (ephemeral || config.isResetEnabled) return;
+  throw new TestkitError(
+    'OTTLA_NOT_ENABLED',
+    `reset deletes all records, and broker ${nodeId} keeps its data on disk. Start it as an ephemeral broker, or with ` +
+      'ottla.reset.enable=true.',
+  );
+}
+
+/** Checks that the broker allows a reset, and reports what the other steps need to know about it. */
+export const prepareReset: NodeOperation<string, { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }> = {
+  name: 'reset.prepare',
+  run(node, snapshotId) {
+    assertEnabled(node);
+    return {
+      hasSnapshot: node.service(SnapshotStore).get(snapshotId) !== undefined,
+      deletedEndOffsets: [...node.partitions.deletedEndOffsets],
+    };
+  },
+};
+
+async function restore(
+  { client }: Session,
+  cluster: HeldCluster,
+  snapshot: StoredSnapshot,
+  { snapshotId, deleteTopics }: { readonly snapshotId: string; readonly deleteTopics: boolean },
+): Promise<void> {
+  const { home, key, brokerIds } = cluster;
+  const prepared = await cluster.callAll(prepareReset, snapshotId);
+  const lacking = brokerIds.filter((_, index) => !prepared[index]!.hasSnapshot);
+  const stored = { id: snapshotId, snapshot: new SnapshotInTransit(snapshot) };
+  await allFinished(lacking.map((nodeId) => cluster.call(nodeId, putSnapshot, stored)));
+
+  await restoreMetadata({ home, client }, snapshot, { deleteTopics });
+  const image = home.image();
+  // The brokers build a Map from these entries, in which the largest offset of a topic wins.
+  const deletedEndOffsets = prepared
+    .flatMap((broker) => broker.deletedEndOffsets)
+    .filter(([topic]) => image.topicsByName.has(topic))
+    .sort((a, b) => a[1] - b[1]);
+
+  const metadataOffset = image.highestOffset;
+  const logs = (await cluster.callAll(restoreLogs, { key, snapshotId, metadataOffset, deletedEndOffsets })).flat();
+  const missed = logs.flatMap(({ isr }) => isr).find((nodeId) => !brokerIds.includes(nodeId));
+  if (missed !== undefined) throw notReady(`Broker ${missed} is an in-sync replica, but cannot be reached.`);
+  const byTopic = groupedBy(logs, ({ topic }) => topic);
+  const topics = [...image.topicsByName.values()]
+    .filter(({ name }) => !isInternalTopic(name))
+    .map((topic) => ({ name: topic.name, topicId: topic.topicId, logs: resultsOf(topic, byTopic.get(topic.name)) }));
+
+  assertAllCoordinated(image, (await cluster.callAll(finishReset, { key, snapshotId, topics })).flat());
+}
