@@ -1,4 +1,5 @@
 // The entry point of the CLI. It parses the command line and runs the selected command.
+
 import { isatty } from 'node:tty';
 import { errorMessage, errorStack } from './base/error-text.ts';
 import type { Logger } from './base/logger.ts';
@@ -17,6 +18,7 @@ import { ownMachine } from './cli/machine.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
 import { hidePasswords, saveEphemeralClientFiles } from './cli/security-arguments.ts';
+import { readSeeds, withSeedTopics } from './cli/seed-arguments.ts';
 import { bootstrapProtocol, loadFormatConfig, loadStartConfig, startTopics } from './cli/start-config.ts';
 import { onStopSignals } from './cli/stop-signals.ts';
 import { ConfigError } from './config/config-key.ts';
@@ -93,6 +95,7 @@ async function startBroker(command: StartCommand): Promise<void> {
   });
   const { config, security } = await loadStartConfig(command);
   const { ephemeral, format } = command;
+  const seeds = readSeeds(command.seeds);
   record = new InstanceRecord({
     listening: config.listeners,
     securityProtocol: bootstrapProtocol(config),
@@ -103,7 +106,8 @@ async function startBroker(command: StartCommand): Promise<void> {
     ephemeral,
     format,
     clusterId: config.clusterId,
-    topics: startTopics(command, config),
+    topics: withSeedTopics(startTopics(command, config), seeds),
+    seeds,
     logger,
     platform: { ...systemPlatform, machine: ownMachine() },
     onDirectoriesLocked: () =>

@@ -1,4 +1,5 @@
 /** Runs `ottla --brokers N`: prepares the cluster's directory, starts the supervisor and prints the banner. */
+
 import { resolve } from 'node:path';
 import { LoggerLevelTable, leveledLogger } from '../base/leveled-logger.ts';
 import type { Logger } from '../base/logger.ts';
@@ -9,13 +10,17 @@ import { formatEndpoint } from '../config/listeners.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { brokerPorts, ClusterDirectory, ClusterError, refuseMemberSettings } from '../local/cluster-layout.ts';
+import { loadSeedsAt, SEEDING_CLIENT_ID } from '../local/cluster-seeds.ts';
 import { createTopicsAt } from '../local/cluster-topics.ts';
 import { FreePorts } from '../net/free-ports.ts';
+import { hasSeedingWork } from '../testkit/seeds/load-seeds.ts';
+import { SeedJournal } from '../testkit/seeds/seed-journal.ts';
 import { banner } from './banner.ts';
 import type { StartCommand } from './command-line.ts';
 import { createLogger } from './logger.ts';
 import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from './running-brokers.ts';
 import { saveEphemeralClientFiles } from './security-arguments.ts';
+import { readSeeds, withSeedTopics } from './seed-arguments.ts';
 import { bootstrapProtocol, loadStartConfig, startTopics } from './start-config.ts';
 import { onStopSignals } from './stop-signals.ts';
 import { Supervisor } from './supervisor.ts';
@@ -37,7 +42,8 @@ export async function startCluster(command: StartCommand): Promise<void> {
   const { brokers, port, host, metricsPort, overrides, ephemeral, advertise } = command;
   refuseOptions(command);
   const { config, security } = await loadStartConfig(command);
-  const topics = startTopics(command, config);
+  const seeds = readSeeds(command.seeds);
+  const topics = withSeedTopics(startTopics(command, config), seeds);
   const advertised =
     advertise === null ? null : brokerPorts(advertise.port, brokers).map((each) => ({ ...advertise, port: each }));
   const levels = new LoggerLevelTable();
@@ -68,6 +74,8 @@ export async function startCluster(command: StartCommand): Promise<void> {
     dataDirectories: ephemeral ? [] : [path],
   });
   record.update({ clusterId, advertised: advertised?.map(formatEndpoint) ?? [] });
+  const seeding = { seeds, journal: ephemeral ? null : new SeedJournal(new NodeFileSystem(), path), logger };
+  const holdsClients = hasSeedingWork(seeding);
   const supervisor = new Supervisor({
     directory,
     ports,
@@ -77,7 +85,8 @@ export async function startCluster(command: StartCommand): Promise<void> {
     metricsPorts,
     overrides,
     security: security.flags,
-    startup: { topics },
+    startup: { topics, seeds },
+    holdsClients,
     ephemeral,
     pretty,
     script: process.argv[1]!,
@@ -110,7 +119,12 @@ export async function startCluster(command: StartCommand): Promise<void> {
     if (ephemeral) saveEphemeralClientFiles(security, logger);
     else security.save(path, logger);
     await supervisor.start();
-    await createTopicsAt(firstAddress(supervisor.bootstrapServers), topics, config);
+    const addresses = supervisor.bootstrapServers.split(',').map(firstAddress);
+    await createTopicsAt(addresses[0]!, topics, config, holdsClients ? { clientId: SEEDING_CLIENT_ID } : {});
+    if (holdsClients) {
+      await loadSeedsAt(addresses, config, seeding);
+      supervisor.admitClients();
+    }
   } catch (error) {
     await supervisor.stop();
     directory.close();

@@ -1,4 +1,5 @@
 // Parses the command line into a command object, which main.ts runs.
+
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { errorMessage } from '../base/error-text.ts';
 import { type Endpoint, isWildcardAddress, parseEndpoint } from '../config/listeners.ts';
@@ -14,6 +15,7 @@ import type { FormatArguments } from './format-command.ts';
 import { configureHelp } from './help-text.ts';
 import type { Selector } from './running-brokers.ts';
 import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
+import { collectSeed, type SeedArgument } from './seed-arguments.ts';
 import {
   adviceForArgument,
   COMMAND_NAMES,
@@ -40,6 +42,7 @@ export interface StartCommand {
   /** False with `--no-format`, which makes an unformatted directory an error. */
   readonly format: boolean;
   readonly topics: readonly TopicSpec[];
+  readonly seeds: readonly SeedArgument[];
   /** With 1, a single broker runs in this process, without a supervisor. */
   readonly brokers: number;
   readonly security: SecurityOptions;
@@ -79,6 +82,7 @@ interface StartFlags extends SecurityArguments {
   http?: boolean;
   format: boolean;
   topic?: TopicSpec[];
+  seed?: SeedArgument[];
   brokers: number;
 }
 
@@ -147,6 +151,7 @@ export function parseCommandLine(
       collectTopic,
     )
     .option('--http', 'serve the HTTP API on every broker listener (default: only on loopback)')
+    .option('--seed <topic=file>', 'load a JSON Lines file into this topic if it is new; repeatable', collectSeed)
     .option('--tls', 'encrypt all connections, with certificates from a generated CA')
     .option(
       '--user <name:password>',
@@ -175,6 +180,7 @@ export function parseCommandLine(
         ephemeral: flags.ephemeral ?? false,
         format: flags.format,
         topics: flags.topic ?? [],
+        seeds: flags.seed ?? [],
         brokers: flags.brokers,
         security,
       };

@@ -19,6 +19,7 @@ describe('the command line', () => {
       ephemeral: false,
       format: true,
       topics: [],
+      seeds: [],
       brokers: 1,
       security: expect.objectContaining({ tls: false, users: [], acl: false }),
     });
