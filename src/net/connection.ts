@@ -25,6 +25,7 @@
  */
 import { type BufferPool, POOLED_SIZE_MIN } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import type { BrokerEvent } from '../base/event-log.ts';
 import type { Logger } from '../base/logger.ts';
 import type { TimeBudget } from '../base/time-budget.ts';
 import { type SaslListener, SaslSession } from '../security/sasl/sasl-session.ts';
@@ -33,6 +34,7 @@ import { produceRequest } from '../wire/schema/produce.ts';
 import { FrameDecoder, FrameError, HttpRequestError, LENGTH_BYTES } from './frame-decoder.ts';
 import { HttpConnection, type HttpService } from './http-connection.ts';
 import type { ClientSocket } from './listening-socket.ts';
+import { type EventRecorder, loginDenied, requestRefused } from './refusal-events.ts';
 import type { ServerMemory, SlowReader } from './server-memory.ts';
 
 /** Handles one request and must not throw. Only the code before its first `await` runs in arrival order. */
@@ -84,6 +86,7 @@ export interface ConnectionOptions {
   readonly timeBudget: TimeBudget;
   readonly memory: ServerMemory;
   readonly logger: Logger;
+  readonly events?: EventRecorder | undefined;
   /** False until the broker serves requests; see `open`. */
   readonly isOpen: boolean;
   readonly onClosed: (connection: Connection) => void;
@@ -105,6 +108,7 @@ export class Connection implements SlowReader {
   readonly #timeBudget: TimeBudget;
   readonly #memory: ServerMemory;
   readonly #logger: Logger;
+  readonly #events: EventRecorder | undefined;
   readonly #onClosed: (connection: Connection) => void;
   readonly #buffers: BufferPool | undefined;
   /** The requests in flight, oldest first. */
@@ -152,6 +156,7 @@ export class Connection implements SlowReader {
     this.#timeBudget = options.timeBudget;
     this.#memory = options.memory;
     this.#logger = options.logger;
+    this.#events = options.events;
     this.#onClosed = options.onClosed;
     this.#buffers = options.buffers;
     this.#open = options.isOpen;
@@ -228,6 +233,11 @@ export class Connection implements SlowReader {
     if (!this.#socketGone) this.#socket.destroy();
   }
 
+  #report(line: string, event: BrokerEvent): void {
+    this.#events?.record(event);
+    this.#logger.warn(line, { event: event.kind, ...this.#logFields() });
+  }
+
   #logFields(): object {
     return { listener: this.peer.listenerName, client: `${this.peer.clientAddress}:${this.peer.clientPort}` };
   }
@@ -277,7 +287,12 @@ export class Connection implements SlowReader {
     this.#endThrottle();
     this.#loginDeadline?.cancel();
     const loginFailure = this.#sasl?.disconnected() ?? null;
-    if (loginFailure !== null) this.#logger.warn(`a client closed its connection: ${loginFailure}`, this.#logFields());
+    if (loginFailure !== null) {
+      this.#report(
+        `a client closed its connection: ${loginFailure}`,
+        loginDenied(this.peer, loginFailure, this.#sasl?.attempt),
+      );
+    }
     this.#countUnsent();
     this.#onClosed(this);
     // Complete frames are still handled, but their responses are dropped.
@@ -326,7 +341,7 @@ export class Connection implements SlowReader {
       if (!(error instanceof FrameError)) throw error;
       if (error instanceof HttpRequestError && this.#httpService !== undefined)
         this.#handOver(this.#httpService, error);
-      else this.#refuse(error.message);
+      else this.#refuse(error.message, { setting: error.setting });
     } finally {
       if (isCorked) this.#socket.uncork();
     }
@@ -458,7 +473,7 @@ export class Connection implements SlowReader {
       times?.finished();
       if (reply === null || !('close' in reply)) return;
       if (reply.lastResponse) this.#send(reply.lastResponse, null);
-      this.#refuse(reply.close, Boolean(reply.lastResponse));
+      this.#refuse(reply.close, { mayLinger: Boolean(reply.lastResponse) });
       return;
     }
     this.#lastActiveMs = this.#clock.monotonicMs();
@@ -532,9 +547,16 @@ export class Connection implements SlowReader {
   }
 
   /** Closes the connection because of what the client sent, and logs the cause once. */
-  #refuse(cause: string, mayLinger = false): void {
+  #refuse(
+    cause: string,
+    { mayLinger = false, setting }: { mayLinger?: boolean; setting?: string | undefined } = {},
+  ): void {
     if (this.#closed) return;
-    this.#logger.warn(`closing a client's connection: ${cause}`, this.#logFields());
+    const attempt = { setting, ...this.#sasl?.attempt };
+    const event = this.#isLoggingIn
+      ? loginDenied(this.peer, cause, attempt)
+      : requestRefused(this.peer, cause, setting);
+    this.#report(`closing a client's connection: ${cause}`, event);
     this.#sasl?.abandon();
     // Flush the responses that were already written to the socket, but process no more input.
     this.#close();

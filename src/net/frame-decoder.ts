@@ -25,6 +25,13 @@ const KEPT_CHUNK_BYTES_MIN = 4096;
 /** The stream does not contain valid frames. The message gives the reason. */
 export class FrameError extends Error {
   override name = 'FrameError';
+  /** The limit that the frame exceeds. */
+  readonly setting: string | undefined;
+
+  constructor(message: string, setting?: string) {
+    super(message);
+    this.setting = setting;
+  }
 }
 
 /** The stream begins with an HTTP method. */
@@ -139,10 +146,14 @@ export class FrameDecoder {
     if (saslSizeMax !== undefined && length > saslSizeMax) {
       throw new FrameError(
         `frame of ${length} bytes before authentication is longer than sasl.server.max.receive.size (${saslSizeMax})`,
+        'sasl.server.max.receive.size',
       );
     }
     if (length > this.#frameSizeMax) {
-      throw new FrameError(`frame of ${length} bytes is longer than socket.request.max.bytes (${this.#frameSizeMax})`);
+      throw new FrameError(
+        `frame of ${length} bytes is longer than socket.request.max.bytes (${this.#frameSizeMax})`,
+        'socket.request.max.bytes',
+      );
     }
     this.#frameSize = length;
     return true;

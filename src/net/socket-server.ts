@@ -25,6 +25,7 @@ import type { ConnectionLimits } from './connection-limits.ts';
 import type { HttpService } from './http-connection.ts';
 import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from './listening-socket.ts';
 import { PendingHandshakes } from './pending-handshakes.ts';
+import { type EventRecorder, loginDenied } from './refusal-events.ts';
 import type { ServerMemory } from './server-memory.ts';
 import { withFastPaths } from './socket-fast-path.ts';
 import type { ServerTls } from './tls-context.ts';
@@ -82,6 +83,7 @@ export interface SocketServerOptions {
   readonly clock: Clock;
   readonly timer: Timer;
   readonly logger: Logger;
+  readonly events?: EventRecorder | undefined;
 }
 
 export interface ListenerConnections {
@@ -351,10 +353,14 @@ export class SocketServer {
   }
 
   #secure(socket: ClientSocket, peer: ConnectionContext): void {
-    const { tls, logger } = this.#options;
+    const { tls, logger, events } = this.#options;
     const failed = (cause: string | null): void => {
       const fields = { listener: peer.listenerName, client: `${peer.clientAddress}:${peer.clientPort}` };
-      if (cause !== null) logger.warn(`TLS handshake failed: ${cause}`, fields);
+      if (cause !== null) {
+        const event = loginDenied(peer, `TLS handshake failed: ${cause}`);
+        events?.record(event);
+        logger.warn(event.message, { event: event.kind, ...fields });
+      }
       this.#release(peer);
     };
     if (tls === undefined) {
@@ -388,6 +394,7 @@ export class SocketServer {
       timeBudget: this.#options.timeBudget,
       memory: this.#options.memory,
       logger: this.#options.logger,
+      events: this.#options.events,
       isOpen: this.#open,
       onClosed: (closed) => this.#forget(closed),
       buffers: this.#options.buffers,

@@ -6,6 +6,7 @@ import type { LoggerLevels } from '../apis/admin/logger-levels.ts';
 import { AutoTopics, LocalTopicController } from '../apis/admin/topic-service.ts';
 import type { ReplicaSelector } from '../apis/fetch.ts';
 import { configsView, createApiTable, createDispatch } from '../apis/index.ts';
+import { AdvertisedAddressWatch } from '../apis/pipeline/advertised-address-watch.ts';
 import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
 import type { Api, ApiTable, DispatchOptions } from '../apis/pipeline/dispatch.ts';
 import type { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
@@ -135,8 +136,9 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     maxTimeoutMs: config.number('transaction.max.timeout.ms'),
     nowMs: () => clock.nowMs(),
   };
+  const metadata = metadataView(options, image);
   const table = createApiTable({
-    metadata: metadataView(options, image),
+    metadata,
     timeBudget: options.requestBudget,
     features: () => ({
       supported: supportedFeatureRanges,
@@ -217,7 +219,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     },
     internalTopics,
   });
-  const shared: DispatchOptions = {
+  const shared = {
     authorizer: options.authorizer,
     table,
     observers: new Map([
@@ -232,14 +234,20 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     timeBudget: options.requestBudget,
     logger: logger.child('apis'),
     onBrokenInvariant: options.onBrokenInvariant,
-  };
+  } satisfies DispatchOptions;
   const permissionsOf: Authorizer['permissionsOf'] = (connection, apiName, clientId) =>
     connection.isOwner === true ? ALL_PERMISSIONS : options.authorizer.permissionsOf(connection, apiName, clientId);
   const interception = new Interception();
+  const watch = new AdvertisedAddressWatch({ events, metadata, clock });
+  const observers = watch.observing(shared.observers);
+  const dispatch = createDispatch({ ...shared, observers, unlisted: parts.unlistedApi, interception });
   return {
     table,
     interception,
-    dispatch: createDispatch({ ...shared, unlisted: parts.unlistedApi, interception }),
+    dispatch(frame, connection) {
+      if (watch.isWaiting) watch.received(frame, connection);
+      return dispatch(frame, connection);
+    },
     testkitDispatch: createDispatch({ ...shared, authorizer: { permissionsOf } }),
   };
 }

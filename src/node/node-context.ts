@@ -105,6 +105,7 @@ export class NodeContext {
       platform,
       onDisconnected: (connectionId) => this.monitoring.telemetry?.disconnected(connectionId),
       logger: this.events.limitedLogger('net'),
+      events: this.events,
     });
     this.monitoring = new Monitoring({
       endpoint: config.metricsEndpoint,

@@ -6,6 +6,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { DispatchGate } from '../net/dispatch-gate.ts';
 import type { HttpService } from '../net/http-connection.ts';
+import type { EventRecorder } from '../net/refusal-events.ts';
 import { RequestCoalescing } from '../net/request-coalescing.ts';
 import { ServerMemory } from '../net/server-memory.ts';
 import { SocketServer } from '../net/socket-server.ts';
@@ -22,6 +23,7 @@ export interface NodeSocketsOptions {
   readonly sasl: NodeSasl;
   readonly onDisconnected: (connectionId: string) => void;
   readonly logger: Logger;
+  readonly events?: EventRecorder;
 }
 
 /** The limit on unsent response bytes across all connections. Above it, clients that are not reading are closed. */
@@ -89,6 +91,7 @@ export class NodeSockets {
       clock: platform.clock,
       timer: platform.timer,
       logger,
+      events: this.#options.events,
     });
     this.#settings.attachServer(limits, server);
     return server;

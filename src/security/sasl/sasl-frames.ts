@@ -12,6 +12,7 @@ import { Writer } from '../../wire/writer.ts';
 
 export interface SaslRequest<Req extends MessageSchema, Res extends MessageSchema> {
   readonly version: number;
+  readonly clientId: string | null;
   readonly body: ValueOf<Req>;
   readonly respond: (body: InputOf<Res>) => Buffer[];
 }
@@ -34,14 +35,14 @@ export function readRequest<Req extends MessageSchema, Res extends MessageSchema
     if (!includes(request.versions, version)) return null;
     const isFlexible = includes(request.flexibleVersions, version);
     const reader = new Reader(frame);
-    const { correlationId } = decodeFrom(requestHeader, isFlexible ? 2 : 1, reader);
+    const { correlationId, clientId } = decodeFrom(requestHeader, isFlexible ? 2 : 1, reader);
     const respond = (body: InputOf<Res>): Buffer[] => {
       const writer = new Writer();
       encodeInto(responseHeader, isFlexible ? 1 : 0, { correlationId }, writer);
       encodeInto(response, version, body, writer);
       return frameOf(Buffer.concat(writer.chunks()));
     };
-    return { version, body: decodeFrom(request, version, reader), respond };
+    return { version, clientId, body: decodeFrom(request, version, reader), respond };
   } catch {
     return null;
   }

@@ -19,7 +19,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
-import { errorCode } from '../../wire/errors.ts';
+import { type ErrorName, errorCode } from '../../wire/errors.ts';
 import { apiVersionsRequest } from '../../wire/schema/api-versions.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../wire/schema/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
@@ -58,6 +58,14 @@ interface Attempt {
   readonly isBare: boolean;
 }
 
+/** What is known about a client's latest login, for the event that reports its failure. */
+export interface LoginAttempt {
+  clientId?: string | null;
+  mechanism?: string;
+  error?: ErrorName;
+  setting?: string | undefined;
+}
+
 interface Login {
   readonly mechanismName: string;
   readonly identity: Identity;
@@ -79,6 +87,7 @@ const REAUTHENTICATION_INTERVAL_MS = 1000;
 const LIFETIME_MS_MAX = 100 * 365 * 86_400_000;
 
 export class SaslSession {
+  readonly attempt: LoginAttempt = {};
   readonly frameSizeMax: number;
   readonly #listener: SaslListener;
   readonly #peer: ConnectionContext;
@@ -162,6 +171,7 @@ export class SaslSession {
     if (nowMs < endMs) return this.#dispatch(frame, this.#peer);
     this.#state = { kind: 'ended' };
     this.#listener.counters.expiredSessions++;
+    this.attempt.setting = 'connections.max.reauth.ms';
     return { close: `the SASL session of ${quoted(identity.principal)} has expired without re-authentication` };
   }
 
@@ -170,6 +180,7 @@ export class SaslSession {
     if (apiKey === saslHandshakeRequest.apiKey) return this.#handshake(frame);
     if (apiKey !== apiVersionsRequest.apiKey || this.#state.kind !== 'versions') {
       const protocol = this.#peer.securityProtocol;
+      this.attempt.setting = 'security.protocol';
       return this.#fail(
         `API key ${apiKey} came before SaslHandshake; set the client's security.protocol to ${protocol}`,
       );
@@ -188,12 +199,16 @@ export class SaslSession {
     const mechanisms = [...enabled.keys()];
     const mechanismName = request.body.mechanism;
     const mechanism = enabled.get(mechanismName);
+    this.attempt.clientId = request.clientId;
     if (mechanism === undefined) {
+      this.attempt.error = 'UNSUPPORTED_SASL_MECHANISM';
+      this.attempt.setting = 'sasl.enabled.mechanisms';
       return this.#fail(
         `the mechanism ${quoted(mechanismName)} is not enabled; sasl.enabled.mechanisms has ${mechanisms.join(', ')}`,
         request.respond({ errorCode: errorCode('UNSUPPORTED_SASL_MECHANISM'), mechanisms }),
       );
     }
+    this.attempt.mechanism = mechanismName;
     const { reauthenticationMs } = mechanism;
     const attempt = { mechanismName, reauthenticationMs, exchange: mechanism.begin(), isBare: request.version === 0 };
     this.#state = { kind: 'exchange', attempt };
@@ -221,6 +236,7 @@ export class SaslSession {
       step = await exchange(request?.body.authBytes ?? frame);
       if (step.identity !== undefined) sessionLifetimeMs = this.#logIn(step.identity, attempt);
     } catch (error) {
+      this.attempt.error = 'SASL_AUTHENTICATION_FAILED';
       const clientMessage =
         error instanceof SaslError ? error.clientMessage : "Authentication failed. See the broker's log for the cause.";
       return this.#fail(

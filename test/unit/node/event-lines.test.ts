@@ -176,6 +176,7 @@ test('a rejected request names the setting involved', async () => {
     { group: 'g', setting: 'group.max.size', limit: 1 },
     { group: 'new', setting: 'group.consumer.max.size', limit: 1 },
     { group: 'simple', setting: 'offset.metadata.max.bytes', limit: 1 },
+    { message: expect.stringContaining('socket.request.max.bytes') },
   ]);
   expect(lines.at(-1)?.['message']).toContain('socket.request.max.bytes');
 });
