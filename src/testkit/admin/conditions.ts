@@ -81,7 +81,7 @@ async function lagProblem(group: FoundGroup, lagMax: number): Promise<string | n
   if (group.subscribedTopics === null) return `${stateOf(group)} Its topics are unknown until the rebalance ends.`;
   const { partitions, lag, next, hiddenTopics } = await lagOf(group);
   if (hiddenTopics.length > 0) {
-    const message = `The group subscribes to a topic for which the caller lacks the Describe permission.`;
+    const message = 'The group subscribes to a topic for which the caller lacks the Describe permission.';
     throw requestError(`measure the lag of group ${quoted(group.id)}`, 'TOPIC_AUTHORIZATION_FAILED', message);
   }
   if (partitions.length === 0) {

@@ -3,11 +3,10 @@ import type { TopicPartition } from '../../base/topic-partition.ts';
 import { errorName } from '../../wire/errors.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
 import type { ClusterClient, TopicMetadata } from '../client/cluster-client.ts';
-import { requestError } from '../client/request-errors.ts';
+import { partitionError } from '../client/request-errors.ts';
+import { EARLIEST, LATEST } from '../records/partition-requests.ts';
 import { partitionName } from './phrases.ts';
 
-export const EARLIEST = -2;
-export const LATEST = -1;
 const CONSUMER_REPLICA_ID = -1;
 
 export interface LocatedPartition extends TopicPartition {
@@ -64,10 +63,7 @@ export async function offsetsAt(
       for (const { partitionIndex, errorCode, offset } of results) {
         const name = partitionName({ topic, partition: partitionIndex });
         if (errorCode !== 0) {
-          // The metadata has just named this partition, so a leader that does not know it has yet to catch up.
-          const error = errorName(errorCode);
-          const cause = error === 'UNKNOWN_TOPIC_OR_PARTITION' ? 'NOT_LEADER_OR_FOLLOWER' : error;
-          throw requestError(`read the offsets of ${name} from broker ${leader}`, cause);
+          throw partitionError(`read the offsets of ${name} from broker ${leader}`, errorName(errorCode));
         }
         if (offset >= 0) offsets.set(name, offset);
       }

@@ -3,11 +3,12 @@
  * offsets, and many clients commit only the offset after the last record that they processed. The difference between the
  * end of the log and such a commit never reaches 0, so lag is counted from the next record instead.
  */
-import { readEndTransactionMarker } from '../../wire/records/control-batch.ts';
 import * as header from '../../wire/records/record-batch.ts';
-import { batches, readRecords } from '../../wire/records/records.ts';
-import { type FetchResponse, fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
+import { readRecords } from '../../wire/records/records.ts';
+import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
+import { abortedBatchTest, batchesOf } from '../records/fetched-batches.ts';
+import type { FetchedPartition } from '../records/partition-requests.ts';
 import { groupedBy, type LocatedPartition } from './log-offsets.ts';
 import { partitionName } from './phrases.ts';
 
@@ -34,7 +35,6 @@ export interface NextRecord {
 }
 
 type Scan = LogPosition & NextRecord;
-type Fetched = FetchResponse['responses'][number]['partitions'][number];
 
 /** Returns the next record of each position, by partition name. */
 export async function nextRecords(
@@ -79,23 +79,12 @@ async function scanAt(client: ClusterClient, leader: number, scans: readonly Sca
 }
 
 /** Moves the scan past the batches that a consumer would skip. Returns whether the scan is finished. */
-function advance(scan: Scan, { records, abortedTransactions, lastStableOffset }: Fetched): boolean {
-  const bytes = records ?? Buffer.alloc(0);
-  const upcoming = [...(abortedTransactions ?? [])].sort((a, b) => b.firstOffset - a.firstOffset);
-  const abortedProducers = new Set<number>();
-  for (const { position, sizeInBytes } of batches(bytes)) {
-    if (header.magic(bytes, position) !== header.CURRENT_MAGIC) return true;
-    const batch = bytes.subarray(position, position + sizeInBytes);
-    const attributes = header.attributes(batch, 0);
-    const producerId = header.producerId(batch, 0);
-    while (upcoming.length > 0 && upcoming.at(-1)!.firstOffset <= header.lastOffset(batch, 0)) {
-      abortedProducers.add(upcoming.pop()!.producerId);
-    }
-    if (header.isControl(attributes)) {
-      const [marker] = readRecords(batch);
-      if (marker !== undefined && readEndTransactionMarker(marker)?.type === 'abort')
-        abortedProducers.delete(producerId);
-    } else if (!(header.isTransactional(attributes) && abortedProducers.has(producerId))) {
+function advance(scan: Scan, fetched: FetchedPartition): boolean {
+  const { lastStableOffset } = fetched;
+  const isAborted = abortedBatchTest(fetched);
+  for (const batch of batchesOf(fetched)) {
+    if (header.magic(batch, 0) !== header.CURRENT_MAGIC) return true;
+    if (!isAborted(batch) && !header.isControl(header.attributes(batch, 0))) {
       const offset = firstRecordFrom(batch, scan.offset);
       if (offset !== null) {
         scan.offset = Math.min(offset, scan.endOffset);

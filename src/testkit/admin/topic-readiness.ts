@@ -3,7 +3,8 @@ import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { ClusterClient, TopicMetadata } from '../client/cluster-client.ts';
-import { LATEST, offsetsAt, partitionsOf } from './log-offsets.ts';
+import { LATEST } from '../records/partition-requests.ts';
+import { offsetsAt, partitionsOf } from './log-offsets.ts';
 import { listed, partitionName } from './phrases.ts';
 
 /**
@@ -24,7 +25,7 @@ export async function leadersProblem(
     if (view === null || view.topicId !== expectedId) return `Broker ${nodeId} does not know the topic yet.`;
     const seen = partitionsOf(view);
     if (seen.length !== partitions.length || seen.some(({ leader }, index) => leader !== partitions[index]!.leader)) {
-      return `The brokers do not agree on the leaders yet.`;
+      return 'The brokers do not agree on the leaders yet.';
     }
   }
   // The metadata also names a leader that has died and is not fenced yet, or that is still opening its log.
