@@ -1,8 +1,12 @@
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { silentLogger } from '../../../../src/base/logger.ts';
 import { systemClock, systemTimer } from '../../../../src/base/system.ts';
+import { loadNodeConfig } from '../../../../src/config/node-config.ts';
 import { Broker } from '../../../../src/index.ts';
+import { Node } from '../../../../src/node.ts';
 import { nextRecords } from '../../../../src/testkit/admin/next-record.ts';
 import { pollUntil } from '../../../../src/testkit/admin/polling.ts';
+import { localBackend } from '../../../../src/testkit/backend.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
 import { adminScenarios, ONCE, PATIENT } from './scenarios.ts';
 
@@ -71,6 +75,37 @@ describe('on three brokers', () => {
     await cluster.waitFor({ group: 'a', lag: 0, ...PATIENT });
     await cluster.deleteTopic('triple');
     expect((await cluster.topics()).map(({ name }) => name)).toEqual(['single']);
+  });
+});
+
+describe('a caller with few permissions', () => {
+  it('sees a topic without its settings, and the lag of records that it may not read', async () => {
+    const config = loadNodeConfig({ flags: new Map([['listeners', 'PLAINTEXT://127.0.0.1:0']]), overrides: new Map() });
+    const authorize = ({ operation, resourceName }) => operation === 'DESCRIBE' && resourceName !== 'secret';
+    const node = await Node.start({
+      config,
+      ephemeral: true,
+      format: true,
+      topics: [],
+      authorizer: { authorize },
+      logger: silentLogger,
+    });
+    onTestFinished(() => node.stop());
+    const owner = localBackend(() => node.testkit.cluster, 'owner');
+    const guest = localBackend(() => node.testkit.cluster, { principal: 'User:guest' });
+    for (const name of ['orders', 'secret']) await owner('createTopic', { name, configs: { 'retention.ms': -1 } });
+    await owner('produce', { topic: 'orders', records: [{ value: 'a' }] });
+    await owner('seekGroup', { group: 'billing', topic: 'orders', to: 'earliest' });
+
+    expect((await guest('describeTopic', { topic: 'orders' })).configs).toEqual({});
+    expect((await guest('describeGroup', { group: 'billing' })).lag).toBe(1);
+    await expect(guest('describeTopic', { topic: 'secre' })).rejects.toThrow('"secre". Choose from "orders".');
+    const denied = { code: 'OTTLA_NOT_AUTHORIZED' };
+    await expect(guest('wait', { group: 'secret', ...PATIENT })).rejects.toMatchObject(denied);
+    await expect(guest('createTopic', { name: 'new' })).rejects.toMatchObject(denied);
+    await expect(guest('deleteTopic', { topic: 'orders' })).rejects.toMatchObject(denied);
+    await expect(guest('seekGroup', { group: 'billing', to: 'latest' })).rejects.toMatchObject(denied);
+    await expect(guest('deleteGroup', { group: 'billing' })).rejects.toMatchObject(denied);
   });
 });
 
