@@ -1,7 +1,7 @@
 /** Lists, describes, creates and deletes topics. */
 import { topicNameProblem } from '../../base/topic-name.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
-import { errorName } from '../../wire/errors.ts';
+import { type ErrorName, errorName } from '../../wire/errors.ts';
 import type { Exchange, SendOptions } from '../../wire/node-client.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/create-topics.ts';
 import { deleteTopicsRequest, deleteTopicsResponse } from '../../wire/schema/delete-topics.ts';
@@ -64,12 +64,13 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
     replicationFactor: replicas,
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value: String(value) })),
   };
+  const [before] = (await client.retrying(() => client.metadata([name]))).topics;
   const response = await changeTopic(client, {
     action: `create topic ${quoted(name)}`,
     exchange: { request: createTopicsRequest, response: createTopicsResponse },
     body: { topics: [topic], timeoutMs: CONTROLLER_TIMEOUT_MS },
     resultOf: ({ topics }) => topics[0]!,
-    errorIfApplied: 'TOPIC_ALREADY_EXISTS',
+    errorIfApplied: before?.errorCode === 0 ? null : 'TOPIC_ALREADY_EXISTS',
   });
   await pollUntil(session, {
     goal: `the leaders of the new topic ${quoted(name)}`,
@@ -113,7 +114,7 @@ interface TopicChange<Req extends MessageSchema, Res extends MessageSchema> {
   readonly body: SendOptions<Req>['body'];
   resultOf(response: ValueOf<Res>): { errorCode: number; errorMessage: string | null };
   /** The error that a retry gets if an earlier attempt was applied although it seemed to fail. */
-  readonly errorIfApplied: string;
+  readonly errorIfApplied: ErrorName | null;
 }
 
 function changeTopic<Req extends MessageSchema, Res extends MessageSchema>(
