@@ -142,7 +142,12 @@ export const installFault: NodeOperation<FaultDefinition, FaultReport> = {
 
 export const reportFaults: NodeOperation<string | null, FaultReport[]> = {
   name: 'faults.report',
-  run: (node, id) => selected(node, id).map((fault) => fault.report(node.nodeId)),
+  async run(node, id) {
+    const faults = selected(node, id);
+    const reports = faults.map((fault) => fault.report(node.nodeId));
+    await Promise.all(faults.map((fault) => node.service(BrokerFaults).counter.secureHits(fault)));
+    return reports;
+  },
 };
 
 export const releaseFaults: NodeOperation<string, null> = {

@@ -58,6 +58,11 @@ export class FaultCounter {
     if (!this.#sharing.has(fault)) void this.#shareUntilCurrent(fault);
   }
 
+  /** Resolves when the other brokers know the hits so far, so that a reported hit cannot be lost with this broker. */
+  async secureHits(fault: InstalledFault): Promise<void> {
+    if (this.#sharing.has(fault)) await this.#share(fault);
+  }
+
   async #numberElsewhere(fault: InstalledFault): Promise<number | null> {
     // Only one broker sees the matches of a fault with a node ID.
     if (fault.rule.nodeId !== undefined) return null;

@@ -2,7 +2,7 @@
 import { closestName } from '../../base/closest-name.ts';
 import type { FaultRule } from '../api/faults.ts';
 import { quoted } from '../checked-input.ts';
-import { SUBJECT_KEYS, type Subject } from './request-subjects.ts';
+import { SUBJECT_KEYS, type Subject, type SubjectKey } from './request-subjects.ts';
 
 export interface SeenRequest {
   readonly api: string;
@@ -35,8 +35,16 @@ export function nearerMiss(rule: FaultRule, request: SeenRequest, best: NearMiss
   let nearest: Subject | null = null;
   const ofRequest = sum(REQUEST_KEYS.map((key) => distanceOf(key, rule[key], request[key])));
   if (ofRequest >= distance) return best;
+  const keys = SUBJECT_KEYS.filter((key) => rule[key] !== undefined);
+  // Comparing names is expensive, and a request can repeat a name for thousands of partitions.
+  const known = new Map(keys.map((key) => [key, new Map<unknown, number>()]));
+  const distanceIn = (subject: Subject, key: SubjectKey): number => {
+    const [distances, actual] = [known.get(key)!, subject[key]];
+    if (!distances.has(actual)) distances.set(actual, distanceOf(key, rule[key], actual));
+    return distances.get(actual)!;
+  };
   for (const subject of request.subjects()) {
-    const total = ofRequest + sum(SUBJECT_KEYS.map((key) => distanceOf(key, rule[key], subject[key])));
+    const total = ofRequest + sum(keys.map((key) => distanceIn(subject, key)));
     if (total < distance) [distance, nearest] = [total, subject];
   }
   if (nearest === null) return best;

@@ -51,7 +51,6 @@ export async function expectReleaseEverywhere({ kafka, addresses }: FaultCluster
 export async function expectCountsToSurvive({ kafka, addresses }: FaultCluster, killFirst: () => Promise<void>) {
   const fault = await kafka.fault({ ...failListGroups, times: 5 });
   expect(await countErrors(addresses, 1)).toBe(3);
-  // This round trip also gives the hits time to reach the other brokers.
   expect(await fault.hits()).toBe(3);
   await killFirst();
   expect(await countErrors(addresses.slice(1), 3)).toBe(2);

@@ -1,9 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
 import { Broker } from '../../../../src/index.ts';
+import { temporaryFolder } from '../../../support/processes.ts';
 import { PATIENT, valuesOf, wireClient } from './wire-client.ts';
 
 const idempotent = (baseSequence: number) => ({ batch: { producerId: 7, producerEpoch: 0, baseSequence } });
@@ -15,9 +13,9 @@ async function start(storage) {
 }
 
 function onDisk() {
-  const dataDir = mkdtempSync(join(tmpdir(), 'ottla-faults-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
-  return { dataDir };
+  const folder = temporaryFolder('faults');
+  onTestFinished(() => folder.remove());
+  return { dataDir: folder.path };
 }
 
 describe.each([

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { Broker } from '../../../../src/index.ts';
+import { Broker, connect } from '../../../../src/index.ts';
 import { subjectKeysOf, subjectsOf } from '../../../../src/testkit/faults/request-subjects.ts';
 import { decodeFrom } from '../../../../src/wire/codec.ts';
 import { errorName } from '../../../../src/wire/errors.ts';
@@ -347,6 +347,17 @@ describe('bad input', () => {
       code: 'OTTLA_INVALID_ARGUMENT',
       message: expect.stringContaining(message),
     });
+  });
+
+  it('needs the Alter permission on the cluster', async () => {
+    const users = ['admin', 'app'].map((username) => ({ username, password: 'secret' }));
+    const secured = await Broker.start({ port: 0, ephemeral: true, users, acl: true });
+    onTestFinished(() => secured.stop());
+    const [admin, app] = await Promise.all(users.map((user) => connect(secured.bootstrapServers, user)));
+    await admin.fault({ api: 'Produce' });
+    for (const call of [() => app.fault({ disk: 'full' }), () => app.faults(), () => app.verifyFaults()]) {
+      await expect(call()).rejects.toMatchObject({ code: 'OTTLA_NOT_AUTHORIZED' });
+    }
   });
 
   it('cannot release a fault that holds nothing', async () => {
