@@ -4,10 +4,13 @@ import { errorName } from '../../wire/errors.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
 import type { ClusterClient, TopicMetadata } from '../client/cluster-client.ts';
 import { partitionError } from '../client/request-errors.ts';
-import { EARLIEST, LATEST } from '../records/partition-requests.ts';
 import { partitionName } from './phrases.ts';
 
+/** The special timestamps of ListOffsets. */
+export const EARLIEST = -2;
+export const LATEST = -1;
 const CONSUMER_REPLICA_ID = -1;
+export const ISOLATION_LEVELS = { read_uncommitted: 0, read_committed: 1 } as const;
 
 export interface LocatedPartition extends TopicPartition {
   readonly leader: number | null;
@@ -46,6 +49,7 @@ export async function offsetsAt(
   client: ClusterClient,
   partitions: readonly LocatedPartition[],
   timestamp: number,
+  isolation: keyof typeof ISOLATION_LEVELS = 'read_uncommitted',
 ): Promise<Map<string, number>> {
   const offsets = new Map<string, number>();
   const requests = [...groupedBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
@@ -57,7 +61,7 @@ export async function offsetsAt(
     const { body } = await client.send(
       leader,
       { request: listOffsetsRequest, response: listOffsetsResponse },
-      { body: { replicaId: CONSUMER_REPLICA_ID, topics } },
+      { body: { replicaId: CONSUMER_REPLICA_ID, isolationLevel: ISOLATION_LEVELS[isolation], topics } },
     );
     for (const { name: topic, partitions: results } of body.topics) {
       for (const { partitionIndex, errorCode, offset } of results) {

@@ -3,8 +3,7 @@ import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { ClusterClient, TopicMetadata } from '../client/cluster-client.ts';
-import { LATEST } from '../records/partition-requests.ts';
-import { offsetsAt, partitionsOf } from './log-offsets.ts';
+import { LATEST, offsetsAt, partitionsOf } from './log-offsets.ts';
 import { listed, partitionName } from './phrases.ts';
 
 /**

@@ -1,7 +1,8 @@
 /** The ListOffsets and Fetch requests of a reader. */
 import { errorName } from '../../wire/errors.ts';
 import { type FetchResponse, fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
-import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
+import { ISOLATION_LEVELS, offsetsAt, partitionsOf } from '../admin/log-offsets.ts';
+import { partitionName } from '../admin/phrases.ts';
 import type { RecordsOptions } from '../api/records.ts';
 import { quoted } from '../checked-input.ts';
 import type { ClusterClient, TopicMetadata } from '../client/cluster-client.ts';
@@ -10,26 +11,11 @@ import { assertSuccess, partitionError } from '../client/request-errors.ts';
 export type Isolation = NonNullable<RecordsOptions['isolation']>;
 export type FetchedPartition = FetchResponse['responses'][number]['partitions'][number];
 
-/** The special timestamps of ListOffsets. */
-export const LATEST = -1;
-export const EARLIEST = -2;
-const ISOLATION_LEVELS = { read_uncommitted: 0, read_committed: 1 } as const;
-const CONSUMER_REPLICA_ID = -1;
 const PARTITION_BYTES = 1024 * 1024;
 const RESPONSE_BYTES = 4 * 1024 * 1024;
 
 export function readError(topic: TopicMetadata, partition: number, errorCode: number): Error {
   return partitionError(`read partition ${partition} of topic ${quoted(topic.name ?? '')}`, errorName(errorCode));
-}
-
-/** Groups partitions by the ID of their leader, which is -1 if they have none. */
-export function byLeader(topic: TopicMetadata, partitions: Iterable<number>): Map<number, number[]> {
-  const groups = new Map<number, number[]>();
-  for (const partition of partitions) {
-    const leaderId = topic.partitions[partition]?.leaderId ?? -1;
-    if (groups.get(leaderId)?.push(partition) === undefined) groups.set(leaderId, [partition]);
-  }
-  return groups;
 }
 
 export function leaderless(topic: TopicMetadata, partition: number): Error {
@@ -38,32 +24,17 @@ export function leaderless(topic: TopicMetadata, partition: number): Error {
 }
 
 /** Returns each partition's first offset at or after the timestamp, or -1 if there is none. It does not retry. */
-export async function offsetsAt(
+export async function partitionOffsets(
   client: ClusterClient,
   topic: TopicMetadata,
   { partitions, timestamp, isolation }: { partitions: readonly number[]; timestamp: number; isolation: Isolation },
 ): Promise<Map<number, number>> {
-  const offsets = new Map<number, number>();
-  const requests = [...byLeader(topic, partitions)].map(async ([leaderId, led]) => {
-    if (leaderId < 0) throw leaderless(topic, led[0]!);
-    const topics = [
-      { name: topic.name ?? '', partitions: led.map((partitionIndex) => ({ partitionIndex, timestamp })) },
-    ];
-    const { body } = await client.send(
-      leaderId,
-      { request: listOffsetsRequest, response: listOffsetsResponse },
-      {
-        versions: { min: 2, max: 9 },
-        body: { replicaId: CONSUMER_REPLICA_ID, isolationLevel: ISOLATION_LEVELS[isolation], topics },
-      },
-    );
-    for (const { partitionIndex, errorCode, offset } of body.topics[0]?.partitions ?? []) {
-      if (errorCode !== 0) throw readError(topic, partitionIndex, errorCode);
-      offsets.set(partitionIndex, offset);
-    }
-  });
-  await Promise.all(requests);
-  return offsets;
+  const all = partitionsOf(topic);
+  const located = partitions.map((partition) => all[partition]!);
+  const orphan = located.find(({ leader }) => leader === null);
+  if (orphan !== undefined) throw leaderless(topic, orphan.partition);
+  const offsets = await offsetsAt(client, located, timestamp, isolation);
+  return new Map(located.map((each) => [each.partition, offsets.get(partitionName(each)) ?? -1]));
 }
 
 export interface FetchOptions {

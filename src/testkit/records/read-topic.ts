@@ -1,5 +1,7 @@
 /** The `records` operation: reads what a topic holds, and waits for more if the caller expects more. */
+
 import { listTransactionsRequest, listTransactionsResponse } from '../../wire/schema/list-transactions.ts';
+import { LATEST } from '../admin/log-offsets.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { Input } from '../api/operations.ts';
 import type { RecordData } from '../api/records.ts';
@@ -7,7 +9,7 @@ import { quoted } from '../checked-input.ts';
 import { isRetriable } from '../client/request-errors.ts';
 import { pause, WAIT_DEFAULT_MS } from '../client/waiting.ts';
 import type { ClientSession } from '../session.ts';
-import { LATEST, offsetsAt } from './partition-requests.ts';
+import { partitionOffsets } from './partition-requests.ts';
 import { Reader } from './reader.ts';
 import { RecordCollection } from './record-collection.ts';
 
@@ -74,8 +76,16 @@ async function awaitMarkers(session: ClientSession, name: string): Promise<void>
   const partitions = topic.partitions.map(({ partitionIndex }) => partitionIndex);
   const deadlineMs = clock.monotonicMs() + MARKER_WAIT_MS;
   while (clock.monotonicMs() < deadlineMs) {
-    const ends = await offsetsAt(client, topic, { partitions, timestamp: LATEST, isolation: 'read_uncommitted' });
-    const stable = await offsetsAt(client, topic, { partitions, timestamp: LATEST, isolation: 'read_committed' });
+    const ends = await partitionOffsets(client, topic, {
+      partitions,
+      timestamp: LATEST,
+      isolation: 'read_uncommitted',
+    });
+    const stable = await partitionOffsets(client, topic, {
+      partitions,
+      timestamp: LATEST,
+      isolation: 'read_committed',
+    });
     if (partitions.every((partition) => stable.get(partition)! >= ends.get(partition)!)) return;
     const { brokers } = await client.metadata([]);
     const exchange = { request: listTransactionsRequest, response: listTransactionsResponse };

@@ -2,10 +2,12 @@
  * Reads a topic without a group. It follows leader changes and a moving log start. Progress is measured in offsets and
  * not in records, because markers, aborted transactions and compaction leave offsets that have no record to return.
  */
+
 import type { SliceBudget } from '../../base/steps.ts';
 import { errorName } from '../../wire/errors.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordError } from '../../wire/records/record-error.ts';
+import { EARLIEST, groupedBy, LATEST } from '../admin/log-offsets.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { RecordData } from '../api/records.ts';
 import { quoted } from '../checked-input.ts';
@@ -14,14 +16,11 @@ import { timeSlices } from '../client/time-slices.ts';
 import type { ClientSession } from '../session.ts';
 import { abortedBatchTest, batchesOf, decodeBatch } from './fetched-batches.ts';
 import {
-  byLeader,
-  EARLIEST,
   type FetchedPartition,
   fetchPartitions,
   type Isolation,
-  LATEST,
   leaderless,
-  offsetsAt,
+  partitionOffsets,
   readError,
 } from './partition-requests.ts';
 import { assertTopicName, unknownPartition } from './target-topics.ts';
@@ -176,7 +175,7 @@ export class Reader {
   }
 
   #offsetsAt(partitions: readonly number[], timestamp: number): Promise<Map<number, number>> {
-    return offsetsAt(this.#session.client, this.#topic, { partitions, timestamp, isolation: this.isolation });
+    return partitionOffsets(this.#session.client, this.#topic, { partitions, timestamp, isolation: this.isolation });
   }
 
   async #refresh(): Promise<void> {
@@ -200,15 +199,12 @@ export class Reader {
     const wanted = [...this.#cursors.values()].filter(
       (cursor) => !cursor.isStopped && !cursor.isFetching && (follow || cursor.offset < cursor.endOffset),
     );
-    const groups = byLeader(
-      this.#topic,
-      wanted.map(({ partition }) => partition),
-    );
-    for (const [leaderId, partitions] of groups) {
-      if (leaderId >= 0 && !this.#fetches.has(leaderId)) this.#startFetch(leaderId, partitions, waitMs);
+    const groups = groupedBy(wanted, ({ partition }) => this.#topic.partitions[partition]?.leaderId ?? -1);
+    for (const [leaderId, led] of groups) {
+      if (leaderId >= 0 && !this.#fetches.has(leaderId)) this.#startFetch(leaderId, led, waitMs);
     }
     const orphan = groups.get(-1)?.[0];
-    const failures: unknown[] = orphan === undefined ? [] : [leaderless(this.#topic, orphan)];
+    const failures: unknown[] = orphan === undefined ? [] : [leaderless(this.#topic, orphan.partition)];
     if (this.#fetches.size > 0) {
       const { leaderId, cursors, result } = await Promise.race(this.#fetches.values());
       this.#fetches.delete(leaderId);
@@ -227,8 +223,7 @@ export class Reader {
     if (failures.length > 0) throw failures[0];
   }
 
-  #startFetch(leaderId: number, partitions: readonly number[], waitMs: number): void {
-    const cursors = partitions.map((partition) => this.#cursors.get(partition)!);
+  #startFetch(leaderId: number, cursors: readonly Cursor[], waitMs: number): void {
     for (const cursor of cursors) cursor.isFetching = true;
     const offsets = new Map(cursors.map(({ partition, offset }) => [partition, offset]));
     const options = { leaderId, offsets, isolation: this.isolation, waitMs };

@@ -82,7 +82,7 @@ async function isAutoCreationOff(session: ClientSession, nodeId: number | undefi
 }
 
 /** A resource has no settings in the result if the caller lacks the DescribeConfigs permission. */
-async function settingsOf(
+export async function settingsOf(
   { client }: ClientSession,
   type: keyof typeof RESOURCE_TYPES,
   names: readonly string[],

@@ -5,6 +5,7 @@
  *
  * A topic receives its seed only if it has never had a record, so a restart does not load the seed again.
  */
+
 import type { Logger } from '../../base/logger.ts';
 import { pollUntil } from '../admin/polling.ts';
 import { leadersProblem } from '../admin/topic-readiness.ts';
@@ -13,6 +14,7 @@ import { TestkitError } from '../api/errors.ts';
 import type { TopicDetails } from '../api/topics.ts';
 import { quoted } from '../checked-input.ts';
 import { Producer, type TopicRecords } from '../records/producer.ts';
+import { settingsOf } from '../records/target-topics.ts';
 import type { ClientSession } from '../session.ts';
 import { recordName, type Seed } from './seed.ts';
 import type { JournalEntry, SeedJournal } from './seed-journal.ts';
@@ -43,7 +45,10 @@ export async function loadSeeds(session: ClientSession, { seeds, journal, logger
     const { name, id, partitions, replicas, configs } = await readyTopic(session, seed.topic);
     if (partitions.some(({ endOffset }) => endOffset !== 0)) {
       logger.info('not loading the seed, because the topic has already been written to', { topic: name });
-    } else if (seed.records.length > 0) {
+    } else if (seed.records.length === 0) {
+      logger.warn('the seed has no records', { topic: name });
+    } else {
+      await warnOfExpiredRecords(session, seed, logger);
       inputs.push({ topic: name, records: seed.records, nameOf: (index) => recordName(seed, index) });
       entries.push({ name, id, partitions: partitions.length, replicas, configs });
     }
@@ -57,6 +62,24 @@ export async function loadSeeds(session: ClientSession, { seeds, journal, logger
   await producer.sendAll(inputs);
   journal?.remove();
   for (const { topic, records } of inputs) logger.info('loaded the seed', { topic, records: records.length });
+}
+
+/** A seed that was saved from a topic keeps its timestamps, so it starts to expire when the file is a week old. */
+async function warnOfExpiredRecords(session: ClientSession, seed: Seed, logger: Logger): Promise<void> {
+  const { topic, records } = seed;
+  if (records.every(({ timestamp }) => timestamp === undefined)) return;
+  const keys = ['retention.ms', 'cleanup.policy', 'message.timestamp.type'];
+  const settings = (await settingsOf(session, 'topic', [topic], keys)).get(topic);
+  const [retentionMs, policy, timestampType] = keys.map((key) => settings?.get(key));
+  if (!(Number(retentionMs) >= 0 && policy?.includes('delete') && timestampType === 'CreateTime')) return;
+  const oldestMs = session.clock.nowMs() - Number(retentionMs);
+  const index = records.findIndex(({ timestamp = -1 }) => timestamp >= 0 && timestamp < oldestMs);
+  if (index < 0) return;
+  logger.warn(
+    'the seed has timestamps older than retention.ms, so retention may delete its records; remove the timestamps, or ' +
+      'set retention.ms=-1 on the topic',
+    { topic, record: recordName(seed, index) },
+  );
 }
 
 async function readyTopic(session: ClientSession, topic: string): Promise<TopicDetails> {

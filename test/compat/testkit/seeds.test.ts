@@ -1,0 +1,48 @@
+// Seeds in real processes, which can be killed and which `ottla wait` can observe.
+import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { connect } from '../../../src/index.ts';
+import { ottlaMainPath } from '../../support/brokers.ts';
+import { freePortRow, runOrThrow, startProcess, temporaryFolder } from '../../support/processes.ts';
+
+const RECORD_COUNT = 2000;
+const folder = temporaryFolder('seeds');
+// Each batch holds one record, so that seeding takes many requests.
+const SEED = ['--topic', 'orders:1::max.message.bytes=100', '--seed', `orders=${folder.path}/orders.jsonl`];
+
+beforeAll(() => {
+  const lines = Array.from({ length: RECORD_COUNT }, (_, index) => JSON.stringify({ value: { index } }));
+  writeFileSync(`${folder.path}/orders.jsonl`, lines.join('\n'));
+});
+afterAll(() => folder.remove());
+
+function start(port: number, ...args: string[]) {
+  const ottla = startProcess(process.execPath, [ottlaMainPath(), '--port', String(port), ...SEED, ...args]);
+  onTestFinished(() => ottla.stop());
+  return ottla;
+}
+
+async function offsetsAfterWait(port: number) {
+  await runOrThrow(process.execPath, [ottlaMainPath(), 'wait', '--port', String(port), '--timeout', '120']);
+  const kafka = await connect(`localhost:${port}`);
+  return (await kafka.topic('orders')).partitions;
+}
+
+it('a start that follows a kill -9 during seeding has the whole seed, once', async () => {
+  const port = await freePortRow(1);
+  const data = `${folder.path}/data`;
+  const segment = `${data}/orders-0/${'0'.repeat(20)}.log`;
+  const killed = start(port, '--data-dir', data);
+  await expect
+    .poll(() => existsSync(segment) && statSync(segment).size > 0, { interval: 2, timeout: 120_000 })
+    .toBe(true);
+  await killed.stop('SIGKILL');
+  start(port, '--data-dir', data);
+  expect(await offsetsAfterWait(port)).toMatchObject([{ startOffset: 0, endOffset: RECORD_COUNT }]);
+});
+
+it('ottla wait returns only when a cluster has the whole seed', async () => {
+  const port = await freePortRow(3);
+  start(port, '--brokers', '3', '--ephemeral', '--override', 'default.replication.factor=1');
+  expect(await offsetsAfterWait(port)).toMatchObject([{ endOffset: RECORD_COUNT }]);
+});
