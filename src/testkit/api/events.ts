@@ -15,6 +15,7 @@ export type EventKind =
   | 'access-denied'
   | 'client-throttled'
   | 'address-unreachable'
+  | 'reset'
   | 'internal-topic-unavailable'
   | 'fault-hit';
 

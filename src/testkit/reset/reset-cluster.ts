@@ -39,6 +39,7 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
     whileHeld(own, { action: 'reset the cluster', removesFaults: true }, async (cluster) => {
       const snapshot = found ?? (await startupSnapshot(cluster));
       await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics });
+      report(cluster.home, session, id);
     }),
   );
   return null;
@@ -95,4 +96,14 @@ async function restore(
     .map((topic) => ({ name: topic.name, topicId: topic.topicId, logs: resultsOf(topic, byTopic.get(topic.name)) }));
 
   assertAllCoordinated(image, (await cluster.callAll(finishReset, { key, snapshotId, topics })).flat());
+}
+
+function report({ events }: TestkitNode, { caller }: Session, id: string): void {
+  const target = id === STARTUP_ID ? 'its state at startup' : `snapshot ${id}`;
+  events.report({
+    kind: 'reset',
+    message: 'reset the cluster',
+    explanation: `The cluster was reset to ${target}, and earlier events were removed.`,
+    fields: { snapshot: id, principal: caller === 'owner' ? undefined : caller.principal },
+  });
 }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { Broker, type BrokerOptions } from '../../../../src/index.ts';
+import { Broker, type BrokerOptions, connect } from '../../../../src/index.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
 import { errorOf, first, until } from '../../../support/plain-client.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
@@ -137,6 +137,55 @@ describe('reset', () => {
     expect(await client.committedOffset('live', 'users')).toBe(-1n);
     expect(errorOf(await client.send('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch }))).toBe('NONE');
     await client.send('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch: -1 });
+  });
+
+  it('removes faults and events, and keeps the requests that faults held away from the next test', async () => {
+    const [producer, consumer] = [await clientOf(kafka.bootstrapServers), await clientOf(kafka.bootstrapServers)];
+    const [unread] = await write(kafka, 'users', 'unread');
+    const faults = [await kafka.fault({ api: 'Produce', hold: true }), await kafka.fault({ api: 'Fetch', hold: true })];
+    const produced = producer.produce(
+      'orders',
+      buildBatch({ nowMs: Date.now(), records: [{ key: null, value: null }] }),
+    );
+    const fetched = fetchFrom(consumer, 'users', unread!.offset);
+    for (const fault of faults) await fault.hit({ timeoutMs: 60_000 });
+    await kafka.reset();
+    expect(errorOf(await produced)).toBe('NONE');
+    expect(await fetched).toMatchObject({ error: 'NONE', firstOffset: null });
+    expect(await read(kafka, 'orders')).toEqual([]);
+    expect(await kafka.faults()).toEqual([]);
+    expect(await kafka.events()).toMatchObject([{ kind: 'reset' }]);
+  });
+
+  it('loads the seeds again, into the same partitions', async () => {
+    const records = Array.from({ length: 1200 }, (_, index) => ({
+      key: `${index}`,
+      value: { index },
+      headers: { a: 'b' },
+    }));
+    const broker = await start({ ephemeral: true, topics: [{ name: 'orders', partitions: 2, records }] });
+    const content = async () =>
+      (await broker.records('orders'))
+        .map((each) => `${each.partition} ${each.key} ${each.text()} ${JSON.stringify(each.headers)}`)
+        .sort();
+    const atStartup = await content();
+    expect(atStartup).toHaveLength(1200);
+    await write(broker, 'orders', 'later');
+    await broker.reset();
+    expect(await content()).toEqual(atStartup);
+  });
+
+  it('needs the Alter permission on the cluster', async () => {
+    const users = [
+      { username: 'admin', password: 'secret' },
+      { username: 'guest', password: 'secret' },
+    ];
+    const broker = await start({ ephemeral: true, users, acl: true });
+    const guest = await connect(broker.bootstrapServers, users[1]);
+    for (const call of [() => guest.reset(), () => guest.snapshot(), () => guest.deleteSnapshot('a')]) {
+      await expect(call()).rejects.toMatchObject({ code: 'OTTLA_NOT_AUTHORIZED' });
+    }
+    await (await connect(broker.bootstrapServers, users[0])).reset();
   });
 
   it('runs concurrent calls one after the other', async () => {

@@ -1,0 +1,32 @@
+import { expect, it, vi } from 'vitest';
+import { connect } from '../../../../src/index.ts';
+import { startTestkit } from '../../../support/testkit.ts';
+import { CONFIG, read, write } from './clients.ts';
+
+it('resets brokers in separate processes through any of them, even one that has restarted', async () => {
+  const topics = [{ name: 'orders', partitions: 3, replicas: 3 }];
+  const kafka = await startTestkit('processes', { topics, config: CONFIG });
+  const addresses = kafka.bootstrapServers.split(',');
+  await write(kafka, 'orders', 'saved');
+  await kafka.seek('billing', { topic: 'orders', to: 'latest' });
+  const snapshot = await kafka.snapshot();
+  await kafka.deleteTopic('orders');
+  await (await connect(addresses[1]!)).reset();
+  expect(await kafka.topic('orders')).toMatchObject({ partitionCount: 3, replicas: 3 });
+  expect(await kafka.groups()).toEqual([]);
+
+  const killed = kafka.processId(3);
+  process.kill(killed, 'SIGKILL');
+  await kafka.reset(snapshot);
+  const third = await vi.waitFor(
+    async () => {
+      expect(kafka.processId(3)).not.toBe(killed);
+      return connect(addresses[2]!);
+    },
+    { timeout: 120_000 },
+  );
+  await write(third, 'orders', 'later');
+  await third.reset(snapshot);
+  expect(await read(kafka, 'orders')).toEqual(['saved']);
+  expect(await kafka.group('billing')).toMatchObject({ lag: 0 });
+});
