@@ -40,7 +40,9 @@ export function defineConsume(consume: Command, select: Select): void {
       ),
     )
     .addOption(
-      start(new Option('--since <time>', 'at a time, such as 2026-01-31T12:00Z, or 10m ago').argParser(timeMs)),
+      start(
+        new Option('--since <time>', 'at a time, such as 2026-01-31T12:00Z, or an age such as 10m').argParser(timeMs),
+      ),
     )
     .optionsGroup('When to stop (default: at Ctrl-C):')
     .option('-n, --max <count>', 'after this many records', wholeNumber(1))

@@ -20,7 +20,7 @@ export function defineEvents(events: Command, select: Select): void {
     .option('--transactional-id <id>', 'only events about this transactional ID')
     .option('--client-id <id>', 'only events of this client')
     .option('--node-id <id>', 'only events of this broker', wholeNumber(0, INT32_MAX))
-    .option('--since <time>', 'only events since a time, such as 2026-01-31T12:00Z, or 10m ago', timeMs)
+    .option('--since <time>', 'only events since a time, such as 2026-01-31T12:00Z, or an age such as 10m', timeMs)
     .option('--last <count>', 'only this many past events, the newest ones', wholeNumber(1))
     .option('--json', 'print each event as one line of JSON')
     .action(({ follow = false, last, kind, topic, group, transactionalId, clientId, nodeId, since }) => {

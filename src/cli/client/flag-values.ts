@@ -53,7 +53,7 @@ export function timeMs(text: string): number {
   // A short number is refused, because it is more likely a duration without its unit than a time in 1970.
   if (/^(0|\d{12,15})$/.test(text)) return Number(text);
   if (/^\d{4}-\d\d-\d\d/.test(text) && Date.parse(text) >= 0) return Date.parse(text);
-  if (/^[\d.]+ *[a-z]/i.test(text)) return Math.max(0, systemClock.nowMs() - durationMs(text));
+  if (/^[\d.]+ *[a-z]/i.test(text)) return Math.max(0, systemClock.nowMs() - durationMs(text.replace(/ ago$/, '')));
   throw new InvalidArgumentError(
     'It must be a time such as 2026-01-31T12:00:00Z, milliseconds since the epoch, or an age such as 10m.',
   );

@@ -37,7 +37,10 @@ export function defineGroups(groups: Command, select: Select): void {
     .description('change the committed offsets of a group that has no members')
     .option('--to <position>', 'earliest, latest or an offset', position)
     .addOption(
-      new Option('--to-time <time>', 'the first record at or after a time, such as 2026-01-31T12:00Z, or 10m ago')
+      new Option(
+        '--to-time <time>',
+        'the first record at or after a time, such as 2026-01-31T12:00Z, or an age such as 10m',
+      )
         .argParser(timeMs)
         .conflicts('to'),
     )

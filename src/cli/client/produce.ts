@@ -37,7 +37,7 @@ export function defineProduce(produce: Command, select: Select): void {
       "the partition (default: the Java client's choice for the key, or 0)",
       wholeNumber(0, INT32_MAX),
     )
-    .option('--timestamp <time>', 'the time of every record, such as 2026-01-31T12:00Z, or 10m ago', timeMs)
+    .option('--timestamp <time>', 'the time of every record, such as 2026-01-31T12:00Z, or an age such as 10m', timeMs)
     .addOption(
       textOnly(new Option('--tombstone', 'write a null value for --key, or for each key in the input')).conflicts(
         'keySeparator',

@@ -26,7 +26,9 @@ export function recordParser(flags: InputFlags): RecordParser {
   const overrides = given({ key: bytesOf(flags.key), partition: flags.partition, timestamp: flags.timestamp });
   if (flags.json !== true) {
     const parse = textParser(flags);
-    return (piece, name) => ({ ...parse(piece, name), headers, ...overrides });
+    // Object.assign is faster than spreading, and this runs for every line.
+    const common = { headers, ...overrides };
+    return (piece, name) => Object.assign(parse(piece, name), common);
   }
   return (piece, name) => {
     const record = jsonRecord(piece, name, flags.repartition === true);
