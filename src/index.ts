@@ -42,14 +42,18 @@ import { checkOptions, invalidOption, type OptionType, typeName } from './local/
 import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { LocalCluster } from './local/local-cluster.ts';
 import { LocalSecurity, placeOfNode, type SecurityOptions, securityOptionsProblem } from './local/local-security.ts';
+import { refuseCopyInto, snapshotOption } from './local/snapshot-option.ts';
 import { rejectSeeds } from './node/startup-seeds.ts';
 import { Node } from './node.ts';
 import type { AuthorizerFunction } from './security/authorization/authorization-request.ts';
 import type { NewRecord } from './testkit/api/records.ts';
 import type { ConnectOptions, RemoteBroker } from './testkit/api/remote.ts';
+import type { ExportedSnapshot, Snapshot } from './testkit/api/snapshots.ts';
 import { Testkit } from './testkit/api/testkit.ts';
 import { localBackend } from './testkit/backend.ts';
+import { copySnapshot, hasTopic, topicsOfCopy } from './testkit/copy/copy-snapshot.ts';
 import { connectTo } from './testkit/remote/connect.ts';
+import type { StartupState } from './testkit/reset/startup-state.ts';
 import { type Seed, seedOf } from './testkit/seeds/seed.ts';
 
 export type { LogSink } from './base/logger.ts';
@@ -65,7 +69,7 @@ export type { Fault, FaultRule, FaultStatus } from './testkit/api/faults.ts';
 export type * from './testkit/api/groups.ts';
 export type { KafkaRecord, NewRecord, RecordPosition, RecordsOptions } from './testkit/api/records.ts';
 export type { ConnectOptions, RemoteBroker } from './testkit/api/remote.ts';
-export type { ResetOptions, Snapshot } from './testkit/api/snapshots.ts';
+export type { ExportedSnapshot, ResetOptions, Snapshot } from './testkit/api/snapshots.ts';
 export type { Testkit } from './testkit/api/testkit.ts';
 export type * from './testkit/api/topics.ts';
 
@@ -141,6 +145,11 @@ export interface BrokerOptions {
   /** Topics to create before `Broker.start` resolves. */
   readonly topics?: readonly BrokerTopic[];
   /**
+   * Starts as a copy of a snapshot, with the same topics, configs, records, offsets and committed group offsets.
+   * `reset()` returns to it. Its topics replace those of the same name in `topics`. A `dataDir` must be new.
+   */
+  readonly from?: Snapshot | ExportedSnapshot;
+  /**
    * Functions that validate topic creation and config changes. To reject a request, throw an error: the client receives
    * `POLICY_VIOLATION` with the error's message. They replace Kafka's `create.topic.policy.class.name` and
    * `alter.config.policy.class.name`.
@@ -186,6 +195,7 @@ const OPTION_TYPES = {
   acl: 'boolean',
   authorizer: 'function',
   topics: 'object',
+  from: 'object',
   policies: 'object',
   metricsPort: 'number',
   logger: 'object',
@@ -290,17 +300,29 @@ export class Broker extends Testkit implements AsyncDisposable {
     const security = await LocalSecurity.prepare(securityOf(options), () => placeOfNode(sources, ephemeral));
     const config = loadNodeConfig({ ...sources, securityFlags: security.flags });
     const logger = loggerTo(options.logger ?? ERRORS_AS_WARNINGS);
+    const startup = await startupOf(
+      options,
+      { count: 1, firstId: config.nodeId },
+      ephemeral ? [] : [config.metadataLogDir, ...config.logDirs],
+    );
     const node = await Node.start({
       config,
       ephemeral,
       format: true,
-      topics: topicsOf(options),
-      seeds: seedsOf(options),
+      topics: startup.topics,
+      seeds: startup.seeds,
+      startup,
       logger,
       ...(ephemeral ? {} : { onDirectoriesLocked: () => security.save(config.metadataLogDir, logger) }),
       ...(options.policies === undefined ? {} : { policies: options.policies }),
       authorizer: options.authorizer && { authorize: options.authorizer },
     });
+    if (startup.from !== undefined) {
+      await copySnapshot(node.testkit.cluster, startup.from).catch(async (error: unknown) => {
+        await node.stop();
+        throw error;
+      });
+    }
     return new Broker(node, security.caCertificate);
   }
 
@@ -366,6 +388,7 @@ export class Cluster extends Testkit implements AsyncDisposable {
     startCluster = async (options) => {
       const { brokers, port = 9092, host = '127.0.0.1', ephemeral, dataDir = './data', policies } = options;
       const directory = ephemeral === true ? null : dataDir;
+      const startup = await startupOf(options, { count: brokers, firstId: 1 }, directory === null ? [] : [directory]);
       const cluster = await LocalCluster.start({
         brokers,
         port,
@@ -373,8 +396,7 @@ export class Cluster extends Testkit implements AsyncDisposable {
         dataDir: directory,
         security: await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] })),
         settings: settingsOf(options),
-        topics: topicsOf(options),
-        seeds: seedsOf(options),
+        ...startup,
         policies,
         authorizer: options.authorizer,
         logger: loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
@@ -516,6 +538,20 @@ function securityOf({ tls = false, users = [], acl = false }: BrokerOptions): Se
   const problem = securityOptionsProblem(security);
   if (problem !== null) throw invalidOption(problem);
   return security;
+}
+
+/** Returns what the brokers start with. `directories` is empty if they are ephemeral. */
+async function startupOf(
+  options: Pick<BrokerOptions, 'topics' | 'from'>,
+  brokers: { readonly count: number; readonly firstId: number },
+  directories: readonly string[],
+): Promise<StartupState & { readonly seeds: readonly Seed[] }> {
+  const topics = topicsOf(options);
+  const seeds = seedsOf(options);
+  if (options.from === undefined) return { topics, seeds };
+  refuseCopyInto(directories, isFormatted);
+  const from = await snapshotOption(options.from, brokers);
+  return { from, topics: topicsOfCopy(from, topics), seeds: seeds.filter(({ topic }) => !hasTopic(from, topic)) };
 }
 
 function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {

@@ -26,7 +26,9 @@ import { Node } from '../node.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import type { AuthorizerFunction } from '../security/authorization/authorization-request.ts';
 import { TestkitError } from '../testkit/api/errors.ts';
+import { copySnapshot } from '../testkit/copy/copy-snapshot.ts';
 import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
+import type { StoredSnapshot } from '../testkit/reset/stored-snapshot.ts';
 import { hasSeedingWork } from '../testkit/seeds/load-seeds.ts';
 import type { Seed } from '../testkit/seeds/seed.ts';
 import { SeedJournal } from '../testkit/seeds/seed-journal.ts';
@@ -55,6 +57,8 @@ export interface LocalClusterOptions {
   readonly security: LocalSecurity;
   readonly topics: readonly TopicSpec[];
   readonly seeds?: readonly Seed[];
+  /** The snapshot to copy. `topics` must include its topics. */
+  readonly from?: StoredSnapshot | undefined;
   readonly policies?: Policies | undefined;
   readonly authorizer?: AuthorizerFunction | undefined;
   /** Each line carries the node's id as `node`. */
@@ -139,6 +143,7 @@ export class LocalCluster {
       await createTopicsAt({ host: options.host, port: first.port }, topics, cluster.#configOf(first), {
         openSocket: cluster.#openSocket,
       });
+      if (options.from !== undefined) await copySnapshot(cluster.links, options.from);
       await cluster.#loadSeeds();
     } catch (error) {
       await cluster.stop();
@@ -306,7 +311,7 @@ export class LocalCluster {
       clusterId: layout.clusterId,
       quorum: memberQuorum(layout, nodeId, this.#directory.isFormed),
       topics: [],
-      startup: { topics: this.#options.topics, seeds: this.#options.seeds },
+      startup: { topics: this.#options.topics, seeds: this.#options.seeds, from: this.#options.from },
       embeddedCluster: () => this.links,
       ages: this.#ages,
       policies: policies ?? {},

@@ -554,7 +554,7 @@ export class Partition {
     assert(offset <= this.#highWatermark, 'records above the high watermark cannot be deleted');
     if (offset <= this.log.logStartOffset) return;
     this.log.advanceLogStartOffset(offset);
-    this.#wakeFollowers();
+    this.wakeFollowers();
   }
 
   /** Checkpoints the log start offset now. Never rejects: `log.savedLogStartOffset` shows whether it succeeded. */
@@ -581,7 +581,7 @@ export class Partition {
   }
 
   /** Completes the waiting fetches of followers, because there are new records or offsets to send. */
-  #wakeFollowers(): void {
+  wakeFollowers(): void {
     for (const waiter of this.#fetchWaiters) {
       if (waiter.fromFollower) waiter.moreReadable(this, Number.MAX_SAFE_INTEGER);
     }
@@ -623,7 +623,7 @@ export class Partition {
       this.#writtenWaiters = waiters.slice(written);
       for (let index = 0; index < written; index++) waiters[index]!.reached('NONE');
     }
-    this.#wakeFollowers();
+    this.wakeFollowers();
     this.#maybeAdvanceHighWatermark();
   }
 

@@ -1,9 +1,11 @@
 /** The table of all operations, and the function that runs one for a caller. */
+
 import { CLUSTER_RESOURCE_NAME, displayName } from '../security/authorization/acl-types.ts';
 import { adminOperations } from './admin/operations.ts';
 import { TestkitError } from './api/errors.ts';
 import type { OperationName, Output } from './api/operations.ts';
 import { checkedInput } from './checked-input.ts';
+import { copyOperations } from './copy/operations.ts';
 import { eventOperations } from './events/operations.ts';
 import { faultOperations } from './faults/operations.ts';
 import type { OperationTable } from './operation.ts';
@@ -18,6 +20,7 @@ export const OPERATIONS = {
   ...faultOperations,
   ...timeOperations,
   ...resetOperations,
+  ...copyOperations,
   ...eventOperations,
 } as OperationTable<OperationName>;
 

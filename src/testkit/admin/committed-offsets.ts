@@ -40,14 +40,14 @@ export async function committedOffsets({ client, id, coordinator }: GroupAddress
 /** Commits from outside the group, which the coordinator accepts only while the group has no members. */
 export async function commitOffsets(
   { client, id, coordinator }: GroupAddress,
-  offsets: readonly PartitionOffset[],
+  offsets: readonly (PartitionOffset & { readonly metadata?: string })[],
 ): Promise<void> {
   const topics = [...groupedBy(offsets, ({ topic }) => topic)].map(([name, ofTopic]) => ({
     name,
-    partitions: ofTopic.map(({ partition, offset }) => ({
+    partitions: ofTopic.map(({ partition, offset, metadata = '' }) => ({
       partitionIndex: partition,
       committedOffset: offset,
-      committedMetadata: '',
+      committedMetadata: metadata,
     })),
   }));
   const { body } = await client.send(

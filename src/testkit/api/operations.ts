@@ -3,7 +3,7 @@ import type { EventOptions, EventPage } from './events.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
 import type { NewRecord, RecordData, RecordPosition, RecordsOptions } from './records.ts';
-import type { ResetOptions, Snapshot } from './snapshots.ts';
+import type { ExportedSnapshot, ResetOptions, Snapshot } from './snapshots.ts';
 import type { TopicDetails, TopicOptions, TopicSummary } from './topics.ts';
 
 type NoInput = Readonly<Record<string, never>>;
@@ -35,6 +35,7 @@ export interface Operations {
   expireMember: { input: { group: string; memberId: string }; output: null };
 
   snapshot: { input: NoInput; output: Snapshot };
+  exportSnapshot: { input: { id: string }; output: ExportedSnapshot };
   deleteSnapshot: { input: { id: string }; output: null };
   reset: { input: ResetOptions & { snapshot?: string }; output: null };
 

@@ -6,6 +6,14 @@ export interface Snapshot {
   readonly bytes: number;
 }
 
+/** A snapshot with its content, as plain JSON. `Broker.start({ from })` accepts it in any process. */
+export interface ExportedSnapshot {
+  readonly format: 'ottla-snapshot';
+  readonly version: number;
+  /** Its structure depends on `version`, and is not part of the API. */
+  readonly content: unknown;
+}
+
 export interface ResetOptions {
   /** Deletes the topics that the snapshot does not have. By default they are emptied, which is safe for consumers. */
   readonly deleteTopics?: boolean;

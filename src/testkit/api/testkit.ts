@@ -4,7 +4,8 @@ import type { Fault, FaultRule, FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
 import type { Backend } from './operations.ts';
 import { KafkaRecord, type NewRecord, type RecordPosition, type RecordsOptions } from './records.ts';
-import type { ResetOptions, Snapshot } from './snapshots.ts';
+import { rememberOrigin } from './snapshot-origins.ts';
+import type { ExportedSnapshot, ResetOptions, Snapshot } from './snapshots.ts';
 import type { TopicDetails, TopicOptions, TopicSummary } from './topics.ts';
 
 /**
@@ -105,7 +106,14 @@ export abstract class Testkit {
 
   /** Saves the topics, records, configs and committed offsets, for `reset` and for `Broker.start({ from })`. */
   async snapshot(): Promise<Snapshot> {
-    return this.#call('snapshot', {});
+    const snapshot = await this.#call('snapshot', {});
+    rememberOrigin(snapshot, () => this.exportSnapshot(snapshot));
+    return snapshot;
+  }
+
+  /** Returns a snapshot as plain JSON, which can be saved or handed to another process for `Broker.start({ from })`. */
+  async exportSnapshot(snapshot: Snapshot | string): Promise<ExportedSnapshot> {
+    return this.#call('exportSnapshot', { id: idOf(snapshot) });
   }
 
   /** Frees the memory of a snapshot. */

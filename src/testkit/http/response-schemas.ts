@@ -129,6 +129,7 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     describeFault: named.FaultStatus,
     waitForFault: named.FaultStatus,
     snapshot: named.Snapshot,
+    exportSnapshot: v.object({ format: text, version: whole, content: v.unknown() }),
     events: named.EventPage,
   };
   return { named, outputs };

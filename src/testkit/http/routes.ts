@@ -47,6 +47,11 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
 
   advance: { method: 'POST', path: '/advance', status: 204, summary: 'Age the existing data' },
   snapshot: { method: 'POST', path: '/snapshots', status: 201, summary: 'Save the state of the cluster' },
+  exportSnapshot: {
+    method: 'GET',
+    path: '/snapshots/{id}',
+    summary: 'Download a snapshot, for Broker.start({ from })',
+  },
   deleteSnapshot: { method: 'DELETE', path: '/snapshots/{id}', status: 204, summary: 'Delete a snapshot' },
   reset: { method: 'POST', path: '/reset', status: 204, summary: 'Return to a snapshot or to the state at startup' },
 

@@ -3,6 +3,7 @@ import { type AgeTable, type LogRange, logKey } from '../../base/ages.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import { GROUP_METADATA_TOPIC } from '../../coordinator/group/group-coordinator.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
+import type { Partition } from '../../replication/partition.ts';
 import { KafkaError } from '../../wire/errors.ts';
 import { TestkitError } from '../api/errors.ts';
 import { pause } from '../client/waiting.ts';
@@ -99,9 +100,16 @@ export const cleanLogs: NodeOperation<{ endOffsets: Record<string, number> }, nu
       // The log's own end includes the markers of the transactions that this advance has aborted.
       targets.set(log, Math.max(log.logEndOffset, endOffsets[logKey(log.topicId, log.topicPartition.partition)] ?? 0));
     });
-    for (const [log, endOffset] of targets) {
-      await waitWhile(() => awaitsCommit(node, log, endOffset));
-      await log.settled();
+    // Leaders go first, because the followers on other brokers wait for them.
+    for (const asLeader of [true, false]) {
+      for (const [log, endOffset] of targets) {
+        const replica = node.partitions.find(log.topicPartition.topic, log.topicPartition.partition);
+        if (typeof replica === 'string' || replica.isLeader !== asLeader || log.segmentCount === 1) continue;
+        await waitWhile(() => replica.highWatermark < endOffset && !log.offline && isInSync(node, replica));
+        // Retention and compaction stop at the high watermark, which a follower learns only from a fetch response.
+        if (replica.isLeader) replica.wakeFollowers();
+        await log.settled();
+      }
     }
     for (const directory of node.logDirectories.live) await directory.cleanNow();
     return null;
@@ -116,15 +124,9 @@ function replicationWait({ clock, timer, stopped }: TestkitNode): (isBehind: () 
   };
 }
 
-/** Retention and compaction stop at the high watermark, which a follower learns one fetch later than its leader. */
-function awaitsCommit(node: TestkitNode, log: PartitionLog, endOffset: number): boolean {
-  const replica = node.partitions.find(log.topicPartition.topic, log.topicPartition.partition);
-  if (typeof replica === 'string' || log.segmentCount === 1) return false;
-  // The cluster's view counts, because a broker that is cut off does not learn that it has left the ISR.
-  const topic = node.cluster.home.image().topicsById.get(log.topicId);
-  return (
-    topic?.partitions.get(replica.partition)?.isr.includes(node.nodeId) === true && replica.highWatermark < endOffset
-  );
+/** The cluster's view counts, because a broker that is cut off does not learn that it has left the ISR. */
+function isInSync({ cluster, nodeId }: TestkitNode, { topicId, partition }: Partition): boolean {
+  return cluster.home.image().topicsById.get(topicId)?.partitions.get(partition)?.isr.includes(nodeId) === true;
 }
 
 /** The coordinators expire the content of the internal topics themselves, so those logs are not aged. */

@@ -1,0 +1,57 @@
+/** Resolves the `from` option of `Broker.start`. */
+import { errorMessage } from '../base/error-text.ts';
+import { StartError } from '../node/public-errors.ts';
+import { downloadOf } from '../testkit/api/snapshot-origins.ts';
+import type { ExportedSnapshot, Snapshot } from '../testkit/api/snapshots.ts';
+import { fittedTo } from '../testkit/copy/copy-snapshot.ts';
+import { importSnapshot, isExported } from '../testkit/copy/exported-snapshot.ts';
+import { contentOf, type StoredSnapshot, snapshotHandle } from '../testkit/reset/stored-snapshot.ts';
+import { invalidOption } from './checked-options.ts';
+
+/** Returns the content to copy into brokers with these IDs. Rejects with StartError. */
+export async function snapshotOption(
+  from: Snapshot | ExportedSnapshot,
+  brokers: { readonly count: number; readonly firstId: number },
+): Promise<StoredSnapshot> {
+  const fitted = fittedTo(brokers, await storedSnapshot(from));
+  // This registers the ID, so that the copy's `reset` accepts the original snapshot.
+  if (!isExported(from)) snapshotHandle(from.id, fitted);
+  return fitted;
+}
+
+async function storedSnapshot(from: Snapshot | ExportedSnapshot): Promise<StoredSnapshot> {
+  if (isExported(from)) return imported(from);
+  const content = contentOf(from);
+  if (content !== undefined) return content;
+  const download = downloadOf(from);
+  if (download === undefined) {
+    throw invalidOption(
+      "'from' must be the object that snapshot() returned in this process, or a result of exportSnapshot(). A copy of " +
+        'the first has only the ID, so use exportSnapshot() to hand a snapshot to another process',
+    );
+  }
+  const exported = await download().catch((cause: unknown) => {
+    throw new StartError(`The snapshot in 'from' could not be downloaded from its broker: ${errorMessage(cause)}`, {
+      cause,
+    });
+  });
+  return imported(exported);
+}
+
+/** Throws StartError if one of the directories already belongs to a broker or a cluster. */
+export function refuseCopyInto(directories: readonly string[], isFormatted: (path: string) => boolean): void {
+  const used = directories.find((path) => isFormatted(path));
+  if (used === undefined) return;
+  throw invalidOption(
+    `'from' needs a new data directory, but ${used} already has data. Choose another dataDir, use ephemeral: true, or ` +
+      "omit 'from' to keep the existing data",
+  );
+}
+
+function imported(exported: ExportedSnapshot): StoredSnapshot {
+  try {
+    return importSnapshot("'from'", exported);
+  } catch (error) {
+    throw invalidOption(errorMessage(error));
+  }
+}
