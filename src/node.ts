@@ -233,7 +233,8 @@ export class Node {
     const { policies = {}, observer } = this.#options;
     const identified = this.#storage.identify(logDirectories);
     this.#context.clusterId = identified.clusterId;
-    const quorum = await openQuorum(this.#context, this.#storage, identified, policies);
+    const isForgetful = this.ephemeral && this.#options.fileSystem === undefined;
+    const quorum = await openQuorum(this.#context, this.#storage, identified, { policies, isForgetful });
     this.#quorum = quorum;
     this.#context.authorization.follow(quorum);
     this.#context.sasl.follow(quorum);

@@ -14,7 +14,7 @@ export const ONE_UUID: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
  * Returns a random version-4 UUID. As in Kafka, its text never starts with '-', which would look like a command-line
  * option.
  */
-export function randomUuid(random: Random): Uuid {
+export function randomUuid(random: Pick<Random, 'bytes'>): Uuid {
   for (;;) {
     const bytes = random.bytes(16);
     bytes[6] = (bytes[6]! & 0x0f) | 0x40;

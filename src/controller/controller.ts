@@ -50,6 +50,7 @@ import type { MutationQuota } from './mutation-quota.ts';
 import type { Policies } from './policies.ts';
 import type { ProducerIdBlock } from './producer-id-control.ts';
 import type { AlterClientQuotasResult, ClientQuotaAlteration } from './quota-control.ts';
+import type { RepeatableTopicIds } from './repeatable-topic-ids.ts';
 import type { ScramAlterations } from './scram-control.ts';
 import type { NewToken, TokenExpiryChange, TokenResult } from './token-control.ts';
 import type { CreatableTopic, CreatableTopicResult, CreatePartitionsTopic } from './topic-control.ts';
@@ -62,6 +63,8 @@ export interface ControllerOptions {
   /** The time budget for commands that produce thousands of records. */
   readonly timeBudget: SliceBudget;
   readonly random: Random;
+  /** If this is absent, all topic ids are random. */
+  readonly topicIds?: RepeatableTopicIds | undefined;
   readonly logger: Logger;
   /** `broker.session.timeout.ms` */
   readonly brokerSessionTimeoutMs: number;
@@ -208,7 +211,7 @@ export class Controller {
   }): Promise<readonly CreatableTopicResult[]> {
     const { topics, validateOnly, mutationQuota = noQuota } = command;
     const randomValues = {
-      topicIds: topics.map(() => randomUuid(this.#options.random)),
+      topicIds: topics.map(({ name }) => this.#options.topicIds?.of(name) ?? randomUuid(this.#options.random)),
       placementStart: this.#placementSeed(),
     };
     return this.#run({ kind: 'createTopics', topics, validateOnly, randomValues, mutationQuota });
@@ -220,6 +223,7 @@ export class Controller {
     readonly mutationQuota?: MutationQuota;
   }): Promise<ReadonlyMap<Uuid, ControlFailure>> {
     const { topicIds, mutationQuota = noQuota } = command;
+    this.#options.topicIds?.deleting(topicIds);
     return this.#run({ kind: 'deleteTopics', topicIds, mutationQuota });
   }
 

@@ -134,7 +134,6 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     partitions: parts.partitions,
     transactions,
     maxTimeoutMs: config.number('transaction.max.timeout.ms'),
-    nowMs: () => clock.nowMs(),
   };
   const metadata = metadataView(options, image);
   const table = createApiTable({

@@ -1,6 +1,7 @@
 /** Starts the metadata quorum, which every node follows, and the components that only controllers run. */
 import { ControllerTasks } from '../controller/periodic-tasks.ts';
 import type { Policies } from '../controller/policies.ts';
+import { RepeatableTopicIds } from '../controller/repeatable-topic-ids.ts';
 import { ignoresCase } from '../log/directory/folder-claim.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { controllerEndpoint } from '../peers/broker-presence.ts';
@@ -13,14 +14,18 @@ import type { NodeStorage } from './node-storage.ts';
 import { metadataLogSettings, periodicTaskSettings, quorumSettings } from './settings/quorum-settings.ts';
 import { updateStoredSettings } from './settings/stored-settings.ts';
 
+/** `isForgetful` means that the node's data ends with it, and cannot be passed on to a restarted node. */
 export async function openQuorum(
   node: NodeContext,
   storage: NodeStorage,
   { clusterId, directoryId, metadata }: IdentifiedDirectories,
-  policies: Policies,
+  { policies, isForgetful }: { readonly policies: Policies; readonly isForgetful: boolean },
 ): Promise<MetadataQuorum> {
   const { config, platform, logger } = node;
   const isCaseInsensitive = [metadata.path, ...storage.paths].some((path) => ignoresCase(storage.fileSystem, path));
+  // In a cluster, leader epochs rise. A Java client that knows a topic's id ignores metadata with a lower epoch.
+  const isSoleDeveloperNode =
+    config.profile === 'developer' && config.clusterSize === 1 && config.quorumVoters.length <= 1;
   const clientId = `raft-client-${config.nodeId}`;
   const requestTimeoutMs = config.number('controller.quorum.request.timeout.ms');
   return await MetadataQuorum.open({
@@ -34,6 +39,7 @@ export async function openQuorum(
     controllerListeners: config.isController ? node.addresses.controllerListeners.map(listenerImage) : [],
     clients: node.clients('controller', { clientId, requestTimeoutMs }, logger.child('raft')),
     policies,
+    topicIds: isForgetful && isSoleDeveloperNode ? new RepeatableTopicIds() : undefined,
     clock: platform.clock,
     timer: platform.timer,
     timeBudget: node.backgroundBudget,

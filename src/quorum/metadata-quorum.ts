@@ -7,6 +7,7 @@
  * A committed batch is applied first to this node's controller, if that controller is a standby, and then to the
  * metadata image and its listeners. After that, the commands that waited for the batch complete.
  */
+
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { asError } from '../base/error-text.ts';
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
@@ -23,6 +24,7 @@ import { Controller } from '../controller/controller.ts';
 import type { KraftVersion } from '../controller/metadata-log.ts';
 import type { Policies } from '../controller/policies.ts';
 import { notRegisteredError, type RegistrationDeadline, RegistrationError } from '../controller/registration-error.ts';
+import type { RepeatableTopicIds } from '../controller/repeatable-topic-ids.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { isShortage } from '../log/storage-error.ts';
@@ -85,6 +87,7 @@ export interface MetadataQuorumOptions {
   readonly brokerSessionTimeoutMs: number;
   readonly rules: ConfigRules;
   readonly policies: Policies;
+  readonly topicIds?: RepeatableTopicIds | undefined;
   readonly settings: () => ControllerSettings;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -306,6 +309,7 @@ export class MetadataQuorum {
       isBrokerConnected: (broker) => this.brokerConnections.isConnected(broker),
       rules: this.#options.rules,
       policies: this.#options.policies,
+      topicIds: this.#options.topicIds,
       settings: this.#options.settings,
       bootstrapRecords: readBootstrapRecords(fileSystem, directory),
     });

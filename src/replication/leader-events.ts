@@ -65,12 +65,9 @@ function causeOf(previous: PartitionImage, current: PartitionImage, image: Metad
   const { leader } = current;
   if (previous.leader !== NO_LEADER && !current.replicas.includes(previous.leader)) return 'reassignment';
   if (current.isr.includes(previous.leader) && leader !== NO_LEADER) return 'preferred-election';
-  if (
-    leader !== NO_LEADER &&
-    previous.leaderRecoveryState === 'RECOVERED' &&
-    current.leaderRecoveryState === 'RECOVERING'
-  )
-    return 'unclean-election';
+  // The last leader also recovers when it returns from a crash (KIP-966), but no setting allows or forbids that.
+  const startsRecovery = previous.leaderRecoveryState === 'RECOVERED' && current.leaderRecoveryState === 'RECOVERING';
+  if (startsRecovery && !previous.lastKnownElr.includes(leader)) return 'unclean-election';
   if (previous.leader === NO_LEADER) return 'replica-returned';
   const broker = image.brokers.get(previous.leader);
   if (broker?.inControlledShutdown === true) return 'broker-stopped';

@@ -1,9 +1,6 @@
 /** Reports what happens to transactional producers in response to their own requests: aborts, fencing and rejections. */
 import type { EventSink } from '../../base/event-log.ts';
-import type {
-  DescribedTransaction,
-  TransactionCoordinator,
-} from '../../coordinator/transaction/transaction-coordinator.ts';
+import type { TransactionCoordinatorService } from '../../coordinator/transaction/transaction-coordinator-service.ts';
 import { type ErrorName, errorName } from '../../wire/errors.ts';
 import { addOffsetsToTxnRequest, addOffsetsToTxnResponse } from '../../wire/schema/add-offsets-to-txn.ts';
 import { addPartitionsToTxnRequest, addPartitionsToTxnResponse } from '../../wire/schema/add-partitions-to-txn.ts';
@@ -20,10 +17,9 @@ import {
 
 export interface ProducerEventServices {
   readonly events: EventSink;
-  readonly transactions: Pick<TransactionCoordinator, 'describeTransaction'>;
+  readonly transactions: Pick<TransactionCoordinatorService, 'describeTransaction' | 'isPastTimeout'>;
   /** `transaction.max.timeout.ms` */
   readonly maxTimeoutMs: number;
-  readonly nowMs: () => number;
 }
 
 interface Producer {
@@ -86,13 +82,13 @@ function reportAbort(events: EventSink, transactionalId: string, client: Client)
 }
 
 export function reportIfFenced(
-  { events, transactions, nowMs }: ProducerEventServices,
+  { events, transactions }: ProducerEventServices,
   { transactionalId, producerEpoch }: Producer,
   error: ErrorName,
   client: Client,
 ): void {
   if (!isFencing(error)) return;
-  const [why, details] = fencingCause(transactions.describeTransaction(transactionalId), producerEpoch, nowMs());
+  const [why, details] = fencingCause(transactions, { transactionalId, producerEpoch });
   events.report({
     kind: 'producer-fenced',
     message: 'producer fenced',
@@ -103,10 +99,10 @@ export function reportIfFenced(
 }
 
 function fencingCause(
-  current: DescribedTransaction,
-  producerEpoch: number,
-  nowMs: number,
+  transactions: ProducerEventServices['transactions'],
+  { transactionalId, producerEpoch }: Producer,
 ): readonly [why: string, details: object] {
+  const current = transactions.describeTransaction(transactionalId);
   // A Produce request may reach a broker that is not the transaction's coordinator.
   if (current.error !== 'NONE') {
     return ['its transaction timed out, or another producer uses the same transactional.id', { cause: 'unknown' }];
@@ -114,7 +110,7 @@ function fencingCause(
   const { state, timeoutMs: limit, producerEpoch: currentEpoch } = current;
   // An abort after a timeout raises the epoch by one. A new producer raises it once more after it has caused an abort.
   const wasAborted = (state === 'PrepareAbort' || state === 'CompleteAbort') && currentEpoch === producerEpoch + 1;
-  if (wasAborted && nowMs - current.startTimestampMs > limit) {
+  if (wasAborted && transactions.isPastTimeout(transactionalId)) {
     const setting = 'transaction.timeout.ms';
     return [
       `its transaction exceeded its ${setting} of ${limit} ms`,

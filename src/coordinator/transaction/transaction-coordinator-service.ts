@@ -218,6 +218,15 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     return { error, unknownStates: filters.states.filter((state) => !known.includes(state)), transactions };
   }
 
+  /** Whether the latest transaction of the id began longer ago than its timeout. */
+  isPastTimeout(transactionalId: string): boolean {
+    const nowMs = this.#options.clock.nowMs();
+    const outcome = this.#runtime.read(this.partitionFor(transactionalId), (shard) =>
+      shard.isPastTimeout(transactionalId, nowMs),
+    );
+    return outcome.kind === 'done' && outcome.value;
+  }
+
   describeTransaction(transactionalId: string): DescribedTransaction {
     if (!this.#active) return describeFailure(transactionalId, 'COORDINATOR_NOT_AVAILABLE');
     if (transactionalId === '') return describeFailure(transactionalId, 'INVALID_REQUEST');

@@ -400,6 +400,12 @@ export class TransactionShard
     return nowMs - sinceMs + (this.#config.ages?.ofTime(sinceMs) ?? 0);
   }
 
+  /** Whether the latest transaction of the id began longer ago than its timeout, even if it has ended since. */
+  isPastTimeout(transactionalId: string, nowMs: number): boolean {
+    const metadata = this.#transactions.get(transactionalId);
+    return metadata !== undefined && this.#elapsedMs(metadata.startTimestampMs, nowMs) > metadata.timeoutMs;
+  }
+
   /** Whether a transaction has timed out or is being aborted, and so may still block consumers. */
   hasUnfinishedAborts(nowMs: number): boolean {
     return [...this.#transactions.values()].some(

@@ -16,7 +16,9 @@ async function open(address: string): Promise<PlainClient> {
 
 /** Calls the operation over HTTP, which also returns the cursor. */
 async function page(address: string, query: Record<string, string | number> = {}) {
-  const response = await fetch(`http://${address}/api/v1/events?${new URLSearchParams(query as Record<string, string>)}`);
+  const response = await fetch(
+    `http://${address}/api/v1/events?${new URLSearchParams(query as Record<string, string>)}`,
+  );
   return (await response.json()) as { events: KafkaEvent[]; cursor: string };
 }
 
@@ -48,7 +50,12 @@ describe('the events of one broker', () => {
       'the broker created topic small with 1 partition and a replication factor of 1',
     ]);
     expect(await kafka.events({ topic: 'auto' })).toMatchObject([
-      { kind: 'topic-created', setting: 'auto.create.topics.enable', details: { implicit: true }, message: expect.stringMatching(/implicitly .* because client \S+ asked for it/) },
+      {
+        kind: 'topic-created',
+        setting: 'auto.create.topics.enable',
+        details: { implicit: true },
+        message: expect.stringMatching(/implicitly .* because client \S+ asked for it/),
+      },
       { kind: 'topic-deleted', clientId: 'ottla-testkit', nodeId: 1 },
     ]);
     expect(await kafka.events({ topic: 'auto', limit: 1 })).toMatchObject([{ kind: 'topic-deleted' }]);
@@ -60,7 +67,9 @@ describe('the events of one broker', () => {
     const batch = batchOf(['x'.repeat(200)], { nowMs: Date.now() });
     for (let i = 0; i < 3; i++) await client.produce('small', batch);
     const [{ id }] = (await waiting) as [KafkaEvent];
-    const message = expect.stringContaining(`could not write to small-0 because its batch of ${batch.length} bytes exceeds max.message.bytes (100)`);
+    const message = expect.stringContaining(
+      `could not write to small-0 because its batch of ${batch.length} bytes exceeds max.message.bytes (100)`,
+    );
     expect(await kafka.events({ kind: 'record-rejected' })).toMatchObject([
       { id, count: 3, message, error: 'MESSAGE_TOO_LARGE', setting: 'max.message.bytes' },
     ]);
@@ -117,7 +126,9 @@ describe('the events of one broker', () => {
   });
 
   test('name the quota of a throttled client', async () => {
-    const entries = [{ entity: [{ entityType: 'client-id', entityName: null }], ops: [{ key: 'producer_byte_rate', value: 1000 }] }];
+    const entries = [
+      { entity: [{ entityType: 'client-id', entityName: null }], ops: [{ key: 'producer_byte_rate', value: 1000 }] },
+    ];
     await client.send('AlterClientQuotas', 1, { entries });
     await until(
       async () => {
@@ -151,7 +162,13 @@ test('denied logins and operations are reported without the password', async () 
   const adminWith = (password: string) => {
     const sasl = { mechanism: 'plain', username: 'app', password } as const;
     const brokers = [kafka.bootstrapServers];
-    const admin = new Kafka({ clientId: 'shop', brokers, sasl, logLevel: logLevel.NOTHING, retry: { retries: 0 } }).admin();
+    const admin = new Kafka({
+      clientId: 'shop',
+      brokers,
+      sasl,
+      logLevel: logLevel.NOTHING,
+      retry: { retries: 0 },
+    }).admin();
     onTestFinished(() => admin.disconnect());
     return admin;
   };
@@ -160,19 +177,37 @@ test('denied logins and operations are reported without the password', async () 
   await kafka.events({ kind: 'login-denied', waitMs });
   const events = await kafka.events({ clientId: 'shop' });
   expect(events).toMatchObject([
-    { kind: 'login-denied', error: 'SASL_AUTHENTICATION_FAILED', message: expect.stringContaining('wrong password for user "app"') },
-    { kind: 'access-denied', topic: 'orders', message: 'User:app was denied Describe on topic orders in a Metadata request because no ACL allows it' },
+    {
+      kind: 'login-denied',
+      error: 'SASL_AUTHENTICATION_FAILED',
+      message: expect.stringContaining('wrong password for user "app"'),
+    },
+    {
+      kind: 'access-denied',
+      topic: 'orders',
+      message: 'User:app was denied Describe on topic orders in a Metadata request because no ACL allows it',
+    },
   ]);
   expect(JSON.stringify(events)).not.toContain('-secret');
   const authorization = `Basic ${btoa('app:app-secret')}`;
-  expect((await fetch(`http://${kafka.bootstrapServers}/api/v1/events`, { headers: { authorization } })).status).toBe(403);
+  expect((await fetch(`http://${kafka.bootstrapServers}/api/v1/events`, { headers: { authorization } })).status).toBe(
+    403,
+  );
 });
 
 test('a cluster reports a leader change once, and a cursor follows a restarted broker', async () => {
-  const kafka = await startTestkit('cluster', { topics: [{ name: 't', partitions: 3 }] });
+  const kafka = await startTestkit('cluster', {
+    topics: [
+      { name: 't', partitions: 3, replicas: 3 },
+      { name: 'single', partitions: 3, replicas: 1 },
+    ],
+  });
   const [first, second, third] = kafka.bootstrapServers.split(',') as [string, string, string];
   const createAtThird = async (name: string) =>
-    (await open(third)).send('CreateTopics', 4, { topics: [{ name, numPartitions: 1, replicationFactor: 3 }], timeoutMs: waitMs });
+    (await open(third)).send('CreateTopics', 4, {
+      topics: [{ name, numPartitions: 1, replicationFactor: 3 }],
+      timeoutMs: waitMs,
+    });
   const kind = 'topic-created';
   for (const name of ['a', 'b']) await createAtThird(name);
   const { cursor } = await page(first);
@@ -181,9 +216,15 @@ test('a cluster reports a leader change once, and a cursor follows a restarted b
   await kafka.kill(3);
   const changes = await kafka.events({ kind: 'leader-changed', topic: 't', waitMs });
   await kafka.restart(3);
+  await kafka.events({ kind: 'leader-changed', topic: 'single', nodeId: 3, waitMs });
   expect(await kafka.events({ kind: 'leader-changed', topic: 't' })).toEqual(changes);
   expect(messagesOf(changes)).toEqual([
     expect.stringMatching(/^broker [12] became the leader of t-\d because broker 3 stopped responding and was fenced$/),
+  ]);
+
+  expect(messagesOf(await kafka.events({ kind: 'leader-changed', topic: 'single' }))).toEqual([
+    expect.stringMatching(/^no broker leads single-\d because broker 3 stopped/),
+    expect.stringMatching(/^broker 3 became the leader of single-\d because it is available again$/),
   ]);
 
   const following = page(second, { after: cursor, kind, waitMs });
