@@ -28,6 +28,7 @@ interface Suspect {
   readonly host: string;
   readonly clientId: string;
   readonly sinceMs: number;
+  lastMs: number;
   count: number;
 }
 
@@ -38,6 +39,8 @@ const THRESHOLDS = {
 } as const;
 /** A healthy client may repeat a lookup several times while it starts. */
 const PATIENCE_MS = 3000;
+/** Lookups that follow each other this closely count as one. For example, `kcat -L -t` asks twice. */
+const BURST_MS = 200;
 const SUSPECTS_MAX = 100;
 const ARRIVED_HOSTS_MAX = 10_000;
 const CLIENT_ID_LENGTH_MAX = 200;
@@ -128,10 +131,12 @@ export class AdvertisedAddressWatch {
     if (suspect === undefined || nowMs - suspect.sinceMs > windowMs) {
       this.#suspects.delete(key);
       if (this.#suspects.size >= SUSPECTS_MAX) this.#suspects.delete(this.#suspects.keys().next().value!);
-      suspect = { host, clientId, sinceMs: nowMs, count: 0 };
+      suspect = { host, clientId, sinceMs: nowMs, lastMs: Number.NEGATIVE_INFINITY, count: 0 };
       this.#suspects.set(key, suspect);
     }
     this.#lastLookupMs = nowMs;
+    if (nowMs - suspect.lastMs < BURST_MS) return;
+    suspect.lastMs = nowMs;
     if (++suspect.count < count || nowMs - suspect.sinceMs < PATIENCE_MS) return;
     this.#suspects.delete(key);
     this.#report(lookup, context, suspect.count, Math.round(nowMs - suspect.sinceMs));
@@ -146,7 +151,7 @@ export class AdvertisedAddressWatch {
       message:
         'a client probably cannot reach the advertised address; set advertised.listeners to an address that it can reach',
       explanation:
-        `${clientName(context)} looked up its ${lookup} ${lookups} times in ${elapsedMs} ms and sent no other request, ` +
+        `${clientName(context)} looked up its ${lookup} at least ${lookups} times in ${elapsedMs} ms and sent no other request, ` +
         `so it probably cannot reach ${advertised}; set ${setting} to an address that it can reach`,
       fields: { advertised, listener: connection.listenerName, setting, lookups, elapsedMs, ...clientFields(context) },
       repeatKey: `${hostOf(connection)} ${context.clientId}`,

@@ -10,7 +10,11 @@ function newWatch(advertised = { host: 'kafka', port: 9092 }) {
   const events: BrokerEvent[] = [];
   const brokers = new Map([[1, { brokerId: 1, listeners: [{ name: 'PLAINTEXT', ...advertised }] }]]);
   const metadata = { brokerId: 1, advertisesDialledAddress: false, image: { brokers } };
-  const watch = new AdvertisedAddressWatch({ events: { report: (event) => events.push(event) }, metadata: metadata as never, clock: time });
+  const watch = new AdvertisedAddressWatch({
+    events: { report: (event) => events.push(event) },
+    metadata: metadata as never,
+    clock: time,
+  });
   const observers = watch.observing(new Map());
   const connection = { listenerName: 'PLAINTEXT', clientAddress: '127.0.0.1', localHost: '127.0.0.1', localPort: 9092 };
   const send = (apiKey: number, clientAddress = '127.0.0.1') => {
@@ -41,8 +45,10 @@ test('a client that keeps looking up its leader or coordinator is reported', () 
   findLeader();
   findCoordinator(3);
   expect(events.map(({ explanation }) => explanation)).toEqual([
-    expect.stringContaining('client app looked up its leader 5 times in 4000 ms and sent no other request, so it probably cannot reach kafka:9092'),
-    expect.stringContaining('its coordinator 3 times'),
+    expect.stringContaining(
+      'client app looked up its leader at least 5 times in 4000 ms and sent no other request, so it probably cannot reach kafka:9092',
+    ),
+    expect.stringContaining('its coordinator at least 3 times'),
   ]);
 });
 
@@ -60,6 +66,12 @@ test('tools, health checks, admin clients and clients of other brokers are not r
     findCoordinator(10, 2);
     expect(events).toEqual([]);
   }
+});
+
+test('a health check that asks twice every five seconds is not reported', () => {
+  const { events, findLeader } = newWatch();
+  for (let run = 0; run < 20; run++) for (const intervalMs of [5, 5000]) findLeader({ times: 1, intervalMs });
+  expect(events).toEqual([]);
 });
 
 test('a client that arrives is cleared, also from another address, and its host is not watched again', () => {

@@ -1,24 +1,26 @@
 /** What a client that stays connected sees when an ephemeral broker is replaced by a new one. */
 import { expect, onTestFinished, test } from 'vitest';
-import { Broker, type BrokerOptions } from '../../../src/index.ts';
+import { silentLogger } from '../../../src/base/logger.ts';
+import { loadNodeConfig } from '../../../src/config/node-config.ts';
+import { Node } from '../../../src/node.ts';
 import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/plain-client.ts';
 
-const KAFKA_PROFILE = {
-  'process.roles': 'broker,controller',
-  'node.id': 1,
-  listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
-  'controller.listener.names': 'CONTROLLER',
-  'controller.quorum.voters': '1@127.0.0.1:0',
-  'offsets.topic.replication.factor': 1,
+const PROPERTIES = {
+  developer: ['listeners=PLAINTEXT://127.0.0.1:0'],
+  kafka: [
+    'process.roles=broker,controller',
+    'node.id=1',
+    'listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+    'controller.listener.names=CONTROLLER',
+    'controller.quorum.voters=1@127.0.0.1:0',
+    'offsets.topic.replication.factor=1',
+  ],
 };
 
-async function start({ config, ...options }: BrokerOptions) {
-  const broker = await Broker.start({
-    ...options,
-    ephemeral: true,
-    topics: [{ name: 't' }],
-    config: { ...config, 'offsets.topic.num.partitions': 1 },
-  });
+async function start(profile: keyof typeof PROPERTIES) {
+  const config = loadNodeConfig({ file: [...PROPERTIES[profile], 'offsets.topic.num.partitions=1'].join('\n') });
+  const wanted = [{ name: 't', partitions: 1, replicationFactor: 1, configs: new Map() }];
+  const broker = await Node.start({ config, ephemeral: true, format: true, topics: wanted, logger: silentLogger });
   onTestFinished(() => broker.stop());
   const client = await PlainClient.open(broker.bootstrapServers);
   onTestFinished(() => client.close());
@@ -26,7 +28,6 @@ async function start({ config, ...options }: BrokerOptions) {
   const member = { groupId: 'g', memberId: 'm' };
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset: 1 }] }];
   return {
-    broker,
     client,
     topicId: async () => first(await client.send('Metadata', 12, { topics: [{ name: 't' }] }), 'topics')['topicId'],
     heartbeat: (fields: object) =>
@@ -42,7 +43,7 @@ async function start({ config, ...options }: BrokerOptions) {
 }
 
 test('in the developer profile, the member of a lost group is asked to rejoin', async () => {
-  const { client, heartbeat, commit } = await start({ port: 0 });
+  const { client, heartbeat, commit } = await start('developer');
   expect([await heartbeat({ memberEpoch: 2 }), await commit()]).toEqual(['UNKNOWN_MEMBER_ID', 'UNKNOWN_MEMBER_ID']);
   // This commit creates an empty classic group.
   await client.commitOffset('g', 't', 0);
@@ -53,18 +54,21 @@ test('in the developer profile, the member of a lost group is asked to rejoin', 
 });
 
 test("with Kafka's profile, the member gets Kafka's error and topic ids are random", async () => {
-  const { heartbeat, commit, topicId } = await start({ config: KAFKA_PROFILE });
+  const { heartbeat, commit, topicId } = await start('kafka');
   expect([await heartbeat({ memberEpoch: 2 }), await commit()]).toEqual(['GROUP_ID_NOT_FOUND', 'GROUP_ID_NOT_FOUND']);
-  expect(await topicId()).not.toEqual(await (await start({ port: 0 })).topicId());
+  expect(await topicId()).not.toEqual(await (await start('developer')).topicId());
 });
 
 test('a topic has the same id after a restart, and a new one after each deletion', async () => {
-  const [before, after] = [await start({ port: 0 }), await start({ port: 0 })];
+  const [before, after] = [await start('developer'), await start('developer')];
   const ids = [await before.topicId()];
   expect(await after.topicId()).toEqual(ids[0]);
   for (let i = 0; i < 2; i++) {
-    await after.broker.deleteTopic('t');
-    await after.broker.createTopic('t');
+    await after.client.send('DeleteTopics', 4, { topicNames: ['t'], timeoutMs: 30_000 });
+    await after.client.send('CreateTopics', 4, {
+      topics: [{ name: 't', numPartitions: 1, replicationFactor: 1 }],
+      timeoutMs: 30_000,
+    });
     ids.push(await after.topicId());
   }
   expect(new Set(ids).size).toBe(3);

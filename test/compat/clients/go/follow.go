@@ -12,7 +12,8 @@ import (
 // follow <bootstrap> <topic> <group>: prints the records of a topic as the member of a KIP-848 group, until it is stopped.
 func follow(ctx context.Context) {
 	client := newClient(
-		kgo.WithContext(context.WithValue(ctx, "opt_in_kafka_next_gen_balancer_beta", true)),
+		kgo.ServerSideBalancer(),
+		kgo.Balancers(kgo.RangeBalancer()),
 		kgo.ConsumeTopics(os.Args[3]),
 		kgo.ConsumerGroup(os.Args[4]),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
