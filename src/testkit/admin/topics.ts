@@ -1,6 +1,7 @@
 /** Lists, describes, creates and deletes topics. */
 import { topicNameProblem } from '../../base/topic-name.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
+import { topicConfigs } from '../../config/topic-configs.ts';
 import { type ErrorName, errorName } from '../../wire/errors.ts';
 import type { Exchange, SendOptions } from '../../wire/node-client.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/create-topics.ts';
@@ -10,7 +11,7 @@ import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { Input } from '../api/operations.ts';
 import type { TopicDetails, TopicSummary } from '../api/topics.ts';
-import { quoted } from '../checked-input.ts';
+import { quoted, suggestion } from '../checked-input.ts';
 import type { ClusterClient, TopicMetadata } from '../client/cluster-client.ts';
 import { assertSuccess } from '../client/request-errors.ts';
 import type { ClientSession } from '../session.ts';
@@ -71,6 +72,8 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
     body: { topics: [topic], timeoutMs: CONTROLLER_TIMEOUT_MS },
     resultOf: ({ topics }) => topics[0]!,
     errorIfApplied: before?.errorCode === 0 ? null : 'TOPIC_ALREADY_EXISTS',
+  }).catch((error: unknown) => {
+    throw withNearestSetting(error, Object.keys(configs));
   });
   await pollUntil(session, {
     goal: `the leaders of the new topic ${quoted(name)}`,
@@ -78,6 +81,15 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
     check: () => leadersProblem(client, name, response.topics[0]?.topicId ?? ZERO_UUID),
   });
   return describeTopic(session, { topic: name });
+}
+
+/** The broker decides which settings exist, because Apache Kafka may have some that Ottla does not know. */
+function withNearestSetting(error: unknown, names: readonly string[]): unknown {
+  if (!(error instanceof TestkitError) || error.kafkaError !== 'INVALID_CONFIG') return error;
+  const unknown = names.find((name) => !Object.hasOwn(topicConfigs, name) && error.message.includes(name));
+  if (unknown === undefined) return error;
+  const hint = suggestion(unknown, Object.keys(topicConfigs));
+  return new TestkitError(error.code, `${error.message}${hint}`, { kafkaError: error.kafkaError });
 }
 
 /** Resolves when no broker has the topic. */

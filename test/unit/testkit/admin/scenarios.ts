@@ -159,7 +159,9 @@ export function adminScenarios(start: () => Promise<number>): void {
       await expect(kafka.createTopic('wide', { replicas: 3 })).rejects.toMatchObject({
         kafkaError: 'INVALID_REPLICATION_FACTOR',
       });
-      await expect(kafka.createTopic('odd', { configs: { 'retension.ms': 1 } })).rejects.toThrow('retension.ms');
+      await expect(kafka.createTopic('odd', { configs: { 'retension.ms': 1 } })).rejects.toThrow(
+        /retension\.ms.* Did you mean "retention\.ms"\?/,
+      );
     });
   });
 
