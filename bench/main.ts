@@ -127,6 +127,12 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./security.ts')).benchSecurity(options),
     isLong: true,
   },
+  testkit: {
+    title: 'testkit: reset and start from a snapshot, with 20 topics and values of 100 B (run separately)',
+    isInProcess: true,
+    run: async (options) => (await import('./testkit.ts')).benchTestkit(options),
+    isLong: true,
+  },
   wire: {
     title: 'wire: codec, record batches, CRC',
     isInProcess: true,
