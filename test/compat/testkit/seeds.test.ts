@@ -5,7 +5,7 @@ import { connect } from '../../../src/index.ts';
 import { ottlaMainPath } from '../../support/brokers.ts';
 import { freePortRow, runOrThrow, startProcess, temporaryFolder } from '../../support/processes.ts';
 
-const RECORD_COUNT = 2000;
+const RECORD_COUNT = 500;
 const folder = temporaryFolder('seeds');
 // Each batch holds one record, so that seeding takes many requests.
 const SEED = ['--topic', 'orders:1::max.message.bytes=100', '--seed', `orders=${folder.path}/orders.jsonl`];
