@@ -15,6 +15,8 @@ import {
 
 const DEFAULT_PORT = 9092;
 const PORTS = /\b909[2-5]\b/g;
+/** A client command without a pipeline, so that a flag can be appended. */
+const CLIENT_COMMAND = /^npx ottla (produce|consume) [^;&|]*$/;
 const TIMEOUT_MS = 280_000;
 /** The first leader of a partition is random. An example that fails for one leader in three passes this many runs in under 1 % of cases. */
 const RUNS_WITH_RANDOM_LEADER = 12;
@@ -53,10 +55,11 @@ export class Reader {
   }
 
   async #command(text: string): Promise<void> {
-    const command = this.#withFreePorts(text);
+    let command = this.#withFreePorts(text);
     if (/^npm start\b/.test(command)) return this.#startOttla(command);
     if (/^kafka-server-start\.sh /.test(command)) return this.#startApacheKafka(command);
-    if (/\bnpm (run )?start\b|(^|npx |[;&|] )ottla\b/.test(command)) {
+    if (CLIENT_COMMAND.test(command)) command += ` --port ${this.#firstPort}`;
+    else if (/\bnpm (run )?start\b|(^|npx |[;&|] )ottla\b/.test(command)) {
       throw new Error(`Cannot give a free port to "${text}".`);
     }
     const directoryFile = join(this.#scratchPath, 'directory');

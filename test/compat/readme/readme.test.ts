@@ -61,7 +61,7 @@ describe.skipIf(kcat.kind === 'missing')(suiteTitle('the documented commands', k
 
   test('README.md', async () => {
     await follow('README.md', 'ottla');
-    expect(outputOf(/^kcat .* -C/)).toBe('hello\n');
+    expect(outputOf(/^npx ottla consume /)).toBe('hello\n');
     expect(outputOf(/^npm test$/)).toMatch(/^[1-9]\d* passed, 0 failed$/m);
   });
 
@@ -71,6 +71,15 @@ describe.skipIf(kcat.kind === 'missing')(suiteTitle('the documented commands', k
   });
 
   test('docs/embedding.md', () => follow('docs/embedding.md', 'my-app'));
+
+  // The page's other blocks are fragments, or commands for a broker that the reader has started.
+  test('the complete programs of docs/testing-with-ottla.md', async () => {
+    const text = readFileSync(join(repositoryPath, 'docs/testing-with-ottla.md'), 'utf8');
+    const steps = stepsOf(text.replace(/^```(ts|sh)\n[\s\S]*?^```$/gm, ''));
+    expect(steps).not.toEqual([]);
+    reader.directory = join(folder.path, 'my-app');
+    await reader.follow(steps);
+  });
 
   // This secures the README's directory, so Apache Kafka takes over one with certificates and ACLs in the next test.
   test.skipIf(java.kind === 'missing')(suiteTitle('docs/security.md', java), async () => {
