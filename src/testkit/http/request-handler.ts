@@ -95,7 +95,7 @@ export class RequestHandler {
     assertJsonType(request);
     const query = new URLSearchParams(search);
     if (match.name === 'events' && wantsEventStream(request)) {
-      return this.#streams.during(() => this.#follow(exchange, inputOfQuery(match, query)));
+      return this.#streams.during(() => this.#follow(exchange, inputOfQuery(match, query), caller));
     }
     const capacity = match.route.waits ? this.#waits : this.#calls;
     return capacity.during(() => this.#call(exchange, { match, query, caller }));
@@ -149,9 +149,14 @@ export class RequestHandler {
     }
   }
 
-  #follow(exchange: Exchange, input: object): Promise<void> {
+  #follow(exchange: Exchange, input: object, caller: HttpCaller): Promise<void> {
     const { request, response, interrupted: signal } = exchange;
-    const read = async (next: object) => this.#run('events', next, { caller: await this.#callerOf(exchange), signal });
+    const read = async (next: object) => {
+      const page = await this.#run('events', next, { caller, signal });
+      // The user may have been removed during the wait.
+      await this.#callerOf(exchange);
+      return page;
+    };
     return streamEvents({ request, response, input, read, timer: this.#node.timer, signal });
   }
 

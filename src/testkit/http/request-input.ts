@@ -12,6 +12,8 @@ export function inputOfQuery(match: RouteMatch, query: URLSearchParams): object 
   const fields = [...new Set(query.keys())].map((field) => {
     const schema = Object.hasOwn(entries, field) ? entries[field] : undefined;
     const texts = query.getAll(field);
+    // The schema cannot report a field that every object inherits, such as __proto__.
+    if (field in Object.prototype) throw invalid(match.name, `there is no field ${quoted(field)}.`);
     if (schema === undefined) return [field, texts[0]];
     if (texts.length === 1) return [field, typed(schema, texts[0]!)];
     if (v.is(schema, texts)) return [field, texts];

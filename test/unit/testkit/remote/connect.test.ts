@@ -155,3 +155,15 @@ describe('connect', () => {
     expect(message).not.toContain('secret');
   });
 });
+
+describe('ottla --brokers 3', () => {
+  it('serves the API on every broker, with --http and a login', async () => {
+    const users = [{ username: 'alice', password: 'secret' }];
+    const cluster = await startTestkit('processes', { users, args: ['--http'], topics: [{ name: 'orders', partitions: 3 }] });
+    await cluster.produce('orders', [0, 1, 2].map((partition) => ({ partition, value: partition })));
+    for (const address of cluster.bootstrapServers.split(',')) {
+      const testkit = await connect(address, users[0]);
+      expect(await testkit.records('orders', { atLeast: 3, timeoutMs: 120_000 })).toHaveLength(3);
+    }
+  });
+});
