@@ -18,4 +18,5 @@ VOLUME /var/lib/ottla
 EXPOSE 9092
 HEALTHCHECK --interval=10s --timeout=10s --start-period=30s CMD ["ottla", "wait", "--bootstrap", "127.0.0.1:9092", "--timeout", "5"]
 # No shell is involved, so the broker is process 1 and receives SIGTERM. Arguments of `docker run` are appended.
+# On 0.0.0.0 the HTTP API is off. Append --http, or set KAFKA_OTTLA_HTTP_ENABLE=true, to turn it on.
 ENTRYPOINT ["ottla", "--host", "0.0.0.0"]

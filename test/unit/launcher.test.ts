@@ -55,7 +55,7 @@ test('the library takes the cache that the command has left', () => {
 
 test('the library can be required, also where modules cannot, as by Jest', () => {
   const program = `const { Broker, ...rest } = require('ottla');
-    if (Object.keys(rest).join() !== 'Cluster,ClusterError,ConfigError,OttlaError,StartError,WantedTopicError') throw new Error(Object.keys(rest).join());
+    if (Object.keys(rest).join() !== 'Cluster,ClusterError,ConfigError,OttlaError,StartError,TestkitError,WantedTopicError,connect') throw new Error(Object.keys(rest).join());
     Broker.start({ port: 0, ephemeral: true }).then(async (broker) => {
       console.log(broker.bootstrapServers);
       await broker.stop();

@@ -15,6 +15,11 @@ const program = `import { Broker, type BrokerOptions, type Cluster } from 'ottla
     const broker: Broker = await Broker.start(options);
     return broker.bootstrapServers;
   }
+  import { connect, type RemoteBroker, TestkitError } from 'ottla';
+  export async function remote(): Promise<string | null> {
+    const kafka: RemoteBroker = await connect('localhost:9092', { ca: null, username: 'a', password: 'b' });
+    return kafka.topics().then(() => kafka.bootstrapServers, (error) => (error instanceof TestkitError ? error.kafkaError : null));
+  }
   import { ClusterError, ConfigError, OttlaError, type OttlaErrorCode, StartError, WantedTopicError } from 'ottla';
   export function describe(error: unknown): OttlaErrorCode | { topic: string } | null {
     if (error instanceof WantedTopicError) return { topic: error.topic };

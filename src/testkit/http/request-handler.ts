@@ -131,16 +131,18 @@ export class RequestHandler {
     const signal = route.waits ? interrupted : disconnected;
     const run = (input: object) => this.#run(name, input, { caller, signal });
     let output: Output<OperationName>;
-    if (route.method === 'POST') {
-      assertNoQuery(match, query);
+    if (route.method === 'GET') output = await run(inputOfQuery(match, query));
+    else {
+      if (route.method === 'POST') assertNoQuery(match, query);
+      // A DELETE also waits for its body, so that a client knows that nothing has changed before "100 Continue".
       const bytesMax = name === 'produce' ? RECORDS_BODY_BYTES_MAX : OTHER_BODY_BYTES_MAX;
       const body = { request, response, bytesMax, memory: this.#bodies, timer, signal: interrupted };
       output = await withBody(body, async (text) => {
-        if (name !== 'produce') return run(inputOfBody(match, text));
+        if (name !== 'produce') return run({ ...inputOfQuery(match, query), ...inputOfBody(match, text) });
         const records = await runTimeSliced(recordsOfBody(text), timeSlices({ clock, timer, signal }));
         return run({ ...match.fields, records });
       });
-    } else output = await run(inputOfQuery(match, query));
+    }
     if (name === 'records') await sendRecords(response, output as RecordData[], { clock, timer, signal: disconnected });
     else if (route.status !== 204) sendJson(response, route.status ?? 200, output);
     else {

@@ -12,8 +12,6 @@ export function inputOfQuery(match: RouteMatch, query: URLSearchParams): object 
   const fields = [...new Set(query.keys())].map((field) => {
     const schema = Object.hasOwn(entries, field) ? entries[field] : undefined;
     const texts = query.getAll(field);
-    // The schema cannot report a field that every object inherits, such as __proto__.
-    if (field in Object.prototype) throw invalid(match.name, `there is no field ${quoted(field)}.`);
     if (schema === undefined) return [field, texts[0]];
     if (texts.length === 1) return [field, typed(schema, texts[0]!)];
     if (v.is(schema, texts)) return [field, texts];
@@ -52,6 +50,9 @@ function typed(schema: v.GenericSchema, text: string): unknown {
 function withPathFields({ name, fields }: RouteMatch, others: object): object {
   const repeated = Object.keys(fields).find((field) => Object.hasOwn(others, field));
   if (repeated !== undefined) throw invalid(name, `${repeated} is part of the path, and cannot be given again.`);
+  // The schemas do not report a field that every object inherits, such as __proto__.
+  const inherited = Object.keys(others).find((field) => field in Object.prototype);
+  if (inherited !== undefined) throw invalid(name, `there is no field ${quoted(inherited)}.`);
   return { ...others, ...fields };
 }
 

@@ -105,7 +105,15 @@ export function responseSchemas(faultRule: v.GenericSchema) {
       lag: about(whole, 'The sum of the known lags.'),
     }),
     FaultRule: faultRule,
-    FaultStatus: v.object({ id: text, rule: faultRule, hits: whole, held: whole }),
+    FaultStatus: v.object({
+      id: text,
+      rule: faultRule,
+      state: v.picklist(['active', 'exhausted', 'removed']),
+      hits: whole,
+      held: whole,
+      nodeIds: v.array(whole),
+      nearestMiss: v.nullable(text),
+    }),
     Snapshot: v.object({ id: text, topics: whole, records: whole, bytes: whole }),
     Event,
     EventPage: v.object({

@@ -40,6 +40,7 @@ function callOf<Name extends OperationName>(name: Name, input: Input<Name>): Api
   return {
     method,
     path: `${API_ROOT}${segments.join('/')}${query === '' ? '' : `?${query}`}`,
+    // The body of a DELETE exists only so that the request can wait for "100 Continue".
     body: method === 'GET' ? undefined : method === 'POST' ? body() : '{}',
     timeoutMs: RESPONSE_TIMEOUT_MS + Number(fields['timeoutMs'] ?? fields['waitMs'] ?? 0),
     isReadOnly: method === 'GET' || route.waits === true,

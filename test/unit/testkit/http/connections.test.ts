@@ -130,7 +130,8 @@ describe('the listeners that serve HTTP', () => {
   }
 
   it('are those on loopback in the developer profile, and all with --http or its variable', () => {
-    const file = 'process.roles=broker,controller\nnode.id=1\ncontroller.listener.names=CONTROLLER\n' +
+    const file =
+      'process.roles=broker,controller\nnode.id=1\ncontroller.listener.names=CONTROLLER\n' +
       'controller.quorum.voters=1@localhost:9093\nlisteners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093';
     const exposed = ['--host', '0.0.0.0'];
     expect(namesFor([])).toEqual(['PLAINTEXT']);

@@ -1,12 +1,11 @@
 import { pbkdf2Sync } from 'node:crypto';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { connect } from '../../../../src/index.ts';
+import { Broker, connect } from '../../../../src/index.ts';
 import { createAuthority, issueCertificate } from '../../../../src/security/tls/certificate-authority.ts';
+import { freePort } from '../../../support/processes.ts';
+import { RawConnection } from '../../../support/raw-client.ts';
 import { ACL_SETTINGS, jaasOf, passwordOf, saslSettings, tlsSettings } from '../../../support/secured.ts';
 import { startTestkit } from '../../../support/testkit.ts';
-import { RawConnection } from '../../../support/raw-client.ts';
-import { Broker } from '../../../../src/index.ts';
-import { freePort } from '../../../support/processes.ts';
 import { addressOf, call, open, received } from './http-client.ts';
 
 const basic = (user: string, password = passwordOf(user)) => ({
@@ -37,7 +36,10 @@ describe('HTTP on a SASL listener', () => {
     const { broker, index } = await startSaslBroker();
     for (const path of ['/', '/api/v1/openapi.json', '/api/v1/topics', '/absent']) {
       const response = await call(broker.bootstrapServers, `GET ${path}`);
-      expect(response).toMatchObject({ status: 401, headers: { 'www-authenticate': expect.stringMatching(/^Basic /) } });
+      expect(response).toMatchObject({
+        status: 401,
+        headers: { 'www-authenticate': expect.stringMatching(/^Basic /) },
+      });
     }
     expect(await broker.events({ kind: 'login-denied' })).toEqual([]);
     expect((await index(basic('alice'))).json.principal).toBe('User:alice');

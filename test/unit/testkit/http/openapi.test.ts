@@ -36,7 +36,10 @@ afterAll(() => broker.stop());
 
 let ajv: Ajv2020 | undefined;
 function compile(schema: object) {
-  ajv ??= new Ajv2020({ strictTypes: false, code: { optimize: false } }).addSchema({ $defs: components.schemas }, 'components');
+  ajv ??= new Ajv2020({ strictTypes: false, code: { optimize: false } }).addSchema(
+    { $defs: components.schemas },
+    'components',
+  );
   return ajv.compile(schema);
 }
 
@@ -52,7 +55,9 @@ function expectMatch(content: Content | undefined, value: unknown, subject: stri
 
 describe('the OpenAPI description', () => {
   it('has every operation once, with valid schemas and a parameter for each part of its path', () => {
-    expect(operations.map(({ operationId }) => operationId).sort()).toEqual(['index', ...Object.keys(OPERATIONS)].sort());
+    expect(operations.map(({ operationId }) => operationId).sort()).toEqual(
+      ['index', ...Object.keys(OPERATIONS)].sort(),
+    );
     for (const { path, parameters = [], requestBody, responses } of operations) {
       const inPath = parameters.filter((parameter) => parameter.in === 'path' && parameter.required);
       expect(inPath.map(({ name }) => `{${name}}`)).toEqual(path.match(/\{\w+\}/g) ?? []);
@@ -101,9 +106,10 @@ describe('the OpenAPI description', () => {
     await use('deleteGroup', { group: 'idle' });
 
     await use('waitForFault', fault, { timeoutMs });
-    for (const name of ['listFaults', 'describeFault', 'verifyFaults', 'releaseFault', 'removeFault'] as const) {
+    for (const name of ['listFaults', 'describeFault', 'verifyFaults', 'removeFault'] as const) {
       await use(name, fault);
     }
+    await use('releaseFault', await use('addFault', {}, { api: 'Produce', hold: true }));
     await use('advance', {}, { duration: '1s' });
     await use('events');
     const snapshot = await use('snapshot');

@@ -10,7 +10,8 @@ beforeAll(async () => {
 });
 afterAll(() => broker.stop());
 
-const api = (line: string, options?: CallOptions) => call(broker.bootstrapServers, line.replace(' ', ' /api/v1'), options);
+const api = (line: string, options?: CallOptions) =>
+  call(broker.bootstrapServers, line.replace(' ', ' /api/v1'), options);
 const PATIENT = { timeout: 60_000 };
 
 describe('the input of an HTTP call', () => {

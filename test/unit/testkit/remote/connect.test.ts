@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { Broker, connect, type RemoteBroker, type Testkit, TestkitError } from '../../../../src/index.ts';
 import { freePort } from '../../../support/processes.ts';
 import { startTestkit } from '../../../support/testkit.ts';
+import { rawConnection } from '../http/http-client.ts';
 
 let broker: Broker;
 let remote: RemoteBroker;
@@ -117,6 +118,18 @@ describe('connect', () => {
     expect((await testkit.topics()).map(({ name }) => name)).not.toContain('once');
   });
 
+  it('changes nothing before the broker has asked for the body', async () => {
+    await broker.createTopic('kept');
+    const headers = 'Host: localhost\r\nContent-Length: 2\r\nExpect: 100-continue';
+    const connection = rawConnection(
+      broker.bootstrapServers,
+      `DELETE /api/v1/topics/kept HTTP/1.1\r\n${headers}\r\n\r\n`,
+    );
+    await connection.until(/100 Continue/);
+    connection.socket.destroy();
+    await expect(remote.deleteTopic('kept')).resolves.toBeUndefined();
+  });
+
   it('says what is at an address that does not serve the API', async () => {
     const vacant = `127.0.0.1:${await freePort()}`;
     await expect(connect(vacant)).rejects.toThrow(`Nothing is listening on ${vacant}.`);
@@ -159,8 +172,15 @@ describe('connect', () => {
 describe('ottla --brokers 3', () => {
   it('serves the API on every broker, with --http and a login', async () => {
     const users = [{ username: 'alice', password: 'secret' }];
-    const cluster = await startTestkit('processes', { users, args: ['--http'], topics: [{ name: 'orders', partitions: 3 }] });
-    await cluster.produce('orders', [0, 1, 2].map((partition) => ({ partition, value: partition })));
+    const cluster = await startTestkit('processes', {
+      users,
+      args: ['--http'],
+      topics: [{ name: 'orders', partitions: 3 }],
+    });
+    await cluster.produce(
+      'orders',
+      [0, 1, 2].map((partition) => ({ partition, value: partition })),
+    );
     for (const address of cluster.bootstrapServers.split(',')) {
       const testkit = await connect(address, users[0]);
       expect(await testkit.records('orders', { atLeast: 3, timeoutMs: 120_000 })).toHaveLength(3);
