@@ -18,7 +18,7 @@ interface Login {
   readonly mechanisms: ReadonlyMap<string, ServerMechanism>;
 }
 
-export interface LoginAttempt {
+export interface LoginRequest {
   readonly authorization: string | undefined;
   readonly signal: AbortSignal;
   /** Receives the cause of a failure, which the client is not told. */
@@ -43,7 +43,7 @@ export class BasicLogin {
   }
 
   /** Returns the client's principal, or rejects with an HttpError. */
-  async principalOf({ authorization, signal, onFailure }: LoginAttempt): Promise<string> {
+  async principalOf({ authorization, signal, onFailure }: LoginRequest): Promise<string> {
     const { counters, failureDelayMs, timer } = this.#listener;
     if (![...this.#listener.mechanisms().values()].some(({ checkPassword }) => checkPassword !== undefined)) {
       throw unauthorized('HTTP needs a user name and a password, but this listener enables neither PLAIN nor SCRAM.');

@@ -4,6 +4,7 @@
  *     guards → login → route → limits → input → operation, as the client's principal → response
  */
 import { runTimeSliced } from '../../base/steps.ts';
+import { loginDenied } from '../../net/refusal-events.ts';
 import type { SaslListener } from '../../security/sasl/sasl-session.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { OperationName, Output } from '../api/operations.ts';
@@ -111,12 +112,7 @@ export class RequestHandler {
     const principal = await login.principalOf({
       authorization: request.headers.authorization,
       signal: disconnected,
-      onFailure: (cause) =>
-        this.#node.events.report({
-          kind: 'login-denied',
-          message: `HTTP authentication failed: ${cause}`,
-          fields: { listener: listenerName, client: `${clientAddress}:${peer.clientPort}` },
-        }),
+      onFailure: (cause) => this.#node.events.report(loginDenied(peer, `HTTP authentication failed: ${cause}`)),
     });
     return { ...connection, principal };
   }
