@@ -114,6 +114,7 @@ describe('the OpenAPI description', () => {
     await use('events');
     const snapshot = await use('snapshot');
     await use('reset', {}, { snapshot: snapshot.id });
+    await use('exportSnapshot', snapshot);
     await use('deleteSnapshot', snapshot);
     await use('deleteTopic', names);
     expect(operations.map(({ operationId }) => operationId).filter((name) => !called.has(name))).toEqual([]);
