@@ -67,7 +67,9 @@ describe.skipIf(kcat.kind === 'missing')(suiteTitle('the documented commands', k
 
   test('docs/cluster.md', async () => {
     await follow('docs/cluster.md', 'ottla');
-    expect(outputOf(/^kcat .* -L/)).toContain('topic "orders" with 6 partitions');
+    // In a pipe, the command prints one line per partition.
+    const partitions = outputOf(/^npx ottla topics describe orders/)?.match(/^\d+(?=\t)/gm);
+    expect(partitions).toEqual(['0', '1', '2', '3', '4', '5']);
   });
 
   test('docs/embedding.md', () => follow('docs/embedding.md', 'my-app'));
