@@ -1,3 +1,4 @@
+import type { Bytes } from './bytes.ts';
 import { TestkitError } from './errors.ts';
 
 /** A record to produce. A key, value or header value is a string, bytes or `null`; anything else is written as JSON. */
@@ -24,10 +25,10 @@ export interface RecordPosition {
 
 /** The stored content of a record. */
 export interface RecordData extends RecordPosition {
-  readonly key: Buffer | null;
-  readonly value: Buffer | null;
+  readonly key: Bytes | null;
+  readonly value: Bytes | null;
   /** Every header in its original order, including repeated names. */
-  readonly rawHeaders: readonly (readonly [string, Buffer | null])[];
+  readonly rawHeaders: readonly (readonly [string, Bytes | null])[];
   /** Present only if the timestamp is beyond 2^53, as it is in nanoseconds. `timestamp` is then rounded. */
   readonly exactTimestamp?: bigint;
   /** Present only if the record's transaction has not committed. Only `read_uncommitted` returns such records. */
@@ -55,8 +56,8 @@ export class KafkaRecord implements RecordData {
   readonly partition: number;
   readonly offset: number;
   readonly timestamp: number;
-  readonly key: Buffer | null;
-  readonly value: Buffer | null;
+  readonly key: Bytes | null;
+  readonly value: Bytes | null;
   readonly rawHeaders: RecordData['rawHeaders'];
   declare readonly exactTimestamp?: bigint;
   declare readonly transaction?: 'aborted' | 'open';

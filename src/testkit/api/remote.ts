@@ -1,3 +1,4 @@
+import type { Bytes } from './bytes.ts';
 import type { Backend } from './operations.ts';
 import { Testkit } from './testkit.ts';
 
@@ -5,11 +6,11 @@ export interface ConnectOptions {
   /** Uses HTTPS, which a TLS listener requires. It is implied by `ca`, `cert` and `key`. */
   readonly tls?: boolean;
   /** The certificates to trust, in PEM format, such as `Broker.caCertificate`. Defaults to those that Node.js trusts. */
-  readonly ca?: string | Buffer | null;
+  readonly ca?: string | Bytes | null;
   /** The client's certificate chain, in PEM format. It requires `key`. */
-  readonly cert?: string | Buffer;
+  readonly cert?: string | Bytes;
   /** The client's private key, in PEM format and not encrypted. */
-  readonly key?: string | Buffer;
+  readonly key?: string | Bytes;
   /** A PLAIN or SCRAM user of a SASL listener. It requires `password`. */
   readonly username?: string;
   readonly password?: string;

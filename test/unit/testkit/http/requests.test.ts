@@ -121,7 +121,7 @@ describe('the limits', () => {
   });
 
   it('keep waits from blocking other calls, and free the wait of a client that disconnects', async () => {
-    const request = rawRequest('GET /api/v1/topics/orders/records?atLeast=1&timeoutMs=600000');
+    const request = rawRequest('GET /api/v1/events?topic=silent&waitMs=600000');
     const waiting = Array.from({ length: WAITS_MAX + 1 }, () => rawConnection(broker.bootstrapServers, request));
     expect(await Promise.race(waiting.map(({ until }) => until(/\}\n/)))).toMatch(/^HTTP\/1.1 429 .*LIMIT_EXCEEDED/s);
     expect((await api('GET /topics')).status).toBe(200);
