@@ -4,6 +4,7 @@
  */
 import type { TimerHandle } from '../../base/clock.ts';
 import type { Partition } from '../../replication/partition.ts';
+import { TestkitError } from '../api/errors.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { notReady, STEP_TIMEOUT_MS, untilClear, userPartitions } from './step-waits.ts';
@@ -67,6 +68,23 @@ export class ClientHold {
     if (isHolding) this.#node.service(ClientGate).hold(key, LEASE_MS);
   }
 }
+
+export function assertResetEnabled({ ephemeral, config, nodeId }: TestkitNode): void {
+  if (ephemeral || config.isResetEnabled) return;
+  throw new TestkitError(
+    'OTTLA_NOT_ENABLED',
+    `reset deletes all records, and broker ${nodeId} keeps its data on disk. Start it as an ephemeral broker, or with ` +
+      'ottla.reset.enable=true.',
+  );
+}
+
+export const checkResetEnabled: NodeOperation<null, null> = {
+  name: 'reset.check',
+  run(node) {
+    assertResetEnabled(node);
+    return null;
+  },
+};
 
 export const lockBroker: NodeOperation<{ key: string; hidesRecords: boolean }, null> = {
   name: 'reset.lock',

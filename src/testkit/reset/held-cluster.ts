@@ -10,7 +10,7 @@ import { pause } from '../client/waiting.ts';
 import { removeAllFaults } from '../faults/cluster-faults.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
-import { holdClients, LEASE_MS, lockBroker, releaseClients, renewHold } from './client-hold.ts';
+import { checkResetEnabled, holdClients, LEASE_MS, lockBroker, releaseClients, renewHold } from './client-hold.ts';
 import { allFinished, nameOf, notReady, STEP_TIMEOUT_MS, untilCurrent } from './step-waits.ts';
 
 /** No attempt begins after this time. */
@@ -37,6 +37,8 @@ export class HeldCluster {
 
   async hold(removesFaults: boolean): Promise<void> {
     this.#assertLeaders();
+    // A consumer can skip hidden records for good, so every broker must allow the reset before any broker hides one.
+    if (removesFaults) await this.callAll(checkResetEnabled, null);
     this.#scheduleRenewal();
     const lock = (nodeId: number) => this.call(nodeId, lockBroker, { key: this.key, hidesRecords: removesFaults });
     // Competing calls meet at the first broker, so that they cannot each lock a part of the cluster.

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
-import { holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
+import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
 import { finishReset } from './finish-reset.ts';
 import { prepareReset, resetCluster } from './reset-cluster.ts';
 import { restoreLogs } from './restore-logs.ts';
@@ -39,6 +39,7 @@ export const resetOperations: OperationTable<'snapshot' | 'deleteSnapshot' | 're
 };
 
 export const resetNodeOperations: NodeOperations = [
+  checkResetEnabled,
   lockBroker,
   holdClients,
   renewHold,

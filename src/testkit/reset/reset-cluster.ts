@@ -8,10 +8,10 @@
 
 import { isInternalTopic } from '../../base/topic-name.ts';
 import { groupedBy } from '../admin/log-offsets.ts';
-import { TestkitError } from '../api/errors.ts';
 import type { Input } from '../api/operations.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { inSession, type Session } from '../session.ts';
+import { assertResetEnabled } from './client-hold.ts';
 import { finishReset } from './finish-reset.ts';
 import { assertAllCoordinated, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
 import { restoreLogs } from './restore-logs.ts';
@@ -31,7 +31,7 @@ import type { StoredSnapshot } from './stored-snapshot.ts';
 export async function resetCluster(session: Session, input: Input<'reset'>): Promise<null> {
   const { snapshot: id = STARTUP_ID, deleteTopics = false } = input;
   const links = session.cluster;
-  assertEnabled(links.home);
+  assertResetEnabled(links.home);
   const found = await findSnapshot(links, id);
   if (found === undefined && id !== STARTUP_ID) throw unknownSnapshot(id);
   // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
@@ -45,20 +45,10 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   return null;
 }
 
-function assertEnabled({ ephemeral, config, nodeId }: TestkitNode): void {
-  if (ephemeral || config.isResetEnabled) return;
-  throw new TestkitError(
-    'OTTLA_NOT_ENABLED',
-    `reset deletes all records, and broker ${nodeId} keeps its data on disk. Start it as an ephemeral broker, or with ` +
-      'ottla.reset.enable=true.',
-  );
-}
-
-/** Checks that the broker allows a reset, and reports what the other steps need to know about it. */
+/** Reports what the other steps need to know about the broker. */
 export const prepareReset: NodeOperation<string, { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }> = {
   name: 'reset.prepare',
   run(node, snapshotId) {
-    assertEnabled(node);
     return {
       hasSnapshot: node.service(SnapshotStore).get(snapshotId) !== undefined,
       deletedEndOffsets: [...node.partitions.deletedEndOffsets],

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
+import { systemRandom } from '../../../../src/base/system.ts';
 import { ClientGate } from '../../../../src/testkit/faults/client-gate.ts';
-import type { TestkitNode } from '../../../../src/testkit/link/cluster-links.ts';
+import type { ClusterLinks, NodeOperation, TestkitNode } from '../../../../src/testkit/link/cluster-links.ts';
 import { ClientHold, LEASE_MS } from '../../../../src/testkit/reset/client-hold.ts';
+import { HeldCluster } from '../../../../src/testkit/reset/held-cluster.ts';
 
 it('releases the clients and shows the records again if the broker that began a reset stops renewing its lease', () => {
   const timers = new Map<() => void, number>();
@@ -30,4 +32,23 @@ it('releases the clients and shows the records again if the broker that began a 
   expect([held.size, partition.resetOffset]).toEqual([0, 2]);
   expect(() => hold.assertHeld('first')).toThrow('stopped holding its clients');
   hold.lock('second', true);
+});
+
+it('hides no record on any broker if one of them does not allow a reset', async () => {
+  const locked: number[] = [];
+  const brokers = new Map([1, 2].map((nodeId) => [nodeId, { fenced: false }]));
+  const nodeOf = (nodeId: number) =>
+    ({
+      nodeId,
+      config: { isResetEnabled: nodeId === 1 },
+      random: systemRandom,
+      timer: { schedule: () => null },
+      image: () => ({ brokers, topicsByName: new Map() }),
+      service: () => ({ lock: () => locked.push(nodeId) }),
+    }) as unknown as TestkitNode;
+  const call = async (nodeId: number, { run }: NodeOperation<unknown, unknown>, args: unknown) =>
+    run(nodeOf(nodeId), args);
+  const links = { home: nodeOf(1), brokerIds: () => [1, 2], call } as unknown as ClusterLinks;
+  await expect(new HeldCluster(links).hold(true)).rejects.toThrow('broker 2 keeps its data on disk');
+  expect(locked).toEqual([]);
 });
