@@ -112,7 +112,8 @@ export class BrokerRole {
     started.push({ name: 'directory reports', stop: () => reports.close() });
     this.addControlledShutdown();
     await createWantedTopics(broker.changes, topics, platform);
-    this.#startupMetadata = { configs: quorum.image.configs, highestOffset: quorum.image.highestOffset };
+    const { configs, highestOffset, topicsByName } = quorum.image;
+    this.#startupMetadata = { configs, highestOffset, topicsByName };
     gate.open(broker.dispatch);
     return broker;
   }

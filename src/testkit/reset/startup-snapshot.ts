@@ -6,35 +6,51 @@ import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { EncodedRecord } from '../records/encoded-record.ts';
 import { partitionOf } from '../records/partitioner.ts';
 import type { HeldCluster } from './held-cluster.ts';
-import { storedConfigs } from './restorable-configs.ts';
-import type { StoredConfigs, StoredSnapshot, StoredTopic } from './stored-snapshot.ts';
+import { storedConfigs, topicSettings } from './restorable-configs.ts';
+import type { Configs, StoredConfigs, StoredSnapshot, StoredTopic } from './stored-snapshot.ts';
 
 /** A batch of a seed is closed when it has this many records, or this many bytes of keys and values. */
 const BATCH_RECORDS = 500;
 const BATCH_BYTES = 64 * 1024;
 
-export const readStartupConfigs: NodeOperation<null, { metadataOffset: number; configs: StoredConfigs[] }> = {
+/** A topic's specification as JSON. */
+type TopicShape = Omit<TopicSpec, 'configs'> & { readonly configs: Configs };
+
+interface StartupConfigs {
+  readonly metadataOffset: number;
+  readonly configs: readonly StoredConfigs[];
+  /** The topics with the given names that the broker found on disk or created. Empty for an ephemeral broker. */
+  readonly topics: readonly TopicShape[];
+}
+
+export const readStartupConfigs: NodeOperation<string[], StartupConfigs> = {
   name: 'reset.startupConfigs',
-  run(node) {
-    const { highestOffset, configs } = node.startup().metadata;
-    return { metadataOffset: highestOffset, configs: storedConfigs(configs) };
+  run(node, names) {
+    const { highestOffset, configs, topicsByName } = node.startup().metadata;
+    const topics = (node.ephemeral ? [] : names).flatMap((name) => {
+      const topic = topicsByName.get(name);
+      return topic === undefined ? [] : { ...topicSettings(configs, topic), partitions: topic.partitions.size };
+    });
+    return { metadataOffset: highestOffset, configs: storedConfigs(configs), topics };
   },
 };
 
 export async function startupSnapshot(cluster: HeldCluster): Promise<StoredSnapshot> {
   const { home } = cluster;
   const { topics, from, seeds = [] } = home.startup();
+  const names = [...topics.map(({ name }) => name), ...seeds.map(({ topic }) => topic)];
   // A broker that was restarted has seen later configs, so those of the longest-running broker count.
-  const [oldest] = (await cluster.callAll(readStartupConfigs, null)).sort(
+  const [oldest] = (await cluster.callAll(readStartupConfigs, names)).sort(
     (a, b) => a.metadataOffset - b.metadataOffset,
   );
+  // Startup leaves a topic that is already on disk as it is, whatever its specification says.
+  const shapes = [...oldest!.topics, ...topics.map((spec) => ({ ...spec, configs: Object.fromEntries(spec.configs) }))];
   const byName = new Map<string, StoredTopic>();
-  for (const topic of [...(from?.topics ?? []), ...topics.map((spec) => topicOf(home, spec))]) {
+  for (const topic of [...(from?.topics ?? []), ...shapes.map((shape) => topicOf(home, shape))]) {
     if (!byName.has(topic.name)) byName.set(topic.name, topic);
   }
   for (const { topic: name, records } of seeds) {
-    const topic =
-      byName.get(name) ?? topicOf(home, { name, partitions: -1, replicationFactor: -1, configs: new Map() });
+    const topic = byName.get(name) ?? topicOf(home, { name, partitions: -1, replicationFactor: -1, configs: {} });
     // As at startup, a seed is not loaded into a topic that has records from `from`.
     if (topic.partitions.some(({ endOffset }) => endOffset > 0)) continue;
     byName.set(name, await runTimeSliced(seeded(topic, records, home.clock.nowMs()), home.timeBudget));
@@ -46,12 +62,12 @@ export async function startupSnapshot(cluster: HeldCluster): Promise<StoredSnaps
   };
 }
 
-function topicOf({ config }: TestkitNode, { name, partitions, replicationFactor, configs }: TopicSpec): StoredTopic {
+function topicOf({ config }: TestkitNode, { name, partitions, replicationFactor, configs }: TopicShape): StoredTopic {
   const length = partitions === -1 ? config.number('num.partitions') : partitions;
   return {
     name,
     replicationFactor,
-    configs: Object.fromEntries(configs),
+    configs,
     partitions: Array.from({ length }, () => ({ startOffset: 0, endOffset: 0, batches: Buffer.alloc(0) })),
   };
 }

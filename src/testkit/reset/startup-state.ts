@@ -19,5 +19,5 @@ export interface StartupState {
 
 export interface BrokerStartup extends StartupState {
   /** The metadata at the end of this broker's startup. */
-  readonly metadata: Pick<MetadataImage, 'configs' | 'highestOffset'>;
+  readonly metadata: Pick<MetadataImage, 'configs' | 'highestOffset' | 'topicsByName'>;
 }

@@ -1,7 +1,6 @@
 /** Takes a snapshot. Clients are held meanwhile, so it shows all partitions and groups at the same moment. */
 
 import { isInternalTopic } from '../../base/topic-name.ts';
-import { configResourceType } from '../../config/config-resource.ts';
 import { committedBatches } from '../../replication/committed-batches.ts';
 import { untilCommitted } from '../../replication/partition-reset.ts';
 import { groupedBy } from '../admin/log-offsets.ts';
@@ -11,7 +10,7 @@ import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
 import { ClientHold } from './client-hold.ts';
 import { assertAllCoordinated, coordinatedPartitions, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
-import { restorableConfigs, storedConfigs } from './restorable-configs.ts';
+import { storedConfigs, topicSettings } from './restorable-configs.ts';
 import { putSnapshot, SNAPSHOT_BYTES_MAX, SnapshotInTransit, SnapshotStore } from './snapshot-store.ts';
 import { assertDone, notReady, STEP_TIMEOUT_MS, untilCurrent, userPartitions } from './step-waits.ts';
 import {
@@ -55,19 +54,14 @@ async function readCluster(cluster: HeldCluster): Promise<StoredSnapshot> {
   );
   const topics = [...image.topicsByName.values()]
     .filter(({ name }) => !isInternalTopic(name))
-    .map((topic) => {
-      const { replicas, addingReplicas } = topic.partitions.get(0)!;
-      return {
-        name: topic.name,
-        replicationFactor: replicas.length - addingReplicas.length,
-        configs: restorableConfigs(image.configs, configResourceType.TOPIC, topic.name),
-        partitions: resultsOf(topic, byTopic.get(topic.name)).map(({ startOffset, endOffset, batches }) => ({
-          startOffset,
-          endOffset,
-          batches: typeof batches === 'string' ? Buffer.from(batches, 'base64') : batches.buffer,
-        })),
-      };
-    });
+    .map((topic) => ({
+      ...topicSettings(image.configs, topic),
+      partitions: resultsOf(topic, byTopic.get(topic.name)).map(({ startOffset, endOffset, batches }) => ({
+        startOffset,
+        endOffset,
+        batches: typeof batches === 'string' ? Buffer.from(batches, 'base64') : batches.buffer,
+      })),
+    }));
   const counts = new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
   const groups = contents
     .flatMap((content) => content.groups)

@@ -235,6 +235,20 @@ describe('reset', () => {
     expect(await write(restarted, 'users', 'new')).toMatchObject([{ offset: 1 }]);
     expect(await read(restarted, 'users')).toEqual(['new']);
   });
+
+  it('restores a seed to the partitions and configs that its topic had on disk at startup', async () => {
+    const folder = temporaryFolder('reset');
+    onTestFinished(() => folder.remove());
+    const configs = { 'cleanup.policy': 'compact' };
+    await (await start({ dataDir: folder.path, topics: [{ name: 'users', partitions: 3, configs }] })).stop();
+    const topics = [{ name: 'users', records: ['a', 'b', 'c', 'd'].map((key) => ({ key, value: key })) }];
+    const broker = await start({ dataDir: folder.path, topics, config: { 'ottla.reset.enable': true } });
+    const placed = async () => (await broker.records('users')).map((record) => [record.text(), record.partition]);
+    const seeded = await placed();
+    await broker.reset();
+    expect(await placed()).toEqual(seeded);
+    expect((await broker.topic('users')).configs).toEqual(configs);
+  });
 });
 
 describe('a snapshot', () => {
