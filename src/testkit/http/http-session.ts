@@ -34,6 +34,8 @@ export class HttpSession implements HttpHandler {
   /** The requests without a complete response, oldest first. Only the first one is being served. */
   readonly #queue: { readonly response: ServerResponse; readonly start: () => void }[] = [];
   #deadline: TimerHandle | null = null;
+  /** The error for invalid input, which waits for the responses to the complete requests before it. */
+  #refusal: TestkitError | null = null;
 
   constructor(stream: Duplex, peer: ConnectionContext, timer: Timer) {
     this.#stream = stream;
@@ -76,13 +78,17 @@ export class HttpSession implements HttpHandler {
   /** Closes the connection after input that is not valid HTTP. */
   refuse(error: TestkitError): void {
     if (!this.#stream.writable) return;
-    if (this.#queue[0]?.response.headersSent === true) this.#stream.destroy();
+    const response = this.#queue[0]?.response;
+    // A complete request is applied, so the client must not take the error for its response.
+    if (response?.req.complete === true) this.#refusal ??= error;
+    else if (response?.headersSent === true) this.#stream.destroy();
     else this.#stream.end(rawErrorResponse(error));
   }
 
   #next(): void {
     if (!this.#stream.writable) return;
     if (this.#interrupted.signal.aborted) this.#stream.end();
+    else if (this.#refusal !== null && this.#queue[0]?.response.req.complete !== true) this.refuse(this.#refusal);
     else if (this.isBusy()) this.#queue[0]!.start();
     else this.#deadline = this.#timer.schedule(HEADERS_TIMEOUT_MS, () => this.#stream.end());
   }

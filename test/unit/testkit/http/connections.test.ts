@@ -43,6 +43,14 @@ describe('an HTTP connection to the Kafka port', () => {
     expect(await rawConnection(address, `GET /${'a'.repeat(70_000)}`).closed).toMatch(/^HTTP\/1.1 431/);
   });
 
+  it('responds to a complete request before it refuses the invalid input that follows', async () => {
+    const { address } = await startNode();
+    const produce = rawRequest('POST /api/v1/topics/a/records', '[{"value":"applied"}]');
+    expect(await rawConnection(address, `${produce}garbage\r\n\r\n`).closed).toMatch(
+      /^HTTP\/1.1 200 .*"offset":0.*HTTP\/1.1 400 .*not valid HTTP/s,
+    );
+  });
+
   it('is served after startup if it arrives earlier', async () => {
     let early: ReturnType<typeof rawConnection> | undefined;
     const listen: typeof systemPlatform.listen = async (address, events) => {
