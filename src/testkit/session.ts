@@ -1,4 +1,5 @@
 /** What an operation works with during one call. */
+import { setMaxListeners } from 'node:events';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { Permissions } from '../security/authorization/permissions.ts';
@@ -14,6 +15,8 @@ export interface ClientSession {
   readonly random: Random;
   /** Aborts when the caller has gone or the broker stops. The reason is a TestkitError. */
   readonly signal: AbortSignal;
+  /** Receives the size of a large result whenever it changes, and throws a TestkitError if memory is short. */
+  readonly onResultBytes?: ((bytes: number) => void) | undefined;
 }
 
 /** The context of an operation inside an Ottla broker. Its `client` acts with the caller's permissions. */
@@ -23,13 +26,19 @@ export interface Session extends ClientSession {
   permissions(): Permissions;
 }
 
+export interface SessionOptions extends Pick<Session, 'cluster' | 'caller' | 'onResultBytes'> {
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** Runs `action` in a session that ends when `signal` aborts or the cluster stops. */
 export async function inSession<T>(
-  { cluster, caller, signal }: { cluster: ClusterLinks; caller: Caller; signal?: AbortSignal | undefined },
+  { cluster, caller, signal, onResultBytes }: SessionOptions,
   action: (session: Session) => Promise<T>,
 ): Promise<T> {
   const { clock, timer, random } = cluster.home;
   const ended = new AbortController();
+  // Every request in flight listens to the signal.
+  setMaxListeners(0, ended.signal);
   const cancel = (): void => ended.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The call was cancelled.'));
   const stop = (): void => ended.abort(cluster.stopped.reason);
   cluster.stopped.throwIfAborted();
@@ -43,6 +52,7 @@ export async function inSession<T>(
       random,
       cluster,
       caller,
+      onResultBytes,
       client: new ClusterClient({ ...waits, brokers: cluster.brokersFor(caller) }),
       permissions: () => cluster.home.permissionsOf(caller),
     });

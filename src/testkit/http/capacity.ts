@@ -25,6 +25,22 @@ export class Capacity {
     this.#used -= amount;
   }
 
+  /** Gives `action` a function that sets how much it holds. The amount is released when `action` ends. */
+  async withShare<T>(action: (resize: (amount: number) => void) => Promise<T>): Promise<T> {
+    let held = 0;
+    let isEnded = false;
+    try {
+      return await action((amount) => {
+        if (isEnded) return;
+        this.take(amount - held);
+        held = amount;
+      });
+    } finally {
+      isEnded = true;
+      this.release(held);
+    }
+  }
+
   async during<T>(action: () => Promise<T>): Promise<T> {
     this.take();
     try {

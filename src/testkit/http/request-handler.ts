@@ -13,7 +13,7 @@ import { timeSlices } from '../client/time-slices.ts';
 import { unlessAborted } from '../client/waiting.ts';
 import type { Caller, TestkitNode } from '../link/cluster-links.ts';
 import { runOperation } from '../operations.ts';
-import { inSession } from '../session.ts';
+import { inSession, type SessionOptions } from '../session.ts';
 import { BasicLogin } from './basic-login.ts';
 import { Capacity } from './capacity.ts';
 import { newDocuments } from './documents.ts';
@@ -36,12 +36,19 @@ export interface RequestHandlerOptions {
 
 type HttpCaller = Exclude<Caller, 'owner'>;
 
+interface Call extends Pick<SessionOptions, 'onResultBytes'> {
+  readonly match: RouteMatch;
+  readonly query: URLSearchParams;
+  readonly caller: HttpCaller;
+}
+
 export const CALLS_MAX = 512;
 export const WAITS_MAX = 256;
 export const EVENT_STREAMS_MAX = 32;
 const RECORDS_BODY_BYTES_MAX = 32 * MIB;
 const OTHER_BODY_BYTES_MAX = MIB;
 const ALL_BODIES_BYTES_MAX = 128 * MIB;
+const ALL_RESULTS_BYTES_MAX = 512 * MIB;
 
 export class RequestHandler {
   readonly #options: RequestHandlerOptions;
@@ -54,6 +61,10 @@ export class RequestHandler {
   readonly #waits = new Capacity(WAITS_MAX, `${WAITS_MAX} concurrent reads and waits over HTTP`);
   readonly #streams = new Capacity(EVENT_STREAMS_MAX, `${EVENT_STREAMS_MAX} event streams`);
   readonly #bodies = new Capacity(ALL_BODIES_BYTES_MAX, `${ALL_BODIES_BYTES_MAX / MIB} MiB of request bodies`);
+  readonly #results = new Capacity(
+    ALL_RESULTS_BYTES_MAX,
+    `${ALL_RESULTS_BYTES_MAX / MIB} MiB of records in HTTP reads`,
+  );
 
   constructor(options: RequestHandlerOptions) {
     this.#options = options;
@@ -99,7 +110,9 @@ export class RequestHandler {
       return this.#streams.during(() => this.#follow(exchange, inputOfQuery(match, query), caller));
     }
     const capacity = match.route.waits ? this.#waits : this.#calls;
-    return capacity.during(() => this.#call(exchange, { match, query, caller }));
+    return capacity.during(() =>
+      this.#results.withShare((onResultBytes) => this.#call(exchange, { match, query, caller, onResultBytes })),
+    );
   }
 
   async #callerOf({ request, peer, disconnected }: Exchange): Promise<HttpCaller> {
@@ -119,13 +132,13 @@ export class RequestHandler {
 
   async #call(
     { request, response, disconnected, interrupted }: Exchange,
-    { match, query, caller }: { match: RouteMatch; query: URLSearchParams; caller: HttpCaller },
+    { match, query, caller, onResultBytes }: Call,
   ): Promise<void> {
     const { name, route } = match;
     const { clock, timer } = this.#node;
     // A change that is in flight at shutdown may finish, like a Kafka request.
     const signal = route.waits ? interrupted : disconnected;
-    const run = (input: object) => this.#run(name, input, { caller, signal });
+    const run = (input: object) => this.#run(name, input, { caller, signal, onResultBytes });
     let output: Output<OperationName>;
     if (route.method === 'GET') output = await run(inputOfQuery(match, query));
     else {
@@ -161,12 +174,12 @@ export class RequestHandler {
   async #run<Name extends OperationName>(
     name: Name,
     input: object,
-    { caller, signal }: { caller: HttpCaller; signal: AbortSignal },
+    { caller, signal, onResultBytes }: Pick<Call, 'caller' | 'onResultBytes'> & { signal: AbortSignal },
   ): Promise<Output<Name>> {
     signal.throwIfAborted();
     const { cluster } = this.#node;
     return unlessAborted(
-      inSession({ cluster, caller, signal }, (session) => runOperation(session, name, input)),
+      inSession({ cluster, caller, signal, onResultBytes }, (session) => runOperation(session, name, input)),
       signal,
     );
   }

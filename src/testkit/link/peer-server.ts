@@ -1,6 +1,7 @@
 /**
- * Serves the private API of peer-protocol.ts. It gives its caller all powers of the control API, so it requires
- * ClusterAction, and works only on the inter-broker listener and only if that listener serves the HTTP API.
+ * Serves the private API of peer-protocol.ts. It works only on the inter-broker listener, and only if that listener
+ * serves the HTTP API. Its caller can act as any principal, so ClusterAction is not enough. The caller also needs Alter
+ * on the cluster, with which it could already grant itself any ACL.
  */
 import { onCluster } from '../../apis/pipeline/access.ts';
 import { type Api, apiOf } from '../../apis/pipeline/dispatch.ts';
@@ -29,7 +30,7 @@ export function linkApi(node: TestkitNode): Api {
   return apiOf({
     request: linkRequest,
     response: linkResponse,
-    access: [onCluster('CLUSTER_ACTION')],
+    access: [onCluster('CLUSTER_ACTION'), onCluster('ALTER')],
     exemptFromQuota: true,
     async handle(request, { connection: { listenerName } }) {
       if (listenerName !== config.interBrokerListenerName || !config.httpListenerNames.has(listenerName)) {

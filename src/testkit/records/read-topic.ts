@@ -62,6 +62,7 @@ async function collect(
     const isLate = reader.isCaughtUp && remainingMs() === 0;
     const records = await reader.poll({ waitMs: atLeast > 0 ? remainingMs() : timeoutMs, retryMs: retryMs() });
     for (const finished of collection.add(records)) reader.stopReading(finished);
+    session.onResultBytes?.(collection.memoryBytes);
     if (isLate && collection.count < atLeast) throw timeout(query, collection.count, observations(reader, collection));
   }
 }

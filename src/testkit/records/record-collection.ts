@@ -7,6 +7,8 @@ import { RECORDS_MAX } from './encoded-record.ts';
 import { recordSize } from './fetched-batches.ts';
 
 export const RESULT_BYTES_MAX = 128 * 1024 * 1024;
+/** An estimate for the objects that describe one record. */
+const RECORD_OVERHEAD_BYTES = 400;
 
 interface Entry {
   readonly record: RecordData;
@@ -28,6 +30,10 @@ export class RecordCollection {
 
   get count(): number {
     return this.#entries.length;
+  }
+
+  get memoryBytes(): number {
+    return this.#bytes + this.count * RECORD_OVERHEAD_BYTES;
   }
 
   /** Adds records, and returns the partitions whose later records can no longer be among the first `max`. */

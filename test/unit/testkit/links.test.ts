@@ -1,12 +1,15 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { nodeClients } from '../../../src/net/node-clients.ts';
 import { systemPlatform } from '../../../src/node/platform.ts';
 import { Node } from '../../../src/node.ts';
+import { Capacity } from '../../../src/testkit/http/capacity.ts';
 import { LinkedCluster } from '../../../src/testkit/link/linked-cluster.ts';
 import { PeerLinks } from '../../../src/testkit/link/peer-links.ts';
+import { runOperation } from '../../../src/testkit/operations.ts';
 import { inSession } from '../../../src/testkit/session.ts';
+import { createAclsRequest, createAclsResponse } from '../../../src/wire/schema/create-acls.ts';
 
 async function startNode(settings = {}) {
   const config = loadNodeConfig({
@@ -74,6 +77,25 @@ describe('the links of the control API', () => {
     expect((await describeTopic(node.testkit.cluster, 'orders')).name).toBe('orders');
   });
 
+  it('refuse a peer with only ClusterAction, which would otherwise gain every permission', async () => {
+    const node = await startNode({ ...AUTHORIZER, 'super.users': 'User:admin' });
+    const cluster = { resourceType: 4, resourceName: 'kafka-cluster', resourcePatternType: 3 };
+    const allow = (operation: number) =>
+      inSession({ cluster: node.testkit.cluster, caller: 'owner' }, ({ client }) =>
+        client.sendToAny(
+          { request: createAclsRequest, response: createAclsResponse },
+          {
+            body: { creations: [{ ...cluster, principal: 'User:ANONYMOUS', host: '*', operation, permissionType: 3 }] },
+          },
+        ),
+      );
+    const [ALTER, CLUSTER_ACTION] = [7, 9];
+    await allow(CLUSTER_ACTION);
+    await expect(describeTopic(asPeer(node), 'orders')).rejects.toThrow(/Alter/);
+    await allow(ALTER);
+    expect((await describeTopic(asPeer(node), 'orders')).name).toBe('orders');
+  });
+
   it('refuse every peer if the listener does not serve the HTTP API', async () => {
     const node = await startNode({ 'ottla.http.enable': 'false' });
     await expect(describeTopic(asPeer(node), 'orders')).rejects.toMatchObject({ code: 'OTTLA_NOT_ENABLED' });
@@ -83,5 +105,38 @@ describe('the links of the control API', () => {
     const node = await startNode();
     await node.stop();
     await expect(describeTopic(node.testkit.cluster, 'orders')).rejects.toMatchObject({ code: 'OTTLA_NOT_RUNNING' });
+  });
+});
+
+describe('a session of the control API', () => {
+  it('has many requests in flight without a warning about leaked listeners', async () => {
+    const { cluster } = (await startNode()).testkit;
+    const warn = vi.spyOn(process, 'emitWarning');
+    onTestFinished(() => warn.mockRestore());
+    await inSession({ cluster, caller: 'owner' }, ({ client }) =>
+      Promise.all(Array.from({ length: 20 }, () => client.topic('orders'))),
+    );
+    expect(warn).not.toHaveBeenCalled();
+  });
+
+  it('counts the records that it has read against the memory that all reads share', async () => {
+    const { cluster } = (await startNode()).testkit;
+    const records = [{ value: 'x'.repeat(6000) }];
+    await inSession({ cluster, caller: 'owner' }, (session) =>
+      runOperation(session, 'produce', { topic: 'orders', records }),
+    );
+    const memory = new Capacity(10_000, '10 kB');
+    const read = (onResultBytes: (bytes: number) => void) =>
+      inSession({ cluster, caller: 'owner', onResultBytes }, (session) =>
+        runOperation(session, 'records', { topic: 'orders' }),
+      );
+    const ended = await memory.withShare(async (first) => {
+      await read(first);
+      await expect(memory.withShare(read)).rejects.toMatchObject({ code: 'OTTLA_LIMIT_EXCEEDED' });
+      return first;
+    });
+    // An operation may run on briefly after its client has gone.
+    await read(ended);
+    expect(await memory.withShare(read)).toHaveLength(1);
   });
 });
