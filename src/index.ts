@@ -493,8 +493,8 @@ export class Cluster extends Testkit implements AsyncDisposable {
  * Connects to a broker or cluster in another process, through the HTTP API on its Kafka port. The result has the same
  * testing methods as {@link Broker}. Rejects with a {@link TestkitError} if no address serves the API.
  *
- * @param bootstrap One `host:port`, or several as an array or a comma-separated list. If a broker is down, calls move
- * to the next address.
+ * @param bootstrap One `host:port` or HTTP URL, or several as an array or a comma-separated list. If a broker is down,
+ * calls move to the next address.
  *
  * @example
  * ```ts
@@ -557,6 +557,9 @@ async function startupOf(
 function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
   if (!Array.isArray(topics)) throw invalidOption("'topics' must be an array, such as [{ name: 'orders' }]");
   return topics.map((topic: BrokerTopic) => {
+    if (typeof topic === 'string') {
+      throw invalidOption(`a topic takes an object, not ${JSON.stringify(topic)}. Write { name: '${topic}' }`);
+    }
     checkOptions('a topic', topic, TOPIC_OPTION_TYPES);
     if (topic.name === undefined) throw invalidOption('a topic needs a name');
     const { name, partitions = -1, replicas = -1, configs } = topic;

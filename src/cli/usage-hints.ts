@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { closestName } from '../base/closest-name.ts';
 import { printable } from '../base/printable.ts';
 import { CLIENT_COMMANDS, isClientCommand } from './client/command-names.ts';
-import { clientFlagAdvice } from './client/flag-hints.ts';
+import { clientFlagAdvice, clientFlagNote } from './client/flag-hints.ts';
 import { shellWord } from './invocation.ts';
 
 const BROKER_COMMANDS = ['start', 'status', 'stop', 'format'];
@@ -113,7 +113,8 @@ export function withAdvice(message: string, args: readonly string[]): string {
     const takesFlag = ['status', 'stop'].includes(command) || (command === 'wait' && flag !== '--data-dir');
     if (takesFlag) meant = `ottla ${command} ${flag} ${shellWord(operand)}`;
   }
-  return `${[first, ...(meant === undefined ? rest : [`Did you mean: ${meant}`])].map(printable).join('\n')}\n`;
+  const advice = meant === undefined ? clientFlagNote(command, unknownFlag) : `Did you mean: ${meant}`;
+  return `${[first, ...(advice === undefined ? rest : [advice])].map(printable).join('\n')}\n`;
 }
 
 /** A pipe, as in `ottla <(…)`, counts as a file, and so does a path that cannot be examined. */

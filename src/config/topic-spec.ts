@@ -12,6 +12,11 @@ export interface TopicSpec {
 export function parseTopicSpec(text: string): TopicSpec {
   const [name, partitions, replicationFactor, ...rest] = text.split(':');
   if (name === undefined || name === '') throw new Error(`"${text}" has no topic name.`);
+  const early = [partitions, replicationFactor].findIndex((count) => count?.includes('='));
+  if (early >= 0) {
+    const meant = [name, early === 0 ? '' : partitions, '', ...text.split(':').slice(early + 1)].join(':');
+    throw new Error(`Settings come after the third colon, as in name:partitions:replicas:settings. Write "${meant}".`);
+  }
   const configs = new Map<string, string>();
   // Config values may contain colons, so everything after the third colon belongs to the configs.
   for (const entry of rest.join(':').split(/,(?=[a-z.]+=)/)) {

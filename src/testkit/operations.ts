@@ -32,8 +32,8 @@ export async function runOperation<Name extends OperationName>(
   const operation = OPERATIONS[name];
   const { clusterAccess } = operation;
   if (clusterAccess !== null && !session.permissions().allows(clusterAccess, 'CLUSTER', CLUSTER_RESOURCE_NAME)) {
-    const message = `${name} needs the ${displayName(clusterAccess)} permission on the cluster.`;
+    const message = `This call needs the ${displayName(clusterAccess)} permission on the cluster.`;
     throw new TestkitError('OTTLA_NOT_AUTHORIZED', message, { kafkaError: 'CLUSTER_AUTHORIZATION_FAILED' });
   }
-  return operation.run(session, checkedInput(name, operation, input));
+  return operation.run(session, checkedInput<typeof name>(operation, input));
 }

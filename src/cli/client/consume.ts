@@ -87,8 +87,9 @@ function collectPartitions(text: string, partitions: readonly number[] = []): nu
 async function printRecords({ session, output }: Context, topic: string, flags: ConsumeFlags): Promise<void> {
   const { max = Number.POSITIVE_INFINITY, untilEnd = false, timeout } = flags;
   const reader = await openReader(session, topic, flags);
+  const startsAtEnd = flags.last === undefined && startOf(flags) === 'latest';
+  const skipsRecords = startsAtEnd && reader.progress.some(({ endOffset }) => endOffset > 0);
   if (!untilEnd && reader.isCaughtUp) {
-    const skipsRecords = startOf(flags) === 'latest' && reader.progress.some(({ endOffset }) => endOffset > 0);
     output.hint(
       `Waiting for new records.${skipsRecords ? ' Use --from-beginning to see the existing ones.' : ''} Press Ctrl-C to stop.`,
     );
@@ -111,9 +112,10 @@ async function printRecords({ session, output }: Context, topic: string, flags: 
       flags.max === undefined
         ? `${counted(printed, 'record')}, before the end`
         : `${printed} of ${counted(max, 'record')}`;
+    const advice = skipsRecords ? ' Only new records were read. Use --from-beginning to include the older ones.' : '';
     throw new TestkitError(
       'OTTLA_TIMEOUT',
-      `Timed out after ${formatDuration(timeout!)} with ${progress} of topic ${quoted(topic)}.`,
+      `Timed out after ${formatDuration(timeout!)} with ${progress} of topic ${quoted(topic)}.${advice}`,
     );
   } finally {
     expiry?.cancel();

@@ -1,6 +1,14 @@
 /** Translates the flags of Kafka's own tools, which users type from habit, into those of the client commands. */
 import type { ClientCommandName } from './command-names.ts';
 
+const GROUP_FLAGS = ['--group', '--group-id', '--consumer-group', '-g', '-G'];
+
+/** Explains a flag that has no equivalent. */
+export function clientFlagNote(command: string, flag: string | undefined): string | undefined {
+  if (command !== 'consume' || !GROUP_FLAGS.includes(flag ?? '')) return undefined;
+  return 'ottla consume joins no group and commits no offsets. To inspect or move a group, use ottla groups.';
+}
+
 export function clientFlagAdvice(command: ClientCommandName, flag: string | undefined): string | undefined {
   switch (flag) {
     case '--list':

@@ -26,7 +26,7 @@ export function oneOf<Choice extends string>(choices: readonly Choice[]): (text:
 /** Parses a comma-separated list of `host:port`. A listener prefix such as `PLAINTEXT://` is ignored, as in Kafka. */
 export function addresses(text: string): Endpoint[] {
   return text.split(',').map((entry) => {
-    const address = parseEndpoint(entry.trim().replace(/^\w+:\/\//, ''));
+    const address = parseEndpoint(entry.trim().replace(/^\w+:\/\/(.*?)\/?$/, '$1'));
     if (address === null) throw new InvalidArgumentError('It must be of the form host:port, such as localhost:9092.');
     return address;
   });

@@ -50,8 +50,9 @@ export function defineProduce(produce: Command, select: Select): void {
       ).argParser(separator),
     )
     .option('--json', 'read records as JSON Lines, and print their positions as JSON Lines')
-    .option('--repartition', 'with --json, ignore the partitions in the input')
+    .option('--keep-partitions', 'with --json, write each record of "ottla consume --json" to its original partition')
     .action((topic: string, values: string[], flags: ProduceFlags) => {
+      if (flags.keepPartitions === true && flags.json !== true) produce.error('error: --keep-partitions needs --json.');
       const isOneTombstone = flags.tombstone === true && flags.key !== undefined;
       if (isOneTombstone && values.length > 0)
         produce.error('error: a tombstone has no value. Give either --key or a list of keys.');
@@ -135,16 +136,16 @@ function ignoreClosedOutput(error: unknown): void {
   if (!(error instanceof OutputClosedError)) throw error;
 }
 
-function withProgress(error: TestkitError, written: number, { json, partition }: ProduceFlags): TestkitError {
+function withProgress(error: TestkitError, written: number, { keepPartitions, partition }: ProduceFlags): TestkitError {
   const { code, kafkaError } = error;
   const sentences = [error.message];
   if (
-    json === true &&
+    keepPartitions === true &&
     partition === undefined &&
     code === 'OTTLA_INVALID_ARGUMENT' &&
     kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION'
   ) {
-    sentences.push('Use --repartition to choose partitions by key.');
+    sentences.push('Create the topic with enough partitions, or leave out --keep-partitions.');
   }
   if (written > 0)
     sentences.push(`Before this, ${counted(written, 'record')} ${written === 1 ? 'was' : 'were'} written.`);

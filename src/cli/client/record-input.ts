@@ -15,7 +15,7 @@ export interface InputFlags {
   tombstone?: boolean;
   null?: string;
   json?: boolean;
-  repartition?: boolean;
+  keepPartitions?: boolean;
 }
 
 /** Returns null for a line that holds no record. Throws a TestkitError that begins with `name`, such as "line 3". */
@@ -28,37 +28,35 @@ export function recordParser(flags: InputFlags): RecordParser {
     const parse = textParser(flags);
     // Object.assign is faster than spreading, and this runs for every line.
     const common = { headers, ...overrides };
-    return (piece, name) => Object.assign(parse(piece, name), common);
+    return (piece, name) => {
+      const record = parse(piece, name);
+      return record && Object.assign(record, common);
+    };
   }
   return (piece, name) => {
-    const record = jsonRecord(piece, name, flags.repartition === true);
+    const record = jsonRecord(piece, name, flags.keepPartitions === true);
     return record && { ...record, headers: [...record.headers, ...headers], ...overrides };
   };
 }
 
-function textParser(flags: InputFlags): (piece: Buffer, name: string) => Pick<EncodedRecord, 'key' | 'value'> {
+function textParser(flags: InputFlags): (piece: Buffer, name: string) => Pick<EncodedRecord, 'key' | 'value'> | null {
   const [separator, nullMarker] = [bytesOf(flags.keySeparator), bytesOf(flags.null)];
   const orNull = (bytes: Buffer) => (nullMarker?.equals(bytes) === true ? null : bytes);
   return (piece, name) => {
-    if (flags.tombstone === true) return { key: piece, value: null };
+    if (flags.tombstone === true)
+      return flags.key === undefined && piece.length === 0 ? null : { key: piece, value: null };
     if (separator === undefined) return { key: null, value: orNull(piece) };
     const end = piece.indexOf(separator);
+    if (end < 0 && piece.toString().trim() === '') return null;
     if (end < 0) throw invalid(name, `there is no key separator ${quoted(separator.toString())}.`);
     return { key: orNull(piece.subarray(0, end)), value: orNull(piece.subarray(end + separator.length)) };
   };
 }
 
-function jsonRecord(piece: Buffer, name: string, repartition: boolean): EncodedRecord | null {
+function jsonRecord(piece: Buffer, name: string, keepsPartition: boolean): EncodedRecord | null {
   if (!isUtf8(piece)) throw invalid(name, 'this is not UTF-8 text. Put binary data in "valueBase64".');
   const text = piece.toString();
-  if (text.trim() === '') return null;
-  const { partition, ...record } = newRecordFromJson(text, name);
-  if (repartition) return record;
-  // The parser ignores the partition of a record that was read from a topic. A copy needs it to keep the order.
-  const wanted: unknown = partition ?? (text.includes('"offset"') ? JSON.parse(text).partition : undefined);
-  return typeof wanted === 'number' && Number.isInteger(wanted) && wanted >= 0
-    ? { ...record, partition: wanted }
-    : record;
+  return text.trim() === '' ? null : newRecordFromJson(text, name, { keepsPartition });
 }
 
 function bytesOf(text: string | undefined): Buffer | undefined {

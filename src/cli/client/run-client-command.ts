@@ -43,7 +43,7 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
       properties,
       session,
       kafka: async (name, input) =>
-        adminOperations[name].run(session, checkedInput(name, adminOperations[name], input)),
+        adminOperations[name].run(session, checkedInput<typeof name>(adminOperations[name], input)),
       http: httpBackend({ bootstrap, properties, session }),
       output,
       input: () => streams.stdin,

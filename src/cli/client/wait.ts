@@ -7,6 +7,7 @@ import { waitUntilServing } from '../../net/wait-until-serving.ts';
 import { TestkitError } from '../../testkit/api/errors.ts';
 import type { WaitCondition } from '../../testkit/api/groups.ts';
 import { WAIT_MAX_MS } from '../../testkit/client/waiting.ts';
+import { formatDuration } from '../../testkit/time/duration.ts';
 import { addExamples, bootstrapOf, type ConnectionFlags, DEFAULT_ADDRESS, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { given, timeoutMs, wholeNumber } from './flag-values.ts';
@@ -68,7 +69,7 @@ async function waitFor(context: Context, condition: WaitCondition | null, limitM
   await waitForAny(context, deadlineMs);
   // Without a condition, one request checks the TLS and SASL settings.
   if (condition === null) await context.session.client.metadata([]);
-  else await waitUntilMet(context, condition, deadlineMs);
+  else await waitUntilMet(context, condition, { deadlineMs, limitMs });
   await context.output.result({ ready: true, ...condition }, []);
 }
 
@@ -96,13 +97,23 @@ async function waitForAny({ bootstrap, properties }: Context, deadlineMs: number
 }
 
 /** One call may wait for only a limited time, so a longer timeout takes several. */
-async function waitUntilMet({ kafka }: Context, condition: WaitCondition, deadlineMs: number): Promise<void> {
+async function waitUntilMet(
+  { kafka }: Context,
+  condition: WaitCondition,
+  { deadlineMs, limitMs }: { deadlineMs: number; limitMs: number },
+): Promise<void> {
   for (;;) {
     const restMs = Math.max(0, Math.ceil(deadlineMs - systemClock.monotonicMs()));
     try {
       return void (await kafka('wait', { ...condition, timeoutMs: Math.min(restMs, WAIT_MAX_MS) }));
     } catch (error) {
-      if (restMs <= WAIT_MAX_MS || !(error instanceof TestkitError) || error.code !== 'OTTLA_TIMEOUT') throw error;
+      if (!(error instanceof TestkitError) || error.code !== 'OTTLA_TIMEOUT') throw error;
+      if (restMs > WAIT_MAX_MS) continue;
+      // The call knows only the part of --timeout that was left for it.
+      throw new TestkitError(
+        error.code,
+        error.message.replace(/(?<=^Timed out after )\d+ ms/, formatDuration(limitMs)),
+      );
     }
   }
 }

@@ -4,6 +4,7 @@ import type { GroupPartition, WaitCondition } from '../api/groups.ts';
 import { quoted } from '../checked-input.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
 import { requestError } from '../client/request-errors.ts';
+import { assertTopicName } from '../client/topic-names.ts';
 import { WAIT_DEFAULT_MS } from '../client/waiting.ts';
 import type { ClientSession } from '../session.ts';
 import { lagOf, locate, ownersOf } from './lag.ts';
@@ -33,13 +34,14 @@ function conditionOf(client: ClusterClient, { group, members, lag, topic, leader
     return groupCondition(client, group, { members, lag });
   }
   if (topic !== undefined && group === undefined && members === undefined && lag === undefined) {
+    assertTopicName(topic);
     return leaders === true
       ? { goal: `the leaders of topic ${quoted(topic)}`, check: () => leadersProblem(client, topic) }
       : { goal: `topic ${quoted(topic)} to exist`, check: () => client.topic(topic).then(() => null) };
   }
   throw new TestkitError(
     'OTTLA_INVALID_ARGUMENT',
-    'wait: name either a group, optionally with members and lag, or a topic, optionally with leaders.',
+    'Name either a group, optionally with members and lag, or a topic, optionally with leaders.',
   );
 }
 

@@ -19,7 +19,7 @@ const ACTION = 'change the offsets of';
 export async function seekGroup({ client }: ClientSession, input: Input<'seekGroup'>): Promise<GroupPartition[]> {
   const { group: id, topic, partition, to } = input;
   if (topic === undefined && partition !== undefined) {
-    throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'seekGroup: partition needs a topic.');
+    throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'A partition needs a topic.');
   }
   const changed = await client.retrying(async () => {
     const group = topic === undefined ? await existingGroup(client, id) : await findGroup(client, id);

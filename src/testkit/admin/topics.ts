@@ -1,5 +1,4 @@
 /** Lists, describes, creates and deletes topics. */
-import { topicNameProblem } from '../../base/topic-name.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { topicConfigs } from '../../config/topic-configs.ts';
 import { type ErrorName, errorName } from '../../wire/errors.ts';
@@ -14,6 +13,7 @@ import type { TopicDetails, TopicSummary } from '../api/topics.ts';
 import { quoted, suggestion } from '../checked-input.ts';
 import type { ClusterClient, TopicMetadata } from '../client/cluster-client.ts';
 import { assertSuccess } from '../client/request-errors.ts';
+import { assertTopicName } from '../client/topic-names.ts';
 import type { ClientSession } from '../session.ts';
 import { logRanges, partitionsOf } from './log-offsets.ts';
 import { partitionName } from './phrases.ts';
@@ -55,10 +55,7 @@ export function describeTopic({ client }: ClientSession, input: Input<'describeT
 export async function createTopic(session: ClientSession, input: Input<'createTopic'>): Promise<TopicDetails> {
   const { client } = session;
   const { name, partitions = BROKER_DEFAULT, replicas = BROKER_DEFAULT, configs = {} } = input;
-  if (topicNameProblem(name) !== null) {
-    const rule = 'Use up to 249 ASCII letters, digits, ".", "_" and "-", other than "." or ".." alone.';
-    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `${quoted(name)} is not a valid topic name. ${rule}`);
-  }
+  assertTopicName(name);
   const topic = {
     name,
     numPartitions: partitions,

@@ -10,8 +10,8 @@ export interface NewRecord {
   readonly headers?: Readonly<Record<string, unknown>> | readonly (readonly [string, unknown])[];
   /** Defaults to the partition that the Java client would choose for the key, and to 0 for a record without a key. */
   readonly partition?: number;
-  /** Milliseconds since the epoch. Defaults to the current time. */
-  readonly timestamp?: number | bigint;
+  /** A `Date`, or milliseconds since the epoch. Defaults to the current time. */
+  readonly timestamp?: number | bigint | Date;
 }
 
 /** Where a record is stored. */

@@ -122,7 +122,13 @@ export abstract class Testkit {
   }
 
   /** Returns to a snapshot, or to the state at startup. Clients stay connected, and offsets keep increasing. */
-  async reset(snapshot?: Snapshot | string, options?: ResetOptions): Promise<void> {
+  reset(options?: ResetOptions): Promise<void>;
+  reset(snapshot: Snapshot | string | undefined, options?: ResetOptions): Promise<void>;
+  async reset(first?: Snapshot | string | ResetOptions, second?: ResetOptions): Promise<void> {
+    const [snapshot, options] =
+      second === undefined && isResetOptions(first)
+        ? [undefined, first]
+        : [first as Snapshot | string | undefined, second];
     await this.#call('reset', {
       ...optional(options),
       ...(snapshot === undefined ? {} : { snapshot: idOf(snapshot) }),
@@ -140,6 +146,14 @@ function optional<Options extends object>(options: Options | undefined): Options
   if (options === undefined) return {} as Options;
   if (typeof options === 'object' && options !== null && !Array.isArray(options)) return options;
   throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'The options must be an object, such as { timeoutMs: 5000 }.');
+}
+
+/** A promise that was not awaited and an exported snapshot are mistaken snapshots, which `idOf` reports. */
+function isResetOptions(value: unknown): value is ResetOptions {
+  return (
+    Object.prototype.toString.call(value) === '[object Object]' &&
+    !['id', 'format'].some((name) => name in (value as object))
+  );
 }
 
 function idOf(snapshot: Snapshot | string): string {

@@ -17,6 +17,7 @@ import type { MessageSchema } from '../../wire/schema.ts';
 import { TestkitError } from '../api/errors.ts';
 import { quoted, suggestion } from '../checked-input.ts';
 import { assertSuccess, isRetriable, requestError } from './request-errors.ts';
+import { assertTopicName } from './topic-names.ts';
 import { pause, unlessAborted, type Waits } from './waiting.ts';
 
 export interface BrokerAddress {
@@ -88,6 +89,7 @@ export class ClusterClient {
 
   /** Returns a topic's metadata, with its partitions in order. If there is no such topic, the error names the nearest. */
   async topic(name: string): Promise<TopicMetadata> {
+    assertTopicName(name);
     const [topic] = (await this.metadata([name])).topics;
     try {
       assertSuccess(`find topic ${quoted(name)}`, topic!);

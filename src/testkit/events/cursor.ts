@@ -26,7 +26,7 @@ export function parseCursor(text: string): Cursor {
   for (const part of text === '' ? [] : text.slice(0, CURSOR_LENGTH_MAX).split('_')) {
     const match = /^(\d{1,10})-([0-9a-z]{1,16})-(\d{1,15})$/.exec(part);
     if (match === null || text.length > CURSOR_LENGTH_MAX) {
-      const message = `events: after must be the cursor that an earlier call returned, not ${quoted(text)}.`;
+      const message = `after must be the cursor that an earlier call returned, not ${quoted(text)}.`;
       throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
     }
     cursor.set(Number(match[1]), { incarnation: match[2]!, sequence: Number(match[3]) });

@@ -33,7 +33,10 @@ export function ruleSchema(): v.GenericSchema {
     nodeId: field(integer(0, INT32_MAX), 'Limits the fault to one broker.'),
     skip: field(integer(0), 'The number of matching requests to let through first. Defaults to 0.'),
     times: field(
-      v.union([integer(1), v.literal('always')], 'must be a whole number of at least 1, or "always"'),
+      v.union(
+        [integer(1, undefined, '"always"'), v.literal('always')],
+        'must be a whole number of at least 1, or "always"',
+      ),
       'The number of requests to affect, or "always". Defaults to 1.',
     ),
     when: field(v.picklist(['before', 'after']), 'Whether the effect comes before or after the request is applied.'),
@@ -50,7 +53,7 @@ export function checkRule(rule: FaultRule, cluster: ClusterLinks): void {
   const problem =
     (rule.disk === undefined ? (apiProblem(rule, cluster) ?? effectProblem(rule)) : diskProblem(rule)) ??
     nodeProblem(rule, cluster);
-  if (problem !== null) throw new TestkitError('OTTLA_INVALID_ARGUMENT', `addFault: ${problem}`);
+  if (problem !== null) throw new TestkitError('OTTLA_INVALID_ARGUMENT', problem);
 }
 
 function apiProblem(rule: FaultRule, { home }: ClusterLinks): string | null {
@@ -59,7 +62,7 @@ function apiProblem(rule: FaultRule, { home }: ClusterLinks): string | null {
   const api = apis.find(({ name }) => name === rule.api);
   if (api === undefined) {
     const names = apis.map(({ name }) => name);
-    return `the broker serves no API ${quoted(rule.api)}. ${nearest(rule.api, names)}`;
+    return `The broker serves no API ${quoted(rule.api)}. ${nearest(rule.api, names)}`;
   }
   if (api.name === 'WriteTxnMarkers') {
     return 'WriteTxnMarkers is traffic between brokers, which faults do not affect. Use EndTxn.';
@@ -82,7 +85,7 @@ function effectProblem({ error, disconnect, hold, delayMs }: FaultRule): string 
   if (error === 'NONE') return 'NONE is not an error. Leave out the error to only count requests.';
   if (!Object.hasOwn(errors, error)) {
     const names = Object.keys(errors).filter((name) => name !== 'NONE');
-    return `there is no Kafka error ${quoted(error)}. ${nearest(error.toUpperCase(), names)}`;
+    return `There is no Kafka error ${quoted(error)}. ${nearest(error.toUpperCase(), names)}`;
   }
   if (disconnect !== true) return null;
   return 'error and disconnect cannot be combined, because a closed connection carries no response. Remove one of them.';
@@ -90,22 +93,22 @@ function effectProblem({ error, disconnect, hold, delayMs }: FaultRule): string 
 
 function diskProblem(rule: FaultRule): string | null {
   const matcher = MATCHER_KEYS.find((key) => key !== 'nodeId' && rule[key] !== undefined);
-  if (matcher !== undefined) return `a disk fault affects all writes of a broker, so it cannot match on ${matcher}.`;
+  if (matcher !== undefined) return `A disk fault affects all writes of a broker, so it cannot match on ${matcher}.`;
   if (rule.skip !== undefined || typeof rule.times === 'number') {
-    return `a disk fault lasts until it is removed, so it cannot have ${rule.skip === undefined ? 'times' : 'skip'}.`;
+    return `A disk fault lasts until it is removed, so it cannot have ${rule.skip === undefined ? 'times' : 'skip'}.`;
   }
   const effect = (['when', 'error', 'disconnect', 'hold'] as const).find((key) => rule[key]);
-  if (effect !== undefined) return `a disk fault cannot have ${effect}. Add a second fault for the requests.`;
-  if (rule.disk === 'slow') return rule.delayMs === undefined ? 'a slow disk needs delayMs.' : null;
-  return rule.delayMs === undefined ? null : 'a full disk cannot have delayMs. Use a slow disk.';
+  if (effect !== undefined) return `A disk fault cannot have ${effect}. Add a second fault for the requests.`;
+  if (rule.disk === 'slow') return rule.delayMs === undefined ? 'A slow disk needs delayMs.' : null;
+  return rule.delayMs === undefined ? null : 'A full disk cannot have delayMs. Use a slow disk.';
 }
 
 function nodeProblem({ nodeId }: FaultRule, cluster: ClusterLinks): string | null {
   const running = cluster.brokerIds();
   if (nodeId === undefined || running.includes(nodeId)) return null;
   const state = cluster.home.image().brokers.has(nodeId)
-    ? `broker ${nodeId} is not running, and it will start without faults`
-    : `there is no broker ${nodeId}`;
+    ? `Broker ${nodeId} is not running, and it will start without faults`
+    : `There is no broker ${nodeId}`;
   return `${state}. Choose nodeId from ${running.join(', ')}.`;
 }
 

@@ -27,7 +27,6 @@ export function newDocuments(): ReadonlyMap<string, (visit: Visit) => Document> 
   return new Map([
     ['/', startPage],
     [API_ROOT, index],
-    [`${API_ROOT}/`, index],
     [OPENAPI_PATH, description],
   ]);
 }

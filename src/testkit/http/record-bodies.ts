@@ -24,11 +24,11 @@ export function bodyOfRecords(records: readonly NewRecord[]): string {
 export function* recordsOfBody(body: string): Steps<EncodedRecord[]> {
   const text = body.trim();
   if (!text.startsWith('[') || !text.endsWith(']') || /^\[\s*\]$/.test(text))
-    return newRecordsFromJson(text, 'produce');
+    return newRecordsFromJson(text, 'The body');
   const records: EncodedRecord[] = [];
   for (let start = 1; start < text.length && records.length <= RECORDS_MAX; ) {
     const end = elementEnd(text, start);
-    records.push(newRecordFromJson(text.slice(start, end), `produce: records[${records.length}]`));
+    records.push(newRecordFromJson(text.slice(start, end), `records[${records.length}]`));
     start = end + 1;
     yield;
   }

@@ -95,7 +95,8 @@ export class RequestHandler {
     const scheme = peer.securityProtocol.endsWith('SSL') ? 'https' : 'http';
     assertSameSite(request, { scheme, hostNames: this.#hostNames });
     const caller = await this.#callerOf(exchange);
-    const [, path = '', search] = /^([^?]*)(.*)$/s.exec(request.url ?? '') ?? [];
+    const [, typedPath = '', search] = /^([^?]*)(.*)$/s.exec(request.url ?? '') ?? [];
+    const path = typedPath.startsWith('/api/') ? typedPath.replace(/\/$/, '') : typedPath;
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? '');
     const document = this.#documents.get(path);
     if (document !== undefined) {
@@ -142,7 +143,7 @@ export class RequestHandler {
     let output: Output<OperationName>;
     if (route.method === 'GET') output = await run(inputOfQuery(match, query));
     else {
-      if (route.method === 'POST') assertNoQuery(match, query);
+      if (route.method === 'POST') assertNoQuery(query);
       // A DELETE also waits for its body, so that a client knows that nothing has changed before "100 Continue".
       const bytesMax = name === 'produce' ? RECORDS_BODY_BYTES_MAX : OTHER_BODY_BYTES_MAX;
       const body = { request, response, bytesMax, memory: this.#bodies, timer, signal: interrupted };

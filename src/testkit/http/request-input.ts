@@ -2,7 +2,6 @@
 import * as v from 'valibot';
 import { errorMessage } from '../../base/error-text.ts';
 import { TestkitError } from '../api/errors.ts';
-import type { OperationName } from '../api/operations.ts';
 import { inputSchema, quoted } from '../checked-input.ts';
 import { OPERATIONS } from '../operations.ts';
 import type { RouteMatch } from './router.ts';
@@ -15,27 +14,26 @@ export function inputOfQuery(match: RouteMatch, query: URLSearchParams): object 
     if (schema === undefined) return [field, texts[0]];
     if (texts.length === 1) return [field, typed(schema, texts[0]!)];
     if (v.is(schema, texts)) return [field, texts];
-    throw invalid(match.name, `the query parameter ${field} is given more than once.`);
+    throw invalid(`The query parameter ${field} is given more than once.`);
   });
   return withPathFields(match, Object.fromEntries(fields));
 }
 
-export function assertNoQuery({ name }: RouteMatch, query: URLSearchParams): void {
+export function assertNoQuery(query: URLSearchParams): void {
   const [field] = query.keys();
   if (field === undefined) return;
-  throw invalid(name, `a POST request has no query parameters. Put ${quoted(field)} in the JSON body.`);
+  throw invalid(`A POST request has no query parameters. Put ${quoted(field)} in the JSON body.`);
 }
 
 export function inputOfBody(match: RouteMatch, text: string): object {
-  const { name } = match;
   let body: unknown;
   try {
     body = text.trim() === '' ? {} : JSON.parse(text);
   } catch (error) {
-    throw invalid(name, `the body is not valid JSON: ${errorMessage(error)}.`);
+    throw invalid(`The body is not valid JSON: ${errorMessage(error)}.`);
   }
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
-    throw invalid(name, 'the body must be a JSON object.');
+    throw invalid('The body must be a JSON object.');
   }
   return withPathFields(match, body);
 }
@@ -47,15 +45,15 @@ function typed(schema: v.GenericSchema, text: string): unknown {
   return /^(true|false)$/i.test(text) ? text.toLowerCase() === 'true' : text;
 }
 
-function withPathFields({ name, fields }: RouteMatch, others: object): object {
+function withPathFields({ fields }: RouteMatch, others: object): object {
   const repeated = Object.keys(fields).find((field) => Object.hasOwn(others, field));
-  if (repeated !== undefined) throw invalid(name, `${repeated} is part of the path, and cannot be given again.`);
+  if (repeated !== undefined) throw invalid(`${repeated} is part of the path, and cannot be given again.`);
   // The schemas do not report a field that every object inherits, such as __proto__.
   const inherited = Object.keys(others).find((field) => field in Object.prototype);
-  if (inherited !== undefined) throw invalid(name, `there is no field ${quoted(inherited)}.`);
+  if (inherited !== undefined) throw invalid(`There is no field ${quoted(inherited)}.`);
   return { ...others, ...fields };
 }
 
-function invalid(name: OperationName, problem: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', `${name}: ${problem}`);
+function invalid(problem: string): TestkitError {
+  return new TestkitError('OTTLA_INVALID_ARGUMENT', problem);
 }

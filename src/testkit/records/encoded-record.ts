@@ -58,6 +58,7 @@ export const TIMESTAMP_RULE = 'must be a whole number of milliseconds since the 
 
 /** Kafka stores -1 for a record that has no timestamp. */
 export function isTimestamp(value: unknown): boolean {
+  if (typeTag(value) === 'Date') return isTimestamp(Number(value));
   if (typeof value === 'bigint') return value >= -1n && value <= LONG_MAX;
   return Number.isSafeInteger(value) && (value as number) >= -1;
 }
@@ -68,7 +69,7 @@ function isHeaders(headers: unknown): boolean {
 }
 
 /** Encodes a record that matches `newRecordSchema`. `index` and `subject` name it in error messages. */
-export function encodeRecord(record: NewRecord, index: number, subject = 'produce'): EncodedRecord {
+export function encodeRecord(record: NewRecord, index: number, subject?: string): EncodedRecord {
   const { key, value, headers, partition, timestamp } = record;
   const place = { subject, index };
   const pairs: readonly (readonly [string, unknown])[] = Array.isArray(headers)
@@ -82,11 +83,17 @@ export function encodeRecord(record: NewRecord, index: number, subject = 'produc
         ? NO_HEADERS
         : pairs.flatMap(([name, item]) => (item === undefined ? [] : [[name, bytesOf(item, place, 'headers')]])),
     ...(partition === undefined ? {} : { partition }),
-    ...(timestamp === undefined ? {} : { timestamp: typeof timestamp === 'bigint' ? toLong(timestamp) : timestamp }),
+    ...(timestamp === undefined
+      ? {}
+      : { timestamp: typeof timestamp === 'bigint' ? toLong(timestamp) : Number(timestamp) }),
   };
 }
 
-function bytesOf(content: unknown, place: { subject: string; index: number }, field: string): Buffer | null {
+function bytesOf(
+  content: unknown,
+  place: { subject: string | undefined; index: number },
+  field: string,
+): Buffer | null {
   if (content === null || content === undefined) return null;
   if (typeof content === 'string') return Buffer.from(content);
   if (Buffer.isBuffer(content)) return content;
@@ -95,7 +102,8 @@ function bytesOf(content: unknown, place: { subject: string; index: number }, fi
   try {
     return Buffer.from(jsonOf(content));
   } catch (cause) {
-    const message = `${place.subject}: records[${place.index}].${field} cannot be written as JSON: ${errorMessage(cause)}`;
+    const prefix = place.subject === undefined ? '' : `${place.subject}: `;
+    const message = `${prefix}records[${place.index}].${field} cannot be written as JSON: ${errorMessage(cause)}`;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', message, { cause });
   }
 }

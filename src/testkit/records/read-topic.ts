@@ -24,10 +24,7 @@ export async function readTopic(session: ClientSession, query: Query): Promise<R
   const { clock } = session;
   const { atLeast = 0, max, timeoutMs = WAIT_DEFAULT_MS } = query;
   if (max !== undefined && max < atLeast) {
-    throw new TestkitError(
-      'OTTLA_INVALID_ARGUMENT',
-      `records: max (${max}) must not be less than atLeast (${atLeast}).`,
-    );
+    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `max (${max}) must not be less than atLeast (${atLeast}).`);
   }
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   const remainingMs = (): number => Math.max(0, deadlineMs - clock.monotonicMs());

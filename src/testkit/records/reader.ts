@@ -13,6 +13,7 @@ import type { RecordData } from '../api/records.ts';
 import { quoted } from '../checked-input.ts';
 import type { TopicMetadata } from '../client/cluster-client.ts';
 import { timeSlices } from '../client/time-slices.ts';
+import { assertTopicName } from '../client/topic-names.ts';
 import type { ClientSession } from '../session.ts';
 import { abortedBatchTest, batchesOf, decodeBatch } from './fetched-batches.ts';
 import {
@@ -23,7 +24,7 @@ import {
   partitionOffsets,
   readError,
 } from './partition-requests.ts';
-import { assertTopicName, unknownPartition } from './target-topics.ts';
+import { unknownPartition } from './target-topics.ts';
 import { TransactionOutcomes } from './transaction-outcomes.ts';
 
 export interface ReadOptions {

@@ -19,7 +19,7 @@ import { type Long, toLong } from '../../base/long.ts';
 import { printable } from '../../base/printable.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { RecordData } from '../api/records.ts';
-import { quoted, suggestion } from '../checked-input.ts';
+import { fieldSuggestion, quoted } from '../checked-input.ts';
 import { type EncodedRecord, isTimestamp, NO_HEADERS, PARTITION_MAX, TIMESTAMP_RULE } from './encoded-record.ts';
 import { membersOf, partsOf, stringOf, withoutWhitespace } from './json-source.ts';
 
@@ -46,10 +46,13 @@ export function newRecordToJson(record: EncodedRecord): string {
   return `{${contentJson(record, record.headers)}${partition}${timestamp}}`;
 }
 
-/** Parses one record to produce. The message of the TestkitError begins with `subject`, such as "line 3". */
-export function newRecordFromJson(text: string, subject: string): EncodedRecord {
+/**
+ * Parses one record to produce. The message of the TestkitError begins with `subject`, such as "line 3". With
+ * `keepsPartition`, the partition also applies to a record that has an offset.
+ */
+export function newRecordFromJson(text: string, subject: string, { keepsPartition = false } = {}): EncodedRecord {
   assertJson(text, subject);
-  return newRecordOf(text.trim(), subject);
+  return newRecordOf(text.trim(), subject, keepsPartition);
 }
 
 /** Parses a JSON array of records to produce. */
@@ -137,17 +140,17 @@ function elementsOf(text: string, subject: string): string[] {
   return partsOf(text);
 }
 
-function newRecordOf(source: string, subject: string): EncodedRecord {
+function newRecordOf(source: string, subject: string, keepsPartition = false): EncodedRecord {
   if (!source.startsWith('{')) throw invalid(subject, `a record must be an object, such as ${EXAMPLE}.`);
   const fields = new Map(membersOf(source));
   const hasValue = fields.has('value') || fields.has('valueBase64');
   for (const name of fields.keys()) {
     if (CONTENT_FIELDS.includes(name) || ORIGIN_FIELDS.includes(name)) continue;
     const advice = hasValue ? '' : ` Put the record's data in "value", as in ${EXAMPLE}.`;
-    throw invalid(subject, `a record has no field ${quoted(name)}.${suggestion(name, CONTENT_FIELDS)}${advice}`);
+    throw invalid(subject, `a record has no field ${quoted(name)}.${fieldSuggestion(name, CONTENT_FIELDS)}${advice}`);
   }
   if (!hasValue) throw invalid(subject, '"value" is required. Use null for a tombstone.');
-  const partition = fields.has('offset') ? 'null' : (fields.get('partition') ?? 'null');
+  const partition = fields.has('offset') && !keepsPartition ? 'null' : (fields.get('partition') ?? 'null');
   const timestamp = fields.get('timestamp') ?? 'null';
   return {
     key: bytesIn(fields, 'key', subject),

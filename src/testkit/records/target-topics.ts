@@ -1,11 +1,12 @@
 /** Finds the topics that a producer writes to, and the settings that decide which records they accept. */
-import { isInternalTopic, topicNameProblem } from '../../base/topic-name.ts';
+import { isInternalTopic } from '../../base/topic-name.ts';
 import { errorName } from '../../wire/errors.ts';
 import { describeConfigsRequest, describeConfigsResponse } from '../../wire/schema/describe-configs.ts';
 import { TestkitError } from '../api/errors.ts';
 import { quoted } from '../checked-input.ts';
 import type { TopicMetadata } from '../client/cluster-client.ts';
 import { assertSuccess } from '../client/request-errors.ts';
+import { assertTopicName } from '../client/topic-names.ts';
 import { pause } from '../client/waiting.ts';
 import type { ClientSession } from '../session.ts';
 
@@ -22,12 +23,6 @@ const AUTO_CREATE = 'auto.create.topics.enable';
 /** Apache Kafka reports a topic as unknown while it creates the topic. */
 const CREATION_TIMEOUT_MS = 5000;
 const CREATION_POLL_MS = 50;
-
-export function assertTopicName(name: string): void {
-  if (topicNameProblem(name) === null) return;
-  const rule = "Use 1 to 249 ASCII letters, digits, '.', '_' and '-'.";
-  throw new TestkitError('OTTLA_INVALID_ARGUMENT', `${quoted(name)} is not a valid topic name. ${rule}`);
-}
 
 export function unknownPartition({ name, partitions }: TopicMetadata, partition: number): string {
   const existing = partitions.length === 1 ? 'only partition 0' : `partitions 0 to ${partitions.length - 1}`;

@@ -4,7 +4,7 @@ import { type Endpoint, formatEndpoint, parseEndpoint } from '../../config/liste
 import { type ClientTls, newTlsContext, tlsErrorText } from '../../net/tls-context.ts';
 import { TestkitError } from '../api/errors.ts';
 import { type ConnectOptions, RemoteBroker } from '../api/remote.ts';
-import { quoted, suggestion } from '../checked-input.ts';
+import { fieldSuggestion, quoted } from '../checked-input.ts';
 import { ApiClient, type ApiClientOptions } from './api-client.ts';
 import { remoteBackend } from './remote-backend.ts';
 
@@ -15,31 +15,48 @@ export async function connectTo(
   options: ConnectOptions,
   timer: Timer,
 ): Promise<RemoteBroker> {
-  const addresses = addressesOf(bootstrap);
+  const entries = entriesOf(bootstrap);
+  const addresses = entries.map(addressOf);
   if (typeof options !== 'object' || options === null) throw invalid('the options must be an object.');
   const unknown = Object.keys(options).find((name) => !(OPTION_NAMES as string[]).includes(name));
   if (unknown !== undefined)
-    throw invalid(`there is no option ${quoted(unknown)}.${suggestion(unknown, OPTION_NAMES)}`);
-  const client = new ApiClient({ addresses, tls: tlsOf(options), login: loginOf(options), timer });
+    throw invalid(`there is no option ${quoted(unknown)}.${fieldSuggestion(unknown, OPTION_NAMES)}`);
+  const client = new ApiClient({ addresses, tls: tlsOf(withScheme(options, entries)), login: loginOf(options), timer });
   const { clusterId } = await client.index();
   const bootstrapServers = addresses.map(formatEndpoint).join(',');
   return new RemoteBroker(remoteBackend(client), { bootstrapServers, clusterId });
 }
 
-function addressesOf(bootstrap: unknown): Endpoint[] {
+function entriesOf(bootstrap: unknown): string[] {
   const lists: unknown[] = [bootstrap].flat();
   if (lists.length === 0 || !lists.every((list) => typeof list === 'string')) {
     throw invalid("the first argument must be the broker's address, such as 'localhost:9092', or a list of addresses.");
   }
-  return lists
-    .flatMap((list) => list.split(','))
-    .map((entry) => {
-      // The entry is not quoted, because a URL may hold a password.
-      if (/[/@]/.test(entry)) throw invalid("an address must be host:port, such as 'localhost:9092', and not a URL.");
-      const address = parseEndpoint(entry.trim());
-      if (address !== null && address.host !== '' && address.port > 0 && address.port <= 65_535) return address;
-      throw invalid(`the address ${quoted(entry)} must be host:port, such as 'localhost:9092'.`);
-    });
+  return lists.flatMap((list) => list.split(',')).map((entry) => entry.trim());
+}
+
+function addressOf(entry: string): Endpoint {
+  const hostAndPort = entry.replace(/^https?:\/\/(.*?)(\/api\/v1)?\/?$/i, '$1');
+  // The entry is not quoted, because a URL may hold a password.
+  if (/[/@?#]/.test(hostAndPort)) {
+    throw invalid(
+      "an address must be host:port or an HTTP URL such as 'http://localhost:9092', and not a URL with a login, a path or another scheme.",
+    );
+  }
+  const address = parseEndpoint(hostAndPort);
+  if (address !== null && address.host !== '' && address.port > 0 && address.port <= 65_535) return address;
+  throw invalid(`the address ${quoted(entry)} must be host:port, such as 'localhost:9092'.`);
+}
+
+/** An https URL implies `tls`. A contradiction is refused, so that a password is never sent unencrypted by mistake. */
+function withScheme(options: ConnectOptions, entries: readonly string[]): ConnectOptions {
+  const uses = (scheme: string): boolean => entries.some((entry) => entry.toLowerCase().startsWith(`${scheme}://`));
+  if (uses('https') && options.tls === false) throw invalid('an https URL cannot be combined with tls: false.');
+  const result = uses('https') ? { ...options, tls: options.tls ?? true } : options;
+  if (uses('http') && (result.tls || result.ca || result.cert)) {
+    throw invalid('an http URL cannot be combined with https, tls, ca or cert. Use https for every address.');
+  }
+  return result;
 }
 
 /** No message shows a value, because it could be a key or a password. */

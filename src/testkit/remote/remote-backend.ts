@@ -12,7 +12,7 @@ const RESPONSE_TIMEOUT_MS = 120_000;
 export function remoteBackend(client: ApiClient): Backend {
   return async (name, input, signal) => {
     // JSON and query strings would change invalid values, such as NaN, and with them the error message.
-    checkedInput(name, OPERATIONS[name], input);
+    checkedInput<typeof name>(OPERATIONS[name], input);
     return client.call({ ...callOf(name, input), signal });
   };
 }

@@ -26,8 +26,7 @@ export const timeOperations: OperationTable<'advance' | 'expireMember'> = {
         ),
       }),
     clusterAccess: 'ALTER',
-    run: async ({ cluster }, { duration }) =>
-      advance(cluster, parseDuration(duration, { subject: 'advance: the duration' })),
+    run: async ({ cluster }, { duration }) => advance(cluster, parseDuration(duration, { subject: 'The duration' })),
   },
   expireMember: {
     input: () =>

@@ -80,6 +80,8 @@ describe('the command line', () => {
 
 describe('a topic wanted at start', () => {
   test('has a name, and may have partitions, replicas and configs', () => {
+    expect(() => parseTopicSpec('t:1:retention.ms=5')).toThrow('Write "t:1::retention.ms=5".');
+    expect(() => parseTopicSpec('t:retention.ms=5')).toThrow('Write "t:::retention.ms=5".');
     expect(parseTopicSpec('a:3:1:cleanup.policy=compact,delete,retention.ms=5')).toEqual({
       name: 'a',
       partitions: 3,

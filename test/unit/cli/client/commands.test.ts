@@ -1,6 +1,7 @@
 // The client commands against one broker, through real sockets.
 import { Readable, Writable } from 'node:stream';
 import { afterAll, describe, expect, test } from 'vitest';
+import { withAdvice } from '../../../../src/cli/usage-hints.ts';
 import { Broker } from '../../../../src/index.ts';
 import { type CliOptions, clientCli, outputOf } from '../../../support/client-cli.ts';
 import { kafkaScenarios } from './kafka-scenarios.ts';
@@ -36,14 +37,37 @@ describe('produce', () => {
     expect(await ok(`consume ${topic} --until-end`)).toBe('1\n');
   });
 
-  test('--repartition copies records to a topic with fewer partitions', async () => {
-    const input = '{"key":"a","value":"b","partition":5}\n';
-    expect((await cli('produce narrow --json', { input })).exitCode).not.toBe(0);
-    expect(JSON.parse(await ok('produce narrow --json --repartition', { input }))).toMatchObject({
-      partition: 0,
-      offset: 0,
+  test('a copy ignores the original partitions, unless --keep-partitions is given', async () => {
+    const input = '{"key":"a","value":"b","partition":5,"offset":7}\n';
+    expect(await cli('produce narrow --json --keep-partitions', { input })).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('leave out --keep-partitions'),
     });
+    expect(JSON.parse(await ok('produce narrow --json', { input }))).toMatchObject({ partition: 0, offset: 0 });
   });
+
+  test.each([
+    ['--key-separator=:', 'a:1\n\n \r\nb:2\n', 'a\nb\n'],
+    ['--tombstone', 'a\n\nb\n', 'a\nb\n'],
+    ['--key=k', 'a\n\nb\n', 'k\nk\nk\n'],
+  ])('%s with blank lines', async (flag, input, keys) => {
+    await ok(`produce blank${flag.length} ${flag}`, { input });
+    expect(await ok(`consume blank${flag.length} --until-end --print key`)).toBe(keys);
+  });
+});
+
+test.each([
+  ['consume older --max 1 --timeout 100ms', 'Use --from-beginning'],
+  ['wait --group absent --lag 0 --timeout 200ms', 'Timed out after 200ms waiting'],
+  ['topics describe a+b', 'Use 1 to 249 ASCII letters'],
+  ['wait --topic a+b', 'Use 1 to 249 ASCII letters'],
+])('%s explains its failure', async (line, text) => {
+  await ok('produce older a');
+  expect((await cli(line)).stderr).toContain(text);
+});
+
+test('consume --group says that the command joins no group', () => {
+  expect(withAdvice("error: unknown option '--group'", ['consume', 'orders'])).toContain('joins no group');
 });
 
 test('consume does not read ahead of a blocked reader', async () => {

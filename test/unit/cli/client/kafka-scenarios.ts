@@ -59,7 +59,9 @@ export function kafkaScenarios(cli: Cli): void {
     ]);
     await ok('produce source -p 1 --tombstone --key gone');
     const original = await ok('consume source --until-end --json');
-    expect((await ok('produce copy --json', { input: original })).trimEnd().split('\n')).toHaveLength(8);
+    expect((await ok('produce copy --json --keep-partitions', { input: original })).trimEnd().split('\n')).toHaveLength(
+      8,
+    );
     const read = (topic: string) =>
       cli(`consume ${topic} --until-end --print partition,timestamp,headers,key,value --null ∅`);
     expect((await read('copy')).bytes).toEqual((await read('source')).bytes);

@@ -19,9 +19,9 @@ describe('on one broker', () => {
   });
 
   it.each([
-    [{}, 'name either a group'],
-    [{ group: 'g', topic: 't' }, 'name either a group'],
-    [{ topic: 't', lag: 0 }, 'name either a group'],
+    [{}, 'Name either a group'],
+    [{ group: 'g', topic: 't' }, 'Name either a group'],
+    [{ topic: 't', lag: 0 }, 'Name either a group'],
     [{ group: 'g', member: 1 }, 'Did you mean "members"?'],
     [{ group: 'g', lag: -1 }, 'lag must be a whole number of at least 0'],
     [{ group: '' }, 'group must be a name'],

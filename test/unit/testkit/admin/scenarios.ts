@@ -53,7 +53,7 @@ export function adminScenarios(start: () => Promise<number>): void {
     const waits = { ...systemPlatform, signal: new AbortController().signal };
     client = new ClusterClient({ ...waits, brokers: { bootstrap: () => [sender], at: () => sender } });
     kafka = new SocketTestkit(async (name, input) =>
-      adminOperations[name].run({ ...waits, client }, checkedInput(name, adminOperations[name], input)),
+      adminOperations[name].run({ ...waits, client }, checkedInput<typeof name>(adminOperations[name], input)),
     );
     application = new kafkajs.Kafka({
       brokers: [`127.0.0.1:${port}`],

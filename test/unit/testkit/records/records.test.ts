@@ -31,7 +31,7 @@ describe('in the process', () => {
     ['orders', [{ vaule: 1 }], 'Did you mean "value"?'],
     ['orders', [{ value: 1 }, { value: new Map() }], 'records[1].value cannot be written as JSON: it is a Map'],
     ['orders', [{ value: 1, headers: new Map() }], 'headers must be a plain object'],
-    ['orders', [{ value: 1, timestamp: new Date() }], 'milliseconds since the epoch'],
+    ['orders', [{ value: 1, timestamp: new Date(Number.NaN) }], 'milliseconds since the epoch'],
     ['orders', [{ value: 1 }, { value: 1, partition: 1 }], 'has no partition 1. It has only partition 0.'],
     ['state', [{ value: 1 }], 'is compacted, so every record needs a key'],
   ])('produce to %s refuses %j', async (topic, records, message) => {

@@ -49,7 +49,7 @@ export function recordScenarios(start: () => Promise<number>): void {
     session = { ...waits, client };
     const operations = { ...adminOperations, ...recordOperations };
     kafka = new SocketTestkit(async (name, input) =>
-      operations[name].run(session, checkedInput(name, operations[name], input)),
+      operations[name].run(session, checkedInput<typeof name>(operations[name], input)),
     );
     application = new kafkajs.Kafka({
       brokers: [`127.0.0.1:${port}`],

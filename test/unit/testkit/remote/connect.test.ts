@@ -31,6 +31,35 @@ async function failureOf(promise: Promise<unknown>) {
 }
 
 describe('connect', () => {
+  it('accepts a URL, and a route accepts a trailing slash', async () => {
+    const url = `http://${broker.bootstrapServers}`;
+    expect((await connect(`${url}/`)).bootstrapServers).toBe(broker.bootstrapServers);
+    expect(await (await fetch(`${url}/api/v1/topics/`)).json()).toEqual(await broker.topics());
+  });
+
+  it('accepts a Date as a timestamp, and options as the only argument of reset', async () => {
+    const own = await startTestkit('broker');
+    for (const kafka of [own, await connect(own.bootstrapServers)]) {
+      const timestamp = new Date(Date.now() - 1000);
+      expect(await kafka.produce('dated', [{ value: 1, timestamp }])).toMatchObject([
+        { timestamp: timestamp.getTime() },
+      ]);
+      await expect(kafka.reset(Promise.resolve() as never)).rejects.toThrow('must be a result of snapshot()');
+      await kafka.reset({ deleteTopics: true });
+      expect(await kafka.topics()).toEqual([]);
+    }
+  });
+
+  it.each<[(kafka: Testkit) => Promise<unknown>, RegExp]>([
+    [(kafka) => kafka.records('a', { timeout: 1 } as never), /^There is no field "timeout". Did you mean "timeoutMs"/],
+    [(kafka) => kafka.records('a', { other: 1 } as never), /Choose from "atLeast"/],
+    [(kafka) => kafka.fault({ delay: 1 } as never), /Did you mean "delayMs"/],
+    [(kafka) => kafka.waitFor({ groupId: 'g' } as never), /Did you mean "group"/],
+    [(kafka) => kafka.fault({ times: Number.POSITIVE_INFINITY }), /^times must .* or "always", not Infinity/],
+  ])('explains invalid options in the terms of the caller (%#)', async (call, message) => {
+    for (const kafka of [broker, remote]) await expect(call(kafka)).rejects.toThrow(message);
+  });
+
   it('writes and reads the same bytes as the embedded broker', async () => {
     const records = [
       { key: 'a', value: { total: 12, big: 2n ** 63n - 1n }, headers: { source: 'test' } },
@@ -158,6 +187,8 @@ describe('connect', () => {
   it.each([
     [['localhost'], 'must be host:port'],
     [['http://alice:secret@localhost:1'], 'not a URL'],
+    [['https://localhost:1', { tls: false }], 'tls: false'],
+    [['http://localhost:1', { tls: true }], 'Use https'],
     [[[]], "the broker's address"],
     [['localhost:1', { usernam: 'a' }], 'Did you mean "username"?'],
     [['localhost:1', { username: 'a' }], 'given together'],
