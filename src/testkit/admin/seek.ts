@@ -64,7 +64,8 @@ async function targetOffsets(
 ): Promise<PartitionOffset[]> {
   // The ends are read before the search, so that a record that arrives in between is not skipped.
   const ranges = await logRanges(client, partitions);
-  const found = typeof to === 'object' && 'timestamp' in to ? await offsetsAt(client, partitions, to.timestamp) : null;
+  const found =
+    typeof to === 'object' && 'timestamp' in to ? await offsetsAt(client, partitions, Number(to.timestamp)) : null;
   return partitions.map(({ topic, partition }) => {
     const name = partitionName({ topic, partition });
     const range = ranges.get(name);

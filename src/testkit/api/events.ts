@@ -54,8 +54,8 @@ export interface EventFilter {
   readonly transactionalId?: string;
   readonly clientId?: string;
   readonly nodeId?: number;
-  /** Milliseconds since the epoch. */
-  readonly since?: number;
+  /** A `Date`, or milliseconds since the epoch. */
+  readonly since?: number | Date;
 }
 
 export interface EventOptions extends EventFilter {

@@ -42,8 +42,8 @@ export interface GroupDetails extends GroupSummary {
 }
 
 export interface SeekOptions {
-  /** The start or end of the log, an offset, or the first record at or after a time in milliseconds since the epoch. */
-  readonly to: 'earliest' | 'latest' | { readonly offset: number } | { readonly timestamp: number };
+  /** The start or end of the log, an offset, or the first record at or after a `Date` or a time in epoch milliseconds. */
+  readonly to: 'earliest' | 'latest' | { readonly offset: number } | { readonly timestamp: number | Date };
   /** Defaults to every topic for which the group has committed an offset. With a topic, the group need not exist. */
   readonly topic?: string;
   /** Defaults to every partition of the topic. */

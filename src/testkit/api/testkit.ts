@@ -63,7 +63,8 @@ export abstract class Testkit {
 
   /** Changes the committed offsets of a group that has no members. */
   async seek(group: string, options: SeekOptions): Promise<GroupPartition[]> {
-    return this.#call('seekGroup', { ...optional(options), group });
+    const { to } = optional(options);
+    return this.#call('seekGroup', { ...options, to: withMilliseconds(to, 'timestamp'), group });
   }
 
   async deleteGroup(id: string): Promise<void> {
@@ -137,7 +138,7 @@ export abstract class Testkit {
 
   /** Returns the recent events that match the options, oldest first. */
   async events(options?: EventOptions): Promise<KafkaEvent[]> {
-    return [...(await this.#call('events', optional(options))).events];
+    return [...(await this.#call('events', withMilliseconds(optional(options), 'since'))).events];
   }
 }
 
@@ -146,6 +147,12 @@ function optional<Options extends object>(options: Options | undefined): Options
   if (options === undefined) return {} as Options;
   if (typeof options === 'object' && options !== null && !Array.isArray(options)) return options;
   throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'The options must be an object, such as { timeoutMs: 5000 }.');
+}
+
+/** Converts a Date in `field`, because operations take times as numbers. Any other value is left for validation. */
+function withMilliseconds<Value>(value: Value, field: string): Value {
+  const time: unknown = Object(value)[field];
+  return Object.prototype.toString.call(time) === '[object Date]' ? { ...value, [field]: Number(time) } : value;
 }
 
 /** A promise that was not awaited and an exported snapshot are mistaken snapshots, which `idOf` reports. */

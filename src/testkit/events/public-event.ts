@@ -36,7 +36,7 @@ export function publicEvent(stored: StoredEvent, nodeId: number, incarnation: st
 export function matches(event: KafkaEvent, filter: EventFilter): boolean {
   const { topic, since = 0 } = filter;
   return (
-    event.time >= since &&
+    event.time >= Number(since) &&
     (topic === undefined || topic === event.topic || topicsOf(event.details).includes(topic)) &&
     (['group', 'transactionalId', 'clientId', 'nodeId'] as const).every(
       (field) => filter[field] === undefined || filter[field] === event[field],

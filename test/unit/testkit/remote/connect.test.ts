@@ -44,6 +44,8 @@ describe('connect', () => {
       expect(await kafka.produce('dated', [{ value: 1, timestamp }])).toMatchObject([
         { timestamp: timestamp.getTime() },
       ]);
+      expect(await kafka.seek('g', { topic: 'dated', to: { timestamp } })).toMatchObject([{ lag: 1 }]);
+      expect(await kafka.events({ since: new Date(Date.now() + 60_000) })).toEqual([]);
       await expect(kafka.reset(Promise.resolve() as never)).rejects.toThrow('must be a result of snapshot()');
       await kafka.reset({ deleteTopics: true });
       expect(await kafka.topics()).toEqual([]);
