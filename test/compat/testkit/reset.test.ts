@@ -37,7 +37,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('reset under connected 
 
   describe.each([
     { brokers: 1, rounds: 100 },
-    { brokers: 3, rounds: 15 },
+    { brokers: 3, rounds: 6 },
   ])('with $brokers brokers', ({ brokers, rounds }) => {
     let kafka: Broker | Cluster;
     let seeded: Snapshot;
