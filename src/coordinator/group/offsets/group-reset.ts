@@ -5,8 +5,9 @@ import { newOffsetCommitRecord, newOffsetCommitTombstone } from '../group-record
 import type { OffsetStore } from './offset-store.ts';
 
 /**
- * Deletes the group unless it has members, and commits its restored offsets. A group with members also gets the log
- * start offset for the other partitions of its subscription. Without a committed offset, a member with
+ * Deletes the group unless it has members, and commits its restored offsets. For the topics that its members subscribe
+ * to, it commits the log start offset instead, because a connected consumer resumes there. A later offset would hide the
+ * records that the consumer has yet to process from the lag. Without a committed offset, a member with
  * `auto.offset.reset=latest` would skip the records that arrive before it has a position, as during a rebalance.
  */
 export function resetGroup(
@@ -19,9 +20,13 @@ export function resetGroup(
   const wanted = new Map<string, RestoredOffset>();
   const want = (offset: RestoredOffset): void => void wanted.set(`${offset.partition} ${offset.topic}`, offset);
   const committed = [...store.all(groupId)];
+  const restored = offsets.get(groupId) ?? [];
+  for (const offset of restored) want(offset);
   if (isKept) {
     // A group whose subscription is unknown claims every topic, even one with an illegal name.
-    const candidates = group.isSubscribedTo('') ? new Set(committed.map(({ topic }) => topic)) : topics.keys();
+    const candidates = group.isSubscribedTo('')
+      ? new Set([...committed, ...restored].map(({ topic }) => topic))
+      : topics.keys();
     for (const topic of candidates) {
       if (!group.isSubscribedTo(topic)) continue;
       for (const [partition, offset] of topics.get(topic)?.startOffsets.entries() ?? []) {
@@ -29,7 +34,6 @@ export function resetGroup(
       }
     }
   }
-  for (const offset of offsets.get(groupId) ?? []) want(offset);
 
   for (const { topic, partition } of committed) {
     if (isKept && wanted.has(`${partition} ${topic}`)) continue;

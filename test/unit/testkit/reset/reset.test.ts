@@ -139,6 +139,33 @@ describe('reset', () => {
     await client.send('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch: -1 });
   });
 
+  it('commits the offsets at which connected consumers resume, so that the restored records count as lag', async () => {
+    const client = await clientOf(kafka.bootstrapServers);
+    const [, last] = await write(kafka, 'orders', 'a', 'b');
+    const [user] = await write(kafka, 'users', 'c');
+    const position = last!.offset + 1;
+    for (const group of ['stopped', 'running']) {
+      await client.findCoordinator('group', group);
+      await client.commitOffset(group, 'orders', position);
+      await client.commitOffset(group, 'users', user!.offset + 1);
+    }
+    const member = { groupId: 'running', memberId: 'member', memberEpoch: 0, rebalanceTimeoutMs: 60_000 };
+    await client.send('ConsumerGroupHeartbeat', 1, {
+      ...member,
+      subscribedTopicNames: ['orders'],
+      topicPartitions: [],
+    });
+    await kafka.reset(await kafka.snapshot());
+
+    const { firstOffset } = await fetchFrom(client, 'orders', position);
+    expect(await client.committedOffset('running', 'orders')).toBe(BigInt(firstOffset!));
+    expect(await kafka.group('running')).toMatchObject({ lag: 2 });
+    // Where no consumer has a position, the snapshot's offsets apply.
+    expect(await client.committedOffset('running', 'users')).toBe(BigInt((await startOf('users')) + 1));
+    expect(await kafka.group('stopped')).toMatchObject({ lag: 0 });
+    await client.send('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch: -1 });
+  });
+
   it('removes faults and events, and keeps the requests that faults held away from the next test', async () => {
     const [producer, consumer] = [await clientOf(kafka.bootstrapServers), await clientOf(kafka.bootstrapServers)];
     const [unread] = await write(kafka, 'users', 'unread');
@@ -234,6 +261,23 @@ describe('reset', () => {
     const restarted = await start({ dataDir: folder.path });
     expect(await write(restarted, 'users', 'new')).toMatchObject([{ offset: 1 }]);
     expect(await read(restarted, 'users')).toEqual(['new']);
+  });
+
+  it('outlasts a crash on disk, after which no deleted record comes back', async () => {
+    const folder = temporaryFolder('reset');
+    onTestFinished(() => folder.remove());
+    const config = { 'ottla.reset.enable': true };
+    const cluster = await Broker.start({ brokers: 1, port: 0, dataDir: folder.path, topics: TOPICS, config });
+    onTestFinished(() => cluster.stop());
+    await write(cluster, 'orders', 'saved');
+    const snapshot = await cluster.snapshot();
+    for (const topic of ['orders', 'users']) await write(cluster, topic, 'old');
+    await cluster.reset(snapshot);
+    await cluster.kill(1);
+    await cluster.restart(1);
+    expect(await read(cluster, 'orders')).toEqual(['saved']);
+    expect(await read(cluster, 'users')).toEqual([]);
+    expect(await write(cluster, 'users', 'new')).toMatchObject([{ offset: 1 }]);
   });
 
   it('restores a seed to the partitions and configs that its topic had on disk at startup', async () => {
