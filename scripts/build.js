@@ -16,6 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buildConsole } from './build-console.js';
 import { isInstalled } from './is-installed.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -166,7 +167,7 @@ async function build() {
     `const ${library} = require('./load.cjs');\n\nmodule.exports = ${library};\n`,
   );
   copyFileSync(join(root, 'scripts/index.d.cts'), join(bundles, 'index.d.cts'));
-  writeFileSync(join(bundles, 'THIRD_PARTY_LICENSES'), licensesOf(moduleIds));
+  writeFileSync(join(bundles, 'THIRD_PARTY_LICENSES'), licensesOf([...moduleIds, ...(await buildConsole())]));
   warmCodeCache(bundles);
   // The stamp gets the build's start time, so that a file edited during the build makes it stale.
   writeFileSync(stamp, '');

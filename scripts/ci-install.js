@@ -11,6 +11,7 @@ const tools = {
   'python3-venv': { check: ['python3', '-c', 'import venv, ensurepip'], packages: ['python3', 'python3-venv'] },
   go: { check: ['go', 'version'], packages: ['golang-go', 'ca-certificates'] },
   kcat: { check: ['kcat', '-V'], packages: ['kcat'] },
+  chromium: { check: ['chromium', '--version'], packages: ['chromium', 'fonts-liberation'] },
   iproute2: { check: ['ip', '-V'], packages: ['iproute2'] },
 };
 

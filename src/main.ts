@@ -19,7 +19,13 @@ import { prepareForLoad } from './cli/process-tuning.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
 import { hidePasswords, saveEphemeralClientFiles } from './cli/security-arguments.ts';
 import { readSeeds, withSeedTopics } from './cli/seed-arguments.ts';
-import { bootstrapProtocol, loadFormatConfig, loadStartConfig, startTopics } from './cli/start-config.ts';
+import {
+  bootstrapProtocol,
+  bootstrapServesHttp,
+  loadFormatConfig,
+  loadStartConfig,
+  startTopics,
+} from './cli/start-config.ts';
 import { onStopSignals } from './cli/stop-signals.ts';
 import { ConfigError } from './config/config-key.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
@@ -123,7 +129,9 @@ async function startBroker(command: StartCommand): Promise<void> {
     clusterId: node.clusterId,
     brokers: [{ nodeId, pid: process.pid, bootstrapServers }],
   });
-  openOutput(STDERR).write(`${banner(record, { isBroker: config.isBroker, client: security.client })}\n`);
+  openOutput(STDERR).write(
+    `${banner(record, { isBroker: config.isBroker, servesHttp: bootstrapServesHttp(config), client: security.client })}\n`,
+  );
   systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {
     prepareForLoad();
     void warnOfUnknownHosts(advertised, logger);

@@ -1,6 +1,7 @@
 /** The summary that is printed when a broker or cluster has started. */
 import { printable } from '../base/printable.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
+import { usesTls } from '../config/listener-protocols.ts';
 import { type Endpoint, formatEndpoint, isLoopback } from '../config/listeners.ts';
 import type { ClientSettings } from '../local/local-security.ts';
 import { invocation, shellWord } from './invocation.ts';
@@ -9,11 +10,16 @@ import { firstAddress, type InstanceRecord } from './running-brokers.ts';
 export interface BannerOptions {
   /** False for a node that is only a controller, and so serves no clients. */
   readonly isBroker: boolean;
+  /** Whether the bootstrap listener serves the HTTP API, and with it the console. */
+  readonly servesHttp: boolean;
   /** Null unless `--tls` or `--user` secured the broker. */
   readonly client: ClientSettings | null;
 }
 
-export function banner({ facts, isPublished }: InstanceRecord, { isBroker, client }: BannerOptions): string {
+export function banner(
+  { facts, isPublished }: InstanceRecord,
+  { isBroker, servesHttp, client }: BannerOptions,
+): string {
   const { brokers, listening, advertised, securityProtocol = 'PLAINTEXT' } = facts;
   const isPlaintext = securityProtocol === 'PLAINTEXT';
   const [command, pid] = [invocation(), process.pid];
@@ -24,6 +30,7 @@ export function banner({ facts, isPublished }: InstanceRecord, { isBroker, clien
   const firstSteps = isBroker && (isPlaintext || client !== null) ? clientCommands(command, first, client) : [];
   const lines = table([
     ['bootstrap', bootstrapServers],
+    ['console', servesHttp ? `${usesTls(securityProtocol) ? 'https' : 'http'}://${formatEndpoint(first)}` : null],
     ['security', isPlaintext || client !== null ? null : securityProtocol],
     ...(client === null ? [] : clientRows(client)),
     ['listens on', listening.map(formatEndpoint).join(', ')],

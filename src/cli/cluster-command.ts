@@ -21,7 +21,7 @@ import { createLogger } from './logger.ts';
 import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from './running-brokers.ts';
 import { saveEphemeralClientFiles } from './security-arguments.ts';
 import { readSeeds, withSeedTopics } from './seed-arguments.ts';
-import { bootstrapProtocol, loadStartConfig, startTopics } from './start-config.ts';
+import { bootstrapProtocol, bootstrapServesHttp, loadStartConfig, startTopics } from './start-config.ts';
 import { onStopSignals } from './stop-signals.ts';
 import { Supervisor } from './supervisor.ts';
 
@@ -133,7 +133,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
   }
   record.update({ state: 'serving' });
   logger.info('the cluster serves', { bootstrapServers: supervisor.bootstrapServers, clusterId });
-  console.error(banner(record, { isBroker: true, client: security.client }));
+  console.error(banner(record, { isBroker: true, servesHttp: bootstrapServesHttp(config), client: security.client }));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Builds a node's configuration from the command line, the environment and the properties file. */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { ConfigError } from '../config/config-key.ts';
-import { loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../config/node-config.ts';
+import { type BoundListener, loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../config/node-config.ts';
 import type { PropertiesFile } from '../config/properties-file.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
 import { providerAccess } from '../io/regular-file.ts';
@@ -24,9 +24,17 @@ export async function loadStartConfig(command: StartCommand): Promise<{ config: 
 }
 
 /** Returns the protocol of the listener that the banner and `ottla status` show. */
-export function bootstrapProtocol({ brokerListeners, controllerListeners, clientListenerName }: NodeConfig): string {
+export function bootstrapProtocol(config: NodeConfig): string {
+  return bootstrapListener(config).securityProtocol;
+}
+
+export function bootstrapServesHttp(config: NodeConfig): boolean {
+  return config.httpListenerNames.has(bootstrapListener(config).name);
+}
+
+function bootstrapListener({ brokerListeners, controllerListeners, clientListenerName }: NodeConfig): BoundListener {
   const client = brokerListeners.find(({ name }) => name === clientListenerName);
-  return (client ?? brokerListeners[0] ?? controllerListeners[0]!).securityProtocol;
+  return client ?? brokerListeners[0] ?? controllerListeners[0]!;
 }
 
 function sourcesOf(command: StartCommand): NodeConfigSources {

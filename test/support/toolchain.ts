@@ -204,6 +204,16 @@ export async function prepareKcat(): Promise<Toolchain<{ kcat: string }>> {
   return what !== null ? { kind: 'missing', what } : { kind: 'ready', tools: { kcat: 'kcat' } };
 }
 
+/** The browser is `chromium` on the PATH, unless OTTLA_CHROMIUM names another build of Chromium or Chrome. */
+export async function prepareChromium(): Promise<Toolchain<{ chromium: string }>> {
+  const command = process.env['OTTLA_CHROMIUM'] ?? 'chromium';
+  const what = await firstMissing([{ what: 'chromium', command, args: ['--version'] }]);
+  if (what !== null) return { kind: 'missing', what };
+  // Playwright needs the full path.
+  const { stdout } = await run('sh', ['-c', 'command -v "$0"', command]);
+  return { kind: 'ready', tools: { chromium: stdout.trim() } };
+}
+
 // ---- Linux namespaces ----------------------------------------------------------------------------------------------------------
 
 export async function prepareNamespaces(): Promise<Toolchain<null>> {

@@ -34,7 +34,7 @@ const rules: Record<string, readonly string[]> = {
   apis: [...SERVED, 'peers'],
   http: SERVED,
   testkit: [...SERVED, 'apis', 'io', 'log', 'net'],
-  console: SERVED,
+  console: ['base', 'testkit'],
   net: ['base', 'wire', 'security', 'metrics'],
 };
 
@@ -49,7 +49,7 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:dns/promises': ['net/'],
   'node:fs': ['io/', 'cli/', 'net/socket-fast-path.ts'],
   'node:fs/promises': ['io/'],
-  'node:http': ['http/', 'testkit/http/', 'testkit/remote/', 'console/', 'net/http-post.ts'],
+  'node:http': ['http/', 'testkit/http/', 'testkit/remote/', 'net/http-post.ts'],
   'node:child_process': ['cli/', 'io/'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],
@@ -81,7 +81,7 @@ function filesBelow(folder: string): string[] {
     .flatMap((name) => {
       const path = join(folder, name);
       if (statSync(path).isDirectory()) return filesBelow(path);
-      return name.endsWith('.ts') ? [path] : [];
+      return /\.tsx?$/.test(name) ? [path] : [];
     });
 }
 
@@ -175,7 +175,8 @@ describe('tidy:', () => {
   it('nothing reads the clock, throws dice or waits by itself', () => {
     const wrong: string[] = [];
     for (const file of sources) {
-      if (mayCall.has(file.path)) continue;
+      // The console runs in a browser, outside the simulation.
+      if (mayCall.has(file.path) || folderOf(file.path) === 'console') continue;
       const code = withoutComments(file.text);
       for (const call of forbiddenCalls) if (call.test(code)) wrong.push(`${file.path}: ${call.source}`);
     }

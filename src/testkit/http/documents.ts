@@ -1,31 +1,30 @@
-/** The resources that are not operations: the start page, the index of the API and its OpenAPI description. */
+/** The resources that are not operations: the console, the index of the API and its OpenAPI description. */
 import { version } from '../../base/version.ts';
+import { CONSOLE_ASSETS, ConsoleFiles } from './console-files.ts';
 import { openApiDocument } from './openapi.ts';
-import type { Headers } from './responses.ts';
+import type { Document } from './responses.ts';
 import { API_ROOT, type ApiIndex } from './routes.ts';
 
-export interface Document {
-  readonly body: string | Buffer;
-  /** These replace the default headers, which are those of a JSON response that may load nothing. */
-  readonly headers?: Headers;
+export interface Visit extends Pick<ApiIndex, 'clusterId' | 'nodeId' | 'incarnation' | 'principal'> {
+  readonly acceptsHtml: boolean;
 }
-
-export type Visit = Pick<ApiIndex, 'clusterId' | 'nodeId' | 'principal'>;
 
 const OPENAPI_PATH = `${API_ROOT}/openapi.json`;
 
 /** Returns the documents by path. */
 export function newDocuments(): ReadonlyMap<string, (visit: Visit) => Document> {
   let openApi: string | undefined;
-  const index = (visit: Visit): Document => ({
+  const files = new ConsoleFiles();
+  const index = ({ acceptsHtml, ...visit }: Visit): Document => ({
     body: `${JSON.stringify({ name: 'Ottla', version, ...visit, openapi: OPENAPI_PATH } satisfies ApiIndex)}\n`,
   });
   const description = (): Document => {
     openApi ??= `${JSON.stringify(openApiDocument())}\n`;
     return { body: openApi };
   };
-  return new Map([
-    ['/', startPage],
+  return new Map<string, (visit: Visit) => Document>([
+    ['/', (visit) => (visit.acceptsHtml ? files.get('index.html') : startPage(visit))],
+    ...CONSOLE_ASSETS.map((name) => [`/console/${name}`, () => files.get(name)] as const),
     [API_ROOT, index],
     [OPENAPI_PATH, description],
   ]);
@@ -33,7 +32,7 @@ export function newDocuments(): ReadonlyMap<string, (visit: Visit) => Document> 
 
 function startPage({ nodeId }: Visit): Document {
   const lines = [
-    `Ottla ${version}, broker ${nodeId}. This port serves both Kafka clients and an HTTP API.`,
+    `Ottla ${version}, broker ${nodeId}. This port serves Kafka clients, an HTTP API and, in a browser, a console.`,
     '',
     `Topics:      ${API_ROOT}/topics`,
     `Groups:      ${API_ROOT}/groups`,

@@ -4,6 +4,7 @@
  *     guards → login → route → limits → input → operation, as the client's principal → response
  */
 import { runTimeSliced } from '../../base/steps.ts';
+import { randomUuid } from '../../base/uuid.ts';
 import { loginDenied } from '../../net/refusal-events.ts';
 import type { SaslListener } from '../../security/sasl/sasl-session.ts';
 import { TestkitError } from '../api/errors.ts';
@@ -54,6 +55,7 @@ export class RequestHandler {
   readonly #options: RequestHandlerOptions;
   readonly #node: TestkitNode;
   readonly #hostNames: ReadonlySet<string>;
+  readonly #incarnation: string;
   readonly #documents = newDocuments();
   readonly #logins = new Map<string, BasicLogin>();
   // Waits and streams have their own limits, so that they cannot keep out the call that would end them.
@@ -69,6 +71,7 @@ export class RequestHandler {
   constructor(options: RequestHandlerOptions) {
     this.#options = options;
     this.#node = options.node;
+    this.#incarnation = randomUuid(options.node.random);
     this.#hostNames = new Set(options.hostNames.map((name) => name.toLowerCase()));
   }
 
@@ -101,7 +104,13 @@ export class RequestHandler {
     const document = this.#documents.get(path);
     if (document !== undefined) {
       if (method !== 'GET') throw wrongMethod(method, path, ['GET']);
-      const { body, headers } = document({ clusterId, nodeId: this.#node.nodeId, principal: caller.principal });
+      const { body, headers } = document({
+        clusterId,
+        nodeId: this.#node.nodeId,
+        incarnation: this.#incarnation,
+        principal: caller.principal,
+        acceptsHtml: request.headers.accept?.includes('text/html') === true,
+      });
       return send(response, 200, body, headers);
     }
     const match = matchRoute(method, path);

@@ -55,7 +55,15 @@ export function responseSchemas(faultRule: v.GenericSchema) {
       message: about(text, 'The cause and the way out. The wording may change.'),
       kafkaError: about(v.nullable(text), 'The Kafka error that caused the failure, such as MESSAGE_TOO_LARGE.'),
     }),
-    Index: v.object({ name: text, version: text, clusterId: text, nodeId: whole, principal: text, openapi: text }),
+    Index: v.object({
+      name: text,
+      version: text,
+      clusterId: text,
+      nodeId: whole,
+      incarnation: text,
+      principal: text,
+      openapi: text,
+    }),
     RecordPosition: v.object(position),
     Record: v.object({
       ...position,

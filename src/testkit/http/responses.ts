@@ -7,6 +7,12 @@ import { unlessAborted, type Waits } from '../client/waiting.ts';
 
 export type Headers = Readonly<Record<string, string>>;
 
+export interface Document {
+  readonly body: string | Buffer;
+  /** These replace the default headers, which are those of a JSON response that may load nothing. */
+  readonly headers?: Headers;
+}
+
 export const JSON_TYPE = 'application/json; charset=utf-8';
 /** How long a client may leave one piece of a streamed response unread. */
 const READ_TIMEOUT_MS = 30_000;

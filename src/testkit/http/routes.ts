@@ -77,6 +77,8 @@ export interface ApiIndex {
   readonly version: string;
   readonly clusterId: string;
   readonly nodeId: number;
+  /** Changes when the broker restarts. */
+  readonly incarnation: string;
   /** The principal that the authorizer checks for this client. */
   readonly principal: string;
   /** The path of the OpenAPI description. */

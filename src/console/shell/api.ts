@@ -1,0 +1,71 @@
+/** Calls the broker's HTTP API. */
+import type { Input, OperationName, Output } from '../../testkit/api/operations.ts';
+import { API_ROOT, fieldOf, ROUTES } from '../../testkit/http/routes.ts';
+import { Store } from './store.ts';
+
+/** An error response of the API. The code is OTTLA_UNREACHABLE if there was no response. */
+export class ApiError extends Error {
+  readonly code: string;
+  readonly kafkaError: string | null;
+
+  constructor({ code, message, kafkaError = null }: { code: string; message: string; kafkaError?: string | null }) {
+    super(message);
+    this.code = code;
+    this.kafkaError = kafkaError;
+  }
+}
+
+/** False from a request without a response until the broker serves again. */
+export const isReachable = new Store(true);
+
+export interface RequestOptions {
+  readonly method?: string;
+  /** JSON text. */
+  readonly body?: string;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Returns the text of the response to a path below the API's root. Rejects with an ApiError unless it is aborted. */
+export async function request(path: string, { method = 'GET', body, signal }: RequestOptions = {}): Promise<string> {
+  let response: Response;
+  let text: string;
+  try {
+    // The origin has no user name, which `fetch` would refuse in a relative URL of a page that was opened with one.
+    response = await fetch(`${location.origin}${API_ROOT}${path}`, {
+      method,
+      signal: signal ?? null,
+      ...(body === undefined ? {} : { body, headers: { 'content-type': 'application/json' } }),
+    });
+    text = await response.text();
+  } catch {
+    signal?.throwIfAborted();
+    isReachable.set(false);
+    throw new ApiError({ code: 'OTTLA_UNREACHABLE', message: 'The broker is not responding.' });
+  }
+  if (response.ok) return text;
+  const isJson = response.headers.get('content-type')?.startsWith('application/json') === true;
+  throw new ApiError(isJson ? JSON.parse(text) : { code: 'OTTLA_REQUEST_FAILED', message: `HTTP ${response.status}` });
+}
+
+/** Runs an operation. `produce` and `records` use the JSON form of a record, so they go through `request`. */
+export async function call<Name extends Exclude<OperationName, 'produce' | 'records'>>(
+  name: Name,
+  input: Input<Name>,
+  signal?: AbortSignal,
+): Promise<Output<Name>> {
+  const { method, path: template } = ROUTES[name];
+  const fields = new Map<string, unknown>(Object.entries(input).filter(([, value]) => value !== undefined));
+  const segments = template.split('/').map((segment) => {
+    const field = fieldOf(segment);
+    if (field === null) return segment;
+    const value = String(fields.get(field));
+    fields.delete(field);
+    return encodeURIComponent(value);
+  });
+  const path = segments.join('/');
+  const query = new URLSearchParams([...fields].map(([field, value]) => [field, String(value)]));
+  const text = await (method === 'POST'
+    ? request(path, { method, signal, body: JSON.stringify(Object.fromEntries(fields)) })
+    : request(query.size === 0 ? path : `${path}?${query}`, { method, signal }));
+  return JSON.parse(text === '' ? 'null' : text);
+}

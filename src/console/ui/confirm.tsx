@@ -1,0 +1,29 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { Store, useStore } from '../shell/store.ts';
+import { Dialog } from './dialog.tsx';
+
+export interface Question {
+  readonly title: string;
+  /** What will be lost. */
+  readonly consequence: ComponentChildren;
+  readonly submitLabel: string;
+  readonly action: () => Promise<unknown>;
+}
+
+const question = new Store<Question | null>(null);
+
+/** Asks before a destructive action. The focus starts on Cancel. */
+export function confirm(asked: Question): void {
+  question.set(asked);
+}
+
+export function Confirmation(): JSX.Element | null {
+  const asked = useStore(question);
+  if (asked === null) return null;
+  const { title, consequence, submitLabel, action } = asked;
+  return (
+    <Dialog title={title} submitLabel={submitLabel} isDestructive onSubmit={action} onClose={() => question.set(null)}>
+      <p>{consequence}</p>
+    </Dialog>
+  );
+}

@@ -1,0 +1,79 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { refresh } from '../shell/polling.ts';
+import { ErrorNotice } from './layout.tsx';
+import { Text } from './text.tsx';
+
+export interface DialogProps {
+  readonly title: string;
+  readonly submitLabel: string;
+  /** Gives the submit button a warning colour. */
+  readonly isDestructive?: boolean;
+  /** The dialog closes if this resolves. If it rejects, the dialog shows the error and keeps the input. */
+  readonly onSubmit: () => Promise<unknown>;
+  readonly onClose: () => void;
+  readonly children?: ComponentChildren;
+}
+
+/** A modal form, which is open while it is rendered. */
+export function Dialog({ title, submitLabel, isDestructive, onSubmit, onClose, children }: DialogProps): JSX.Element {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [isBusy, setBusy] = useState(false);
+  const [error, setError] = useState<Error | undefined>(undefined);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  // The browser returns the focus to the opener only if the dialog is closed before it is removed.
+  const close = (): void => dialog.current?.close();
+  const submit = async (event: Event): Promise<void> => {
+    event.preventDefault();
+    if (isBusy) return;
+    setBusy(true);
+    try {
+      await onSubmit();
+      close();
+      refresh();
+    } catch (failure) {
+      setError(failure as Error);
+      setBusy(false);
+    }
+  };
+  return (
+    <dialog ref={dialog} aria-label={title} onClose={onClose}>
+      <form onSubmit={submit}>
+        <h2>
+          <Text value={title} />
+        </h2>
+        {children}
+        <ErrorNotice error={error} />
+        <div class="row end">
+          <button type="button" onClick={close}>
+            Cancel
+          </button>
+          <button type="submit" class={isDestructive ? 'danger solid' : 'primary'} aria-busy={isBusy}>
+            {submitLabel}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+export function Field({
+  label,
+  hint,
+  children,
+}: {
+  label: string;
+  hint?: string;
+  children: ComponentChildren;
+}): JSX.Element {
+  return (
+    <div class="field">
+      {/* biome-ignore lint/a11y/noLabelWithoutControl: the control is in `children`. */}
+      <label>
+        <span>{label}</span>
+        {children}
+      </label>
+      {hint && <small class="muted">{hint}</small>}
+    </div>
+  );
+}
