@@ -1,0 +1,41 @@
+/** How each kind of event is labelled, and which events are problems. */
+import type { EventKind, KafkaEvent } from '../../testkit/api/events.ts';
+
+export type Severity = 'neutral' | 'warn' | 'bad';
+
+export const KINDS: Readonly<Record<EventKind, readonly [label: string, severity: Severity]>> = {
+  'record-rejected': ['Record rejected', 'bad'],
+  'request-rejected': ['Request rejected', 'bad'],
+  'access-denied': ['Access denied', 'bad'],
+  'login-denied': ['Login denied', 'bad'],
+  'producer-fenced': ['Producer fenced', 'bad'],
+  'address-unreachable': ['Address unreachable', 'bad'],
+  'internal-topic-unavailable': ['Topic unavailable', 'bad'],
+  'client-throttled': ['Client throttled', 'warn'],
+  'member-timed-out': ['Member timed out', 'warn'],
+  'offset-out-of-range': ['Offset out of range', 'warn'],
+  'transaction-aborted': ['Transaction aborted', 'neutral'],
+  'leader-changed': ['Leader changed', 'neutral'],
+  rebalance: ['Rebalance', 'neutral'],
+  'member-joined': ['Member joined', 'neutral'],
+  'member-left': ['Member left', 'neutral'],
+  'topic-created': ['Topic created', 'neutral'],
+  'topic-deleted': ['Topic deleted', 'neutral'],
+  'fault-hit': ['Fault hit', 'neutral'],
+  reset: ['Reset', 'neutral'],
+};
+
+/** Another broker of the cluster may run a later version, which has more kinds. */
+export function labelOf({ kind }: KafkaEvent): string {
+  return KINDS[kind]?.[0] ?? kind;
+}
+
+export function severityOf({ kind, details }: KafkaEvent): Severity {
+  if (kind === 'transaction-aborted' && details['cause'] === 'timeout') return 'warn';
+  if (kind === 'leader-changed' && details['cause'] === 'unclean-election') return 'bad';
+  return KINDS[kind]?.[1] ?? 'neutral';
+}
+
+export function isProblem(event: KafkaEvent): boolean {
+  return severityOf(event) !== 'neutral';
+}

@@ -1,0 +1,81 @@
+/** Says what to change after an event: a setting and where it is set, an ACL, or something in the application. */
+import type { KafkaEvent } from '../../testkit/api/events.ts';
+
+export type Remedy =
+  | { readonly type: 'topic'; readonly setting: string; readonly topic: string }
+  | { readonly type: 'broker' | 'client' | 'quota'; readonly setting: string }
+  | { readonly type: 'acl'; readonly command: string }
+  | { readonly type: 'advice'; readonly text: string };
+
+/** The names are those of the Java client. */
+const CLIENT_SETTINGS = [
+  'auto.offset.reset',
+  'group.id',
+  'group.instance.id',
+  'group.protocol',
+  'group.remote.assignor',
+  'max.poll.interval.ms',
+  'partition.assignment.strategy',
+  'sasl.mechanism',
+  'security.protocol',
+  'session.timeout.ms',
+  'transaction.timeout.ms',
+  'transactional.id',
+];
+
+const TOPIC_SETTINGS = [
+  'cleanup.policy',
+  'max.message.bytes',
+  'message.timestamp.after.max.ms',
+  'message.timestamp.before.max.ms',
+  'min.insync.replicas',
+  'segment.bytes',
+  'unclean.leader.election.enable',
+];
+
+/** The advice for the errors that no setting causes. */
+const ADVICE: Readonly<Record<string, string>> = {
+  UNKNOWN_TOPIC_OR_PARTITION: 'Create the topic or add partitions, or correct the name in the client.',
+  INVALID_TOPIC_EXCEPTION: 'Use a name of up to 249 letters, digits, dots, underscores and hyphens.',
+  INVALID_REPLICATION_FACTOR: 'Ask for fewer replicas, or start more brokers.',
+  INVALID_PARTITIONS: 'Ask for more partitions than the topic has, and for at least one.',
+  INVALID_CONFIG: 'Correct the name or the value of the setting.',
+  INVALID_REGULAR_EXPRESSION: 'Correct the subscription pattern, which must use RE2 syntax.',
+  GROUP_ID_NOT_FOUND: "Give the client another group.id, or the group's group.protocol.",
+  MESSAGE_TOO_LARGE: 'Send smaller batches.',
+  OUT_OF_ORDER_SEQUENCE_NUMBER: 'Create a new producer if the error persists.',
+  UNKNOWN_PRODUCER_ID: 'Create a new producer if the error persists.',
+  PRODUCER_FENCED: 'Close the producer, and give each instance its own transactional.id.',
+  INVALID_PRODUCER_EPOCH:
+    'Abort the transaction or close the producer, and give each instance its own transactional.id.',
+};
+
+export function remediesOf(event: KafkaEvent): Remedy[] {
+  const { setting, details } = event;
+  const remedies: Remedy[] = setting === undefined ? [] : [settingRemedy(setting, event)];
+  if (typeof details['fix'] === 'string') remedies.push({ type: 'acl', command: details['fix'] });
+  const text = remedies.length === 0 ? adviceOf(event) : undefined;
+  return text === undefined ? remedies : [{ type: 'advice', text }];
+}
+
+function settingRemedy(setting: string, { kind, topic }: KafkaEvent): Remedy {
+  if (kind === 'client-throttled') return { type: 'quota', setting };
+  if (CLIENT_SETTINGS.includes(setting)) return { type: 'client', setting };
+  if (topic !== undefined && TOPIC_SETTINGS.includes(setting)) return { type: 'topic', setting, topic };
+  return { type: 'broker', setting };
+}
+
+function adviceOf({ kind, error = '' }: KafkaEvent): string | undefined {
+  switch (kind) {
+    case 'access-denied':
+      return 'Allow this operation for the principal in the ACLs or in the authorizer function.';
+    case 'login-denied':
+      return "Check the client's credentials, and that its TLS and SASL settings match the listener.";
+    case 'record-rejected':
+    case 'request-rejected':
+    case 'producer-fenced':
+      return ADVICE[error];
+    default:
+      return undefined;
+  }
+}
