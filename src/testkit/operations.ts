@@ -4,6 +4,7 @@ import { CLUSTER_RESOURCE_NAME, displayName } from '../security/authorization/ac
 import { adminOperations } from './admin/operations.ts';
 import { TestkitError } from './api/errors.ts';
 import type { OperationName, Output } from './api/operations.ts';
+import { browseOperations } from './browse/operations.ts';
 import { checkedInput } from './checked-input.ts';
 import { copyOperations } from './copy/operations.ts';
 import { eventOperations } from './events/operations.ts';
@@ -16,6 +17,7 @@ import { timeOperations } from './time/operations.ts';
 
 export const OPERATIONS = {
   ...recordOperations,
+  ...browseOperations,
   ...adminOperations,
   ...faultOperations,
   ...timeOperations,

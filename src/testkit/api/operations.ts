@@ -1,4 +1,14 @@
 /** The operations of the control API, with their inputs and outputs. Every front end calls them through a `Backend`. */
+import type {
+  BrowsedRecord,
+  ExportPage,
+  PageOptions,
+  ReadRecordOptions,
+  RecordPage,
+  RecordTail,
+  TailOptions,
+  TopicStatistics,
+} from './browse.ts';
 import type { EventOptions, EventPage } from './events.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
@@ -11,6 +21,12 @@ type NoInput = Readonly<Record<string, never>>;
 export interface Operations {
   produce: { input: { topic: string; records: readonly NewRecord[] }; output: RecordPosition[] };
   records: { input: RecordsOptions & { topic: string }; output: RecordData[] };
+
+  browseRecords: { input: PageOptions; output: RecordPage };
+  tailRecords: { input: TailOptions; output: RecordTail };
+  exportRecords: { input: PageOptions; output: ExportPage };
+  readRecord: { input: ReadRecordOptions; output: BrowsedRecord };
+  topicStatistics: { input: { internal?: boolean; topic?: string }; output: TopicStatistics[] };
 
   listTopics: { input: { internal?: boolean }; output: TopicSummary[] };
   describeTopic: { input: { topic: string }; output: TopicDetails };

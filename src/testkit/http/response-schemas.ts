@@ -1,6 +1,7 @@
 /** The bodies of the responses, for the OpenAPI description. Nothing is validated against them at run time. */
 import * as v from 'valibot';
 import type { OperationName } from '../api/operations.ts';
+import { browseResponseSchemas } from '../browse/response-schemas.ts';
 
 /** Returns the schemas that have names in the description, and the response schema of each operation. */
 export function responseSchemas(faultRule: v.GenericSchema) {
@@ -137,6 +138,7 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     describeTopic: named.TopicDetails,
     records: v.array(named.Record),
     produce: v.array(named.RecordPosition),
+    ...browseResponseSchemas(),
     listGroups: v.array(named.GroupSummary),
     describeGroup: named.GroupDetails,
     seekGroup: v.array(GroupPartition),

@@ -25,6 +25,12 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
   records: { method: 'GET', path: '/topics/{topic}/records', waits: true, summary: 'Read or wait for records' },
   produce: { method: 'POST', path: '/topics/{topic}/records', summary: 'Write records' },
 
+  browseRecords: { method: 'POST', path: '/topics/{topic}/browse', waits: true, summary: 'Page back or search' },
+  tailRecords: { method: 'POST', path: '/topics/{topic}/tail', waits: true, summary: 'Read the newest records' },
+  exportRecords: { method: 'POST', path: '/topics/{topic}/export', waits: true, summary: 'Page back in JSON Lines' },
+  readRecord: { method: 'GET', path: '/topics/{topic}/record', waits: true, summary: 'Read one record' },
+  topicStatistics: { method: 'GET', path: '/topic-statistics', summary: 'List the topics with their sizes' },
+
   listGroups: { method: 'GET', path: '/groups', summary: 'List the groups' },
   describeGroup: { method: 'GET', path: '/groups/{group}', summary: 'Describe a group, with its members and lag' },
   deleteGroup: { method: 'DELETE', path: '/groups/{group}', status: 204, summary: 'Delete a group' },

@@ -68,11 +68,11 @@ describe('the OpenAPI description', () => {
 
   it('matches the requests and responses of every operation', async () => {
     const called = new Set<string>();
-    async function use(name: OperationName | 'index', fields: Record<string, string> = {}, body?: object) {
+    async function use(name: OperationName | 'index', fields: Record<string, string> = {}, body?: object, query = '') {
       const { method, path, requestBody, responses } = operations.find(({ operationId }) => operationId === name)!;
       if (body !== undefined) expectMatch(requestBody?.content, body, `the body of ${name}`);
       const line = `${method} ${path.replace(/\{(\w+)\}/g, (_, field) => encodeURIComponent(fields[field]!))}`;
-      const { status, json } = await call(broker.bootstrapServers, line, { body });
+      const { status, json } = await call(broker.bootstrapServers, `${line}${query}`, { body });
       expectMatch((responses[status] ?? responses['default']!).content, json, `${name}: ${status}`);
       if (status in responses) called.add(name);
       return json;
@@ -88,6 +88,11 @@ describe('the OpenAPI description', () => {
       { keyBase64: '/w==', value: null, headers: [['a', '1'], { name: 'a', valueBase64: '/w==' }] },
     ]);
     for (const name of ['records', 'listTopics', 'describeTopic'] as const) await use(name, names);
+    const { position, records } = await use('browseRecords', names, { limit: 1 });
+    await use('tailRecords', names, { position, open: [{ partition: 0, offset: 0 }] });
+    await use('exportRecords', names, { search: 'total' });
+    await use('readRecord', names, undefined, `?partition=${records[0].partition}&offset=0`);
+    await use('topicStatistics');
 
     const fault = await use('addFault', {}, { api: 'JoinGroup', times: 'always' });
     const consumer = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING }).consumer({

@@ -1,0 +1,128 @@
+/** The types of the operations behind the web console's topic list and Records view. */
+import type { TopicSummary } from './topics.ts';
+
+/** A key, a value or a header value, or the start of one. */
+export interface Content {
+  readonly base64: string;
+  /** The size of the stored bytes. */
+  readonly size: number;
+  readonly truncated: boolean;
+}
+
+export interface RecordAddress {
+  readonly partition: number;
+  readonly offset: number;
+}
+
+export interface BrowsedRecord extends RecordAddress {
+  /** Milliseconds since the epoch, or -1. */
+  readonly timestamp: number;
+  /** The digits of a timestamp beyond 2^53. `timestamp` is then rounded. */
+  readonly exactTimestamp?: string;
+  readonly key: Content | null;
+  /** Null for a tombstone. */
+  readonly value: Content | null;
+  readonly headers: readonly { readonly name: string; readonly value: Content | null }[];
+  /** The number of stored headers. A preview may list fewer. */
+  readonly headerCount: number;
+  /** The size of the key, the value and the headers. */
+  readonly size: number;
+  /** Whether anything is cut short or omitted. `readRecord` returns the rest. */
+  readonly truncated: boolean;
+  /** Present only if the record's transaction has not committed. */
+  readonly transaction?: 'aborted' | 'open';
+}
+
+/** The records that a call is about. Calls that continue each other must repeat these fields. */
+export interface RecordFilter {
+  readonly topic: string;
+  /** Defaults to all partitions. */
+  readonly partition?: number | undefined;
+  /** Plain text that a key, a value, a header name or a header value must contain, in upper or lower case. */
+  readonly search?: string | undefined;
+  /** The most records to return, up to 500. Defaults to 50. */
+  readonly limit?: number | undefined;
+}
+
+/** A page starts at the end of the topic, unless one of these fields is given. */
+export interface PageOptions extends RecordFilter {
+  /** The `cursor` of the previous page. It takes precedence over `offset` and `timestamp`. */
+  readonly cursor?: string | undefined;
+  /** Starts with the record at this offset, in each partition, and continues with older ones. */
+  readonly offset?: number | undefined;
+  /** Starts before each partition's first record that is later than this time. */
+  readonly timestamp?: number | undefined;
+}
+
+export interface PageProgress {
+  /**
+   * Continues with older records, or is null if there are none. A call has a time limit, so a page with a cursor may be
+   * short or empty, as is usual during a search.
+   */
+  readonly cursor: string | null;
+  /** The number of offsets that this call has passed. */
+  readonly scanned: number;
+  /** The number of offsets that are left after the cursor. */
+  readonly remaining: number;
+  /** The partitions whose records are missing, because they have no reachable leader. */
+  readonly unavailable: readonly number[];
+}
+
+export interface RecordPage extends PageProgress {
+  /** Newest first. The records of one partition are always in descending order of their offsets. */
+  readonly records: readonly BrowsedRecord[];
+  /** The end of the topic at the time of this call. Pass that of the first page to `tailRecords`. */
+  readonly position: string;
+}
+
+export interface ExportPage extends PageProgress {
+  /** Whole records as JSON Lines, newest first. Every line ends with a line feed. */
+  readonly lines: string;
+  readonly count: number;
+}
+
+export interface TailOptions extends RecordFilter {
+  /** The `position` of the first page or of the previous call. */
+  readonly position: string;
+  /** Up to 500 records that were returned as `open`, and whose outcome the caller wants to know. */
+  readonly open?: readonly RecordAddress[] | undefined;
+}
+
+export interface RecordTail {
+  /** The newest records after the position, newest first. */
+  readonly records: readonly BrowsedRecord[];
+  /** The number of older offsets after the position that were not read. Transaction markers count too. */
+  readonly skipped: number;
+  /** A cursor for `browseRecords` that continues below `records`, with the skipped ones. Null if none were skipped. */
+  readonly cursor: string | null;
+  readonly position: string;
+  /** The topic was deleted and created again, so all records from earlier calls are gone. */
+  readonly recreated: boolean;
+  /** The log start offset of each partition that was read. Retention or a reset has deleted the records below it. */
+  readonly starts: readonly RecordAddress[];
+  /** The records of `open` whose transaction has ended. */
+  readonly settled: readonly (RecordAddress & { readonly aborted: boolean })[];
+  readonly unavailable: readonly number[];
+}
+
+export interface ReadRecordOptions extends RecordAddress {
+  readonly topic: string;
+  /** The limit on the key, on the value, and on the headers together. The default and the maximum are 16 MiB. */
+  readonly maxBytes?: number | undefined;
+}
+
+export interface TopicStatistics extends TopicSummary {
+  readonly id: string;
+  /** Null if the caller lacks the DescribeConfigs permission. */
+  readonly cleanupPolicy: string | null;
+  /** The number of offsets in the logs, which includes transaction markers and the gaps that compaction leaves. */
+  readonly records: number;
+  /** The size of the leaders' logs. Null if the caller lacks the Describe permission on the cluster. */
+  readonly bytes: number | null;
+  /** The sum of the end offsets, for rates. Null if one of them is unknown; `records` and `bytes` are then too low. */
+  readonly endOffsetSum: number | null;
+  /** The number of partitions whose ISR lacks a replica. */
+  readonly underReplicated: number;
+  /** The number of partitions without a leader. */
+  readonly leaderless: number;
+}

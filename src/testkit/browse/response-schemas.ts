@@ -1,0 +1,59 @@
+/** The bodies of the responses, for the OpenAPI description. */
+import * as v from 'valibot';
+
+export function browseResponseSchemas() {
+  const text = v.string();
+  const whole = v.pipe(v.number(), v.integer());
+  const about = (schema: v.GenericSchema, description: string) => v.pipe(schema, v.description(description));
+  const address = { partition: whole, offset: whole };
+  const content = v.nullable(v.object({ base64: text, size: whole, truncated: v.boolean() }));
+  const record = v.object({
+    ...address,
+    timestamp: whole,
+    exactTimestamp: v.optional(about(text, 'The digits of a timestamp beyond 2^53.')),
+    key: content,
+    value: content,
+    headers: v.array(v.object({ name: text, value: content })),
+    headerCount: whole,
+    size: whole,
+    truncated: v.boolean(),
+    transaction: v.optional(v.picklist(['aborted', 'open'])),
+  });
+  const unavailable = about(v.array(whole), 'The partitions that have no reachable leader.');
+  const progress = {
+    cursor: about(v.nullable(text), 'Continues with older records. A page with a cursor may be short or empty.'),
+    scanned: about(whole, 'The number of offsets that this call has passed.'),
+    remaining: about(whole, 'The number of offsets after the cursor.'),
+    unavailable,
+  };
+  return {
+    browseRecords: v.object({ records: v.array(record), position: text, ...progress }),
+    exportRecords: v.object({ lines: about(text, 'Records as JSON Lines.'), count: whole, ...progress }),
+    tailRecords: v.object({
+      records: v.array(record),
+      skipped: about(whole, 'The number of offsets after the position that were not read.'),
+      cursor: about(v.nullable(text), 'A cursor for the skipped records and the older ones.'),
+      position: text,
+      recreated: about(v.boolean(), 'Whether the topic was deleted and created again.'),
+      starts: about(v.array(v.object(address)), 'The log start offsets.'),
+      settled: v.array(v.object({ ...address, aborted: v.boolean() })),
+      unavailable,
+    }),
+    readRecord: record,
+    topicStatistics: v.array(
+      v.object({
+        name: text,
+        id: text,
+        internal: v.boolean(),
+        partitionCount: whole,
+        replicas: whole,
+        cleanupPolicy: v.nullable(text),
+        records: about(whole, 'The number of offsets in the logs.'),
+        bytes: about(v.nullable(whole), "The size of the leaders' logs. It needs Describe on the cluster."),
+        endOffsetSum: v.nullable(whole),
+        underReplicated: whole,
+        leaderless: whole,
+      }),
+    ),
+  };
+}
