@@ -6,6 +6,7 @@ import type { Permissions } from '../security/authorization/permissions.ts';
 import { TestkitError } from './api/errors.ts';
 import { ClusterClient } from './client/cluster-client.ts';
 import type { Caller, ClusterLinks } from './link/cluster-links.ts';
+import { IdleProducers } from './records/idle-producers.ts';
 
 /** The context of an operation that uses only the Kafka protocol, and therefore also works against Apache Kafka. */
 export interface ClientSession {
@@ -15,6 +16,8 @@ export interface ClientSession {
   readonly random: Random;
   /** Aborts when the caller has gone or the broker stops. The reason is a TestkitError. */
   readonly signal: AbortSignal;
+  /** Returns the producer IDs that sessions share. */
+  readonly idleProducers?: () => IdleProducers;
   /** Receives the size of a large result whenever it changes, and throws a TestkitError if memory is short. */
   readonly onResultBytes?: ((bytes: number) => void) | undefined;
 }
@@ -53,6 +56,7 @@ export async function inSession<T>(
       cluster,
       caller,
       onResultBytes,
+      idleProducers: () => cluster.home.service(IdleProducers),
       client: new ClusterClient({ ...waits, brokers: cluster.brokersFor(caller) }),
       permissions: () => cluster.home.permissionsOf(caller),
     });

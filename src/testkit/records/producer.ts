@@ -17,6 +17,7 @@ import { timeSlices } from '../client/time-slices.ts';
 import type { ClientSession } from '../session.ts';
 import { type PlannedBatch, planBatches } from './batch-plan.ts';
 import type { EncodedRecord } from './encoded-record.ts';
+import { IdleProducers, type ProducerIdentity } from './idle-producers.ts';
 import { targetTopics } from './target-topics.ts';
 
 export interface TopicRecords {
@@ -35,12 +36,13 @@ interface Queue {
   /** The positions of all of the topic's records, by their index in the input. */
   readonly positions: RecordPosition[];
   leaderId: number;
+  sequence: number;
 }
 
 interface Write {
   readonly nowMs: number;
   readonly budget: SliceBudget;
-  readonly producerId: number;
+  readonly identity: ProducerIdentity;
   acknowledged: number;
 }
 
@@ -50,8 +52,6 @@ const REQUEST_BYTES = 8 * 1024 * 1024;
 /** This is short, so that a write to a leader that was cut off from its followers soon moves to the next leader. */
 const REPLICATION_TIMEOUT_MS = 3000;
 const ACKS_ALL = -1;
-/** A producer id is not reused after a pause in which `producer.id.expiration.ms` may have passed. */
-const IDLE_MAX_MS = 60_000;
 
 /** Writes records to a topic, and resolves with their positions in the order of the input. */
 export function produceRecords(
@@ -62,14 +62,14 @@ export function produceRecords(
   return new Producer(session).send({ topic, records });
 }
 
-/** Keeps one producer id for many writes. A write must have settled before the next one starts. */
+/** Reuses its producer ID for later writes. */
 export class Producer {
   readonly #session: ClientSession;
-  #idle: { readonly producerId: number; readonly sinceMs: number } | null = null;
-  readonly #sequences = new Map<string, number>();
+  readonly #idle: IdleProducers;
 
   constructor(session: ClientSession) {
     this.#session = session;
+    this.#idle = session.idleProducers?.() ?? new IdleProducers();
   }
 
   async send(input: TopicRecords): Promise<RecordPosition[]> {
@@ -83,7 +83,8 @@ export class Producer {
     const positions = inputs.map(({ records }) => new Array<RecordPosition>(records.length));
     let queues = await this.#plan(inputs, positions, budget);
     if (queues.length === 0) return positions;
-    const write = { budget, producerId: await this.#takeProducerId(inputs), nowMs: clock.nowMs(), acknowledged: 0 };
+    const identity = this.#idle.take() ?? (await this.#newIdentity(inputs));
+    const write = { budget, identity, nowMs: clock.nowMs(), acknowledged: 0 };
     try {
       while (queues.length > 0) {
         await this.#sendFirstBatches(queues, write);
@@ -96,7 +97,8 @@ export class Producer {
       const message = `${error.message} ${write.acknowledged} of the ${total} records were written.`;
       throw new TestkitError(error.code, message, error.kafkaError === null ? {} : { kafkaError: error.kafkaError });
     }
-    this.#idle = { producerId: write.producerId, sinceMs: clock.monotonicMs() };
+    // A failed write may still have requests in flight, so its ID is not reused.
+    this.#idle.release(identity);
     return positions;
   }
 
@@ -116,19 +118,14 @@ export class Producer {
       for (const { partitionIndex: partition, leaderId } of partitions) {
         const batches = plan.get(partition);
         if (batches === undefined) continue;
-        queues.push({ input, topicId, partition, batches, leaderId, positions: positions[index] ?? [] });
+        queues.push({ input, topicId, partition, batches, leaderId, sequence: 0, positions: positions[index] ?? [] });
       }
     }
     return queues;
   }
 
-  /** After a failed write the sequence numbers are unknown, so only a successful write passes its id to the next. */
-  async #takeProducerId(inputs: readonly TopicRecords[]): Promise<number> {
-    const { client, clock } = this.#session;
-    const idle = this.#idle;
-    this.#idle = null;
-    if (idle !== null && clock.monotonicMs() - idle.sinceMs < IDLE_MAX_MS) return idle.producerId;
-    this.#sequences.clear();
+  #newIdentity(inputs: readonly TopicRecords[]): Promise<ProducerIdentity> {
+    const { client } = this.#session;
     return client.retrying(async () => {
       const { body } = await client.sendToAny(
         { request: initProducerIdRequest, response: initProducerIdResponse },
@@ -139,7 +136,7 @@ export class Producer {
         throw requestError(`write to topic ${quoted(inputs[0]!.topic)}`, 'TOPIC_AUTHORIZATION_FAILED');
       }
       assertSuccess('get a producer id', body);
-      return body.producerId;
+      return { producerId: body.producerId, producerEpoch: body.producerEpoch };
     });
   }
 
@@ -162,15 +159,14 @@ export class Producer {
     });
   }
 
-  #build(queue: Queue, { producerId, nowMs }: Write): Buffer {
+  #build(queue: Queue, { identity, nowMs }: Write): Buffer {
     const records = queue.batches[0]!.indexes.map((index) => {
       const { key, value, headers, timestamp = nowMs } = queue.input.records[index]!;
       return { key, value, timestamp, headers: headers.map(([name, item]) => ({ key: name, value: item })) };
     });
-    const sequenceKey = `${queue.input.topic} ${queue.topicId} ${queue.partition}`;
-    const baseSequence = this.#sequences.get(sequenceKey) ?? 0;
-    this.#sequences.set(sequenceKey, incrementSequence(baseSequence, records.length));
-    return buildBatch({ producerId, producerEpoch: 0, baseSequence, nowMs, records });
+    const baseSequence = queue.sequence;
+    queue.sequence = incrementSequence(baseSequence, records.length);
+    return buildBatch({ ...identity, baseSequence, nowMs, records });
   }
 
   async #findLeaders(queues: readonly Queue[]): Promise<void> {

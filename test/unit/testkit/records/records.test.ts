@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
+import { first, PlainClient } from '../../../support/plain-client.ts';
 import { numbered, PATIENT, recordScenarios, texts } from './scenarios.ts';
 
 describe('over sockets', () => {
@@ -19,6 +20,25 @@ describe('in the process', () => {
     kafka = await Broker.start({ port: 0, ephemeral: true, topics, config: { 'auto.create.topics.enable': false } });
   });
   afterAll(() => kafka.stop());
+
+  it('reuses its producer ID, also after a reset and after the ID has expired', async () => {
+    const broker = await Broker.start({ port: 0, ephemeral: true, topics: [{ name: 'reused' }] });
+    onTestFinished(() => broker.stop());
+    const write = (value: string) => broker.produce('reused', [{ value }]);
+    await write('a');
+    await broker.reset();
+    await write('b');
+    await broker.advance('2d');
+    await write('c');
+    await write('d');
+    expect(texts(await broker.records('reused'))).toEqual(['b', 'c', 'd']);
+    const client = await PlainClient.open(broker.bootstrapServers);
+    onTestFinished(() => client.close());
+    const described = await client.send('DescribeProducers', 0, {
+      topics: [{ name: 'reused', partitionIndexes: [0] }],
+    });
+    expect(first(described, 'topics', 'partitions')['activeProducers']).toMatchObject([{ producerEpoch: 3 }]);
+  });
 
   it.each([
     ['odrers', [{ value: 1 }], 'Did you mean "orders"? auto.create.topics.enable is false'],
