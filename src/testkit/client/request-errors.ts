@@ -20,6 +20,12 @@ export function assertSuccess(action: string, result: { errorCode: number; error
   if (result.errorCode !== 0) throw requestError(action, errorName(result.errorCode), result.errorMessage);
 }
 
+/** Turns the failure to reach a broker into undefined, and throws any other error again. */
+export function unlessUnreachable(error: unknown): undefined {
+  if (error instanceof TestkitError && error.code === 'OTTLA_UNREACHABLE') return undefined;
+  throw error;
+}
+
 /** Whether a call may succeed if it is repeated with fresh metadata. */
 export function isRetriable(error: unknown): boolean {
   if (!(error instanceof TestkitError)) return false;

@@ -1,11 +1,12 @@
 import * as v from 'valibot';
+import { unlessUnreachable } from '../client/request-errors.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
 import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
 import { finishReset } from './finish-reset.ts';
 import { prepareReset, resetCluster } from './reset-cluster.ts';
 import { restoreLogs } from './restore-logs.ts';
-import { dropSnapshot, getSnapshot, putSnapshot, unknownSnapshot, unlessUnreachable } from './snapshot-store.ts';
+import { dropSnapshot, getSnapshot, putSnapshot, unknownSnapshot } from './snapshot-store.ts';
 import { readStartupConfigs } from './startup-snapshot.ts';
 import { readBroker, takeSnapshot } from './take-snapshot.ts';
 

@@ -1,6 +1,8 @@
 /** Every broker keeps every snapshot in memory, so that a reset sends only an ID and survives the loss of a broker. */
+
 import { TestkitError } from '../api/errors.ts';
 import { quoted } from '../checked-input.ts';
+import { unlessUnreachable } from '../client/request-errors.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import {
   idOf,
@@ -100,15 +102,9 @@ export async function findSnapshot(cluster: ClusterLinks, id: string): Promise<S
   if (own !== undefined) return own;
   for (const nodeId of cluster.brokerIds().filter((other) => other !== home.nodeId)) {
     const found = await cluster.call(nodeId, getSnapshot, id).catch(unlessUnreachable);
-    if (found !== null) return SnapshotInTransit.unpack(found);
+    if (found) return SnapshotInTransit.unpack(found);
   }
   return undefined;
-}
-
-/** A broker that is down has lost its snapshots and its faults. */
-export function unlessUnreachable(error: unknown): null {
-  if (error instanceof TestkitError && error.code === 'OTTLA_UNREACHABLE') return null;
-  throw error;
 }
 
 export function unknownSnapshot(id: string): TestkitError {

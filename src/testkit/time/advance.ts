@@ -6,10 +6,12 @@
  * Transactions come first, because an open transaction keeps offsets from expiring and blocks compaction. Every advance
  * sends the whole table of ages, so a broker that has lost it or missed an advance catches up.
  */
+
 import { advanced, logKey } from '../../base/ages.ts';
 import { GROUP_METADATA_TOPIC } from '../../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-coordinator.ts';
 import { TestkitError } from '../api/errors.ts';
+import { unlessUnreachable } from '../client/request-errors.ts';
 import { pause } from '../client/waiting.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import {
@@ -163,16 +165,11 @@ class Advances {
 }
 
 /** Resolves with undefined if the broker is down. */
-async function callIfRunning<Args, Result>(
+function callIfRunning<Args, Result>(
   cluster: ClusterLinks,
   nodeId: number,
   operation: NodeOperation<Args, Result>,
   args: Args,
 ): Promise<Result | undefined> {
-  try {
-    return await cluster.call(nodeId, operation, args, ADVANCE_TIMEOUT_MS);
-  } catch (error) {
-    if (error instanceof TestkitError && error.code === 'OTTLA_UNREACHABLE') return undefined;
-    throw error;
-  }
+  return cluster.call(nodeId, operation, args, ADVANCE_TIMEOUT_MS).catch(unlessUnreachable);
 }
