@@ -105,15 +105,19 @@ describe('frames', () => {
   });
 
   it('with a negative or too great length are refused before anything is kept', () => {
-    for (const [length, message] of [
-      [-1, 'frame with a negative length (-1)'],
-      [MAX + 1, 'frame of 104857601 bytes is longer than socket.request.max.bytes (104857600)'],
+    for (const [length, message, setting] of [
+      [-1, 'frame with a negative length (-1)', undefined],
+      [
+        MAX + 1,
+        'frame of 104857601 bytes is longer than socket.request.max.bytes (104857600)',
+        'socket.request.max.bytes',
+      ],
     ] as const) {
       const head = Buffer.alloc(4);
       head.writeInt32BE(length);
       const decoder = new FrameDecoder(MAX);
       decoder.push(head);
-      expect(() => decoder.next()).toThrow(new FrameError(message));
+      expect(() => decoder.next()).toThrow(new FrameError(message, setting));
     }
   });
 
