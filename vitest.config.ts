@@ -27,6 +27,8 @@ export default defineConfig({
     // Ends each run with one line, and makes a skip a failure in CI.
     reporters: ['default', './test/support/summary-reporter.ts'],
     sequence: { sequencer: SlowestFirst },
+    // Transforming the broker's source takes longer than most test files, so local runs keep the result on disk.
+    experimental: { fsModuleCache: process.env['CI'] !== 'true' },
     pool: 'forks',
     maxWorkers: 2,
     // A net for what hangs; a busy machine is no reason to fail. A test says more only where it takes minutes by itself.
