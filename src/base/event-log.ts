@@ -84,7 +84,8 @@ interface Limit {
 
 const EVENT_LIMIT: Limit = { linesMax: 50, windowMs: 10_000 };
 const REPEATED_EVENT_LIMIT: Limit = { linesMax: 20, windowMs: 60_000 };
-const TEXT_LENGTH_MAX = 500;
+/** A longer text in an event's fields is truncated, and gets an ellipsis. */
+export const TEXT_LENGTH_MAX = 500;
 const EXPLANATION_LENGTH_MAX = 1000;
 
 interface Window {

@@ -15,13 +15,13 @@ const READ_INTERVAL_MS = 25;
 
 export async function clusterEvents(session: Session, input: Input<'events'>): Promise<EventPage> {
   const { after = '', waitMs = 0, limit = null, ...filter } = input;
-  const { clock, cluster, signal } = session;
+  const { clock, signal } = session;
   const cursor = parseCursor(after);
   const deadlineMs = clock.monotonicMs() + waitMs;
   let dropped = false;
   for (;;) {
     const readAtMs = clock.monotonicMs();
-    const page = await unlessAborted(readPage(cluster, cursor, filter, limit), signal);
+    const page = await unlessAborted(readPage(session, cursor, filter, limit), signal);
     dropped ||= page.dropped;
     const remainingMs = Math.ceil(deadlineMs - clock.monotonicMs());
     if (page.events.length > 0 || remainingMs <= 0) return { ...page, dropped };
@@ -33,7 +33,7 @@ export async function clusterEvents(session: Session, input: Input<'events'>): P
 
 /** Advances `cursor` past the events that it reads. A broker that is down keeps its position. */
 async function readPage(
-  cluster: ClusterLinks,
+  { cluster, caller }: Session,
   cursor: Cursor,
   filter: EventFilter,
   limit: number | null,
@@ -43,7 +43,7 @@ async function readPage(
   const read = async (nodeId: number): Promise<readonly KafkaEvent[]> => {
     try {
       const after = cursor.get(nodeId) ?? null;
-      const page = await cluster.call(nodeId, readEvents, { filter, after, limit }, CALL_TIMEOUT_MS);
+      const page = await cluster.call(nodeId, readEvents, { caller, filter, after, limit }, CALL_TIMEOUT_MS);
       cursor.set(nodeId, page.position);
       dropped ||= page.dropped;
       return page.events;

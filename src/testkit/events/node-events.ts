@@ -1,8 +1,9 @@
 /** The steps that read, watch and clear the recent events of one broker. */
 import type { EventFilter, KafkaEvent } from '../api/events.ts';
-import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import type { Caller, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Position } from './cursor.ts';
 import { matches, publicEvent } from './public-event.ts';
+import { isVisible } from './visibility.ts';
 
 /** How long a watch lasts. A follower then also notices brokers that have started meanwhile. */
 export const WATCH_MS = 1000;
@@ -14,11 +15,12 @@ export interface NodePage {
 }
 
 export const readEvents: NodeOperation<
-  { filter: EventFilter; after: Position | null; limit: number | null },
+  { caller: Caller; filter: EventFilter; after: Position | null; limit: number | null },
   NodePage
 > = {
   name: 'events.read',
-  run(node, { filter, after, limit }) {
+  run(node, { caller, filter, after, limit }) {
+    const permissions = node.permissionsOf(caller);
     const { recent } = node.events;
     const { incarnation } = node.service(Incarnation);
     const kinds = typeof filter.kind === 'string' ? [filter.kind] : filter.kind;
@@ -26,7 +28,7 @@ export const readEvents: NodeOperation<
     const events: KafkaEvent[] = [];
     for (let i = stored.length - 1; i >= 0 && events.length !== limit; i--) {
       const event = publicEvent(stored[i]!, node.nodeId, incarnation);
-      if (matches(event, filter)) events.push(event);
+      if (matches(event, filter) && isVisible(event, permissions)) events.push(event);
     }
     return { events: events.reverse(), position: { incarnation, sequence: recent.sequence }, dropped };
   },

@@ -44,6 +44,6 @@ export function matches(event: KafkaEvent, filter: EventFilter): boolean {
   );
 }
 
-function topicsOf({ topics }: KafkaEvent['details']): readonly unknown[] {
+export function topicsOf({ topics }: KafkaEvent['details']): readonly unknown[] {
   return Array.isArray(topics) ? topics : [];
 }
