@@ -63,6 +63,7 @@ export type { ChangedConfigs, NewTopic, Policies } from './controller/policies.t
 export { ClusterError, StartError, WantedTopicError } from './node/public-errors.ts';
 export type { Operation as AclOperation, ResourceType as AclResourceType } from './security/authorization/acl-types.ts';
 export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/authorization-request.ts';
+export type { ConnectedClient } from './testkit/api/clients.ts';
 export { TestkitError } from './testkit/api/errors.ts';
 export type { EventFilter, EventKind, EventOptions, KafkaEvent } from './testkit/api/events.ts';
 export type { Fault, FaultRule, FaultStatus } from './testkit/api/faults.ts';

@@ -96,6 +96,8 @@ export interface ConnectionOptions {
 
 export class Connection implements SlowReader {
   readonly peer: ConnectionContext;
+  /** In milliseconds since the epoch. */
+  readonly connectedTimeMs: number;
   readonly #socket: ClientSocket;
   readonly #decoder: FrameDecoder;
   readonly #dispatch: Dispatch;
@@ -143,6 +145,7 @@ export class Connection implements SlowReader {
 
   constructor(options: ConnectionOptions) {
     this.peer = options.peer;
+    this.connectedTimeMs = options.clock.nowMs();
     this.#socket = options.socket;
     this.#decoder = new FrameDecoder(options.frameSizeMax);
     const sasl = options.sasl === undefined ? null : new SaslSession(options.sasl, options.peer, options.dispatch);

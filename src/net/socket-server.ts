@@ -93,6 +93,8 @@ export interface ListenerConnections {
   readonly accepted: number;
 }
 
+export type OpenConnection = Pick<Connection, 'peer' | 'connectedTimeMs' | 'lastActiveMs'>;
+
 /** A listener that cannot be bound; the message is a sentence for the user. */
 export class BindError extends Error {
   override name = 'BindError';
@@ -125,6 +127,10 @@ export class SocketServer {
 
   get connectionCount(): number {
     return this.#connections.size;
+  }
+
+  openConnections(): OpenConnection[] {
+    return [...this.#connections];
   }
 
   /** Returns the connection counts of each listener. */
@@ -341,6 +347,7 @@ export class SocketServer {
       clientPort,
       localHost,
       localPort,
+      clientId: undefined,
       clientSoftwareName: 'unknown',
       clientSoftwareVersion: 'unknown',
       requestTimes: null,

@@ -76,7 +76,7 @@ export class BrokerRole {
     const lifecycle = this.#newLifecycle(registrationTime);
     started.push({ name: 'heartbeats', stop: () => lifecycle.close() });
     const reports = this.#newDirectoryReports(channel, lifecycle);
-    const broker = this.#newBroker(channel, lifecycle, reports);
+    const broker = this.#newBroker(channel, lifecycle, reports, server);
     observer?.brokerCreated(broker);
     monitoring.watchBroker({ quorum, logDirectories, broker });
 
@@ -195,7 +195,12 @@ export class BrokerRole {
     });
   }
 
-  #newBroker(channel: ControllerChannel, lifecycle: BrokerLifecycle, reports: DirectoryReports): BrokerParts {
+  #newBroker(
+    channel: ControllerChannel,
+    lifecycle: BrokerLifecycle,
+    reports: DirectoryReports,
+    server: SocketServer,
+  ): BrokerParts {
     const node = this.#node;
     const { platform, sockets } = node;
     const { storage, logDirectories } = this.#options;
@@ -212,6 +217,7 @@ export class BrokerRole {
       replicaClients: this.#clients('interBroker', 'replica'),
       peerClients: this.#clients('interBroker', 'broker'),
       testkitClients: () => this.#clients('interBroker', 'testkit'),
+      connections: () => server.openConnections(),
       embeddedCluster: this.#options.embeddedCluster,
       ephemeral: this.#options.ephemeral,
       startup: () => ({

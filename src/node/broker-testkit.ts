@@ -19,6 +19,7 @@ export interface BrokerTestkitOptions extends BrokerApisOptions {
   readonly ephemeral: boolean;
   readonly random: Random;
   readonly startup: TestkitNode['startup'];
+  readonly connections: TestkitNode['connections'];
   /** Returns the connections for the control API's calls to other brokers. */
   readonly testkitClients: () => NodeClients;
   /** Returns the links within an embedded cluster, which replace those connections. */
@@ -44,6 +45,7 @@ export class BrokerTestkit implements TestkitNode {
   readonly transactions: TestkitNode['transactions'];
   readonly image: TestkitNode['image'];
   readonly startup: TestkitNode['startup'];
+  readonly connections: TestkitNode['connections'];
   readonly fetchSessions: TestkitNode['fetchSessions'];
   readonly apis: TestkitNode['apis'];
   readonly interception: TestkitNode['interception'];
@@ -80,6 +82,7 @@ export class BrokerTestkit implements TestkitNode {
     this.transactions = parts.coordinators.transactions;
     this.image = parts.image;
     this.startup = options.startup;
+    this.connections = options.connections;
     this.fetchSessions = parts.fetchSessions;
     this.apis = apis.table;
     this.interception = apis.interception;

@@ -6,6 +6,7 @@ import { TestkitError } from './api/errors.ts';
 import type { OperationName, Output } from './api/operations.ts';
 import { browseOperations } from './browse/operations.ts';
 import { checkedInput } from './checked-input.ts';
+import { clientOperations } from './clients/operations.ts';
 import { copyOperations } from './copy/operations.ts';
 import { eventOperations } from './events/operations.ts';
 import { faultOperations } from './faults/operations.ts';
@@ -24,6 +25,7 @@ export const OPERATIONS = {
   ...resetOperations,
   ...copyOperations,
   ...eventOperations,
+  ...clientOperations,
 } as OperationTable<OperationName>;
 
 export async function runOperation<Name extends OperationName>(

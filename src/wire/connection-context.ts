@@ -32,6 +32,8 @@ export interface ConnectionContext {
   /** The local address and port that the client connected to. */
   readonly localHost: string;
   readonly localPort: number;
+  /** The client ID of the latest request. It is undefined before the first request, and on an HTTP connection. */
+  clientId?: string | null | undefined;
   /** Set by ApiVersions v3+ (KIP-511). */
   clientSoftwareName: string;
   clientSoftwareVersion: string;

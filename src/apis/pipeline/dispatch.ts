@@ -164,6 +164,7 @@ export function createDispatch(
     let context: RequestContext;
     try {
       const header = decodeFrom(requestHeader, apiVersion >= api.flexibleFrom ? 2 : 1, reader);
+      connection.clientId = header.clientId;
       context = {
         apiVersion,
         clientId: header.clientId,

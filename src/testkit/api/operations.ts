@@ -9,6 +9,7 @@ import type {
   TailOptions,
   TopicStatistics,
 } from './browse.ts';
+import type { ClientList } from './clients.ts';
 import type { EventOptions, EventPage } from './events.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
@@ -55,6 +56,7 @@ export interface Operations {
   deleteSnapshot: { input: { id: string }; output: null };
   reset: { input: ResetOptions & { snapshot?: string }; output: null };
 
+  listClients: { input: NoInput; output: ClientList };
   /** With `waitMs`, the call waits that long for an event if there is none after the cursor. */
   events: { input: EventOptions & { after?: string }; output: EventPage };
 }

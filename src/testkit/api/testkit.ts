@@ -1,3 +1,4 @@
+import type { ConnectedClient } from './clients.ts';
 import { TestkitError } from './errors.ts';
 import type { EventOptions, KafkaEvent } from './events.ts';
 import type { Fault, FaultRule, FaultStatus } from './faults.ts';
@@ -134,6 +135,11 @@ export abstract class Testkit {
       ...optional(options),
       ...(snapshot === undefined ? {} : { snapshot: idOf(snapshot) }),
     });
+  }
+
+  /** Returns the Kafka clients that are connected to any broker. Of more than 1,000, it returns the most recently active. */
+  async clients(): Promise<ConnectedClient[]> {
+    return [...(await this.#call('listClients', {})).clients];
   }
 
   /** Returns the recent events that match the options, oldest first. */

@@ -30,5 +30,9 @@ export function isInterBrokerTraffic(schema: MessageSchema, request: unknown, co
     case apiVersionsRequest.apiKey:
       softwareName = (request as ValueOf<typeof apiVersionsRequest>).clientSoftwareName;
   }
-  return softwareName === 'ottla' && /^(replica|broker|testkit)-\d+$/.test(context.clientId ?? '');
+  return isOttlaBroker(softwareName, context.clientId);
+}
+
+export function isOttlaBroker(softwareName: string, clientId: string | null): boolean {
+  return softwareName === 'ottla' && /^(replica|broker|testkit)-\d+$/.test(clientId ?? '');
 }

@@ -124,6 +124,24 @@ export function responseSchemas(faultRule: v.GenericSchema) {
       nearestMiss: v.nullable(text),
     }),
     Snapshot: v.object({ id: text, topics: whole, records: whole, bytes: whole }),
+    ClientList: v.object({
+      clients: v.array(
+        v.object({
+          clientId: text,
+          softwareName: about(v.nullable(text), 'The client library, or null if the client does not report it.'),
+          softwareVersion: v.nullable(text),
+          principal: text,
+          address: text,
+          listener: text,
+          nodeIds: v.array(whole),
+          connections: whole,
+          connectedTime: time,
+          lastActiveTime: time,
+        }),
+      ),
+      truncated: about(v.boolean(), 'Whether only the 1,000 most recently active clients are listed.'),
+      unreachable: about(v.array(whole), 'The brokers whose connections are missing from the list.'),
+    }),
     Event,
     EventPage: v.object({
       events: v.array(Event),
@@ -148,6 +166,7 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     waitForFault: named.FaultStatus,
     snapshot: named.Snapshot,
     exportSnapshot: v.object({ format: text, version: whole, content: v.unknown() }),
+    listClients: named.ClientList,
     events: named.EventPage,
   };
   return { named, outputs };

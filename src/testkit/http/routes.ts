@@ -61,6 +61,7 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
   deleteSnapshot: { method: 'DELETE', path: '/snapshots/{id}', status: 204, summary: 'Delete a snapshot' },
   reset: { method: 'POST', path: '/reset', status: 204, summary: 'Return to a snapshot or to the state at startup' },
 
+  listClients: { method: 'GET', path: '/clients', summary: 'List the connected Kafka clients' },
   events: { method: 'GET', path: '/events', waits: true, summary: 'Read or follow the events' },
 };
 

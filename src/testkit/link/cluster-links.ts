@@ -15,6 +15,7 @@ import type { GroupCoordinatorService } from '../../coordinator/group/group-coor
 import type { TransactionCoordinatorService } from '../../coordinator/transaction/transaction-coordinator-service.ts';
 import type { LogDirectories } from '../../log/directory/log-directories.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import type { OpenConnection } from '../../net/socket-server.ts';
 import type { FetchSessionCache } from '../../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../../replication/hosted-partitions.ts';
 import type { Permissions } from '../../security/authorization/permissions.ts';
@@ -104,6 +105,8 @@ export interface TestkitNode {
   readonly stopped: AbortSignal;
   image(): MetadataImage;
   startup(): BrokerStartup;
+  /** Returns the open connections of the broker's listeners. */
+  connections(): readonly OpenConnection[];
   permissionsOf(caller: Caller): Permissions;
   /** Returns the versions of an API that the broker serves. */
   versionsOf(apiKey: number): VersionRange | undefined;

@@ -8,6 +8,7 @@ import { type Api, apiOf } from '../../apis/pipeline/dispatch.ts';
 import { NodeUnavailableError } from '../../wire/node-client.ts';
 import type { InputOf, ValueOf } from '../../wire/schema.ts';
 import { TestkitError } from '../api/errors.ts';
+import { clientNodeOperations } from '../clients/operations.ts';
 import { eventNodeOperations } from '../events/operations.ts';
 import { faultNodeOperations } from '../faults/operations.ts';
 import { resetNodeOperations } from '../reset/operations.ts';
@@ -23,6 +24,7 @@ const NODE_OPERATIONS: NodeOperations = [
   ...timeNodeOperations,
   ...resetNodeOperations,
   ...eventNodeOperations,
+  ...clientNodeOperations,
 ];
 
 export function linkApi(node: TestkitNode): Api {

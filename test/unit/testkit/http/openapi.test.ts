@@ -117,6 +117,7 @@ describe('the OpenAPI description', () => {
     await use('releaseFault', await use('addFault', {}, { api: 'Produce', hold: true }));
     await use('advance', {}, { duration: '1s' });
     await use('events');
+    await use('listClients');
     const snapshot = await use('snapshot');
     await use('reset', {}, { snapshot: snapshot.id });
     await use('exportSnapshot', snapshot);
