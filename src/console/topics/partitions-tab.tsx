@@ -1,0 +1,50 @@
+import type { JSX } from 'preact';
+import type { PartitionDetails } from '../../testkit/api/topics.ts';
+import { call } from '../shell/api.ts';
+import { usePoll } from '../shell/polling.ts';
+import { formatCount } from '../ui/format.ts';
+import { Badge, Loaded } from '../ui/layout.tsx';
+import { type Column, Table } from '../ui/table.tsx';
+
+const COLUMNS: readonly Column<PartitionDetails>[] = [
+  { title: 'Partition', cell: ({ partition }) => partition, sortBy: ({ partition }) => partition },
+  { title: 'Leader', cell: ({ leader }) => leader ?? '–', sortBy: ({ leader }) => leader ?? -1 },
+  { title: 'Replicas', cell: ({ replicas }) => replicas.join(', '), isMinor: true },
+  { title: 'ISR', cell: ({ isr }) => isr.join(', ') || '–' },
+  { title: 'Status', cell: statusOf, sortBy: ({ leader, isr }) => (leader === null ? -1 : isr.length) },
+  { ...countColumn('Start offset', ({ startOffset }) => startOffset), isMinor: true },
+  countColumn('End offset', ({ endOffset }) => endOffset),
+  {
+    ...countColumn('Records', ({ startOffset, endOffset }) =>
+      startOffset === null || endOffset === null ? null : endOffset - startOffset,
+    ),
+    isMinor: true,
+  },
+];
+
+export function PartitionsTab({ topic }: { topic: string }): JSX.Element {
+  const polled = usePoll((signal) => call('describeTopic', { topic }, signal), { key: topic });
+  return (
+    <Loaded polled={polled}>
+      {({ partitions }) => (
+        <>
+          <Table label="Partitions" columns={COLUMNS} rows={partitions} keyOf={({ partition }) => partition} />
+          <small class="muted">
+            The number of records is the difference between the offsets, so it includes transaction markers and records
+            that compaction has removed.
+          </small>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function countColumn(title: string, countOf: (row: PartitionDetails) => number | null): Column<PartitionDetails> {
+  return { title, isNumeric: true, cell: (row) => formatCount(countOf(row)), sortBy: (row) => countOf(row) ?? -1 };
+}
+
+function statusOf({ leader, replicas, isr }: PartitionDetails): JSX.Element {
+  if (leader === null) return <Badge tone="bad">Offline</Badge>;
+  if (isr.length < replicas.length) return <Badge tone="warn">Under-replicated</Badge>;
+  return <span class="muted">In sync</span>;
+}
