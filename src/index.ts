@@ -64,6 +64,7 @@ export { ClusterError, StartError, WantedTopicError } from './node/public-errors
 export type { Operation as AclOperation, ResourceType as AclResourceType } from './security/authorization/acl-types.ts';
 export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/authorization-request.ts';
 export type { ConnectedClient } from './testkit/api/clients.ts';
+export type * from './testkit/api/configs.ts';
 export { TestkitError } from './testkit/api/errors.ts';
 export type { EventFilter, EventKind, EventOptions, KafkaEvent } from './testkit/api/events.ts';
 export type { Fault, FaultRule, FaultStatus } from './testkit/api/faults.ts';

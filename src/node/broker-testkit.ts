@@ -39,6 +39,7 @@ export class BrokerTestkit implements TestkitNode {
   readonly ages: TestkitNode['ages'];
   readonly timeBudget: TestkitNode['timeBudget'];
   readonly controller: TestkitNode['controller'];
+  readonly quorum: TestkitNode['quorum'];
   readonly logDirectories: TestkitNode['logDirectories'];
   readonly partitions: TestkitNode['partitions'];
   readonly groups: TestkitNode['groups'];
@@ -76,6 +77,7 @@ export class BrokerTestkit implements TestkitNode {
     this.ages = options.ages;
     this.timeBudget = options.timeBudget;
     this.controller = options.controller;
+    this.quorum = options.quorum;
     this.logDirectories = options.logDirectories;
     this.partitions = parts.partitions;
     this.groups = parts.coordinators.groups;

@@ -7,6 +7,8 @@ import type { OperationName, Output } from './api/operations.ts';
 import { browseOperations } from './browse/operations.ts';
 import { checkedInput } from './checked-input.ts';
 import { clientOperations } from './clients/operations.ts';
+import { clusterOperations } from './cluster/operations.ts';
+import { configOperations } from './configs/operations.ts';
 import { copyOperations } from './copy/operations.ts';
 import { eventOperations } from './events/operations.ts';
 import { faultOperations } from './faults/operations.ts';
@@ -20,6 +22,8 @@ export const OPERATIONS = {
   ...recordOperations,
   ...browseOperations,
   ...adminOperations,
+  ...clusterOperations,
+  ...configOperations,
   ...faultOperations,
   ...timeOperations,
   ...resetOperations,

@@ -10,6 +10,8 @@ import type {
   TopicStatistics,
 } from './browse.ts';
 import type { ClientList } from './clients.ts';
+import type { ClusterStatus, FaultChoices, PartitionState } from './cluster.ts';
+import type { ConfigChanges, ConfigEntry } from './configs.ts';
 import type { EventOptions, EventPage } from './events.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
@@ -40,6 +42,14 @@ export interface Operations {
   deleteGroup: { input: { group: string }; output: null };
   wait: { input: WaitCondition; output: null };
 
+  describeCluster: { input: NoInput; output: ClusterStatus };
+  listPartitions: { input: NoInput; output: PartitionState[] };
+  topicConfigs: { input: { topic: string }; output: ConfigEntry[] };
+  setTopicConfigs: { input: { topic: string; configs: ConfigChanges }; output: null };
+  brokerConfigs: { input: { broker: number | string }; output: ConfigEntry[] };
+  setBrokerConfigs: { input: { broker: number | string; configs: ConfigChanges }; output: null };
+
+  faultChoices: { input: NoInput; output: FaultChoices };
   addFault: { input: FaultRule; output: FaultStatus };
   listFaults: { input: NoInput; output: FaultStatus[] };
   describeFault: { input: { id: string }; output: FaultStatus };

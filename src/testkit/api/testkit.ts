@@ -1,4 +1,5 @@
 import type { ConnectedClient } from './clients.ts';
+import type { ConfigChanges, ConfigEntry } from './configs.ts';
 import { TestkitError } from './errors.ts';
 import type { EventOptions, KafkaEvent } from './events.ts';
 import type { Fault, FaultRule, FaultStatus } from './faults.ts';
@@ -51,6 +52,26 @@ export abstract class Testkit {
 
   async deleteTopic(name: string): Promise<void> {
     await this.#call('deleteTopic', { topic: name });
+  }
+
+  /** Returns all settings of a topic, including the inherited ones. */
+  async topicConfigs(topic: string): Promise<ConfigEntry[]> {
+    return this.#call('topicConfigs', { topic });
+  }
+
+  /** Changes settings of a topic, and resolves when the running brokers have them. `null` removes a setting. */
+  async setTopicConfigs(topic: string, configs: ConfigChanges): Promise<void> {
+    await this.#call('setTopicConfigs', { topic, configs });
+  }
+
+  /** Returns all settings of a broker, or for `'all'` only the dynamic settings that all brokers share. */
+  async brokerConfigs(broker: number | 'all'): Promise<ConfigEntry[]> {
+    return this.#call('brokerConfigs', { broker });
+  }
+
+  /** Changes dynamic settings of one broker or of all brokers. `null` removes a setting. */
+  async setBrokerConfigs(broker: number | 'all', configs: ConfigChanges): Promise<void> {
+    await this.#call('setBrokerConfigs', { broker, configs });
   }
 
   async groups(): Promise<GroupSummary[]> {

@@ -64,17 +64,22 @@ function apiProblem(rule: FaultRule, { home }: ClusterLinks): string | null {
     const names = apis.map(({ name }) => name);
     return `The broker serves no API ${quoted(rule.api)}. ${nearest(rule.api, names)}`;
   }
-  if (api.name === 'WriteTxnMarkers') {
-    return 'WriteTxnMarkers is traffic between brokers, which faults do not affect. Use EndTxn.';
-  }
-  if (api.name === 'SaslHandshake' || api.name === 'SaslAuthenticate') {
-    return `${api.name} is part of the login, which faults do not affect. Use ApiVersions to disturb new connections.`;
-  }
+  const exemption = apiExemption(api.name);
+  if (exemption !== null) return exemption;
   const possible = subjectKeysOf(api.request);
   const impossible = SUBJECT_KEYS.find((key) => rule[key] !== undefined && !possible.includes(key));
   if (impossible === undefined) return null;
   const choices = [...possible, 'clientId'].join(', ');
   return `${api.name} requests name no ${impossible}, so the fault could never be hit. Match on ${choices} or nodeId.`;
+}
+
+/** Returns the reason why faults do not affect an API, or null if they do. */
+export function apiExemption(name: string): string | null {
+  if (name === 'WriteTxnMarkers') {
+    return 'WriteTxnMarkers is traffic between brokers, which faults do not affect. Use EndTxn.';
+  }
+  if (name !== 'SaslHandshake' && name !== 'SaslAuthenticate') return null;
+  return `${name} is part of the login, which faults do not affect. Use ApiVersions to disturb new connections.`;
 }
 
 function effectProblem({ error, disconnect, hold, delayMs }: FaultRule): string | null {

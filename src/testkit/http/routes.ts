@@ -43,6 +43,24 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
   },
   wait: { method: 'POST', path: '/wait', status: 204, waits: true, summary: 'Wait for a state of a group or topic' },
 
+  describeCluster: { method: 'GET', path: '/cluster', summary: 'Describe the brokers and controllers' },
+  listPartitions: { method: 'GET', path: '/partitions', summary: 'List the leaders and ISRs of all partitions' },
+  topicConfigs: { method: 'GET', path: '/topics/{topic}/configs', summary: "Read a topic's settings" },
+  setTopicConfigs: {
+    method: 'POST',
+    path: '/topics/{topic}/configs',
+    status: 204,
+    summary: "Change a topic's settings",
+  },
+  brokerConfigs: { method: 'GET', path: '/brokers/{broker}/configs', summary: "Read a broker's settings" },
+  setBrokerConfigs: {
+    method: 'POST',
+    path: '/brokers/{broker}/configs',
+    status: 204,
+    summary: 'Change the settings of one broker or of all brokers',
+  },
+
+  faultChoices: { method: 'GET', path: '/fault-choices', summary: 'List the APIs and errors that a fault can name' },
   listFaults: { method: 'GET', path: '/faults', summary: 'List the faults' },
   addFault: { method: 'POST', path: '/faults', status: 201, summary: 'Install a fault' },
   verifyFaults: { method: 'POST', path: '/faults/verify', status: 204, summary: 'Check that every fault was hit' },

@@ -2,6 +2,7 @@
 
 import type { ApiTable } from '../../apis/pipeline/dispatch.ts';
 import type { Interception } from '../../apis/pipeline/interception.ts';
+import type { QuorumReplica } from '../../apis/shared/quorum-replica.ts';
 import type { Ages } from '../../base/ages.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { EventLog } from '../../base/event-log.ts';
@@ -91,6 +92,7 @@ export interface TestkitNode {
   readonly ages: Ages;
   readonly timeBudget: TimeBudget;
   readonly controller: Controller;
+  readonly quorum: Pick<QuorumReplica, 'voters' | 'leaderId'>;
   readonly logDirectories: LogDirectories;
   readonly partitions: HostedPartitions;
   readonly groups: GroupCoordinatorService;

@@ -9,6 +9,7 @@ import { NodeUnavailableError } from '../../wire/node-client.ts';
 import type { InputOf, ValueOf } from '../../wire/schema.ts';
 import { TestkitError } from '../api/errors.ts';
 import { clientNodeOperations } from '../clients/operations.ts';
+import { clusterNodeOperations } from '../cluster/operations.ts';
 import { eventNodeOperations } from '../events/operations.ts';
 import { faultNodeOperations } from '../faults/operations.ts';
 import { resetNodeOperations } from '../reset/operations.ts';
@@ -20,6 +21,7 @@ import { jsonBytes, KAFKA_REQUEST, linkRequest, linkResponse, NO_FRAME } from '.
 type Response = InputOf<typeof linkResponse>;
 
 const NODE_OPERATIONS: NodeOperations = [
+  ...clusterNodeOperations,
   ...faultNodeOperations,
   ...timeNodeOperations,
   ...resetNodeOperations,

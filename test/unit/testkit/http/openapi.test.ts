@@ -94,6 +94,12 @@ describe('the OpenAPI description', () => {
     await use('readRecord', names, undefined, `?partition=${records[0].partition}&offset=0`);
     await use('topicStatistics');
 
+    await use('setTopicConfigs', names, { configs: { 'retention.ms': null, 'segment.ms': 1e9 } });
+    await use('setBrokerConfigs', { broker: 'all' }, { configs: { 'message.max.bytes': '2000000' } });
+    await use('brokerConfigs', { broker: '1' });
+    for (const name of ['describeCluster', 'listPartitions', 'topicConfigs', 'faultChoices'] as const)
+      await use(name, names);
+
     const fault = await use('addFault', {}, { api: 'JoinGroup', times: 'always' });
     const consumer = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING }).consumer({
       groupId: names.group,

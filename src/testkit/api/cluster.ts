@@ -1,0 +1,48 @@
+/** The traffic of clients since the broker started. Replication is not included. */
+export interface BrokerTraffic {
+  readonly recordsIn: number;
+  readonly bytesIn: number;
+  readonly bytesOut: number;
+}
+
+export interface BrokerStatus {
+  readonly nodeId: number;
+  /** The address on the caller's listener. Both parts are `null` if the broker does not have that listener. */
+  readonly host: string | null;
+  readonly port: number | null;
+  readonly rack: string | null;
+  /** An `unreachable` broker does not respond, but the controller has not fenced it. */
+  readonly state: 'running' | 'unreachable' | 'down';
+  /** `null` unless the broker is running and serves the HTTP API. */
+  readonly traffic: BrokerTraffic | null;
+}
+
+export interface ClusterStatus {
+  /** All registered brokers, in ascending order of ID. */
+  readonly brokers: readonly BrokerStatus[];
+  /** The voters of the metadata quorum. A node that is also in `brokers` has both roles. */
+  readonly controllers: readonly number[];
+  /** The leader of the metadata quorum, or `null` if there is none. */
+  readonly activeController: number | null;
+  /** `advance` works only in an ephemeral cluster. */
+  readonly ephemeral: boolean;
+  readonly resetEnabled: boolean;
+  /** Whether the caller has Alter on the cluster, which faults, `advance`, snapshots and `reset` need. */
+  readonly mayAlter: boolean;
+}
+
+export interface PartitionState {
+  readonly topic: string;
+  readonly partition: number;
+  readonly internal: boolean;
+  readonly leader: number | null;
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+}
+
+/** The names that a fault rule accepts. */
+export interface FaultChoices {
+  /** Each API comes with the matchers that its requests support, apart from `clientId` and `nodeId`. */
+  readonly apis: readonly { readonly name: string; readonly matchers: readonly string[] }[];
+  readonly errors: readonly string[];
+}
