@@ -22,6 +22,8 @@ export interface TableProps<Row> {
 }
 
 const ROWS_PER_STEP = 200;
+/** It sorts "orders-2" before "orders-10". */
+const naturalOrder = new Intl.Collator('en', { numeric: true });
 
 /** A table that shows a limited number of rows, and more on request. */
 export function Table<Row>({ label, columns, rows, keyOf }: TableProps<Row>): JSX.Element {
@@ -79,5 +81,6 @@ export function Table<Row>({ label, columns, rows, keyOf }: TableProps<Row>): JS
 }
 
 function compare(a: string | number, b: string | number): number {
+  if (typeof a === 'string' && typeof b === 'string') return naturalOrder.compare(a, b);
   return a < b ? -1 : a > b ? 1 : 0;
 }
