@@ -43,6 +43,12 @@ export function bytesOf({ format, text, kept }: Draft, subject: string): Uint8Ar
   return bytes;
 }
 
+export function holds({ format, text, kept }: Draft, bytes: Uint8Array | null): boolean {
+  if (format === 'Null' || bytes === null) return format === 'Null' && bytes === null;
+  const held = kept ?? (format === 'Hex' ? fromHex(text) : new TextEncoder().encode(text));
+  return held?.length === bytes.length && held.every((byte, index) => byte === bytes[index]);
+}
+
 /** Shows the same bytes in another format, or throws if it cannot hold them. */
 export function converted(draft: Draft, format: Format, subject: string): Draft {
   if (format === 'Null') return NULL;

@@ -14,6 +14,7 @@ import {
   EMPTY,
   type Format,
   type HeaderDraft,
+  holds,
   NULL,
   withEdit,
   withLineFeeds,
@@ -55,7 +56,7 @@ export function ProduceDialog({ topic, partitionCount, initial, onClose }: Produ
     toast(`Produced to partition ${position.partition} at offset ${position.offset}.`);
   };
   const isBrokenJson = value.format === 'Text' && /^\s*[[{]/.test(value.text) && !isJson(value.text);
-  const isKeyEdited = initial !== undefined && partition !== null && partitionCount > 1 && hasChanged(key, initial.key);
+  const isKeyEdited = initial !== undefined && partition !== null && partitionCount > 1 && !holds(key, initial.key);
   return (
     <Dialog
       title={`${initial ? 'Resend' : 'Produce'} to ${topic}`}
@@ -107,13 +108,6 @@ export function ProduceDialog({ topic, partitionCount, initial, onClose }: Produ
         </select>
       </Field>
     </Dialog>
-  );
-}
-
-function hasChanged(draft: Draft, bytes: Uint8Array | null): boolean {
-  const stored = draftOf(bytes);
-  return (
-    draft.text !== stored.text && (draft.format === stored.format || [draft.format, stored.format].includes('Null'))
   );
 }
 

@@ -50,7 +50,10 @@ export function requirementsOf(client: Client, target: Target): string {
   }
   const sentences: Lines = [
     mechanism && 'Set KAFKA_USER and KAFKA_PASSWORD to your login.',
-    mechanism && client !== 'curl' && saslMechanisms.length > 1 && `Use a mechanism that your user has: ${saslMechanisms.join(', ')}.`,
+    mechanism &&
+      client !== 'curl' &&
+      saslMechanisms.length > 1 &&
+      `Use a mechanism that your user has: ${saslMechanisms.join(', ')}.`,
     hasTls && "ca.pem is the certificate of the broker's CA; with --tls, it is ottla-ca.pem in the data directory.",
     hasCertificate && 'client.pem holds your private key (PKCS #8) and your certificate.',
   ];
@@ -68,7 +71,11 @@ function command(parts: Lines): Lines {
 
 function ottla({ address, topic, securityProtocol }: Connection): Lines {
   const flags = `--bootstrap ${word(address)}${securityProtocol === 'PLAINTEXT' ? '' : ' --command-config client.properties'}`;
-  return [topic.startsWith('-') ? `npx ottla produce ${flags} -- ${topic} hello` : `npx ottla produce ${topic} hello ${flags}`];
+  return [
+    topic.startsWith('-')
+      ? `npx ottla produce ${flags} -- ${topic} hello`
+      : `npx ottla produce ${topic} hello ${flags}`,
+  ];
 }
 
 function curl({ address, topic, hasTls, hasCertificate, mechanism }: Connection): Lines {
@@ -142,7 +149,10 @@ function python(connection: Connection): Lines {
 
 function java({ address, topic, securityProtocol, hasTls, hasCertificate, mechanism }: Connection): Lines {
   const put = (name: string, value: string): string => `    config.put("${name}", "${value}");`;
-  const pem = (store: string, file: string): Lines => [put(`ssl.${store}.type`, 'PEM'), put(`ssl.${store}.location`, file)];
+  const pem = (store: string, file: string): Lines => [
+    put(`ssl.${store}.type`, 'PEM'),
+    put(`ssl.${store}.location`, file),
+  ];
   const module = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule';
   return [
     '// Hello.java needs org.apache.kafka:kafka-clients.',
@@ -187,13 +197,15 @@ function go({ address, topic, hasTls, hasCertificate, mechanism }: Connection): 
     ')',
     '',
     'func main() {',
-    hasTls && '\tca, err := os.ReadFile("ca.pem")\n\tcheck(err)\n\troots := x509.NewCertPool()\n\troots.AppendCertsFromPEM(ca)',
+    hasTls &&
+      '\tca, err := os.ReadFile("ca.pem")\n\tcheck(err)\n\troots := x509.NewCertPool()\n\troots.AppendCertsFromPEM(ca)',
     hasCertificate && '\tidentity, err := tls.LoadX509KeyPair("client.pem", "client.pem")\n\tcheck(err)',
     '\tclient, err := kgo.NewClient(',
     `\t\tkgo.SeedBrokers("${address}"),`,
     '\t\tkgo.AllowAutoTopicCreation(),',
     hasTls && `\t\tkgo.DialTLSConfig(&tls.Config{RootCAs: roots${identity}}),`,
-    mechanism && `\t\tkgo.SASL(${sasl}.Auth{User: os.Getenv("KAFKA_USER"), Pass: os.Getenv("KAFKA_PASSWORD")}.${method}()),`,
+    mechanism &&
+      `\t\tkgo.SASL(${sasl}.Auth{User: os.Getenv("KAFKA_USER"), Pass: os.Getenv("KAFKA_PASSWORD")}.${method}()),`,
     '\t)',
     '\tcheck(err)',
     '\tdefer client.Close()',

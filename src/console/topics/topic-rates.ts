@@ -13,7 +13,9 @@ export class TopicRates {
   #samples: { readonly timeMs: number; readonly sums: ReadonlyMap<string, number | null> }[] = [];
 
   add(topics: readonly TopicStatistics[], timeMs: number): TopicRow[] {
-    const earlier = this.#samples.filter((sample, index, all) => sample.timeMs >= timeMs - WINDOW_MS || index === all.length - 1);
+    const earlier = this.#samples.filter(
+      (sample, index, all) => sample.timeMs >= timeMs - WINDOW_MS || index === all.length - 1,
+    );
     this.#samples = [...earlier, { timeMs, sums: new Map(topics.map(({ id, endOffsetSum }) => [id, endOffsetSum])) }];
     return topics.map((topic) => {
       const { id, endOffsetSum } = topic;

@@ -18,7 +18,10 @@ const COLUMNS: readonly Column<TopicRow>[] = [
   { ...numberColumn('Partitions', 'partitionCount', (row) => formatCount(row.partitionCount)), isMinor: true },
   { ...numberColumn('Replicas', 'replicas', (row) => formatCount(row.replicas)), isMinor: true },
   numberColumn('Records', 'records', (row) => `${atLeast(row)}${formatCount(row.records)}`),
-  { ...numberColumn('Size', 'bytes', (row) => `${row.bytes === null ? '' : atLeast(row)}${formatBytes(row.bytes)}`), isMinor: true },
+  {
+    ...numberColumn('Size', 'bytes', (row) => `${row.bytes === null ? '' : atLeast(row)}${formatBytes(row.bytes)}`),
+    isMinor: true,
+  },
   numberColumn('Records/s', 'rate', ({ rate }) => <span class={rate ? '' : 'muted'}>{formatCompact(rate)}</span>),
   { title: '', cell: deleteButtonOf, isMinor: true },
 ];
@@ -26,10 +29,16 @@ const COLUMNS: readonly Column<TopicRow>[] = [
 export function TopicsView(): JSX.Element {
   const [rates] = useState(() => new TopicRates());
   const [isCreating, setCreating] = useState(false);
-  const polled = usePoll(async (signal) => rates.add(await call('topicStatistics', { internal: true }, signal), performance.now()));
+  const polled = usePoll(async (signal) =>
+    rates.add(await call('topicStatistics', { internal: true }, signal), performance.now()),
+  );
   const own = polled.data?.filter(({ internal }) => !internal) ?? [];
   const total = (field: 'partitionCount' | 'records'): number => own.reduce((sum, row) => sum + row[field], 0);
-  const summary = [plural(own.length, 'topic'), plural(total('partitionCount'), 'partition'), plural(total('records'), 'record')];
+  const summary = [
+    plural(own.length, 'topic'),
+    plural(total('partitionCount'), 'partition'),
+    plural(total('records'), 'record'),
+  ];
   return (
     <Page
       title="Topics"

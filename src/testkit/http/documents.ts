@@ -5,7 +5,7 @@ import { openApiDocument } from './openapi.ts';
 import type { Document } from './responses.ts';
 import { API_ROOT, type ApiIndex } from './routes.ts';
 
-export interface Visit extends Pick<ApiIndex, 'clusterId' | 'nodeId' | 'incarnation' | 'principal'> {
+export interface Visit extends Omit<ApiIndex, 'name' | 'version' | 'openapi'> {
   readonly acceptsHtml: boolean;
 }
 

@@ -109,6 +109,10 @@ export class RequestHandler {
         nodeId: this.#node.nodeId,
         incarnation: this.#incarnation,
         principal: caller.principal,
+        securityProtocol: peer.securityProtocol,
+        saslMechanisms: peer.securityProtocol.startsWith('SASL_')
+          ? [...this.#options.sasl(peer.listenerName)!.mechanisms().keys()]
+          : [],
         acceptsHtml: request.headers.accept?.includes('text/html') === true,
       });
       return send(response, 200, body, headers);

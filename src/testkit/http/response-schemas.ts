@@ -63,6 +63,8 @@ export function responseSchemas(faultRule: v.GenericSchema) {
       nodeId: whole,
       incarnation: text,
       principal: text,
+      securityProtocol: text,
+      saslMechanisms: v.array(text),
       openapi: text,
     }),
     RecordPosition: v.object(position),

@@ -106,6 +106,10 @@ export interface ApiIndex {
   readonly incarnation: string;
   /** The principal that the authorizer checks for this client. */
   readonly principal: string;
+  /** The security protocol of the listener that served the request, such as SASL_SSL. */
+  readonly securityProtocol: string;
+  /** The SASL mechanisms that this listener enables. */
+  readonly saslMechanisms: readonly string[];
   /** The path of the OpenAPI description. */
   readonly openapi: string;
 }

@@ -43,6 +43,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's frame", br
     const second = await Broker.start({ port, ephemeral: true, topics: [{ name: 'after-restart' }] });
     onTestFinished(() => second.stop());
     await page.getByText('The broker restarted').waitFor();
+    await expectTexts(page.getByRole('table', { name: 'Topics' }).getByRole('link')).toEqual(['after-restart']);
     await page.close();
   });
 });
