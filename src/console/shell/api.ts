@@ -1,5 +1,6 @@
 /** Calls the broker's HTTP API. */
 import type { Input, OperationName, Output } from '../../testkit/api/operations.ts';
+import { encodeSegment } from '../../testkit/http/path-segments.ts';
 import { API_ROOT, fieldOf, ROUTES } from '../../testkit/http/routes.ts';
 import { Store } from './store.ts';
 
@@ -60,10 +61,12 @@ export async function call<Name extends Exclude<OperationName, 'produce' | 'reco
     if (field === null) return segment;
     const value = String(fields.get(field));
     fields.delete(field);
-    return encodeURIComponent(value);
+    return encodeSegment(value);
   });
   const path = segments.join('/');
-  const query = new URLSearchParams([...fields].map(([field, value]) => [field, String(value)]));
+  const query = new URLSearchParams(
+    [...fields].flatMap(([field, value]) => [value].flat().map((item) => [field, String(item)])),
+  );
   const text = await (method === 'POST'
     ? request(path, { method, signal, body: JSON.stringify(Object.fromEntries(fields)) })
     : request(query.size === 0 ? path : `${path}?${query}`, { method, signal }));

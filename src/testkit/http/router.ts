@@ -2,6 +2,7 @@
 import { nearestName } from '../../base/closest-name.ts';
 import type { OperationName } from '../api/operations.ts';
 import { quoted } from '../checked-input.ts';
+import { decodeSegment } from './path-segments.ts';
 import { HttpError } from './responses.ts';
 import { API_ROOT, allRoutes, fieldOf, type Route } from './routes.ts';
 
@@ -46,7 +47,7 @@ function fieldsOf(pattern: readonly string[], segments: readonly string[]): Reco
     const field = fieldOf(pattern[index]!);
     if (field === null) continue;
     try {
-      fields[field] = decodeURIComponent(segment);
+      fields[field] = decodeSegment(segment);
     } catch {
       const message = `${quoted(segment)} in the path is not valid percent-encoded UTF-8. Write "%" as "%25".`;
       throw new HttpError(400, 'OTTLA_INVALID_ARGUMENT', message);

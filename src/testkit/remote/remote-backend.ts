@@ -1,6 +1,7 @@
 /** Runs operations in another process, through the routes of the HTTP API. */
 import type { Backend, Input, OperationName, Output } from '../api/operations.ts';
 import { checkedInput } from '../checked-input.ts';
+import { encodeSegment } from '../http/path-segments.ts';
 import { bodyOfRecords, recordsOfResponse } from '../http/record-bodies.ts';
 import { API_ROOT, fieldOf, pathFields, ROUTES } from '../http/routes.ts';
 import { OPERATIONS } from '../operations.ts';
@@ -24,7 +25,7 @@ function callOf<Name extends OperationName>(name: Name, input: Input<Name>): Api
   const segments = route.path.split('/').map((segment) => {
     const field = fieldOf(segment);
     // The round trip replaces lone surrogates, as the Kafka protocol does. encodeURIComponent would throw.
-    return field === null ? segment : encodeURIComponent(Buffer.from(String(fields[field])).toString());
+    return field === null ? segment : encodeSegment(Buffer.from(String(fields[field])).toString());
   });
   const inPath = pathFields(route);
   const others = Object.entries(fields).filter(([field, value]) => value !== undefined && !inPath.includes(field));
