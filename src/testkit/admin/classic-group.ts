@@ -2,28 +2,37 @@
 import { decodeAssignment, readSubscription } from '../../coordinator/group/consumer/embedded-protocol.ts';
 import { errorName } from '../../wire/errors.ts';
 import type { ConsumerProtocolSubscription } from '../../wire/schema/consumer-protocol-subscription.ts';
-import { describeGroupsRequest, describeGroupsResponse } from '../../wire/schema/describe-groups.ts';
+import {
+  type DescribeGroupsResponse,
+  describeGroupsRequest,
+  describeGroupsResponse,
+} from '../../wire/schema/describe-groups.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import { quoted } from '../checked-input.ts';
 import { assertSuccess } from '../client/request-errors.ts';
-import { type GroupAddress, type Membership, sortedAssignment } from './group-type.ts';
+import { type GroupAddress, type GroupBatch, type Membership, sortedAssignment } from './group-type.ts';
 import { partitionName } from './phrases.ts';
 
 const VERSION_BYTES = 2;
+const EXCHANGE = { request: describeGroupsRequest, response: describeGroupsResponse };
 
 export async function describeClassicGroup({ client, id, coordinator }: GroupAddress): Promise<Membership | null> {
-  const { body } = await client.send(
-    coordinator,
-    { request: describeGroupsRequest, response: describeGroupsResponse },
-    { body: { groups: [id] } },
-  );
+  const { body } = await client.send(coordinator, EXCHANGE, { body: { groups: [id] } });
   const group = body.groups[0]!;
   if (errorName(group.errorCode) === 'GROUP_ID_NOT_FOUND') return null;
   assertSuccess(`describe group ${quoted(id)}`, group);
   // Before version 6, this state is the only sign of an unknown group.
-  if (group.groupState === 'Dead') return null;
+  return group.groupState === 'Dead' ? null : membershipOf(group);
+}
 
-  const { protocolType, groupState: state } = group;
+/** Leaves out the groups that cannot be described. */
+export async function describeClassicGroups({ client, ids, coordinator }: GroupBatch): Promise<Membership[]> {
+  const { body } = await client.send(coordinator, EXCHANGE, { body: { groups: ids } });
+  return body.groups.filter(({ errorCode, groupState }) => errorCode === 0 && groupState !== 'Dead').map(membershipOf);
+}
+
+function membershipOf(group: DescribeGroupsResponse['groups'][number]): Membership {
+  const { groupId: id, protocolType, groupState: state } = group;
   // Other protocols have formats of their own. During a rebalance, the members' data is absent or out of date.
   const isReadable = protocolType === 'consumer' && state === 'Stable';
   const members = group.members.map((member) => {

@@ -2,6 +2,7 @@
 import { compileExpression, ExpressionError } from '../../base/re2.ts';
 import { errorName } from '../../wire/errors.ts';
 import {
+  type ConsumerGroupDescribeResponse,
   consumerGroupDescribeRequest,
   consumerGroupDescribeResponse,
 } from '../../wire/schema/consumer-group-describe.ts';
@@ -9,11 +10,14 @@ import { TestkitError } from '../api/errors.ts';
 import { quoted } from '../checked-input.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
 import { assertSuccess } from '../client/request-errors.ts';
-import { type GroupAddress, type Membership, sortedAssignment } from './group-type.ts';
+import { type GroupAddress, type GroupBatch, type Membership, sortedAssignment } from './group-type.ts';
+
+const EXCHANGE = { request: consumerGroupDescribeRequest, response: consumerGroupDescribeResponse };
 
 export async function describeConsumerGroup({ client, id, coordinator }: GroupAddress): Promise<Membership | null> {
-  const exchange = { request: consumerGroupDescribeRequest, response: consumerGroupDescribeResponse };
-  const response = await client.send(coordinator, exchange, { body: { groupIds: [id] } }).catch((error: unknown) => {
+  // Only a classic group can have an empty ID, and this request rejects it.
+  if (id === '') return null;
+  const response = await client.send(coordinator, EXCHANGE, { body: { groupIds: [id] } }).catch((error: unknown) => {
     if (error instanceof TestkitError && error.kafkaError === 'UNSUPPORTED_VERSION') return null;
     throw error;
   });
@@ -24,8 +28,18 @@ export async function describeConsumerGroup({ client, id, coordinator }: GroupAd
   assertSuccess(`describe group ${quoted(id)}`, group);
 
   const patterns = new Set(group.members.flatMap(({ subscribedTopicRegex }) => subscribedTopicRegex || []));
+  return membershipOf(group, await topicsMatching(client, [...patterns]));
+}
+
+/** Leaves out the groups that cannot be described. The topics that match a pattern are known from the assignments only. */
+export async function describeConsumerGroups({ client, ids, coordinator }: GroupBatch): Promise<Membership[]> {
+  const { body } = await client.send(coordinator, EXCHANGE, { body: { groupIds: ids } });
+  return body.groups.filter(({ errorCode }) => errorCode === 0).map((group) => membershipOf(group, []));
+}
+
+function membershipOf(group: ConsumerGroupDescribeResponse['groups'][number], matchingTopics: string[]): Membership {
   return {
-    id,
+    id: group.groupId,
     type: 'consumer',
     protocolType: 'consumer',
     state: group.groupState,
@@ -41,7 +55,7 @@ export async function describeConsumerGroup({ client, id, coordinator }: GroupAd
     subscribedTopics: new Set([
       ...group.members.flatMap(({ subscribedTopicNames }) => subscribedTopicNames),
       ...group.members.flatMap(({ assignment }) => assignment.topicPartitions.map(({ topicName }) => topicName)),
-      ...(await topicsMatching(client, [...patterns])),
+      ...matchingTopics,
     ]),
     // The broker's assignors assign every partition. A group still counts as stable until a heartbeat makes the
     // coordinator notice a new topic, a new partition or the matches of a pattern.

@@ -18,6 +18,11 @@ export interface GroupAddress {
   readonly coordinator: number;
 }
 
+/** Several groups of one coordinator. */
+export interface GroupBatch extends Omit<GroupAddress, 'id'> {
+  readonly ids: string[];
+}
+
 /** Describes a group, or resolves with null if there is no group of this type with the ID. */
 export type GroupType = (group: GroupAddress) => Promise<Membership | null>;
 

@@ -4,9 +4,19 @@ import type { GroupSummary } from '../api/groups.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
 import { assertSuccess } from '../client/request-errors.ts';
 
+interface ListedGroup {
+  readonly summary: GroupSummary;
+  readonly coordinator: number;
+}
+
 export async function listGroups(client: ClusterClient): Promise<GroupSummary[]> {
+  const listed = await listGroupsWithCoordinators(client);
+  return listed.map(({ summary }) => summary).sort((a, b) => (a.id < b.id ? -1 : 1));
+}
+
+export async function listGroupsWithCoordinators(client: ClusterClient): Promise<ListedGroup[]> {
   // While a coordinator moves, two brokers may list the same group.
-  const groups = new Map<string, GroupSummary>();
+  const groups = new Map<string, ListedGroup>();
   const { brokers } = await client.metadata([]);
   const requests = brokers.map(async ({ nodeId }) => {
     const exchange = { request: listGroupsRequest, response: listGroupsResponse };
@@ -14,9 +24,10 @@ export async function listGroups(client: ClusterClient): Promise<GroupSummary[]>
     assertSuccess(`list the groups of broker ${nodeId}`, body);
     for (const { groupId: id, groupType, groupState, protocolType } of body.groups) {
       // The response has no type before version 5, and no state before version 4.
-      groups.set(id, { id, type: groupType.toLowerCase() || 'classic', protocolType, state: groupState || 'Unknown' });
+      const summary = { id, type: groupType.toLowerCase() || 'classic', protocolType, state: groupState || 'Unknown' };
+      groups.set(id, { summary, coordinator: nodeId });
     }
   });
   await Promise.all(requests);
-  return [...groups.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+  return [...groups.values()];
 }

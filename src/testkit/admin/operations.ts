@@ -5,6 +5,7 @@ import { timeoutField } from '../client/waiting.ts';
 import type { OperationTable } from '../operation.ts';
 import type { ClientSession } from '../session.ts';
 import { waitFor } from './conditions.ts';
+import { groupOverviews } from './group-overviews.ts';
 import { deleteGroup, describeGroup } from './groups.ts';
 import { listGroups } from './list-groups.ts';
 import { seekGroup } from './seek.ts';
@@ -16,6 +17,7 @@ type AdminOperationName =
   | 'createTopic'
   | 'deleteTopic'
   | 'listGroups'
+  | 'groupOverviews'
   | 'describeGroup'
   | 'seekGroup'
   | 'deleteGroup'
@@ -28,7 +30,8 @@ const INT32_MAX = 0x7fff_ffff;
 const text = () => v.pipe(v.string('must be a string'), v.maxBytes(INT16_MAX, `must have at most ${INT16_MAX} bytes`));
 const name = (description: string) => v.pipe(text(), v.nonEmpty('must be a name'), v.description(description));
 const topicName = () => name('The name of the topic.');
-const groupId = () => name('The ID of the group.');
+/** Kafka accepts offsets for an empty group ID, so such a group can exist. */
+const groupId = () => v.pipe(text(), v.description('The ID of the group.'));
 const flag = () => v.boolean('must be true or false');
 const optional = (schema: v.GenericSchema, description: string) =>
   v.optional(v.pipe(schema, v.description(description)));
@@ -71,6 +74,11 @@ export const adminOperations: OperationTable<AdminOperationName, ClientSession> 
     input: () => v.strictObject({}),
     clusterAccess: null,
     run: ({ client }) => client.retrying(() => listGroups(client)),
+  },
+  groupOverviews: {
+    input: () => v.strictObject({}),
+    clusterAccess: null,
+    run: groupOverviews,
   },
   describeGroup: {
     input: () => v.strictObject({ group: groupId() }),

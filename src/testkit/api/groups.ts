@@ -8,6 +8,18 @@ export interface GroupSummary {
   readonly state: string;
 }
 
+export interface GroupOverview extends GroupSummary {
+  /** `null` if the group could not be described. */
+  readonly memberCount: number | null;
+  /** The topics that the group subscribes to or has committed an offset for. */
+  readonly topics: readonly string[];
+  /**
+   * The sum of the known lags, or `null` if there are none. Unlike the lag of `GroupDetails`, it may count transaction
+   * markers and aborted records that precede the next record.
+   */
+  readonly lag: number | null;
+}
+
 export interface GroupMember {
   readonly memberId: string;
   readonly instanceId: string | null;

@@ -14,7 +14,14 @@ import type { ClusterStatus, FaultChoices, PartitionState } from './cluster.ts';
 import type { ConfigChanges, ConfigEntry } from './configs.ts';
 import type { EventOptions, EventPage } from './events.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
-import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
+import type {
+  GroupDetails,
+  GroupOverview,
+  GroupPartition,
+  GroupSummary,
+  SeekOptions,
+  WaitCondition,
+} from './groups.ts';
 import type { NewRecord, RecordData, RecordPosition, RecordsOptions } from './records.ts';
 import type { ExportedSnapshot, ResetOptions, Snapshot } from './snapshots.ts';
 import type { TopicDetails, TopicOptions, TopicSummary } from './topics.ts';
@@ -37,6 +44,7 @@ export interface Operations {
   deleteTopic: { input: { topic: string }; output: null };
 
   listGroups: { input: NoInput; output: GroupSummary[] };
+  groupOverviews: { input: NoInput; output: GroupOverview[] };
   describeGroup: { input: { group: string }; output: GroupDetails };
   seekGroup: { input: SeekOptions & { group: string }; output: GroupPartition[] };
   deleteGroup: { input: { group: string }; output: null };

@@ -100,6 +100,12 @@ export function responseSchemas(faultRule: v.GenericSchema) {
       configs: v.record(text, text),
     }),
     GroupSummary: v.object(group),
+    GroupOverview: v.object({
+      ...group,
+      memberCount: about(v.nullable(whole), 'Null if the group could not be described.'),
+      topics: v.array(text),
+      lag: about(v.nullable(whole), 'The sum of the known lags, or null if there are none.'),
+    }),
     GroupPartition,
     GroupDetails: v.object({
       ...group,
@@ -205,6 +211,7 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     produce: v.array(named.RecordPosition),
     ...browseResponseSchemas(),
     listGroups: v.array(named.GroupSummary),
+    groupOverviews: v.array(named.GroupOverview),
     describeGroup: named.GroupDetails,
     seekGroup: v.array(GroupPartition),
     describeCluster: named.ClusterStatus,

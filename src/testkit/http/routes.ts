@@ -32,6 +32,7 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
   topicStatistics: { method: 'GET', path: '/topic-statistics', summary: 'List the topics with their sizes' },
 
   listGroups: { method: 'GET', path: '/groups', summary: 'List the groups' },
+  groupOverviews: { method: 'GET', path: '/group-overviews', summary: 'List the groups with their topics and lag' },
   describeGroup: { method: 'GET', path: '/groups/{group}', summary: 'Describe a group, with its members and lag' },
   deleteGroup: { method: 'DELETE', path: '/groups/{group}', status: 204, summary: 'Delete a group' },
   seekGroup: { method: 'POST', path: '/groups/{group}/seek', summary: "Change a group's committed offsets" },

@@ -110,6 +110,7 @@ describe('the OpenAPI description', () => {
     await consumer.run({ eachMessage: async () => undefined });
     await use('wait', {}, { group: names.group, members: 1, timeoutMs });
     await use('listGroups');
+    await use('groupOverviews');
     const { members } = await use('describeGroup', names);
     await use('expireMember', { ...names, memberId: members[0].memberId });
     await consumer.disconnect();

@@ -1,0 +1,180 @@
+/**
+ * Lists all groups with their members, topics and lag. It describes many groups per request, and reads the offsets of each
+ * partition once, however many groups consume it.
+ */
+import { clampLong } from '../../base/long.ts';
+import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
+import { offsetFetchRequest, offsetFetchResponse } from '../../wire/schema/offset-fetch.ts';
+import type { GroupOverview, GroupSummary } from '../api/groups.ts';
+import type { ClusterClient } from '../client/cluster-client.ts';
+import { timeSlices } from '../client/time-slices.ts';
+import type { ClientSession } from '../session.ts';
+import { describeClassicGroups } from './classic-group.ts';
+import { describeConsumerGroups } from './consumer-group.ts';
+import type { GroupBatch, Membership } from './group-type.ts';
+import { locate } from './lag.ts';
+import { listGroupsWithCoordinators } from './list-groups.ts';
+import { groupedBy, type LocatedPartition, type LogRange, logRanges } from './log-offsets.ts';
+import { type LogPosition, nextRecords } from './next-record.ts';
+import { partitionName } from './phrases.ts';
+
+const GROUPS_PER_REQUEST = 100;
+/** Version 8 adds several groups per request, and version 10 replaces topic names with IDs. */
+const OFFSET_FETCH_VERSIONS = { min: 8, max: 9 };
+/** Only a position this close to the end is checked for having nothing but markers and aborted records left. */
+const SCANNED_LAG_MAX = 100;
+const SCANNED_POSITIONS_PER_PARTITION = 3;
+
+/** A group of a type that is missing here is listed without its members. */
+const DESCRIBERS = new Map([
+  ['classic', describeClassicGroups],
+  ['consumer', describeConsumerGroups],
+]);
+
+interface DescribedGroup {
+  readonly summary: GroupSummary;
+  readonly membership: Membership | undefined;
+  /** The committed offsets by topic and partition. It is undefined if the coordinator did not return them. */
+  readonly offsets: ReadonlyMap<string, ReadonlyMap<number, number>> | undefined;
+}
+
+interface Log extends LocatedPartition {
+  readonly range: LogRange | undefined;
+  /** The offsets before the end at which some group continues. */
+  readonly positions: Set<number>;
+  /** A group at or after this offset has no record left to read. */
+  caughtUpOffset: number;
+}
+
+export function groupOverviews(session: ClientSession): Promise<GroupOverview[]> {
+  const { client } = session;
+  const budget = timeSlices(session);
+  return client.retrying(async () => {
+    const listed = await listGroupsWithCoordinators(client);
+    const groups: DescribedGroup[] = [];
+    // The offsets are read before the ends of the logs, so that the lag is never too low.
+    for (const [coordinator, ofBroker] of groupedBy(listed, (each) => each.coordinator)) {
+      for (let start = 0; start < ofBroker.length; start += GROUPS_PER_REQUEST) {
+        const summaries = ofBroker.slice(start, start + GROUPS_PER_REQUEST).map(({ summary }) => summary);
+        groups.push(...(await describeAll(client, coordinator, summaries)));
+        if (budget.isSpent()) await budget.nextIteration();
+      }
+    }
+    const logs = await logsOf(client, groups.flatMap(topicsOf));
+    const notePositions = (group: DescribedGroup): void => {
+      for (const { log, offset } of positionsOf(group, logs))
+        if (offset < log.caughtUpOffset) log.positions.add(offset);
+    };
+    await runTimeSliced(mapInSteps(groups, notePositions), budget);
+    await skipUnreadableTails(client, [...logs.values()].flat());
+    const overviews = await runTimeSliced(
+      mapInSteps(groups, (group) => overviewOf(group, logs)),
+      budget,
+    );
+    return overviews.sort((a, b) => (a.id < b.id ? -1 : 1));
+  });
+}
+
+async function describeAll(
+  client: ClusterClient,
+  coordinator: number,
+  summaries: readonly GroupSummary[],
+): Promise<DescribedGroup[]> {
+  const memberships = new Map<string, Membership>();
+  for (const [type, ofType] of groupedBy(summaries, (summary) => summary.type)) {
+    const described = await DESCRIBERS.get(type)?.({ client, coordinator, ids: ofType.map(({ id }) => id) });
+    for (const membership of described ?? []) memberships.set(membership.id, membership);
+  }
+  const offsets = await offsetsOf({ client, coordinator, ids: summaries.map(({ id }) => id) });
+  return summaries.map((summary) => ({
+    summary,
+    membership: memberships.get(summary.id),
+    offsets: offsets.get(summary.id),
+  }));
+}
+
+async function offsetsOf({ client, coordinator, ids }: GroupBatch): Promise<Map<string, DescribedGroup['offsets']>> {
+  const { body } = await client.send(
+    coordinator,
+    { request: offsetFetchRequest, response: offsetFetchResponse },
+    { versions: OFFSET_FETCH_VERSIONS, body: { groups: ids.map((groupId) => ({ groupId, topics: null })) } },
+  );
+  const offsets = new Map<string, DescribedGroup['offsets']>();
+  for (const { groupId, errorCode, topics } of body.groups) {
+    if (errorCode !== 0) continue;
+    const ofGroup = new Map<string, Map<number, number>>();
+    for (const { name, partitions } of topics) {
+      const committed = partitions.filter(({ committedOffset }) => committedOffset >= 0);
+      if (committed.length === 0) continue;
+      ofGroup.set(name, new Map(committed.map((each) => [each.partitionIndex, clampLong(each.committedOffset)])));
+    }
+    offsets.set(groupId, ofGroup);
+  }
+  return offsets;
+}
+
+function topicsOf({ membership, offsets }: DescribedGroup): string[] {
+  return [...new Set([...(membership?.subscribedTopics ?? []), ...(offsets?.keys() ?? [])])];
+}
+
+/** Returns the partitions of the topics that exist and that the caller may describe, by topic. */
+async function logsOf(client: ClusterClient, topics: readonly string[]): Promise<Map<string, Log[]>> {
+  const { located } = await locate(client, topics);
+  const ranges = await logRanges(client, located);
+  const logs = located.map((each): Log => {
+    const range = ranges.get(partitionName(each));
+    return { ...each, range, positions: new Set(), caughtUpOffset: range?.endOffset ?? 0 };
+  });
+  return groupedBy(logs, ({ topic }) => topic);
+}
+
+/** Returns where the group continues in each of its partitions that has a leader. */
+function positionsOf(group: DescribedGroup, logs: ReadonlyMap<string, Log[]>): { log: Log; offset: number }[] {
+  if (group.offsets === undefined) return [];
+  const positions = [];
+  for (const topic of topicsOf(group)) {
+    const committed = group.offsets.get(topic);
+    const uncommitted = group.membership?.subscribedTopics?.has(topic) === true ? 0 : undefined;
+    for (const log of logs.get(topic) ?? []) {
+      const offset = committed?.get(log.partition) ?? uncommitted;
+      if (offset === undefined || log.range === undefined) continue;
+      positions.push({ log, offset: Math.max(offset, log.range.startOffset) });
+    }
+  }
+  return positions;
+}
+
+/**
+ * Lowers `caughtUpOffset` to the positions after which only transaction markers and aborted records are left, so that a
+ * group that has read everything has a lag of 0, as in `lagOf`. Scanning from every position would cost a Fetch per group.
+ */
+async function skipUnreadableTails(client: ClusterClient, logs: readonly Log[]): Promise<void> {
+  let candidates = logs;
+  for (let round = 0; round < SCANNED_POSITIONS_PER_PARTITION; round++) {
+    const scans = candidates.flatMap((log): (LogPosition & { log: Log })[] => {
+      let offset = -1;
+      for (const position of log.positions) if (position < log.caughtUpOffset) offset = Math.max(offset, position);
+      if (offset < 0 || log.caughtUpOffset - offset > SCANNED_LAG_MAX) return [];
+      const { topic, partition, leader } = log;
+      return [{ topic, partition, leader, offset, endOffset: log.caughtUpOffset, log }];
+    });
+    const next = await nextRecords(client, scans);
+    const caughtUp = scans.filter((scan) => next.get(partitionName(scan))?.offset === scan.endOffset);
+    for (const { log, offset } of caughtUp) log.caughtUpOffset = offset;
+    candidates = caughtUp.map(({ log }) => log);
+  }
+}
+
+function overviewOf(group: DescribedGroup, logs: ReadonlyMap<string, Log[]>): GroupOverview {
+  const lags = positionsOf(group, logs).map(({ log, offset }) =>
+    offset < log.caughtUpOffset ? log.range!.endOffset - offset : 0,
+  );
+  return {
+    ...group.summary,
+    memberCount: group.membership?.members.length ?? null,
+    topics: topicsOf(group)
+      .filter((topic) => logs.has(topic))
+      .sort(),
+    lag: lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag),
+  };
+}
