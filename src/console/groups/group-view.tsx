@@ -1,6 +1,149 @@
+/** The page of one group. */
 import type { JSX } from 'preact';
-import { Page } from '../ui/layout.tsx';
+import { useRef, useState } from 'preact/hooks';
+import type { GroupDetails } from '../../testkit/api/groups.ts';
+import { ApiError, call } from '../shell/api.ts';
+import { usePoll } from '../shell/polling.ts';
+import { href, navigate, useRoute } from '../shell/route.ts';
+import { withSample } from '../ui/chart.tsx';
+import { confirm } from '../ui/confirm.tsx';
+import { formatCount } from '../ui/format.ts';
+import { Empty, Loaded, Page, Stats, Tabs } from '../ui/layout.tsx';
+import { Text } from '../ui/text.tsx';
+import { toast } from '../ui/toast.tsx';
+import { nameOf, StateBadge, typeOf } from './labels.tsx';
+import { type LagSample, lagSample, totalLag } from './lag-history.ts';
+import { LagTab } from './lag-tab.tsx';
+import { MembersTab } from './members-tab.tsx';
+import { SeekDialog, type SeekScope } from './seek-dialog.tsx';
+import { TimelineTab } from './timeline-tab.tsx';
 
-export function GroupView({ group }: { group: string }): JSX.Element {
-  return <Page title={group} />;
+const TABS = [
+  { id: '', title: 'Lag' },
+  { id: 'members', title: 'Members' },
+  { id: 'rebalances', title: 'Rebalances' },
+] as const;
+const IN_USE_NOTE_ID = 'group-in-use';
+
+export function GroupView({ group: id }: { group: string }): JSX.Element {
+  const { query } = useRoute();
+  const history = useRef<readonly LagSample[]>([]);
+  const [seekScope, setSeekScope] = useState<SeekScope | null>(null);
+  const polled = usePoll(async (signal) => {
+    const details = await call('describeGroup', { group: id }, signal);
+    history.current = withSample(history.current, lagSample(details, Date.now()));
+    return details;
+  });
+  const page = { title: nameOf(id), parent: { title: 'Groups', href: href(['groups']) } };
+  if (polled.error instanceof ApiError && polled.error.code === 'OTTLA_NOT_FOUND') {
+    return (
+      <Page {...page}>
+        <Empty title="Group not found">
+          <Text value={polled.error.message} lengthMax={1000} />
+        </Empty>
+      </Page>
+    );
+  }
+  const tab = TABS.find((each) => each.id === query.get('tab')) ?? TABS[0];
+  const tabs = TABS.map((each) => ({ title: each.title, href: href(['groups', id], { tab: each.id }) }));
+  const { data } = polled;
+  return (
+    <Page
+      {...page}
+      summary={data && <Summary group={data} />}
+      actions={data && <Actions group={data} onSeek={() => setSeekScope({})} />}
+    >
+      <Loaded polled={polled}>
+        {(group) => (
+          <>
+            <Totals group={group} />
+            <Tabs tabs={tabs} current={TABS.indexOf(tab)} />
+            {tab.id === '' && <LagTab group={group} history={history.current} onSeek={setSeekScope} />}
+            {tab.id === 'members' && <MembersTab group={group} />}
+            {tab.id === 'rebalances' && <TimelineTab group={id} />}
+            {seekScope && <SeekDialog group={group} initial={seekScope} onClose={() => setSeekScope(null)} />}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Summary({ group }: { group: GroupDetails }): JSX.Element {
+  return (
+    <>
+      <StateBadge group={group} />
+      <span class="group-type">
+        <Text value={typeOf(group)} lengthMax={60} />
+      </span>
+    </>
+  );
+}
+
+function Totals({ group }: { group: GroupDetails }): JSX.Element {
+  const { members, partitions } = group;
+  return (
+    <div class="group-totals">
+      <Stats
+        items={[
+          ['Lag', formatCount(totalLag(group))],
+          ['Members', formatCount(members.length)],
+          ['Topics', formatCount(new Set(partitions.map(({ topic }) => topic)).size)],
+          ['Partitions', formatCount(partitions.length)],
+        ]}
+      />
+      {members.length > 0 && (
+        <p class="muted" id={IN_USE_NOTE_ID}>
+          To seek or delete the group, stop its members first. They would overwrite its offsets with their next commit.
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Actions({ group, onSeek }: { group: GroupDetails; onSeek: () => void }): JSX.Element {
+  const isInUse = group.members.length > 0;
+  const note = isInUse ? IN_USE_NOTE_ID : undefined;
+  return (
+    <>
+      <button
+        type="button"
+        disabled={isInUse || group.partitions.length === 0}
+        aria-describedby={note}
+        onClick={onSeek}
+      >
+        Seek
+      </button>
+      <button
+        type="button"
+        class="danger"
+        disabled={isInUse}
+        aria-describedby={note}
+        onClick={() => askToDelete(group.id)}
+      >
+        Delete
+      </button>
+    </>
+  );
+}
+
+function askToDelete(id: string): void {
+  confirm({
+    title: 'Delete this group?',
+    consequence: (
+      <>
+        The committed offsets of{' '}
+        <strong>
+          <Text value={nameOf(id)} />
+        </strong>{' '}
+        are lost. A consumer that joins it later starts where its <code>auto.offset.reset</code> says.
+      </>
+    ),
+    submitLabel: 'Delete group',
+    async action() {
+      await call('deleteGroup', { group: id });
+      navigate(['groups']);
+      toast('The group was deleted.');
+    },
+  });
 }

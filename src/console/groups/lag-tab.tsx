@@ -1,0 +1,131 @@
+import type { JSX } from 'preact';
+import type { GroupDetails, GroupPartition } from '../../testkit/api/groups.ts';
+import { href, setQuery, useRoute } from '../shell/route.ts';
+import { Chart } from '../ui/chart.tsx';
+import { formatCount } from '../ui/format.ts';
+import { Badge, Empty, Section } from '../ui/layout.tsx';
+import { type Column, Table } from '../ui/table.tsx';
+import { Text } from '../ui/text.tsx';
+import { CHARTED_PARTITIONS, chartedPartitions, type LagSample } from './lag-history.ts';
+
+export interface LagTabProps {
+  readonly group: GroupDetails;
+  readonly history: readonly LagSample[];
+  readonly onSeek: (partition: GroupPartition) => void;
+}
+
+export function LagTab({ group, history, onSeek }: LagTabProps): JSX.Element {
+  const search = useRoute().query.get('search') ?? '';
+  if (group.partitions.length === 0) {
+    return (
+      <Empty title="No partitions">
+        The group has no committed offsets and subscribes to no topic, among those that exist and that you may see.
+      </Empty>
+    );
+  }
+  const charted = chartedPartitions(history);
+  const wanted = search.trim().toLowerCase();
+  const rows = group.partitions.filter((row) => `${row.topic}-${row.partition}`.toLowerCase().includes(wanted));
+  const filter = (
+    <input
+      type="search"
+      aria-label="Filter partitions"
+      placeholder="Filter partitions"
+      value={search}
+      onInput={(event) => setQuery({ search: event.currentTarget.value })}
+    />
+  );
+  return (
+    <>
+      <div class="columns">
+        <Chart
+          title="Total lag"
+          series={['All partitions']}
+          samples={history.map(({ timeMs, total }) => ({ timeMs, values: [total] }))}
+        />
+        {group.partitions.length > 1 && (
+          <Chart
+            title={group.partitions.length > CHARTED_PARTITIONS ? 'Partitions with the most lag' : 'Lag by partition'}
+            series={charted}
+            samples={history.map(({ timeMs, lags }) => ({
+              timeMs,
+              values: charted.map((name) => lags.get(name) ?? null),
+            }))}
+          />
+        )}
+      </div>
+      <Section title="Partitions" actions={filter}>
+        {rows.length === 0 ? (
+          <Empty title="No partition matches the filter" />
+        ) : (
+          <Table
+            label="Partitions"
+            columns={columnsOf(group, onSeek)}
+            rows={rows}
+            keyOf={({ topic, partition }) => `${topic}-${partition}`}
+          />
+        )}
+      </Section>
+    </>
+  );
+}
+
+function columnsOf({ members }: GroupDetails, onSeek: LagTabProps['onSeek']): Column<GroupPartition>[] {
+  const owner: Column<GroupPartition> = {
+    title: 'Member',
+    isMinor: true,
+    sortBy: ({ memberId }) => memberId ?? '',
+    cell: ({ memberId }) =>
+      memberId === null ? (
+        <span class="muted">Unassigned</span>
+      ) : (
+        <span class="mono muted">
+          <Text value={memberId} lengthMax={80} />
+        </span>
+      ),
+  };
+  const seek: Column<GroupPartition> = {
+    title: '',
+    cell: (row) => (
+      <button type="button" class="link" aria-label={`Seek ${row.topic}-${row.partition}`} onClick={() => onSeek(row)}>
+        Seek
+      </button>
+    ),
+  };
+  return [
+    {
+      title: 'Topic',
+      sortBy: ({ topic }) => topic,
+      cell: ({ topic }) => (
+        <a href={href(['topics', topic])}>
+          <Text value={topic} />
+        </a>
+      ),
+    },
+    { title: 'Partition', isNumeric: true, sortBy: ({ partition }) => partition, cell: ({ partition }) => partition },
+    {
+      title: 'Committed',
+      isNumeric: true,
+      sortBy: ({ committedOffset }) => committedOffset ?? -1,
+      cell: ({ committedOffset }) => formatCount(committedOffset),
+    },
+    {
+      title: 'End offset',
+      isNumeric: true,
+      isMinor: true,
+      sortBy: ({ endOffset }) => endOffset ?? -1,
+      cell: ({ endOffset }) => formatCount(endOffset),
+    },
+    {
+      title: 'Lag',
+      isNumeric: true,
+      sortBy: ({ lag }) => lag ?? -1,
+      cell: ({ lag }) => (lag === null ? <Badge tone="bad">No leader</Badge> : <Lag lag={lag} />),
+    },
+    members.length > 0 ? owner : seek,
+  ];
+}
+
+export function Lag({ lag }: { lag: number | null }): JSX.Element {
+  return <span class={lag ? 'lagging' : 'muted'}>{formatCount(lag)}</span>;
+}

@@ -1,0 +1,104 @@
+import type { JSX } from 'preact';
+import type { GroupDetails, GroupMember } from '../../testkit/api/groups.ts';
+import { call } from '../shell/api.ts';
+import { href } from '../shell/route.ts';
+import { confirm } from '../ui/confirm.tsx';
+import { Empty } from '../ui/layout.tsx';
+import { type Column, Table } from '../ui/table.tsx';
+import { Text } from '../ui/text.tsx';
+import { toast } from '../ui/toast.tsx';
+import { Lag } from './lag-tab.tsx';
+import { partitionRanges } from './partition-ranges.ts';
+
+export function MembersTab({ group }: { group: GroupDetails }): JSX.Element {
+  if (group.members.length === 0) {
+    return (
+      <Empty title="No members">
+        A consumer is listed here while it subscribes. One that assigns its own partitions only commits offsets.
+      </Empty>
+    );
+  }
+  return <Table label="Members" columns={columnsOf(group)} rows={group.members} keyOf={({ memberId }) => memberId} />;
+}
+
+function columnsOf(group: GroupDetails): Column<GroupMember>[] {
+  const lags = new Map<string, number>();
+  for (const { memberId, lag } of group.partitions) {
+    if (memberId !== null && lag !== null) lags.set(memberId, (lags.get(memberId) ?? 0) + lag);
+  }
+  return [
+    { title: 'Client', sortBy: ({ clientId }) => clientId, cell: (member) => <Identity member={member} /> },
+    { title: 'Host', isMinor: true, sortBy: ({ host }) => host, cell: ({ host }) => host },
+    { title: 'Assignment', cell: (member) => <Assignment group={group} member={member} /> },
+    {
+      title: 'Lag',
+      isNumeric: true,
+      isMinor: true,
+      sortBy: ({ memberId }) => lags.get(memberId) ?? -1,
+      cell: ({ memberId }) => <Lag lag={lags.get(memberId) ?? null} />,
+    },
+    {
+      title: '',
+      cell: ({ memberId }) => (
+        <button type="button" class="link danger" onClick={() => askToExpire({ group: group.id, memberId })}>
+          Expire
+        </button>
+      ),
+    },
+  ];
+}
+
+function Identity({ member: { clientId, memberId, instanceId } }: { member: GroupMember }): JSX.Element {
+  return (
+    <>
+      {clientId === '' ? <span class="muted">No client ID</span> : <Text value={clientId} lengthMax={120} />}
+      <div class="mono muted">
+        <Text value={memberId} lengthMax={160} />
+      </div>
+      {instanceId !== null && (
+        <div class="muted">
+          Static member <Text value={instanceId} lengthMax={120} />
+        </div>
+      )}
+    </>
+  );
+}
+
+function Assignment({ group, member }: { group: GroupDetails; member: GroupMember }): JSX.Element {
+  if (member.assignment.length === 0) {
+    const reason = group.protocolType === 'consumer' ? 'No partitions' : 'Not a consumer';
+    return <span class="muted">{group.state === 'Stable' ? reason : 'Rebalancing'}</span>;
+  }
+  return (
+    <>
+      {member.assignment.map(({ topic, partitions }) => (
+        <div key={topic}>
+          <a href={href(['topics', topic])}>
+            <Text value={topic} />
+          </a>{' '}
+          {partitionRanges(partitions)}
+        </div>
+      ))}
+    </>
+  );
+}
+
+function askToExpire(member: { group: string; memberId: string }): void {
+  confirm({
+    title: 'Expire this member?',
+    consequence: (
+      <>
+        <code>
+          <Text value={member.memberId} />
+        </code>{' '}
+        is removed as if its session had timed out, and the group rebalances. A client that is still running joins
+        again.
+      </>
+    ),
+    submitLabel: 'Expire member',
+    async action() {
+      await call('expireMember', member);
+      toast('The member was expired.');
+    },
+  });
+}
