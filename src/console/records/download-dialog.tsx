@@ -1,0 +1,48 @@
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { call } from '../shell/api.ts';
+import { Dialog } from '../ui/dialog.tsx';
+import { formatBytes, formatCount, plural } from '../ui/format.ts';
+import { toast } from '../ui/toast.tsx';
+import { EXPORT_LENGTH_MAX, EXPORT_RECORDS_MAX, type Export, exportRecords } from './export.ts';
+import type { Selection } from './feed.ts';
+
+/** The browser reads the file after the click has returned. */
+const FILE_LIFETIME_MS = 60_000;
+
+export function DownloadDialog({ selection, onClose }: { selection: Selection; onClose: () => void }): JSX.Element {
+  const [progress, setProgress] = useState<Export | null>(null);
+  const [closed] = useState(() => new AbortController());
+  useEffect(() => () => closed.abort(), []);
+  const download = async (): Promise<void> => {
+    const result = await exportRecords(selection, (page) => call('exportRecords', page, closed.signal), setProgress);
+    const link = document.createElement('a');
+    link.href = URL.createObjectURL(new Blob([...result.pieces], { type: 'application/jsonl' }));
+    link.download = `${selection.topic}.jsonl`;
+    link.click();
+    setTimeout(() => URL.revokeObjectURL(link.href), FILE_LIFETIME_MS);
+    toast(summaryOf(result));
+  };
+  return (
+    <Dialog title="Download records" submitLabel="Download" onSubmit={download} onClose={onClose}>
+      <p>
+        The file has one whole record per line, as JSON, with the oldest first. It holds the newest{' '}
+        {formatCount(EXPORT_RECORDS_MAX)} records that match the current filters, or about{' '}
+        {formatBytes(EXPORT_LENGTH_MAX)} if that is less. For more, use <code>ottla consume --json</code>.
+      </p>
+      {progress && (
+        <p class="row muted">
+          <progress aria-label="Download" value={progress.scanned} max={progress.scanned + progress.remaining} />
+          {plural(progress.count, 'record')}
+        </p>
+      )}
+    </Dialog>
+  );
+}
+
+function summaryOf({ count, remaining, unavailable }: Export): string {
+  const sentences = [`Downloaded ${plural(count, 'record')}.`];
+  if (remaining > 0) sentences.push('Older records were left out.');
+  if (unavailable.length > 0) sentences.push(`${plural(unavailable.length, 'partition')} could not be read.`);
+  return sentences.join(' ');
+}

@@ -1,0 +1,34 @@
+/** Interprets the text of the "Go to" box, and the same text in the URL. */
+export type Jump = { readonly offset: number } | { readonly timestamp: number };
+
+const TIME = /^(?:(\d{4})-(\d\d)-(\d\d))?[T ]?(?:(\d\d?):(\d\d)(?::(\d\d)(?:\.(\d{1,3})\d*)?)?)? ?(Z|[+-]\d\d:\d\d)?$/i;
+/** Milliseconds since the epoch have this many digits from 2001 to 2286, and hardly any offset is that large. */
+const EPOCH_DIGITS = 13;
+
+/**
+ * Returns null unless the text is an offset or a time. A time without a zone is local, and one without a date is today.
+ * The list continues backward, so "14:05" means the end of that minute, and a date means the end of that day.
+ */
+export function parseJump(text: string, now = new Date()): Jump | null {
+  const trimmed = text.trim();
+  if (/^\d+$/.test(trimmed)) {
+    const value = Number(trimmed);
+    if (!Number.isSafeInteger(value)) return null;
+    return trimmed.length === EPOCH_DIGITS ? { timestamp: value } : { offset: value };
+  }
+  const [, year, month, day, hour, minute = '59', second = '59', fraction = '999', zone = ''] =
+    TIME.exec(trimmed) ?? [];
+  if (year === undefined && hour === undefined) return null;
+  const two = (value: string | number): string => String(value).padStart(2, '0');
+  const date = `${year ?? now.getFullYear()}-${two(month ?? now.getMonth() + 1)}-${two(day ?? now.getDate())}`;
+  // Date.parse would move February 30 into March.
+  if (new Date(date).getUTCDate() !== Number(date.slice(-2))) return null;
+  const clock = `${two(hour ?? 23)}:${minute}:${second}.${fraction.padEnd(3, '0')}`;
+  const timestamp = Date.parse(`${date}T${clock}${zone.toUpperCase()}`);
+  return timestamp >= 0 ? { timestamp } : null;
+}
+
+/** Returns text for a URL, which means the same on every day and in every time zone. */
+export function jumpText(jump: Jump): string {
+  return 'offset' in jump ? String(jump.offset) : new Date(jump.timestamp).toISOString();
+}

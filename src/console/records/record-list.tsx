@@ -1,0 +1,149 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import type { Content } from '../../testkit/api/browse.ts';
+import { setQuery } from '../shell/route.ts';
+import { formatTime, plural } from '../ui/format.ts';
+import { Badge } from '../ui/layout.tsx';
+import { previewOf } from '../values/bytes.ts';
+import { bytesOf } from './content.ts';
+import { addressOf, type Entry, type Gap, isGap, type ListedRecord } from './feed.ts';
+
+export interface RecordListProps {
+  readonly entries: readonly Entry[];
+  /** The address of the open record. */
+  readonly selected: string | null;
+  readonly search: string | undefined;
+  readonly onShowGap: (gap: Gap) => void;
+  /** Reports whether the user is moving through the rows with the keyboard. */
+  readonly onKeyboardFocus: (hasFocus: boolean) => void;
+}
+
+/** The rows share one tab stop, and the arrow keys move between them. */
+export function RecordList({ entries, selected, search, onShowGap, onKeyboardFocus }: RecordListProps): JSX.Element {
+  const records = entries.filter((entry): entry is ListedRecord => !isGap(entry));
+  const tabStop = records.find((record) => addressOf(record) === selected) ?? records[0];
+  const hasDates = records.some(({ timestamp }) => new Date(timestamp).toDateString() !== new Date().toDateString());
+  const move = (event: KeyboardEvent): void => {
+    const buttons = [...(event.currentTarget as Element).querySelectorAll<HTMLElement>('button[data-record]')];
+    const index = buttons.indexOf(event.target as HTMLElement);
+    const next = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: buttons.length - 1 }[event.key];
+    if (index < 0 || next === undefined) return;
+    event.preventDefault();
+    buttons[next]?.focus();
+    if (selected !== null) buttons[next]?.click();
+  };
+  return (
+    <div class="card record-list">
+      <table
+        aria-label="Records"
+        onKeyDown={move}
+        onFocusIn={(event) => onKeyboardFocus((event.target as Element).matches(':focus-visible'))}
+        onFocusOut={() => onKeyboardFocus(false)}
+      >
+        <thead>
+          <tr>
+            <th class={`record-time minor ${hasDates ? 'dated' : ''}`}>Time</th>
+            <th class="record-partition numeric">Partition</th>
+            <th class="record-offset numeric">Offset</th>
+            <th class="record-key">Key</th>
+            <th>Value</th>
+          </tr>
+        </thead>
+        <tbody>
+          {entries.map((entry) =>
+            isGap(entry) ? (
+              <tr key={entry.cursor} class="record-gap">
+                <td class="minor" />
+                <td colSpan={4}>
+                  {plural(entry.skipped, 'record')} not {search === undefined ? 'shown' : 'searched'}.{' '}
+                  <button type="button" class="link" onClick={() => onShowGap(entry)}>
+                    {search === undefined ? 'Show' : 'Search'}
+                  </button>
+                </td>
+              </tr>
+            ) : (
+              <Row
+                key={addressOf(entry)}
+                record={entry}
+                search={search}
+                isSelected={addressOf(entry) === selected}
+                isTabStop={entry === tabStop}
+              />
+            ),
+          )}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+export function focusRow(address: string): void {
+  document.querySelector<HTMLElement>(`[data-record="${CSS.escape(address)}"]`)?.focus({ preventScroll: true });
+}
+
+export function timeOf({ timestamp, exactTimestamp }: ListedRecord): string {
+  return exactTimestamp ?? (timestamp < 0 ? '–' : formatTime(timestamp, { milliseconds: true }));
+}
+
+export function Marks({ record }: { record: ListedRecord }): JSX.Element {
+  return (
+    <>
+      {record.isDeleted && <Badge>deleted</Badge>}
+      {record.transaction === 'aborted' && <Badge tone="bad">aborted</Badge>}
+      {record.transaction === 'open' && <Badge tone="warn">open transaction</Badge>}
+      {record.value === null && <Badge>tombstone</Badge>}
+    </>
+  );
+}
+
+interface RowProps {
+  readonly record: ListedRecord;
+  readonly search: string | undefined;
+  readonly isSelected: boolean;
+  readonly isTabStop: boolean;
+}
+
+function Row({ record, search, isSelected, isTabStop }: RowProps): JSX.Element {
+  // Preact skips an element that it has rendered before, so a poll costs only as much as its new rows.
+  return useMemo(() => {
+    const address = addressOf(record);
+    const open = (): void => {
+      focusRow(address);
+      setQuery({ record: address });
+    };
+    const isVoid = record.isDeleted || record.transaction === 'aborted';
+    return (
+      <tr class={isVoid ? 'muted' : ''} aria-current={isSelected ? 'true' : undefined} onClick={open}>
+        <td class="minor muted">{timeOf(record)}</td>
+        <td class="numeric muted">{record.partition}</td>
+        <td class="numeric">
+          <button
+            type="button"
+            data-record={address}
+            tabIndex={isTabStop ? 0 : -1}
+            aria-label={`Open offset ${record.offset} of partition ${record.partition}`}
+          >
+            {record.offset}
+          </button>
+        </td>
+        <td class="mono">
+          {record.key === null ? <span class="muted">–</span> : <Preview content={record.key} search={search} />}
+        </td>
+        <td class="mono">
+          <Marks record={record} />
+          {record.value !== null && <Preview content={record.value} search={search} />}
+        </td>
+      </tr>
+    );
+  }, [record, search, isSelected, isTabStop]);
+}
+
+function Preview({ content, search }: { content: Content; search: string | undefined }): JSX.Element {
+  const text = previewOf(bytesOf(content), content.size);
+  return <bdi>{search === undefined ? text : highlighted(text, search)}</bdi>;
+}
+
+function highlighted(text: string, search: string): ComponentChildren {
+  const pattern = new RegExp(`(${search.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')})`, 'iu');
+  return text.split(pattern).map((part, index) => (index % 2 === 0 ? part : <mark key={index}>{part}</mark>));
+}

@@ -1,0 +1,139 @@
+/** One whole record, next to the list. */
+import type { JSX } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+import type { BrowsedRecord, RecordAddress } from '../../testkit/api/browse.ts';
+import { ProduceDialog } from '../produce/produce-dialog.tsx';
+import { call } from '../shell/api.ts';
+import { usePoll } from '../shell/polling.ts';
+import { formatBytes, formatCount } from '../ui/format.ts';
+import { Loaded, Notice } from '../ui/layout.tsx';
+import { Text } from '../ui/text.tsx';
+import { previewOf } from '../values/bytes.ts';
+import { ValueView } from '../values/value-view.tsx';
+import { bytesOf } from './content.ts';
+import { Marks, timeOf } from './record-list.tsx';
+
+export interface RecordPanelProps {
+  readonly topic: string;
+  readonly partitionCount: number;
+  readonly address: RecordAddress;
+  readonly onClose: () => void;
+}
+
+const HEADERS_PER_STEP = 50;
+/** A longer header value gets a viewer of its own. */
+const INLINE_HEADER_BYTES_MAX = 120;
+
+export function RecordPanel({ topic, partitionCount, address, onClose }: RecordPanelProps): JSX.Element {
+  // A stored record never changes, so a refresh keeps the first result, and with it what the user has expanded.
+  const [loaded] = useState<{ record?: BrowsedRecord }>({});
+  const polled = usePoll(
+    async (signal) => (loaded.record ??= await call('readRecord', { topic, ...address }, signal)),
+    { everyMs: loaded.record === undefined ? 2000 : null },
+  );
+  return (
+    <aside class="card record-panel" aria-label="Record">
+      <div class="row">
+        <h2>
+          Partition {address.partition}, offset {address.offset}
+        </h2>
+        <button type="button" class="end" onClick={onClose}>
+          Close
+        </button>
+      </div>
+      <Loaded polled={polled}>
+        {(record) => <Details topic={topic} partitionCount={partitionCount} record={record} />}
+      </Loaded>
+    </aside>
+  );
+}
+
+interface DetailsProps extends Pick<RecordPanelProps, 'topic' | 'partitionCount'> {
+  readonly record: BrowsedRecord;
+}
+
+function Details({ topic, partitionCount, record }: DetailsProps): JSX.Element {
+  const [isResending, setResending] = useState(false);
+  const [headerLimit, setHeaderLimit] = useState(HEADERS_PER_STEP);
+  const { key, value, headers } = useMemo(
+    () => ({
+      key: bytesOf(record.key),
+      value: bytesOf(record.value),
+      headers: record.headers.map((header) => [header.name, bytesOf(header.value)] as const),
+    }),
+    [record],
+  );
+  const marked = useTransactionOutcome(topic, record);
+  return (
+    <>
+      <p class="row muted">
+        <span title={`Timestamp ${record.exactTimestamp ?? record.timestamp}`}>{timeOf(record)}</span>·
+        <span>{formatBytes(record.size)}</span>
+        <Marks record={marked} />
+        <button type="button" class="end" disabled={record.truncated} onClick={() => setResending(true)}>
+          Edit and resend
+        </button>
+      </p>
+      {record.truncated && <Notice>This record is too large to load completely, so it cannot be resent here.</Notice>}
+      <section aria-label="Key">
+        <h3>Key</h3>
+        <ValueView bytes={key} size={record.key?.size} nullLabel="No key" />
+      </section>
+      {record.headerCount > 0 && (
+        <section aria-label="Headers">
+          <h3>Headers ({formatCount(record.headerCount)})</h3>
+          <dl class="record-headers">
+            {headers.slice(0, headerLimit).map(([name, bytes], index) => {
+              const size = record.headers[index]?.value?.size ?? 0;
+              return (
+                <div key={index}>
+                  <dt class="mono muted">
+                    <Text value={name} />
+                  </dt>
+                  <dd>
+                    {size > INLINE_HEADER_BYTES_MAX ? (
+                      <ValueView bytes={bytes} size={size} />
+                    ) : (
+                      <bdi class={bytes === null ? 'muted' : 'mono'}>{bytes === null ? 'null' : previewOf(bytes)}</bdi>
+                    )}
+                  </dd>
+                </div>
+              );
+            })}
+          </dl>
+          {headers.length > headerLimit && (
+            <button type="button" class="link" onClick={() => setHeaderLimit(headerLimit + HEADERS_PER_STEP)}>
+              Show more headers
+            </button>
+          )}
+        </section>
+      )}
+      <section aria-label="Value">
+        <h3>Value</h3>
+        <ValueView bytes={value} size={record.value?.size} nullLabel="Null, which marks the key as deleted" />
+      </section>
+      {isResending && (
+        <ProduceDialog
+          topic={topic}
+          partitionCount={partitionCount}
+          initial={{ key, value, headers, partition: record.partition }}
+          onClose={() => setResending(false)}
+        />
+      )}
+    </>
+  );
+}
+
+/** Follows an open transaction until it ends, without downloading the record's content again. */
+function useTransactionOutcome(topic: string, record: BrowsedRecord): BrowsedRecord {
+  const { partition, offset, transaction: _, ...content } = record;
+  const [latest, setLatest] = useState(record);
+  const isOpen = latest.transaction === 'open';
+  usePoll(
+    async (signal) => {
+      if (isOpen) setLatest(await call('readRecord', { topic, partition, offset, maxBytes: 0 }, signal));
+    },
+    { everyMs: isOpen ? 1000 : null },
+  );
+  return { partition, offset, ...content, ...(latest.transaction && { transaction: latest.transaction }) };
+}
