@@ -2,7 +2,7 @@
 import { TEXT_LENGTH_MAX } from '../../base/event-log.ts';
 import type { OpenConnection } from '../../net/socket-server.ts';
 import type { ClientList, ConnectedClient } from '../api/clients.ts';
-import { TestkitError } from '../api/errors.ts';
+import { unlessUnreachable } from '../client/request-errors.ts';
 import { unlessAborted } from '../client/waiting.ts';
 import { isOttlaBroker } from '../faults/inter-broker-traffic.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
@@ -20,18 +20,15 @@ export const readClients: NodeOperation<null, Clients> = {
 };
 
 export async function listClients({ cluster, signal }: Session): Promise<ClientList> {
-  const read = (nodeId: number): Promise<Clients | null> =>
-    cluster.call(nodeId, readClients, null, CALL_TIMEOUT_MS).catch((error: unknown) => {
-      if (error instanceof TestkitError && error.code === 'OTTLA_UNREACHABLE') return null;
-      throw error;
-    });
+  const read = (nodeId: number): Promise<Clients | undefined> =>
+    cluster.call(nodeId, readClients, null, CALL_TIMEOUT_MS).catch(unlessUnreachable);
   const nodeIds = cluster.brokerIds();
   const lists = await unlessAborted(Promise.all(nodeIds.map(read)), signal);
   const { clients, truncated } = merged(lists.flatMap((list) => list?.clients ?? []));
   return {
     clients: clients.toSorted((a, b) => (identityOf(a) < identityOf(b) ? -1 : 1)),
     truncated: truncated || lists.some((list) => list?.truncated),
-    unreachable: nodeIds.filter((_, index) => lists[index] === null),
+    unreachable: nodeIds.filter((_, index) => lists[index] === undefined),
   };
 }
 
