@@ -1,6 +1,77 @@
+/** The view "Clients and problems": what went wrong, who is connected, and all events. */
 import type { JSX } from 'preact';
-import { Page } from '../ui/layout.tsx';
+import { useRef } from 'preact/hooks';
+import { advanced, EMPTY_FEED, type EventFeed } from '../events/event-feed.ts';
+import { EventList } from '../events/event-list.tsx';
+import { isProblem } from '../events/kinds.ts';
+import { call } from '../shell/api.ts';
+import { type Polled, usePoll } from '../shell/polling.ts';
+import { href, useRoute } from '../shell/route.ts';
+import { formatCount } from '../ui/format.ts';
+import { Empty, Loaded, Notice, Page, Section, Tabs } from '../ui/layout.tsx';
+import { AllEvents } from './all-events.tsx';
+import { ConnectedClients } from './connected-clients.tsx';
+
+/** Few enough that the clients below them stay on the first screen. */
+const PROBLEMS_SHOWN = 6;
 
 export function ClientsView(): JSX.Element {
-  return <Page title="Clients" />;
+  const showsEvents = useRoute().segments[1] === 'events';
+  const feed = useEventFeed();
+  const unreachable = feed.data?.unreachable ?? [];
+  const tabs = [
+    { title: 'Overview', href: href(['clients']) },
+    { title: 'All events', href: href(['clients', 'events']) },
+  ];
+  return (
+    <Page title="Clients and problems">
+      <Tabs tabs={tabs} current={showsEvents ? 1 : 0} />
+      {unreachable.length > 0 && (
+        <Notice tone="warn">
+          Clients and new events are missing from brokers that do not respond: {unreachable.join(', ')}.
+        </Notice>
+      )}
+      {showsEvents ? (
+        <AllEvents feed={feed} />
+      ) : (
+        <>
+          <Problems feed={feed} />
+          <ConnectedClients />
+        </>
+      )}
+    </Page>
+  );
+}
+
+function Problems({ feed }: { feed: Polled<EventFeed> }): JSX.Element {
+  const problems = feed.data?.events.filter(isProblem) ?? [];
+  const all = problems.length > PROBLEMS_SHOWN && (
+    <a href={href(['clients', 'events'], { kind: 'problems' })}>Search all {formatCount(problems.length)} problems</a>
+  );
+  return (
+    <Section title="Problems" actions={all}>
+      <Loaded polled={feed}>
+        {() =>
+          problems.length > 0 ? (
+            <EventList events={problems} label="Problems" initialCount={PROBLEMS_SHOWN} />
+          ) : (
+            <Empty title="No problems">
+              When a client is rejected, throttled, denied, fenced or timed out, the cause and what to change appear
+              here.
+            </Empty>
+          )
+        }
+      </Loaded>
+    </Section>
+  );
+}
+
+function useEventFeed(): Polled<EventFeed> {
+  const feed = useRef(EMPTY_FEED);
+  return usePoll(async (signal) => {
+    const next = await advanced(feed.current, (after) => call('events', after === '' ? {} : { after }, signal));
+    signal.throwIfAborted();
+    feed.current = next;
+    return next;
+  });
 }

@@ -71,7 +71,7 @@ function EventRow({ event, ownGroup }: { event: KafkaEvent; ownGroup: string | u
             <Subject noun="Group" name={group} link={href(['groups', group])} />
           )}
           {clientId !== undefined && (
-            <Subject noun="Client" name={clientId} link={href(['clients', 'events'], { search: clientId })} />
+            <Subject noun="Client" name={clientId} link={href(['clients', 'events'], { client: clientId })} />
           )}
           {error !== undefined && <code>{error}</code>}
         </p>
@@ -118,11 +118,15 @@ function RemedyView({ remedy }: { remedy: Remedy }): JSX.Element {
       );
     case 'topic':
     case 'broker': {
-      const view = remedy.type === 'topic' ? ['topics', remedy.topic] : ['cluster'];
+      const query = { tab: 'settings', setting: remedy.setting };
+      const link =
+        remedy.type === 'topic'
+          ? href(['topics', remedy.topic], query)
+          : href(['cluster'], { ...query, broker: remedy.nodeId });
       return (
         <span class="event-remedy">
           {remedy.type === 'topic' ? 'Topic' : 'Broker'} setting{' '}
-          <a class="mono" href={href(view, { tab: 'settings', search: remedy.setting })}>
+          <a class="mono" href={link}>
             {remedy.setting}
           </a>
         </span>

@@ -3,7 +3,8 @@ import type { KafkaEvent } from '../../testkit/api/events.ts';
 
 export type Remedy =
   | { readonly type: 'topic'; readonly setting: string; readonly topic: string }
-  | { readonly type: 'broker' | 'client' | 'quota'; readonly setting: string }
+  | { readonly type: 'broker'; readonly setting: string; readonly nodeId: number }
+  | { readonly type: 'client' | 'quota'; readonly setting: string }
   | { readonly type: 'acl'; readonly command: string }
   | { readonly type: 'advice'; readonly text: string };
 
@@ -16,7 +17,6 @@ const CLIENT_SETTINGS = [
   'group.remote.assignor',
   'max.poll.interval.ms',
   'partition.assignment.strategy',
-  'sasl.mechanism',
   'security.protocol',
   'session.timeout.ms',
   'transaction.timeout.ms',
@@ -42,6 +42,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   INVALID_CONFIG: 'Correct the name or the value of the setting.',
   INVALID_REGULAR_EXPRESSION: 'Correct the subscription pattern, which must use RE2 syntax.',
   GROUP_ID_NOT_FOUND: "Give the client another group.id, or the group's group.protocol.",
+  POLICY_VIOLATION: "Change the request, or the broker's policy.",
   MESSAGE_TOO_LARGE: 'Send smaller batches.',
   OUT_OF_ORDER_SEQUENCE_NUMBER: 'Create a new producer if the error persists.',
   UNKNOWN_PRODUCER_ID: 'Create a new producer if the error persists.',
@@ -58,14 +59,14 @@ export function remediesOf(event: KafkaEvent): Remedy[] {
   return text === undefined ? remedies : [{ type: 'advice', text }];
 }
 
-function settingRemedy(setting: string, { kind, topic }: KafkaEvent): Remedy {
+function settingRemedy(setting: string, { kind, topic, nodeId }: KafkaEvent): Remedy {
   if (kind === 'client-throttled') return { type: 'quota', setting };
   if (CLIENT_SETTINGS.includes(setting)) return { type: 'client', setting };
   if (topic !== undefined && TOPIC_SETTINGS.includes(setting)) return { type: 'topic', setting, topic };
-  return { type: 'broker', setting };
+  return { type: 'broker', setting, nodeId };
 }
 
-function adviceOf({ kind, error = '' }: KafkaEvent): string | undefined {
+function adviceOf({ kind, error }: KafkaEvent): string | undefined {
   switch (kind) {
     case 'access-denied':
       return 'Allow this operation for the principal in the ACLs or in the authorizer function.';
@@ -74,7 +75,9 @@ function adviceOf({ kind, error = '' }: KafkaEvent): string | undefined {
     case 'record-rejected':
     case 'request-rejected':
     case 'producer-fenced':
-      return ADVICE[error];
+      // A request that cannot be read gets no error, and its connection is closed.
+      if (error === undefined) return "Check that this is a Kafka client, and that it uses the listener's protocol.";
+      return ADVICE[error] ?? 'Correct the request in the client.';
     default:
       return undefined;
   }
