@@ -70,6 +70,7 @@ export interface Operations {
   expireMember: { input: { group: string; memberId: string }; output: null };
 
   snapshot: { input: NoInput; output: Snapshot };
+  listSnapshots: { input: NoInput; output: Snapshot[] };
   exportSnapshot: { input: { id: string }; output: ExportedSnapshot };
   deleteSnapshot: { input: { id: string }; output: null };
   reset: { input: ResetOptions & { snapshot?: string }; output: null };

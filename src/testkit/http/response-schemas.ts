@@ -224,6 +224,7 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     describeFault: named.FaultStatus,
     waitForFault: named.FaultStatus,
     snapshot: named.Snapshot,
+    listSnapshots: v.array(named.Snapshot),
     exportSnapshot: v.object({ format: text, version: whole, content: v.unknown() }),
     listClients: named.ClientList,
     events: named.EventPage,

@@ -72,6 +72,7 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
 
   advance: { method: 'POST', path: '/advance', status: 204, summary: 'Age the existing data' },
   snapshot: { method: 'POST', path: '/snapshots', status: 201, summary: 'Save the state of the cluster' },
+  listSnapshots: { method: 'GET', path: '/snapshots', summary: 'List the snapshots that this broker holds' },
   exportSnapshot: {
     method: 'GET',
     path: '/snapshots/{id}',

@@ -6,15 +6,20 @@ import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold }
 import { finishReset } from './finish-reset.ts';
 import { prepareReset, resetCluster } from './reset-cluster.ts';
 import { restoreLogs } from './restore-logs.ts';
-import { dropSnapshot, getSnapshot, putSnapshot, unknownSnapshot } from './snapshot-store.ts';
+import { dropSnapshot, getSnapshot, putSnapshot, SnapshotStore, unknownSnapshot } from './snapshot-store.ts';
 import { readStartupConfigs } from './startup-snapshot.ts';
 import { readBroker, takeSnapshot } from './take-snapshot.ts';
 
 const described = (schema: v.GenericSchema, text: string): v.GenericSchema => v.pipe(schema, v.description(text));
 
 /** A snapshot holds the clients and copies every topic, so it needs the same permission as a reset. */
-export const resetOperations: OperationTable<'snapshot' | 'deleteSnapshot' | 'reset'> = {
+export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'deleteSnapshot' | 'reset'> = {
   snapshot: { input: () => v.strictObject({}), clusterAccess: 'ALTER', run: takeSnapshot },
+  listSnapshots: {
+    input: () => v.strictObject({}),
+    clusterAccess: 'ALTER',
+    run: async ({ cluster }) => cluster.home.service(SnapshotStore).list(),
+  },
   deleteSnapshot: {
     input: () => v.strictObject({ id: described(v.string(), 'The ID of the snapshot.') }),
     clusterAccess: 'ALTER',

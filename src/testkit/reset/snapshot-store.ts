@@ -1,6 +1,7 @@
 /** Every broker keeps every snapshot in memory, so that a reset sends only an ID and survives the loss of a broker. */
 
 import { TestkitError } from '../api/errors.ts';
+import type { Snapshot } from '../api/snapshots.ts';
 import { quoted } from '../checked-input.ts';
 import { unlessUnreachable } from '../client/request-errors.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
@@ -11,6 +12,7 @@ import {
   sizeOf,
   snapshotFromJson,
   snapshotToJson,
+  summaryOf,
 } from './stored-snapshot.ts';
 
 /** In base64, a snapshot of this size still fits the default `socket.request.max.bytes`. */
@@ -39,6 +41,8 @@ export class SnapshotInTransit {
 
 export class SnapshotStore {
   readonly #snapshots = new Map<string, { readonly snapshot: StoredSnapshot; readonly bytes: number }>();
+  /** Counting the records scans every batch, so each summary is computed once. */
+  readonly #summaries = new WeakMap<StoredSnapshot, Snapshot>();
   readonly #from: StoredSnapshot | undefined;
 
   constructor(node: TestkitNode) {
@@ -52,6 +56,16 @@ export class SnapshotStore {
 
   add(id: string, snapshot: StoredSnapshot): void {
     this.#snapshots.set(id, { snapshot, bytes: sizeOf(snapshot) });
+  }
+
+  /** Returns the snapshots that callers took, oldest first. */
+  list(): Snapshot[] {
+    return [...this.#snapshots].flatMap(([id, { snapshot }]) => {
+      if (id === STARTUP_ID) return [];
+      const summary = this.#summaries.get(snapshot) ?? summaryOf(id, snapshot);
+      this.#summaries.set(snapshot, summary);
+      return [summary];
+    });
   }
 
   assertRoomFor(snapshot: StoredSnapshot): void {

@@ -82,16 +82,20 @@ let ids: WeakMap<StoredSnapshot, string> | undefined;
 
 /** Returns the object that `snapshot()` resolves with. It keeps the content alive, even after the broker has stopped. */
 export function snapshotHandle(id: string, stored: StoredSnapshot): Snapshot {
-  let records = 0;
-  for (const { batches } of stored.topics.flatMap((topic) => topic.partitions)) {
-    for (const position of batchPositions(batches)) records += batch.recordCount(batches, position);
-  }
-  const handle = { id, topics: stored.topics.length, records, bytes: sizeOf(stored) };
+  const handle = summaryOf(id, stored);
   contents ??= new WeakMap();
   contents.set(handle, stored);
   ids ??= new WeakMap();
   ids.set(stored, id);
   return handle;
+}
+
+export function summaryOf(id: string, stored: StoredSnapshot): Snapshot {
+  let records = 0;
+  for (const { batches } of stored.topics.flatMap((topic) => topic.partitions)) {
+    for (const position of batchPositions(batches)) records += batch.recordCount(batches, position);
+  }
+  return { id, topics: stored.topics.length, records, bytes: sizeOf(stored) };
 }
 
 /** Returns the content of a snapshot that a broker in this process took, or undefined for any other object. */

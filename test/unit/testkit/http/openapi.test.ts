@@ -127,6 +127,7 @@ describe('the OpenAPI description', () => {
     await use('listClients');
     const snapshot = await use('snapshot');
     await use('reset', {}, { snapshot: snapshot.id });
+    await use('listSnapshots');
     await use('exportSnapshot', snapshot);
     await use('deleteSnapshot', snapshot);
     await use('deleteTopic', names);
