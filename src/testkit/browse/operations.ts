@@ -1,15 +1,14 @@
 import * as v from 'valibot';
-import { TestkitError } from '../api/errors.ts';
 import { integer } from '../checked-input.ts';
 import type { OperationTable } from '../operation.ts';
 import { PARTITION_MAX } from '../records/encoded-record.ts';
-import type { ClientSession } from '../session.ts';
+import { browseRecords, exportRecords, RECORD_BYTES_MAX, readRecord, tailRecords } from './pages.ts';
+import { topicStatistics } from './topic-statistics.ts';
 
 type Names = 'browseRecords' | 'tailRecords' | 'exportRecords' | 'readRecord' | 'topicStatistics';
 
 const LIMIT_MAX = 500;
 const SEARCH_LENGTH_MAX = 1000;
-const RECORD_BYTES_MAX = 16 * 1024 * 1024;
 
 const optional = (schema: v.GenericSchema, description: string) =>
   v.optional(v.pipe(schema, v.description(description)));
@@ -34,14 +33,15 @@ const pageInput = () =>
     ...filterFields(),
     cursor: optional(v.string('must be the cursor of a page'), 'Continues after the page that had this cursor.'),
     offset: optional(integer(0), 'Starts with the record at this offset, and continues with older ones.'),
-    timestamp: optional(integer(0), "Starts before each partition's first record that is later than this time."),
+    timestamp: optional(
+      integer(0, Number.MAX_SAFE_INTEGER - 1),
+      "Starts before each partition's first record that is later than this time.",
+    ),
   });
 
-const run = () => Promise.reject(new TestkitError('OTTLA_REQUEST_FAILED', 'This operation is not implemented.'));
-
-export const browseOperations: OperationTable<Names, ClientSession> = {
-  browseRecords: { input: pageInput, clusterAccess: null, run },
-  exportRecords: { input: pageInput, clusterAccess: null, run },
+export const browseOperations: OperationTable<Names> = {
+  browseRecords: { input: pageInput, clusterAccess: null, run: browseRecords },
+  exportRecords: { input: pageInput, clusterAccess: null, run: exportRecords },
   tailRecords: {
     input: () =>
       v.strictObject({
@@ -59,7 +59,7 @@ export const browseOperations: OperationTable<Names, ClientSession> = {
         ),
       }),
     clusterAccess: null,
-    run,
+    run: tailRecords,
   },
   readRecord: {
     input: () =>
@@ -69,7 +69,7 @@ export const browseOperations: OperationTable<Names, ClientSession> = {
         maxBytes: optional(integer(0, RECORD_BYTES_MAX), 'The limit on the key, the value and the headers, each.'),
       }),
     clusterAccess: null,
-    run,
+    run: readRecord,
   },
   topicStatistics: {
     input: () =>
@@ -78,6 +78,6 @@ export const browseOperations: OperationTable<Names, ClientSession> = {
         topic: optional(v.string('must be the name of a topic'), 'Returns only this topic.'),
       }),
     clusterAccess: null,
-    run,
+    run: topicStatistics,
   },
 };
