@@ -20,16 +20,19 @@ export const readTraffic: NodeOperation<null, BrokerTraffic> = {
 };
 
 export async function describeCluster(session: Session): Promise<ClusterStatus> {
-  const { client, cluster, signal } = session;
+  const { caller, client, cluster, signal } = session;
   const { body } = await client.sendToAny(
     { request: describeClusterRequest, response: describeClusterResponse },
     { body: { includeClusterAuthorizedOperations: false, includeFencedBrokers: true } },
   );
   assertSuccess('describe the cluster', body);
   const { quorum, ephemeral, config } = cluster.home;
+  const listenerName = caller === 'owner' ? config.interBrokerListenerName : caller.listenerName;
   const registered = [...cluster.home.image().brokers.values()].sort((a, b) => a.brokerId - b.brokerId);
-  const brokers = registered.map(async ({ brokerId: nodeId, rack }): Promise<BrokerStatus> => {
-    const { host = null, port = null } = body.brokers.find(({ brokerId }) => brokerId === nodeId) ?? {};
+  const brokers = registered.map(async ({ brokerId: nodeId, rack, listeners }): Promise<BrokerStatus> => {
+    const host = body.brokers.find(({ brokerId }) => brokerId === nodeId)?.host ?? null;
+    // A broker without advertised listeners reports the port that the client dialled, which an internal request lacks.
+    const port = listeners.find(({ name }) => name === listenerName)?.port ?? null;
     return { nodeId, host, port, rack, ...(await probe(cluster, nodeId)) };
   });
   return {
