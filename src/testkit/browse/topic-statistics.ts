@@ -27,7 +27,8 @@ export async function topicStatistics(session: Session, input: Input<'topicStati
   const sizes = maySeeSizes ? await topicSizes(session, [...ends.keys()]) : null;
   // DescribeConfigs would work out every setting of every topic, so this one is read from the metadata image.
   const { configs } = cluster.home.image();
-  const defaultPolicy = String(effectiveTopicConfigs(cluster.home.brokerConfig.current, new Map()).get(CLEANUP_POLICY));
+  const defaults = effectiveTopicConfigs(cluster.home.brokerConfig.current, new Map());
+  const defaultPolicy = defaults.get(CLEANUP_POLICY)?.text ?? null;
 
   const statisticsOf = (topic: TopicMetadata): TopicStatistics => {
     const name = topic.name!;
