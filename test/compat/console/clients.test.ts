@@ -14,7 +14,7 @@ const HOSTILE = '<img src=x onerror=alert(1)>\u202e/?&#';
 const HOSTILE_SHOWN = '<img src=x onerror=alert(1)>\\u202e/?&#';
 const PATIENT = { timeoutMs: 60_000 };
 const containing = (...parts: string[]) =>
-  expect.toSatisfy((text: string) => parts.every((part) => text.includes(part)), parts.join(' … '));
+  expect.toSatisfy((text = '') => parts.every((part) => text.includes(part)), parts.join(' … '));
 
 function eventsOf(page: Page, list: string) {
   return page.getByRole('list', { name: list, exact: true }).getByRole('listitem');
@@ -67,6 +67,9 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
     await expectTexts(rowsOf(page, 'Connected clients')).toEqual([containing('dashboard')]);
     await problems.getByRole('link', { name: HOSTILE_SHOWN }).first().press('Enter');
     await expectTexts(page.locator('h1')).toEqual([HOSTILE_SHOWN]);
+    await page.goBack();
+    await problems.getByRole('link', { name: 'max.message.bytes' }).click();
+    await expectTexts(rowsOf(page, 'Settings')).toEqual([containing('max.message.bytes', 'Edit')]);
     await page.goBack();
 
     await problems.getByRole('link', { name: 'checkout' }).click();
