@@ -133,6 +133,11 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./testkit.ts')).benchTestkit(options),
     isLong: true,
   },
+  console: {
+    title: 'console: pages, the topic list, the live view and search, through HTTP (run separately)',
+    run: async (options) => (await import('./console.ts')).benchConsole(options),
+    isLong: true,
+  },
   wire: {
     title: 'wire: codec, record batches, CRC',
     isInProcess: true,

@@ -55,6 +55,7 @@ const SLOW_ALONE = [
   'stalls',
   'security',
   'testkit',
+  'console',
 ];
 /** Only `npm run test:bench` runs the comparisons and the slow benchmarks, because together they take a quarter of an hour. */
 const isFull = process.env['OTTLA_BENCH_TESTS'] === 'full';
