@@ -43,13 +43,18 @@ export function isOverride({ source }: ConfigEntry, type: 'topic' | 'broker'): b
   return type === 'topic' ? source === 'topic' : source === 'broker' || source === 'cluster';
 }
 
-/** Returns the entries that contain every word of the filter: an exact match, then overrides, then other non-defaults. */
+/**
+ * Returns the entries whose names contain every word of the filter. An exact match comes first, then overrides and other
+ * non-defaults. Read-only defaults and those without an effect come last.
+ */
 export function shownEntries(entries: readonly ConfigEntry[], type: 'topic' | 'broker', filter: string): ConfigEntry[] {
   const words = filter.toLowerCase().split(/\s+/);
   const rank = (entry: ConfigEntry): number => {
     if (entry.name === filter.trim()) return 0;
     if (isOverride(entry, type)) return 1;
-    return entry.source === 'default' ? 3 : 2;
+    if (entry.source !== 'default') return 2;
+    if (entry.ignored) return 5;
+    return entry.readOnly ? 4 : 3;
   };
   return entries
     .filter(({ name }) => words.every((word) => name.toLowerCase().includes(word)))

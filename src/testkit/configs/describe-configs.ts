@@ -21,6 +21,9 @@ const SOURCES: Readonly<Record<number, ConfigSource>> = {
   [configSource.STATIC_BROKER]: 'startup',
 };
 
+/** DescribeConfigs reports these as writable, as Kafka does, but Ottla refuses to change them at run time. */
+const FIXED_AT_STARTUP = ['listeners', 'listener.security.protocol.map'];
+
 export async function describeConfigs(session: Session, target: ConfigTarget): Promise<ConfigEntry[]> {
   const { results } = await sendAbout(
     session,
@@ -52,7 +55,7 @@ export async function describeConfigs(session: Session, target: ConfigTarget): P
         inheritedValue: isSensitive ? null : inherited(described, source),
         type: definition?.type ?? null,
         validValues: definition?.valid ?? null,
-        readOnly,
+        readOnly: readOnly || FIXED_AT_STARTUP.includes(name),
         perBroker: definition?.updateMode === 'per-broker' || baseName(name) !== name,
         sensitive: isSensitive,
         ignored: definition?.acts === false,
