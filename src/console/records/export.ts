@@ -36,9 +36,7 @@ export async function exportRecords(
       remaining: page.remaining,
       unavailable: [...new Set([...result.unavailable, ...page.unavailable])],
     };
-    const isBlocked = page.scanned === 0 && page.unavailable.length > 0;
-    if (page.cursor === null || isBlocked || result.count >= EXPORT_RECORDS_MAX || length >= EXPORT_LENGTH_MAX)
-      return result;
+    if (page.cursor === null || result.count >= EXPORT_RECORDS_MAX || length >= EXPORT_LENGTH_MAX) return result;
     cursor = page.cursor;
     onProgress(result);
   }

@@ -164,9 +164,7 @@ export class Feed {
     signal.throwIfAborted();
     if (this.#mustReload) this.#listedPosition = this.#countedPosition = page.position;
     this.#mustReload = false;
-    // A partition without a leader can keep the cursor in place, and asking again at once would be a busy loop.
-    const isFinished = page.cursor === null || (page.scanned === 0 && page.unavailable.length > 0);
-    this.#wanted = isFinished ? 0 : this.#wanted - page.records.length;
+    this.#wanted = page.cursor === null ? 0 : this.#wanted - page.records.length;
     const entries = [...(before.entries ?? []), ...page.records];
     this.#update({
       entries: entries.slice(-ENTRIES_MAX),

@@ -1,0 +1,225 @@
+import { readFile } from 'node:fs/promises';
+import { Producer } from '@platformatic/kafka';
+import kafkajs from 'kafkajs';
+import type { Page } from 'playwright-core';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { LIVE_ENTRIES_MAX } from '../../../src/console/records/feed.ts';
+import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/browser.ts';
+import { asAdmin, securedClient } from '../../support/secured-client.ts';
+import { startTestkit } from '../../support/testkit.ts';
+import { suiteTitle } from '../../support/toolchain.ts';
+
+const HOSTILE = '<img src=x onerror=alert(1)>\u202e';
+const HOSTILE_SHOWN = '<img src=x onerror=alert(1)>\\u202e';
+
+const keysOf = (page: Page) => rowsOf(page, 'Records').locator('td:nth-child(4)');
+const valuesOf = (page: Page) => rowsOf(page, 'Records').locator('td:nth-child(5)');
+const statusOf = (page: Page) => page.locator('.record-status');
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+const panelOf = (page: Page) => page.getByRole('complementary', { name: 'Record' });
+
+/** Returns the keys of the orders from `newest` down to `oldest`. */
+function orderKeys(newest: number, oldest: number, step = 1): string[] {
+  return Array.from(
+    { length: Math.floor((newest - oldest) / step) + 1 },
+    (_, index) => `order-${newest - index * step}`,
+  );
+}
+
+async function connectedProducer(bootstrapServers: string, options: kafkajs.ProducerConfig = {}) {
+  const producer = securedClient(bootstrapServers, {}).producer(options);
+  onTestFinished(() => producer.disconnect());
+  await producer.connect();
+  return producer;
+}
+
+describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", browser), () => {
+  test.each(['broker', 'processes'] as const)('pages, searches, opens and downloads records: %s', async (kind) => {
+    const kafka = await startTestkit(kind, { topics: [{ name: 'orders', partitions: 3 }] });
+    const page = await openConsole(kafka, '#/topics/orders');
+    await page.getByText('This topic has no records').waitFor();
+    await screenshots(page, `${kind}-empty`);
+
+    const producer = await connectedProducer(kafka.bootstrapServers);
+    const startMs = Date.now() - 600_000;
+    const note = `${'long '.repeat(2000)}needle`;
+    const messages = Array.from({ length: 120 }, (_, id) => ({
+      partition: id % 3,
+      timestamp: String(startMs + id * 1000),
+      key: `order-${id}`,
+      value: JSON.stringify({ id, status: id % 4 === 0 ? 'paid' : 'open', total: id * 7.5, ...(id === 4 && { note }) }),
+      headers: { source: id === 9 ? 'Needle' : 'web' },
+    }));
+    await button(page, 'Pause').click();
+    await producer.send({ topic: 'orders', messages });
+    await expectTexts(statusOf(page)).toEqual(['Paused · 120 new']);
+    await button(page, 'Resume').click();
+    await expectTexts(keysOf(page)).toEqual(orderKeys(119, 70));
+    await expectTexts(page.locator('.stats dd').first()).toEqual(['120']);
+    await screenshots(page, `${kind}-list`);
+    await button(page, 'Show').click();
+    await expectTexts(keysOf(page)).toEqual(orderKeys(119, 20));
+    await button(page, 'Show older').click();
+    await expectTexts(keysOf(page)).toEqual(orderKeys(119, 0));
+    await button(page, 'Resume').click();
+
+    await page.getByLabel('Partition', { exact: true }).selectOption('1');
+    await expectTexts(keysOf(page)).toEqual(orderKeys(118, 1, 3));
+    const jumpBox = page.getByLabel('Go to offset or time');
+    await jumpBox.fill('2');
+    await jumpBox.press('Enter');
+    await expectTexts(keysOf(page)).toEqual(orderKeys(7, 1, 3));
+    await page.getByLabel('Partition', { exact: true }).selectOption('');
+    await jumpBox.fill(new Date(startMs + 5000).toISOString());
+    await jumpBox.press('Enter');
+    await expectTexts(keysOf(page)).toEqual(orderKeys(5, 0));
+    await button(page, 'Show the newest').click();
+
+    await page.getByRole('searchbox').fill(HOSTILE);
+    await expectTexts(page.locator('.empty')).toEqual([
+      `No matches No key, value or header contains “${HOSTILE_SHOWN}”.`,
+    ]);
+    await page.getByRole('searchbox').fill('NEEDLE');
+    await expectTexts(keysOf(page)).toEqual(['order-9', 'order-4']);
+    await button(page, 'Open offset 3 of partition 0').press('Enter');
+    await expectTexts(panelOf(page).locator('dl')).toEqual(['source Needle']);
+    await screenshots(page, `${kind}-record`);
+    await page.keyboard.press('ArrowDown');
+    await expectTexts(panelOf(page).locator('h2')).toEqual(['Partition 1, offset 1']);
+    await page.reload();
+    await expectTexts(keysOf(page)).toEqual(['order-9', 'order-4']);
+    await panelOf(page).getByRole('region', { name: 'Value' }).getByText('Text', { exact: true }).click();
+    await panelOf(page).getByText(note).waitFor();
+
+    await button(page, 'Download').click();
+    const downloaded = page.waitForEvent('download');
+    await page.getByRole('dialog').getByRole('button', { name: 'Download' }).click();
+    const lines = (await readFile(await (await downloaded).path(), 'utf8')).trimEnd().split('\n');
+    expect(lines.map((line) => JSON.parse(line))).toMatchObject([
+      { key: 'order-4', value: { note } },
+      { key: 'order-9', headers: { source: 'Needle' } },
+    ]);
+
+    await button(page, 'Edit and resend').click();
+    await page.getByRole('dialog').getByRole('textbox', { name: 'Key', exact: true }).fill('again');
+    await page.getByRole('dialog').getByRole('button', { name: 'Produce' }).click();
+    await expectTexts(statusOf(page)).toEqual(['Paused · 1 new']);
+    await expectTexts(keysOf(page)).toEqual(['order-9', 'order-4']);
+    await panelOf(page).getByRole('button', { name: 'Close' }).click();
+    await expectTexts(keysOf(page)).toEqual(['again', 'order-9', 'order-4']);
+    expect((await kafka.records('orders', { partition: 1 })).at(-1)?.text()).toBe(messages[4]?.value);
+    await page.close();
+  });
+
+  test('marks transactions and odd records, and follows a flood, a reset and a deletion', async () => {
+    const kafka = await startTestkit('broker', { topics: [{ name: 'orders' }] });
+    const page = await openConsole(kafka, '#/topics/orders', { expectedErrors: /status of 404/ });
+    const producer = await connectedProducer(kafka.bootstrapServers, { transactionalId: 'billing', idempotent: true });
+    const aborted = await producer.transaction();
+    await aborted.send({ topic: 'orders', messages: [{ value: 'first' }] });
+    await expectTexts(valuesOf(page)).toEqual(['open transactionfirst']);
+    await aborted.abort();
+    const committed = await producer.transaction();
+    const odd = { key: HOSTILE, value: HOSTILE, headers: { [HOSTILE]: HOSTILE } };
+    await committed.send({ topic: 'orders', messages: [odd] });
+    await kafka.produce('orders', [{ key: 'gone', value: null }, { value: Buffer.from([0xff, 0]) }]);
+    const listed = (mark: string) => ['0x ff 00', 'tombstone', `${mark}${HOSTILE_SHOWN}`, 'abortedfirst'];
+    await expectTexts(valuesOf(page)).toEqual(listed('open transaction'));
+    await keysOf(page).nth(2).click();
+    await expectTexts(panelOf(page).locator('dl')).toEqual([`${HOSTILE_SHOWN} ${HOSTILE_SHOWN}`]);
+    await expectTexts(panelOf(page).locator('.badge')).toEqual(['open transaction']);
+    await screenshots(page, 'marks');
+    await committed.commit();
+    await expectTexts(valuesOf(page)).toEqual(listed(''));
+    await expectTexts(panelOf(page).locator('.badge')).toEqual([]);
+
+    // The rows stay in place while a record is open.
+    await kafka.reset();
+    await expectTexts(rowsOf(page, 'Records').getByText('deleted')).toHaveLength(4);
+    await page.keyboard.press('Escape');
+    await button(page, 'Resume').click();
+    await page.getByText('This topic has no records').waitFor();
+
+    const flooder = new Producer({ clientId: 'flood', bootstrapBrokers: [kafka.bootstrapServers] });
+    onTestFinished(() => flooder.close());
+    for (let burst = 1; burst <= 5; burst++) {
+      const value = Buffer.from(`burst ${burst}`);
+      await flooder.send({ messages: Array.from({ length: 2000 }, () => ({ topic: 'orders', value })) });
+      await expectTexts(valuesOf(page).first()).toEqual([`burst ${burst}`]);
+    }
+    expect(await rowsOf(page, 'Records').count()).toBeLessThanOrEqual(LIVE_ENTRIES_MAX);
+    await page.getByText('1,950 records not shown').first().waitFor();
+
+    // A search is cancelled while its request is withheld, and can then be continued.
+    await page.route('**/browse', () => undefined, { times: 1 });
+    const withheld = page.waitForRequest('**/browse');
+    await page.getByRole('searchbox').fill('burst 1');
+    await withheld;
+    await button(page, 'Cancel').click();
+    await button(page, 'Continue the search').click();
+    await expectTexts(valuesOf(page).locator('mark')).toEqual(Array(50).fill('burst 1'));
+    await screenshots(page, 'search');
+
+    await kafka.deleteTopic('orders');
+    await page.getByText('This topic was deleted').waitFor();
+    await screenshots(page, 'deleted');
+    await kafka.produce('orders', [{ value: 'burst 1 again' }]);
+    await expectTexts(valuesOf(page)).toEqual(['burst 1 again']);
+    await page.close();
+  });
+
+  test('says that a partition has no leader, and shows its records when it is back', async () => {
+    const cluster = await startTestkit('cluster', { topics: [{ name: 'orders', partitions: 3, replicas: 1 }] });
+    await cluster.produce(
+      'orders',
+      [0, 1, 2].map((partition) => ({
+        partition,
+        key: partition,
+        value: 'x',
+        timestamp: Date.now() - partition * 1000,
+      })),
+    );
+    const lost = (await cluster.topic('orders')).partitions.find(({ leader }) => leader === 3)!.partition;
+    await cluster.kill(3);
+    const page = await openConsole(cluster, '#/topics/orders');
+    await page.getByText(`Records of partition ${lost} may be missing`).waitFor();
+    await page.getByText('1 partition without a leader').waitFor();
+    await expectTexts(keysOf(page)).toEqual(['0', '1', '2'].toSpliced(lost, 1));
+    await screenshots(page, 'leaderless');
+    await cluster.restart(3);
+    await expectTexts(keysOf(page)).toEqual(['0', '1', '2']);
+    await expectTexts(page.locator('.notice')).toEqual([]);
+    await page.close();
+  });
+
+  test('says that a read is denied or a topic is missing', async () => {
+    const [admin, guest] = [
+      { username: 'admin', password: 'secret' },
+      { username: 'guest', password: 'secret' },
+    ];
+    const kafka = await startTestkit('broker', { users: [admin, guest], acl: true });
+    await kafka.produce('orders', [{ value: 'confidential' }]);
+    const rule = {
+      resourceType: kafkajs.AclResourceTypes.TOPIC,
+      resourceName: '*',
+      resourcePatternType: kafkajs.ResourcePatternTypes.LITERAL,
+      principal: 'User:guest',
+      host: '*',
+      operation: kafkajs.AclOperationTypes.DESCRIBE,
+      permissionType: kafkajs.AclPermissionTypes.ALLOW,
+    };
+    await asAdmin(kafka.bootstrapServers, { user: admin }, (client) => client.createAcls({ acl: [rule] }));
+    const options = { httpCredentials: guest, expectedErrors: /status of 40[134]/ };
+    const page = await openConsole(kafka, '#/topics/orders?record=0:0', options);
+    const denial = expect.stringMatching(/"orders"/);
+    await expectTexts(page.locator('.notice.neutral')).toEqual([denial, denial]);
+    await expectTexts(page.locator('.stats dd').first()).toEqual(['1']);
+    expect(await page.locator('main').textContent()).not.toMatch(/confidential|no records/);
+    await screenshots(page, 'denied');
+    await page.getByRole('link', { name: 'Partitions' }).click();
+    await expectTexts(rowsOf(page, 'Partitions')).toHaveLength(1);
+    await page.evaluate("location.hash = '#/topics/nowhere'");
+    await page.getByText('There is no such topic').waitFor();
+    await page.close();
+  });
+});
