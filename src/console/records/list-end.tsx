@@ -4,7 +4,7 @@ import { FirstRecord } from '../topics/first-record.tsx';
 import { formatCount, plural } from '../ui/format.ts';
 import { Empty } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
-import type { FeedState, Selection } from './feed.ts';
+import { type FeedState, isGap, type Selection } from './feed.ts';
 
 export interface ListEndProps {
   readonly selection: Selection;
@@ -20,6 +20,7 @@ export function ListEnd({ selection, state, onShowOlder, onCancel }: ListEndProp
   if (entries === null && !isSearch) return <p class="loading muted">Loading…</p>;
   if (entries !== null && cursor === null) {
     if (entries.length === 0) return <NoRecords selection={selection} state={state} />;
+    if (isGap(entries.at(-1)!)) return null;
     return <p class="record-end muted">There are no older {isSearch ? 'matches' : 'records'}.</p>;
   }
   // One button has both roles, so that it keeps the focus.

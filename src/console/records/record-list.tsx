@@ -14,8 +14,8 @@ export interface RecordListProps {
   readonly selected: string | null;
   readonly search: string | undefined;
   readonly onShowGap: (gap: Gap) => void;
-  /** Reports whether the user is moving through the rows with the keyboard. */
-  readonly onKeyboardFocus: (hasFocus: boolean) => void;
+  /** Is called when the keyboard moves the focus to a row. */
+  readonly onKeyboardFocus: () => void;
 }
 
 /** The rows share one tab stop, and the arrow keys move between them. */
@@ -29,17 +29,13 @@ export function RecordList({ entries, selected, search, onShowGap, onKeyboardFoc
     const next = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: buttons.length - 1 }[event.key];
     if (index < 0 || next === undefined) return;
     event.preventDefault();
+    onKeyboardFocus();
     buttons[next]?.focus();
     if (selected !== null) buttons[next]?.click();
   };
   return (
     <div class="card record-list">
-      <table
-        aria-label="Records"
-        onKeyDown={move}
-        onFocusIn={(event) => onKeyboardFocus((event.target as Element).matches(':focus-visible'))}
-        onFocusOut={() => onKeyboardFocus(false)}
-      >
+      <table aria-label="Records" onKeyDown={move} onKeyUp={(event) => event.key === 'Tab' && onKeyboardFocus()}>
         <thead>
           <tr>
             <th class={`record-time minor ${hasDates ? 'dated' : ''}`}>Time</th>

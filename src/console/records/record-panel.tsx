@@ -66,9 +66,10 @@ function Details({ topic, partitionCount, record }: DetailsProps): JSX.Element {
   const marked = useTransactionOutcome(topic, record);
   return (
     <>
-      <p class="row muted">
-        <span title={`Timestamp ${record.exactTimestamp ?? record.timestamp}`}>{timeOf(record)}</span>·
-        <span>{formatBytes(record.size)}</span>
+      <p class="row">
+        <span class="muted" title={`Timestamp ${record.exactTimestamp ?? record.timestamp}`}>
+          {timeOf(record)} · {formatBytes(record.size)}
+        </span>
         <Marks record={marked} />
         <button type="button" class="end" disabled={record.truncated} onClick={() => setResending(true)}>
           Edit and resend

@@ -32,21 +32,22 @@ export function RecordsTab({ topic, partitionCount }: { topic: string; partition
 
   const area = useRef<HTMLDivElement>(null);
   const isScrolled = useScrolledPast(area);
-  const [hasKeyboardFocus, setKeyboardFocus] = useState(false);
   const [isDownloading, setDownloading] = useState(false);
-  const isHeld = query.has('paused') || jump !== null || address !== null || isScrolled || hasKeyboardFocus;
+  const isHeld = query.has('paused') || jump !== null || address !== null || isScrolled;
   const [feed, state] = useFeed(selection, isHeld);
   const { entries, unavailable } = state;
   const reachable = useStore(isReachable);
 
+  const pause = (): void => {
+    if (!query.has('paused')) setQuery({ paused: 1 });
+  };
   const resume = (): void => {
     scrollTo({ top: 0 });
-    setKeyboardFocus(false);
     setQuery({ paused: undefined, at: undefined, record: undefined });
   };
   const showOlder = (gap?: Gap): void => {
     // A live list would soon drop the older rows again.
-    if (entries !== null && entries.length > 0) setQuery({ paused: 1 });
+    if (entries !== null && entries.length > 0) pause();
     feed.showOlder(gap);
   };
   const close = (): void => {
@@ -66,7 +67,7 @@ export function RecordsTab({ topic, partitionCount }: { topic: string; partition
         <JumpBox jump={jump} />
         <span class="row end">
           <Status state={state} isHeld={isHeld} />
-          <button type="button" onClick={isHeld ? resume : () => setQuery({ paused: 1 })}>
+          <button type="button" onClick={isHeld ? resume : pause}>
             {isHeld ? 'Resume' : 'Pause'}
           </button>
           <button type="button" onClick={() => setDownloading(true)}>
@@ -92,7 +93,7 @@ export function RecordsTab({ topic, partitionCount }: { topic: string; partition
               selected={selected}
               search={search}
               onShowGap={showOlder}
-              onKeyboardFocus={setKeyboardFocus}
+              onKeyboardFocus={pause}
             />
           )}
           <ListEnd selection={selection} state={state} onShowOlder={() => showOlder()} onCancel={() => feed.cancel()} />

@@ -106,6 +106,8 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     await expectTexts(statusOf(page)).toEqual(['Paused · 1 new']);
     await expectTexts(keysOf(page)).toEqual(['order-9', 'order-4']);
     await panelOf(page).getByRole('button', { name: 'Close' }).click();
+    // The arrow key has paused the list, so that it stays still without an open record too.
+    await button(page, 'Resume').click();
     await expectTexts(keysOf(page)).toEqual(['again', 'order-9', 'order-4']);
     expect((await kafka.records('orders', { partition: 1 })).at(-1)?.text()).toBe(messages[4]?.value);
     await page.close();
@@ -137,7 +139,6 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     await kafka.reset();
     await expectTexts(rowsOf(page, 'Records').getByText('deleted')).toHaveLength(4);
     await page.keyboard.press('Escape');
-    await button(page, 'Resume').click();
     await page.getByText('This topic has no records').waitFor();
 
     const flooder = new Producer({ clientId: 'flood', bootstrapBrokers: [kafka.bootstrapServers] });
