@@ -1,5 +1,6 @@
 /** What follows the last row: progress, the way to older records, or the reason why there are no rows. */
 import type { JSX } from 'preact';
+import { ApiError } from '../shell/api.ts';
 import { FirstRecord } from '../topics/first-record.tsx';
 import { formatCount, plural } from '../ui/format.ts';
 import { Empty } from '../ui/layout.tsx';
@@ -16,6 +17,9 @@ export interface ListEndProps {
 export function ListEnd({ selection, state, onShowOlder, onCancel }: ListEndProps): JSX.Element | null {
   const { entries, cursor, isReadingOlder, scanned, remaining, error } = state;
   const isSearch = selection.search !== undefined;
+  if (error instanceof ApiError && error.code === 'OTTLA_NOT_AUTHORIZED') {
+    return <Empty title="You may not read this topic">Its records need the Read permission on the topic.</Empty>;
+  }
   if (error !== undefined && !entries?.length) return null;
   if (entries === null && !isSearch) return <p class="loading muted">Loading…</p>;
   if (entries !== null && cursor === null) {
