@@ -44,7 +44,7 @@ export function CreateTopicDialog({ onClose }: { onClose: () => void }): JSX.Ele
           </select>
         </Field>
       </div>
-      <Field label="Other configs" hint="One name=value per line.">
+      <Field label="Other settings" hint="One name=value per line.">
         <textarea rows={3} spellcheck={false} placeholder="retention.ms=86400000" {...bound('configs')} />
       </Field>
     </Dialog>
@@ -55,7 +55,7 @@ function configsOf(text: string): Record<string, string> {
   const entries = text.split('\n').flatMap((line, index) => {
     if (line.trim() === '') return [];
     const separator = line.indexOf('=');
-    if (separator < 1) throw new Error(`Line ${index + 1} of the configs must look like retention.ms=86400000.`);
+    if (separator < 1) throw new Error(`Line ${index + 1} of the settings must look like retention.ms=86400000.`);
     return [[line.slice(0, separator).trim(), line.slice(separator + 1).trim()]];
   });
   return Object.fromEntries(entries);

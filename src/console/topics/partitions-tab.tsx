@@ -44,7 +44,7 @@ function countColumn(title: string, countOf: (row: PartitionDetails) => number |
 }
 
 function statusOf({ leader, replicas, isr }: PartitionDetails): JSX.Element {
-  if (leader === null) return <Badge tone="bad">Offline</Badge>;
-  if (isr.length < replicas.length) return <Badge tone="warn">Under-replicated</Badge>;
-  return <span class="muted">In sync</span>;
+  if (leader === null) return <Badge tone="bad">offline</Badge>;
+  if (isr.length < replicas.length) return <Badge tone="warn">under-replicated</Badge>;
+  return <span class="muted">in sync</span>;
 }

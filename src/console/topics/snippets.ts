@@ -1,4 +1,7 @@
-/** Short programs that send one record to this broker. They read the login from the environment. */
+/**
+ * Short programs that send one record to this broker. They read the login from the environment. The record has a key,
+ * because a compacted topic requires one.
+ */
 import type { ApiIndex } from '../../testkit/http/routes.ts';
 
 export const CLIENTS = ['ottla', 'curl', 'kcat', 'kafkajs', 'Python', 'Java', 'Go'] as const;
@@ -73,8 +76,8 @@ function ottla({ address, topic, securityProtocol }: Connection): Lines {
   const flags = `--bootstrap ${word(address)}${securityProtocol === 'PLAINTEXT' ? '' : ' --command-config client.properties'}`;
   return [
     topic.startsWith('-')
-      ? `npx ottla produce ${flags} -- ${topic} hello`
-      : `npx ottla produce ${topic} hello ${flags}`,
+      ? `npx ottla produce --key a ${flags} -- ${topic} hello`
+      : `npx ottla produce ${topic} hello --key a ${flags}`,
   ];
 }
 
@@ -85,7 +88,7 @@ function curl({ address, topic, hasTls, hasCertificate, mechanism }: Connection)
     hasCertificate && '--cert client.pem',
     mechanism && '--user "$KAFKA_USER:$KAFKA_PASSWORD"',
     "-H 'Content-Type: application/json'",
-    `-d '[{"value":"hello"}]'`,
+    `-d '[{"key":"a","value":"hello"}]'`,
   ]);
 }
 
@@ -103,7 +106,7 @@ function librdkafkaSettings({ securityProtocol, hasTls, hasCertificate, mechanis
 function kcat(connection: Connection): Lines {
   const { address, topic, mechanism } = connection;
   return command([
-    `echo hello | kcat -P -b ${word(address)} -t ${topic}`,
+    `echo hello | kcat -P -b ${word(address)} -t ${topic} -k a`,
     ...librdkafkaSettings(connection).map(([name, value]) => `-X ${name}=${value}`),
     mechanism && '-X sasl.username="$KAFKA_USER" -X sasl.password="$KAFKA_PASSWORD"',
   ]);
@@ -124,7 +127,7 @@ function kafkajs({ address, topic, hasTls, hasCertificate, mechanism }: Connecti
     '});',
     'const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });',
     'await producer.connect();',
-    `await producer.send({ topic: '${topic}', messages: [{ value: 'hello' }] });`,
+    `await producer.send({ topic: '${topic}', messages: [{ key: 'a', value: 'hello' }] });`,
     'await producer.disconnect();',
   ];
 }
@@ -142,7 +145,7 @@ function python(connection: Connection): Lines {
     mechanism && '    "sasl.username": os.environ["KAFKA_USER"],',
     mechanism && '    "sasl.password": os.environ["KAFKA_PASSWORD"],',
     '})',
-    `producer.produce("${topic}", b"hello", on_delivery=lambda error, _: print(error or "sent"))`,
+    `producer.produce("${topic}", b"hello", key=b"a", on_delivery=lambda error, _: print(error or "sent"))`,
     'producer.flush()',
   ];
 }
@@ -172,7 +175,7 @@ function java({ address, topic, securityProtocol, hasTls, hasCertificate, mechan
     mechanism && `        "org.apache.kafka.common.security.${module} required username='%s' password='%s';",`,
     mechanism && '        System.getenv("KAFKA_USER"), System.getenv("KAFKA_PASSWORD")));',
     '    try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {',
-    `      producer.send(new ProducerRecord<>("${topic}", "hello")).get();`,
+    `      producer.send(new ProducerRecord<>("${topic}", "a", "hello")).get();`,
     '    }',
     '  }',
     '}',
@@ -209,7 +212,7 @@ function go({ address, topic, hasTls, hasCertificate, mechanism }: Connection): 
     '\t)',
     '\tcheck(err)',
     '\tdefer client.Close()',
-    `\trecord := &kgo.Record{Topic: "${topic}", Value: []byte("hello")}`,
+    `\trecord := &kgo.Record{Topic: "${topic}", Key: []byte("a"), Value: []byte("hello")}`,
     '\tcheck(client.ProduceSync(context.Background(), record).FirstErr())',
     '}',
     '',

@@ -54,7 +54,7 @@ export function TopicsView(): JSX.Element {
           <>
             {topics.length > 0 ? <TopicList topics={topics} /> : <NoTopics />}
             {own.every(({ records, endOffsetSum }) => records === 0 && endOffsetSum !== null) && (
-              <FirstRecord topic={own.find(({ cleanupPolicy }) => !cleanupPolicy?.includes('compact'))?.name} />
+              <FirstRecord topic={own[0]?.name} />
             )}
           </>
         )}
@@ -136,8 +136,8 @@ function nameOf({ name, internal, cleanupPolicy, leaderless, underReplicated }: 
       <a href={href(['topics', name])}>
         <Text value={name} />
       </a>
-      {internal && <Badge>Internal</Badge>}
-      {cleanupPolicy?.includes('compact') && <Badge>Compacted</Badge>}
+      {internal && <Badge>internal</Badge>}
+      {cleanupPolicy?.includes('compact') && <Badge>compacted</Badge>}
       {leaderless > 0 && <Badge tone="bad">{formatCount(leaderless)} offline</Badge>}
       {underReplicated > 0 && <Badge tone="warn">{formatCount(underReplicated)} under-replicated</Badge>}
     </span>

@@ -25,6 +25,17 @@ const button = (page: Page, name: string) => page.getByRole('button', { name, ex
 const field = (page: Page, name: string) => page.getByRole('dialog').getByLabel(name, { exact: true });
 const topicNames = (page: Page) => rowsOf(page, 'Topics').getByRole('link');
 
+/** A toast disappears after a few seconds, which a slow machine could miss. */
+async function recordToasts(page: Page) {
+  await page.evaluate(`{
+    const toast = document.querySelector('.toast');
+    window.toasts = [];
+    new MutationObserver(() => toasts.push(toast.textContent))
+      .observe(toast, { childList: true, characterData: true, subtree: true });
+  }`);
+  return () => expect.poll(() => page.evaluate<string[]>('toasts'), { timeout: 60_000 });
+}
+
 /** Runs the page's kafkajs snippet as it is shown. */
 async function runSnippet(page: Page, env = {}): Promise<void> {
   await button(page, 'kafkajs').click();
@@ -47,11 +58,11 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's topics and
     await field(page, 'Name').fill('users');
     await field(page, 'Partitions').fill('3');
     await page.getByLabel('Cleanup policy').selectOption('compact');
-    await page.getByLabel('Other configs').fill('retention.sm=1000');
+    await page.getByLabel('Other settings').fill('retention.sm=1000');
     await button(page, 'Create').click();
     await expectTexts(page.getByRole('alert')).toEqual([expect.stringContaining('retention.sm')]);
     await screenshots(page, 'create-topic');
-    await page.getByLabel('Other configs').fill('retention.ms=1000');
+    await page.getByLabel('Other settings').fill('retention.ms=1000');
     await field(page, 'Name').press('Enter');
     await expectTexts(topicNames(page)).toEqual(['greetings', 'users']);
     expect(await kafka.topic('users')).toMatchObject({
@@ -135,8 +146,8 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's topics and
     await button(page, 'Edit and resend').click();
     await page.getByText('too large to edit').waitFor();
     await page.getByRole('dialog').getByRole('button', { name: 'Produce' }).click();
-    await page.getByText('Produced to partition 0 at offset 8.').waitFor();
-    expect((await kafka.records('odd')).at(-1)?.text() === large).toBe(true);
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    expect((await kafka.records('odd', { atLeast: 9 }))[8]?.text() === large).toBe(true);
   });
 
   test('produces and resends records on three brokers, and shows a broker that is down', async () => {
@@ -148,13 +159,14 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's topics and
     const submit = () => page.getByRole('dialog').getByRole('button', { name: 'Produce' }).click();
 
     await button(page, 'Open offset 0 of partition 2').click();
+    const expectToasts = await recordToasts(page);
     await button(page, 'Edit and resend').click();
     await screenshots(page, 'resend');
     await field(page, 'Value').press('Control+End');
     await page.keyboard.press('ArrowLeft');
     await page.keyboard.type(',"a":1');
     await page.keyboard.press('Control+Enter');
-    await page.getByText('Produced to partition 2 at offset 1.').waitFor();
+    await expectToasts().toContain('Produced to partition 2 at offset 1.');
     const [stored, resent] = await kafka.records('orders', { atLeast: 2 });
     expect(stored?.rawHeaders).toHaveLength(4);
     expect([resent?.key, resent?.text(), resent?.rawHeaders]).toEqual([
@@ -177,7 +189,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's topics and
     await screenshots(page, 'produce-error');
     await field(page, 'Tombstone').check();
     await submit();
-    await page.getByText('Produced to partition 1 at offset 0.').waitFor();
+    await expectToasts().toContain('Produced to partition 1 at offset 0.');
     expect(await kafka.records('orders', { partition: 1, atLeast: 1 })).toMatchObject([
       { key: Buffer.from(HOSTILE), value: null, rawHeaders: [['source', null]] },
     ]);
@@ -187,9 +199,9 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's topics and
       [0, 1, 2].map((index) =>
         expect.stringMatching(`^${index} \\d \\d, \\d, \\d ${isr} ${status} 0 ${index} ${index}$`),
       );
-    await expectTexts(rowsOf(page, 'Partitions')).toEqual(partitions('\\d, \\d, \\d', 'In sync'));
+    await expectTexts(rowsOf(page, 'Partitions')).toEqual(partitions('\\d, \\d, \\d', 'in sync'));
     await kafka.kill(3);
-    await expectTexts(rowsOf(page, 'Partitions')).toEqual(partitions('[12], [12]', 'Under-replicated'));
+    await expectTexts(rowsOf(page, 'Partitions')).toEqual(partitions('[12], [12]', 'under-replicated'));
     await screenshots(page, 'partitions');
     await page.getByLabel('Views').getByRole('link', { name: 'Topics' }).click();
     await expectTexts(rowsOf(page, 'Topics')).toEqual([expect.stringMatching(/^orders 3 under-replicated 3 3 3 /)]);
