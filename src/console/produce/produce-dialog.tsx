@@ -5,6 +5,7 @@ import { request } from '../shell/api.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
 import { formatBytes, plural } from '../ui/format.ts';
 import { toast } from '../ui/toast.tsx';
+import { visible } from '../values/bytes.ts';
 import { isJson } from '../values/json-nodes.ts';
 import {
   bodyOf,
@@ -186,6 +187,8 @@ function BytesInput(props: BytesInputProps): JSX.Element {
       </p>
     );
   }
+  const line = draft.text.replace(/[\t\n\r]/g, '');
+  const hasInvisible = visible(line) !== line;
   const edit = (text: string): void => {
     setProblem(null);
     if (text === '' && isNullWhenCleared && draft.format === 'Text') onChange(NULL);
@@ -215,7 +218,7 @@ function BytesInput(props: BytesInputProps): JSX.Element {
         {!isMain && <option>Null</option>}
       </select>
       <small class="muted" aria-live="polite">
-        {problem?.message ?? children}
+        {problem?.message ?? (children || (hasInvisible && 'The text has control characters. Hex shows them.'))}
       </small>
     </div>
   );

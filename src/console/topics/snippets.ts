@@ -59,6 +59,7 @@ export function requirementsOf(client: Client, target: Target): string {
       `Use a mechanism that your user has: ${saslMechanisms.join(', ')}.`,
     hasTls && "ca.pem is the certificate of the broker's CA; with --tls, it is ottla-ca.pem in the data directory.",
     hasCertificate && 'client.pem holds your private key (PKCS #8) and your certificate.',
+    'If the broker enforces ACLs, you need Write on the topic, and Create if it is new.',
   ];
   return sentences.filter(Boolean).join(' ');
 }

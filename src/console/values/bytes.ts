@@ -52,14 +52,13 @@ export function fromHex(text: string): Uint8Array | null {
   return Uint8Array.from(groups.join('').match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
 }
 
-/** Formats 16 bytes per line, with their offset and their ASCII characters. */
+/** Formats 8 bytes per line, with their offset and their ASCII characters. Such a line fits a narrow window. */
 export function hexDump(bytes: Uint8Array): string {
   const lines: string[] = [];
-  for (let start = 0; start < bytes.length; start += 16) {
-    const line = bytes.subarray(start, start + 16);
+  for (let start = 0; start < bytes.length; start += 8) {
+    const line = bytes.subarray(start, start + 8);
     const ascii = String.fromCharCode(...line).replace(/[^ -~]/g, '.');
-    const hex = `${toHex(line.subarray(0, 8))}  ${toHex(line.subarray(8))}`;
-    lines.push(`${start.toString(16).padStart(8, '0')}  ${hex.padEnd(48)}  ${ascii}`);
+    lines.push(`${start.toString(16).padStart(8, '0')}  ${toHex(line).padEnd(23)}  ${ascii}`);
   }
   return lines.join('\n');
 }
