@@ -31,6 +31,7 @@ export interface ScanRange {
 const WINDOW_GROWTH = 4;
 /** After a window was too large, the next one has this share of the offsets that the response covered. */
 const WINDOW_FILL = 0.8;
+const FETCH_BYTES_MIN = 64 * 1024;
 
 export class PartitionScan {
   readonly partition: number;
@@ -43,6 +44,8 @@ export class PartitionScan {
   #examinedOffset: number;
   #timestamp: number;
   #windowOffsets: number;
+  /** The expected size of the next window. A response fills its limit, so a higher limit would only copy later records. */
+  #fetchBytes = FETCH_BYTES_MIN;
   /** The first offset of the fetched window, and its batches below `#examinedOffset` in ascending order. */
   #windowOffset = 0;
   #batches: Buffer[] = [];
@@ -109,7 +112,10 @@ export class PartitionScan {
   /** Fetches the next window, or decodes up to `count` matches from the current one. `hasRecord` must be false. */
   async advance(options: { search: TextSearch | null; count: number; maxBytes: number }): Promise<void> {
     try {
-      await (this.#batches.length === 0 ? this.#fetch(options.maxBytes) : this.#decode(options));
+      const needsWindow = this.#batches.length === 0;
+      if (needsWindow) await this.#fetch(options.maxBytes);
+      // A search examines a window at once, because the fetch would be wasted if its time ended in between.
+      if (this.#batches.length > 0 && (!needsWindow || options.search !== null)) await this.#decode(options);
     } catch (cause) {
       if (!(cause instanceof RecordError)) throw cause;
       const place = `offset ${this.offset - 1} in partition ${this.partition} of topic ${quoted(this.#log.name)}`;
@@ -135,6 +141,7 @@ export class PartitionScan {
     const usedBytes = this.#batches.reduce((sum, batch) => sum + batch.length, 0);
     const growth = usedBytes === 0 ? WINDOW_GROWTH : Math.min(WINDOW_GROWTH, (WINDOW_FILL * maxBytes) / usedBytes);
     this.#windowOffsets = Math.ceil(Math.max(1, growth) * (endOffset - fetchOffset));
+    this.#fetchBytes = Math.max(FETCH_BYTES_MIN, Math.ceil((Math.max(1, growth) * usedBytes) / WINDOW_FILL));
     this.#windowOffset = fetchOffset;
     this.#windowBytes = bytes;
     this.heldBytes = bytes;
@@ -152,7 +159,9 @@ export class PartitionScan {
 
   async #fetch(maxBytes: number): Promise<void> {
     this.heldBytes = 0;
-    const fetched = await this.#log.fetch(this.partition, this.fetchOffset, { maxBytes });
+    const fetched = await this.#log.fetch(this.partition, this.fetchOffset, {
+      maxBytes: Math.min(maxBytes, this.#fetchBytes),
+    });
     if (fetched === null) this.isUnavailable = true;
     else if (fetched.errorCode === 0) this.accept(fetched, maxBytes);
     else await this.#returnToLog();
