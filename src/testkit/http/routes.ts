@@ -28,7 +28,7 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
   browseRecords: { method: 'POST', path: '/topics/{topic}/browse', waits: true, summary: 'Page back or search' },
   tailRecords: { method: 'POST', path: '/topics/{topic}/tail', waits: true, summary: 'Read the newest records' },
   exportRecords: { method: 'POST', path: '/topics/{topic}/export', waits: true, summary: 'Page back in JSON Lines' },
-  readRecord: { method: 'GET', path: '/topics/{topic}/record', waits: true, summary: 'Read one record' },
+  readRecord: { method: 'GET', path: '/topics/{topic}/record-at', waits: true, summary: 'Read one record' },
   topicStatistics: { method: 'GET', path: '/topic-statistics', summary: 'List the topics with their sizes' },
 
   listGroups: { method: 'GET', path: '/groups', summary: 'List the groups' },
