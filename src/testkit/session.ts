@@ -48,6 +48,7 @@ export async function inSession<T>(
   if (signal?.aborted === true) cancel();
   signal?.addEventListener('abort', cancel);
   cluster.stopped.addEventListener('abort', stop);
+  const permissions = (): Permissions => cluster.home.permissionsOf(caller);
   const waits = { clock, timer, signal: ended.signal };
   try {
     return await action({
@@ -57,8 +58,13 @@ export async function inSession<T>(
       caller,
       onResultBytes,
       idleProducers: () => cluster.home.service(IdleProducers),
-      client: new ClusterClient({ ...waits, brokers: cluster.brokersFor(caller) }),
-      permissions: () => cluster.home.permissionsOf(caller),
+      client: new ClusterClient({
+        ...waits,
+        brokers: cluster.brokersFor(caller),
+        isKnownTopic: (name) => cluster.home.image().topicsByName.has(name),
+        permissions,
+      }),
+      permissions,
     });
   } finally {
     signal?.removeEventListener('abort', cancel);

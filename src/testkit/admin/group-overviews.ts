@@ -56,11 +56,17 @@ export function groupOverviews(session: ClientSession): Promise<GroupOverview[]>
     for (const [coordinator, ofBroker] of groupedBy(listed, (each) => each.coordinator)) {
       for (let start = 0; start < ofBroker.length; start += GROUPS_PER_REQUEST) {
         const summaries = ofBroker.slice(start, start + GROUPS_PER_REQUEST).map(({ summary }) => summary);
-        groups.push(...(await describeAll(client, coordinator, summaries)));
+        const byAccess = groupedBy(summaries, ({ id }) => !client.isDenied('DESCRIBE', 'GROUP', id));
+        for (const summary of byAccess.get(false) ?? [])
+          groups.push({ summary, membership: undefined, offsets: undefined });
+        if (byAccess.has(true)) groups.push(...(await describeAll(client, coordinator, byAccess.get(true)!)));
         if (budget.isSpent()) await budget.nextIteration();
       }
     }
-    const logs = await logsOf(client, groups.flatMap(topicsOf));
+    const topics = [...new Set(groups.flatMap(topicsOf))].filter(
+      (topic) => !client.isDenied('DESCRIBE', 'TOPIC', topic),
+    );
+    const logs = await logsOf(client, topics);
     const notePositions = (group: DescribedGroup): void => {
       for (const { log, offset } of positionsOf(group, logs))
         if (offset < log.caughtUpOffset) log.positions.add(offset);

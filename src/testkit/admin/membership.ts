@@ -1,5 +1,4 @@
 /** Finds a group of any type, with its members. */
-import { errorName } from '../../wire/errors.ts';
 import { TestkitError } from '../api/errors.ts';
 import { quoted, suggestion } from '../checked-input.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
@@ -16,8 +15,7 @@ export type FoundGroup = GroupAddress & Membership;
 /** Resolves with null if the group does not exist. */
 export async function findGroup(client: ClusterClient, id: string): Promise<FoundGroup | null> {
   // Looking for the coordinator would create the offsets topic, without which no group exists.
-  const [offsetsTopic] = (await client.metadata([OFFSETS_TOPIC])).topics;
-  if (errorName(offsetsTopic!.errorCode) === 'UNKNOWN_TOPIC_OR_PARTITION') return null;
+  if (await client.lacksInternalTopic(OFFSETS_TOPIC)) return null;
   const address = { client, id, coordinator: await client.coordinator('group', id) };
   for (const describe of GROUP_TYPES) {
     const membership = await describe(address);

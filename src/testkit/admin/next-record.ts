@@ -42,7 +42,10 @@ export async function nextRecords(
   positions: readonly LogPosition[],
 ): Promise<Map<string, NextRecord>> {
   const scans = positions.map((position) => ({ ...position, isBlocked: false }));
-  await Promise.all([...groupedBy(scans, ({ leader }) => leader!)].map(([leader, led]) => scanAt(client, leader, led)));
+  const readable = scans.filter(({ topic }) => !client.isDenied('READ', 'TOPIC', topic));
+  await Promise.all(
+    [...groupedBy(readable, ({ leader }) => leader!)].map(([leader, led]) => scanAt(client, leader, led)),
+  );
   return new Map(scans.map((scan) => [partitionName(scan), scan]));
 }
 

@@ -3,6 +3,9 @@
  * metadata from before the previous call. The brokers are reached through sockets or, inside a broker, through links.
  */
 import type { Clock } from '../../base/clock.ts';
+import type { Operation, ResourceType } from '../../security/authorization/acl-types.ts';
+import type { Permissions } from '../../security/authorization/permissions.ts';
+import { errorName } from '../../wire/errors.ts';
 import {
   type Answer,
   type Exchange,
@@ -34,6 +37,15 @@ export interface Brokers {
   at(address: BrokerAddress): Sender;
 }
 
+interface ClusterClientOptions extends Waits {
+  readonly brokers: Brokers;
+  readonly clock: Clock;
+  /** Looks up a topic in the metadata image of the broker in which the client runs. */
+  readonly isKnownTopic?: (name: string) => boolean;
+  /** Only a client inside a broker knows its permissions. */
+  readonly permissions?: () => Permissions;
+}
+
 export type TopicMetadata = MetadataResponse['topics'][number];
 
 const RETRY_TIMEOUT_MS = 15_000;
@@ -42,11 +54,16 @@ const RETRY_BACKOFF_MAX_MS = 200;
 const COORDINATOR_KEY_TYPES = { group: 0, transaction: 1 } as const;
 
 export class ClusterClient {
-  readonly #options: Waits & { readonly brokers: Brokers; readonly clock: Clock };
+  readonly #options: ClusterClientOptions;
   readonly #addresses = new Map<number, BrokerAddress>();
 
-  constructor(options: Waits & { readonly brokers: Brokers; readonly clock: Clock }) {
+  constructor(options: ClusterClientOptions) {
     this.#options = options;
+  }
+
+  /** Whether a request is known to be denied. An optional request is then omitted, because every denial is logged. */
+  isDenied(operation: Operation, type: ResourceType, name: string): boolean {
+    return this.#options.permissions?.().allowsSilently(operation, type, name) === false;
   }
 
   /** Sends a request to a broker that an earlier call of `metadata` or `coordinator` has named. */
@@ -97,6 +114,13 @@ export class ClusterClient {
       throw error instanceof TestkitError && error.code === 'OTTLA_NOT_FOUND' ? await this.unknownTopic(name) : error;
     }
     return { ...topic!, partitions: [...topic!.partitions].sort((a, b) => a.partitionIndex - b.partitionIndex) };
+  }
+
+  /** Few principals may describe an internal topic, and a denied request is logged, so the request is the last resort. */
+  async lacksInternalTopic(name: string): Promise<boolean> {
+    if (this.#options.isKnownTopic?.(name) === true) return false;
+    const [topic] = (await this.metadata([name])).topics;
+    return errorName(topic!.errorCode) === 'UNKNOWN_TOPIC_OR_PARTITION';
   }
 
   async unknownTopic(name: string): Promise<TestkitError> {

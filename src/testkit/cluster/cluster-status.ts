@@ -42,7 +42,7 @@ export async function describeCluster(session: Session): Promise<ClusterStatus> 
     activeController: quorum.leaderId,
     ephemeral,
     resetEnabled: ephemeral || config.isResetEnabled,
-    mayAlter: session.permissions().allows('ALTER', 'CLUSTER', CLUSTER_RESOURCE_NAME),
+    mayAlter: session.permissions().allowsSilently('ALTER', 'CLUSTER', CLUSTER_RESOURCE_NAME),
   };
 }
 
