@@ -226,7 +226,12 @@ function loggable(fields: Readonly<Record<string, unknown>>): Record<string, unk
 /** Shortens long values, because clients choose their own ids and reason strings, which may be megabytes long. */
 function shortened(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(shortened);
-  return typeof value === 'string' ? truncated(value, TEXT_LENGTH_MAX) : value;
+  return typeof value === 'string' ? fieldText(value) : value;
+}
+
+/** Returns a text as it appears in the fields of an event. */
+export function fieldText(text: string): string {
+  return truncated(text, TEXT_LENGTH_MAX);
 }
 
 function truncated(text: string, lengthMax: number): string {

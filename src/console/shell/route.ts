@@ -21,7 +21,9 @@ export function href(segments: readonly string[], query: Query = {}): string {
     (value ?? '') === '' ? [] : [[name, String(value)]],
   );
   const search = entries.length === 0 ? '' : `?${new URLSearchParams(entries)}`;
-  return `#/${segments.map(encodeURIComponent).join('/')}${search}`;
+  // A truncated name can end with half of a surrogate pair, for which `encodeURIComponent` throws.
+  const path = segments.map((segment) => encodeURIComponent(segment.replace(/\p{Surrogate}/gu, '\ufffd')));
+  return `#/${path.join('/')}${search}`;
 }
 
 export function navigate(segments: readonly string[], query?: Query): void {

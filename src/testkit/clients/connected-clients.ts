@@ -1,5 +1,5 @@
 /** Lists the Kafka clients of all brokers. It reads the open connections on demand, and keeps no state of its own. */
-import { TEXT_LENGTH_MAX } from '../../base/event-log.ts';
+import { fieldText } from '../../base/event-log.ts';
 import type { OpenConnection } from '../../net/socket-server.ts';
 import type { ClientList, ConnectedClient } from '../api/clients.ts';
 import { unlessUnreachable } from '../client/request-errors.ts';
@@ -36,13 +36,14 @@ export async function listClients({ cluster, signal }: Session): Promise<ClientL
 function clientOf(connection: OpenConnection, { nodeId, clock }: TestkitNode): ConnectedClient | null {
   const { clientId, clientSoftwareName, clientSoftwareVersion, loginPhase, ...peer } = connection.peer;
   if (clientId === undefined || loginPhase !== undefined || isOttlaBroker(clientSoftwareName, clientId)) return null;
-  const reported = (text: string): string | null => (text === 'unknown' ? null : shortened(text));
+  const reported = (text: string): string | null => (text === 'unknown' ? null : fieldText(text));
   const idleMs = Math.max(0, Math.round(clock.monotonicMs() - connection.lastActiveMs()));
   return {
-    clientId: shortened(clientId ?? ''),
+    // Events shorten a client ID in the same way, so the two can be compared.
+    clientId: fieldText(clientId ?? ''),
     softwareName: reported(clientSoftwareName),
     softwareVersion: reported(clientSoftwareVersion),
-    principal: shortened(peer.principal),
+    principal: fieldText(peer.principal),
     address: peer.clientAddress,
     listener: peer.listenerName,
     nodeIds: [nodeId],
@@ -83,9 +84,4 @@ function identityOf({
   listener,
 }: ConnectedClient): string {
   return JSON.stringify([clientId, address, principal, listener, softwareName, softwareVersion]);
-}
-
-/** Events shorten a client ID in the same way, so the two can be compared. */
-function shortened(text: string): string {
-  return text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX)}…` : text;
 }

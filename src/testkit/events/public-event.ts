@@ -1,5 +1,5 @@
 /** Converts a stored event to its public form, and matches it against a filter. */
-import type { BrokerEventKind, RecordedEvent } from '../../base/event-log.ts';
+import { type BrokerEventKind, fieldText, type RecordedEvent } from '../../base/event-log.ts';
 import { printable } from '../../base/printable.ts';
 import type { StoredEvent } from '../../base/recent-events.ts';
 import type { EventFilter, KafkaEvent } from '../api/events.ts';
@@ -38,8 +38,9 @@ export function matches(event: KafkaEvent, filter: EventFilter): boolean {
   return (
     event.time >= Number(since) &&
     (topic === undefined || topic === event.topic || topicsOf(event.details).includes(topic)) &&
-    (['group', 'transactionalId', 'clientId', 'nodeId'] as const).every(
-      (field) => filter[field] === undefined || filter[field] === event[field],
+    (filter.nodeId === undefined || filter.nodeId === event.nodeId) &&
+    (['group', 'transactionalId', 'clientId'] as const).every(
+      (field) => filter[field] === undefined || fieldText(filter[field]) === event[field],
     )
   );
 }
