@@ -125,6 +125,8 @@ export class Feed {
 
   /** Stops reading older pages. `showOlder` continues at the same place. */
   cancel(): void {
+    // Polls cannot extend a list that has to be replaced, so the replacement cannot be cancelled.
+    if (this.#mustReload && this.#state.entries !== null) return;
     this.#wanted = 0;
     this.#update({ isReadingOlder: false });
     this.#restart();
@@ -194,6 +196,7 @@ export class Feed {
     this.#countedPosition = tail.position;
     const entries = withMarks(listed, tail);
     const unavailable = union(this.#state.unavailable, tail.unavailable);
+    const hasRecovered = unavailable.length > tail.unavailable.length;
     if (tail.recreated) this.#reload();
     else if (this.#isHeld) {
       // Nothing is known about whether the skipped records match a search.
@@ -201,7 +204,6 @@ export class Feed {
       this.#update({ entries, arrived, unavailable, error: undefined });
     } else {
       const hasDeleted = entries.some((entry) => !isGap(entry) && entry.isDeleted);
-      const hasRecovered = unavailable.length > tail.unavailable.length;
       const extended = hasDeleted || hasRecovered ? null : withNewest({ entries, cursor: this.#state.cursor }, tail);
       if (extended === null) this.#reload();
       else {
@@ -211,7 +213,8 @@ export class Feed {
     }
     // An expensive poll, such as a search of a busy topic, is repeated less often.
     const delayMs = Math.min(Math.max(POLL_INTERVAL_MS, 2 * (performance.now() - startMs)), RETRY_INTERVAL_MS);
-    if (!this.#mustReload) await this.#source.wait(delayMs, signal);
+    // A partition that reports its offsets but fails to fetch seems to recover in every poll, so that reload waits too.
+    if (!this.#mustReload || hasRecovered) await this.#source.wait(delayMs, signal);
   }
 
   #update(changes: Partial<FeedState>): void {

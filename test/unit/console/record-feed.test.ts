@@ -156,6 +156,29 @@ describe('the list of records', () => {
     expect(list.shown()).toEqual(['4000 skipped', 0]);
   });
 
+  test('pauses between reloads while only the pages find a partition unavailable', async () => {
+    const list = feedOn(2);
+    let pageCount = 0;
+    list.onPage(() => {
+      if (++pageCount === 10) list.feed.stop();
+      list.log.isDown = true;
+      queueMicrotask(() => Object.assign(list.log, { isDown: false }));
+    });
+    await list.run();
+    expect(pageCount).toBe(1);
+  });
+
+  test('returns to the newest records if older ones are cancelled just after it is resumed', async () => {
+    const list = feedOn(2000);
+    await list.run(true);
+    for (let page = 1; page < 20; page++) await list.older();
+    list.feed.showOlder();
+    list.feed.run({ isHeld: false });
+    list.feed.cancel();
+    await setImmediate();
+    expect(list.shown()).toEqual(descending(1999, 1950));
+  });
+
   test('reports a failure or a missing leader, and loads the records afterward', async () => {
     const list = feedOn(2);
     list.log.failure = new Error('denied');
@@ -165,6 +188,7 @@ describe('the list of records', () => {
     await list.append(0);
     expect(list.state()).toMatchObject({ entries: [], unavailable: [0], error: undefined });
     list.log.isDown = false;
+    await list.append(0);
     await list.append(0);
     expect([list.shown(), list.state().unavailable]).toEqual([[1, 0], []]);
   });
