@@ -9,6 +9,7 @@ import { CreateTopicDialog } from '../topics/create-topic-dialog.tsx';
 import { askToDeleteTopic } from '../topics/delete-topic.tsx';
 import { plural } from '../ui/format.ts';
 import { Badge, Empty, Loaded } from '../ui/layout.tsx';
+import { PrincipalNote } from '../ui/principal-note.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { Text } from '../ui/text.tsx';
 import { healthOf, severityOf } from './partition-health.ts';
@@ -54,8 +55,18 @@ export function LeadersTab(): JSX.Element {
           }
           if (search.trim() !== '') return <Empty title="No partition matches the filter" />;
           if (show === 'problems')
-            return <Empty title="No problems">Every partition has a leader and a full ISR.</Empty>;
-          return <Empty title="No topics yet">Create a topic to see where its partitions are placed.</Empty>;
+            return (
+              <Empty title="No problems">
+                Every partition has a leader and a full ISR.
+                <PrincipalNote />
+              </Empty>
+            );
+          return (
+            <Empty title="No topics yet">
+              Create a topic to see where its partitions are placed.
+              <PrincipalNote />
+            </Empty>
+          );
         }}
       </Loaded>
       {isCreating && <CreateTopicDialog onClose={() => setCreating(false)} />}

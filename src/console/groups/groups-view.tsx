@@ -6,6 +6,7 @@ import { usePoll } from '../shell/polling.ts';
 import { href, setQuery, useRoute } from '../shell/route.ts';
 import { formatCount, plural } from '../ui/format.ts';
 import { Empty, Loaded, Page } from '../ui/layout.tsx';
+import { PrincipalNote } from '../ui/principal-note.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { Text } from '../ui/text.tsx';
 import { nameOf, StateBadge, stateOf, typeOf } from './labels.tsx';
@@ -47,6 +48,7 @@ export function GroupsView(): JSX.Element {
           ) : (
             <Empty title="No groups yet">
               A group appears when a consumer with a <code>group.id</code> subscribes to a topic or commits an offset.
+              <PrincipalNote />
             </Empty>
           )
         }
