@@ -3,12 +3,10 @@ import { useEffect, useState } from 'preact/hooks';
 import { call } from '../shell/api.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { formatBytes, formatCount, plural } from '../ui/format.ts';
+import { saveFile } from '../ui/save-file.ts';
 import { toast } from '../ui/toast.tsx';
 import { EXPORT_LENGTH_MAX, EXPORT_RECORDS_MAX, type Export, exportRecords } from './export.ts';
 import type { Selection } from './feed.ts';
-
-/** The browser reads the file after the click has returned. */
-const FILE_LIFETIME_MS = 60_000;
 
 export function DownloadDialog({ selection, onClose }: { selection: Selection; onClose: () => void }): JSX.Element {
   const [progress, setProgress] = useState<Export | null>(null);
@@ -16,11 +14,7 @@ export function DownloadDialog({ selection, onClose }: { selection: Selection; o
   useEffect(() => () => closed.abort(), []);
   const download = async (): Promise<void> => {
     const result = await exportRecords(selection, (page) => call('exportRecords', page, closed.signal), setProgress);
-    const link = document.createElement('a');
-    link.href = URL.createObjectURL(new Blob([...result.pieces], { type: 'application/jsonl' }));
-    link.download = `${selection.topic}.jsonl`;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), FILE_LIFETIME_MS);
+    saveFile(`${selection.topic}.jsonl`, new Blob([...result.pieces], { type: 'application/jsonl' }));
     toast(summaryOf(result));
   };
   return (

@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { formatBytes } from '../ui/format.ts';
+import { saveFile } from '../ui/save-file.ts';
 import { hexDump, looksBinary, textOf, toHex, visible } from './bytes.ts';
 import { CopyButton, Switch } from './controls.tsx';
 import { isJson } from './json-nodes.ts';
@@ -120,9 +121,5 @@ function withEscapes(text: string): ComponentChildren {
 }
 
 function save(bytes: Uint8Array, extension: string): void {
-  const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([bytes.slice()], { type: 'application/octet-stream' }));
-  link.download = `record.${extension}`;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+  saveFile(`record.${extension}`, new Blob([bytes.slice()], { type: 'application/octet-stream' }));
 }

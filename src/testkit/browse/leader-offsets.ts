@@ -33,7 +33,7 @@ export async function leaderOffsets(
     }));
     const body = { replicaId: CONSUMER_REPLICA_ID, isolationLevel: ISOLATION_LEVELS[isolation], topics };
     const exchange = { request: listOffsetsRequest, response: listOffsetsResponse };
-    const response = await unlessUnreachable(client.send(leader, exchange, { body, timeoutMs: LEADER_TIMEOUT_MS }));
+    const response = await nullIfRetriable(client.send(leader, exchange, { body, timeoutMs: LEADER_TIMEOUT_MS }));
     if (response === null) unreachable.push(leader);
     for (const { name, partitions: results } of response?.body.topics ?? []) {
       const located = new Map(byTopic.get(name)?.map((each) => [each.partition, each]));
@@ -46,7 +46,7 @@ export async function leaderOffsets(
   return { offsets, unreachable };
 }
 
-export function unlessUnreachable<Result>(request: Promise<Result>): Promise<Result | null> {
+export function nullIfRetriable<Result>(request: Promise<Result>): Promise<Result | null> {
   return request.catch((error: unknown) => {
     if (isRetriable(error)) return null;
     throw error;

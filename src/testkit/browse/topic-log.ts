@@ -24,7 +24,7 @@ import { pause } from '../client/waiting.ts';
 import { type FetchedPartition, type Isolation, readError } from '../records/partition-requests.ts';
 import { unknownPartition } from '../records/target-topics.ts';
 import type { Session } from '../session.ts';
-import { LEADER_TIMEOUT_MS, leaderOffsets, unlessUnreachable } from './leader-offsets.ts';
+import { LEADER_TIMEOUT_MS, leaderOffsets, nullIfRetriable } from './leader-offsets.ts';
 
 /** A Kafka request needs several event-loop iterations, and waits for one slice of a search in each. */
 const SLICE_MS = 2;
@@ -125,7 +125,7 @@ export class TopicLog {
     const exchange = { request: describeProducersRequest, response: describeProducersResponse };
     const body = { topics: [{ name: this.name, partitionIndexes: [partition] }] };
     const request = this.session.client.send(leader, exchange, { body, timeoutMs: LEADER_TIMEOUT_MS });
-    const result = (await unlessUnreachable(request))?.body.topics[0]?.partitions[0];
+    const result = (await nullIfRetriable(request))?.body.topics[0]?.partitions[0];
     if (result?.errorCode !== 0) return null;
     const open = result.activeProducers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
     return new Map(open.map(({ producerId, currentTxnStartOffset }) => [producerId, currentTxnStartOffset]));
@@ -156,7 +156,7 @@ export class TopicLog {
     const exchange = { request: fetchRequest, response: fetchResponse };
     for (;;) {
       const request = this.session.client.send(leader, exchange, { body, timeoutMs: LEADER_TIMEOUT_MS });
-      const response = (await unlessUnreachable(request))?.body;
+      const response = (await nullIfRetriable(request))?.body;
       if (response === undefined) {
         this.#unreachable.add(leader);
         return [];

@@ -9,7 +9,7 @@ import type { Input } from '../api/operations.ts';
 import type { TopicMetadata } from '../client/cluster-client.ts';
 import { timeSlices } from '../client/time-slices.ts';
 import type { Session } from '../session.ts';
-import { LEADER_TIMEOUT_MS, leaderOffsets, unlessUnreachable } from './leader-offsets.ts';
+import { LEADER_TIMEOUT_MS, leaderOffsets, nullIfRetriable } from './leader-offsets.ts';
 
 const CLEANUP_POLICY = 'cleanup.policy';
 
@@ -70,7 +70,7 @@ async function topicSizes({ client }: Session, partitions: readonly LocatedParti
       partitions: ofTopic.map(({ partition }) => partition),
     }));
     const request = client.send(leader, exchange, { body: { topics }, timeoutMs: LEADER_TIMEOUT_MS });
-    const directories = (await unlessUnreachable(request))?.body.results ?? [];
+    const directories = (await nullIfRetriable(request))?.body.results ?? [];
     for (const { name, partitions: logs } of directories.flatMap((directory) => directory.topics)) {
       const bytes = logs.reduce((sum, { partitionSize, isFutureKey }) => sum + (isFutureKey ? 0 : partitionSize), 0);
       sizes.set(name, (sizes.get(name) ?? 0) + bytes);
