@@ -3,6 +3,8 @@ import type { OttlaErrorCode } from '../../base/ottla-error.ts';
 import { type ErrorName, errorName, errors } from '../../wire/errors.ts';
 import { TestkitError } from '../api/errors.ts';
 
+const DENIAL_ADVICE = 'Add an ACL that allows it, or log in as another user.';
+
 function codeOf(error: ErrorName): OttlaErrorCode {
   if (error.endsWith('_AUTHORIZATION_FAILED')) return 'OTTLA_NOT_AUTHORIZED';
   if (error === 'UNKNOWN_TOPIC_OR_PARTITION' || error === 'GROUP_ID_NOT_FOUND') return 'OTTLA_NOT_FOUND';
@@ -11,8 +13,10 @@ function codeOf(error: ErrorName): OttlaErrorCode {
 
 /** `action` completes the sentence "Could not …", as in `create topic "orders"`. */
 export function requestError(action: string, error: ErrorName, message?: string | null): TestkitError {
-  const text = `Could not ${action}: ${error}.${message ? ` ${message}` : ''}`;
-  return new TestkitError(codeOf(error), text, { kafkaError: error });
+  const code = codeOf(error);
+  const detail = message || (code === 'OTTLA_NOT_AUTHORIZED' ? DENIAL_ADVICE : null);
+  const text = `Could not ${action}: ${error}.${detail === null ? '' : ` ${detail}`}`;
+  return new TestkitError(code, text, { kafkaError: error });
 }
 
 /** Throws a TestkitError if a response, or an item of a response, has an error code. */

@@ -228,7 +228,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's groups", b
     await page.getByRole('status').getByText('needs the Describe permission on the cluster').waitFor();
     await button(page, 'Delete').click();
     await button(page, 'Delete group').click();
-    await page.getByRole('dialog').getByText('GROUP_AUTHORIZATION_FAILED').waitFor();
+    await page.getByRole('dialog').getByText('GROUP_AUTHORIZATION_FAILED. Add an ACL').waitFor();
     await screenshots(page, 'group-restricted');
   });
 });
