@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { KafkaEvent } from '../../testkit/api/events.ts';
 import type { EventFeed } from '../events/event-feed.ts';
 import { EventList } from '../events/event-list.tsx';
-import { isProblem, KINDS, labelOf } from '../events/kinds.ts';
+import { clientLabelOf, isProblem, KINDS, labelOf } from '../events/kinds.ts';
 import type { Polled } from '../shell/polling.ts';
 import { setQuery, useRoute } from '../shell/route.ts';
 import { plural } from '../ui/format.ts';
@@ -18,7 +18,14 @@ export function AllEvents({ feed }: { feed: Polled<EventFeed> }): JSX.Element {
   const matches = (event: KafkaEvent): boolean =>
     (kind === '' || (kind === 'problems' ? isProblem(event) : event.kind === kind)) &&
     (client === null || event.clientId === client) &&
-    containsWords(search, [labelOf(event), event.message, event.topic, event.clientId, event.error, event.setting]);
+    containsWords(search, [
+      labelOf(event),
+      event.message,
+      event.topic,
+      clientLabelOf(event.clientId ?? ''),
+      event.error,
+      event.setting,
+    ]);
   const shown = feed.data?.events.filter(matches) ?? [];
   return (
     <Loaded polled={feed}>
@@ -43,7 +50,7 @@ export function AllEvents({ feed }: { feed: Polled<EventFeed> }): JSX.Element {
             </select>
             {client !== null && (
               <button type="button" title="Remove this filter" onClick={() => setQuery({ client: undefined })}>
-                Client <Text value={client} lengthMax={24} /> ×
+                Client <Text value={clientLabelOf(client)} lengthMax={24} /> ×
               </button>
             )}
             <span class="muted end">

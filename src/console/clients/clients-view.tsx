@@ -10,6 +10,7 @@ import { href, useRoute } from '../shell/route.ts';
 import { formatCount } from '../ui/format.ts';
 import { Empty, Loaded, Notice, Page, Section, Tabs } from '../ui/layout.tsx';
 import { AllEvents } from './all-events.tsx';
+import { ClusterNotice } from './cluster-notice.tsx';
 import { ConnectedClients } from './connected-clients.tsx';
 
 /** Few enough that the clients below them stay on the first screen. */
@@ -26,6 +27,8 @@ export function ClientsView(): JSX.Element {
   return (
     <Page title="Clients and problems">
       <Tabs tabs={tabs} current={showsEvents ? 1 : 0} />
+      {/* Events and the cluster's state need the same permission, so a principal without it causes no more denials. */}
+      {feed.data !== undefined && <ClusterNotice />}
       {unreachable.length > 0 && (
         <Notice tone="warn">
           Clients and new events are missing from brokers that do not respond: {unreachable.join(', ')}.
@@ -55,7 +58,7 @@ function Problems({ feed }: { feed: Polled<EventFeed> }): JSX.Element {
           problems.length > 0 ? (
             <EventList events={problems} label="Problems" initialCount={PROBLEMS_SHOWN} />
           ) : (
-            <Empty title="No problems">
+            <Empty title="No client problems">
               When a client is rejected, throttled, denied, fenced or timed out, the cause and what to change appear
               here.
             </Empty>

@@ -88,7 +88,7 @@ export function OverviewTab({
             'Active controller',
             activeController === null ? <span class="toned bad">none</span> : `Node ${activeController}`,
           ],
-          ['Partitions', formatCount(partitions?.length)],
+          ['Partitions, including internal topics', formatCount(partitions?.length)],
           ['Under-replicated', problems('under-replicated', 'warn')],
           ['Without a leader', problems('no leader', 'bad')],
         ]}

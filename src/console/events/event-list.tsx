@@ -5,7 +5,7 @@ import { href } from '../shell/route.ts';
 import { formatCount, formatTime } from '../ui/format.ts';
 import { Badge } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
-import { labelOf, severityOf } from './kinds.ts';
+import { clientLabelOf, labelOf, messageOf, severityOf } from './kinds.ts';
 import { type Remedy, remediesOf } from './remedy.ts';
 
 export interface EventListProps {
@@ -48,7 +48,7 @@ export function EventList({
 }
 
 function EventRow({ event, ownGroup }: { event: KafkaEvent; ownGroup: string | undefined }): JSX.Element {
-  const { time, firstTime, count, message, topic, group, clientId, error, kind, nodeId } = event;
+  const { time, firstTime, count, topic, group, clientId, error, kind, nodeId } = event;
   const isMissing = kind === 'topic-deleted' || error === 'INVALID_TOPIC_EXCEPTION';
   return (
     <li>
@@ -60,7 +60,7 @@ function EventRow({ event, ownGroup }: { event: KafkaEvent; ownGroup: string | u
       </span>
       <div class="event-text">
         <p>
-          <Text value={sentenceOf(message)} lengthMax={MESSAGE_LENGTH_MAX} />
+          <Text value={sentenceOf(messageOf(event))} lengthMax={MESSAGE_LENGTH_MAX} />
         </p>
         <p class="event-facts muted">
           {remediesOf(event).map((remedy) => (
@@ -71,7 +71,11 @@ function EventRow({ event, ownGroup }: { event: KafkaEvent; ownGroup: string | u
             <Subject noun="Group" name={group} link={href(['groups', group])} />
           )}
           {clientId !== undefined && (
-            <Subject noun="Client" name={clientId} link={href(['clients', 'events'], { client: clientId })} />
+            <Subject
+              noun="Client"
+              name={clientLabelOf(clientId)}
+              link={href(['clients', 'events'], { client: clientId })}
+            />
           )}
           {error !== undefined && <code>{error}</code>}
         </p>

@@ -3,6 +3,9 @@ import type { EventKind, KafkaEvent } from '../../testkit/api/events.ts';
 
 export type Severity = 'neutral' | 'warn' | 'bad';
 
+/** This repeats TESTKIT_CLIENT_ID, whose module cannot run in a browser. */
+const OWN_CLIENT_ID = 'ottla-testkit';
+
 export const KINDS: Readonly<Record<EventKind, readonly [label: string, severity: Severity]>> = {
   'record-rejected': ['Record rejected', 'bad'],
   'request-rejected': ['Request rejected', 'bad'],
@@ -36,6 +39,15 @@ export function severityOf({ kind, details }: KafkaEvent): Severity {
   return KINDS[kind]?.[1] ?? 'neutral';
 }
 
+/** A failed call of the console or the control API is not listed as a problem, because its caller received the error. */
 export function isProblem(event: KafkaEvent): boolean {
-  return severityOf(event) !== 'neutral';
+  return severityOf(event) !== 'neutral' && event.clientId !== OWN_CLIENT_ID;
+}
+
+export function messageOf({ message, clientId }: KafkaEvent): string {
+  return clientId === OWN_CLIENT_ID ? message.replace(`client ${clientId}`, `the ${clientLabelOf(clientId)}`) : message;
+}
+
+export function clientLabelOf(clientId: string): string {
+  return clientId === OWN_CLIENT_ID ? 'console or control API' : clientId;
 }

@@ -33,6 +33,7 @@ export interface ProduceDialogProps {
   readonly topic: string;
   readonly partitionCount: number;
   readonly initial?: InitialRecord | undefined;
+  readonly onProduced?: (position: RecordPosition) => void;
   readonly onClose: () => void;
 }
 
@@ -41,7 +42,13 @@ type HeaderRow = HeaderDraft & { readonly id: number; readonly isNew: boolean };
 
 const STORED_HEADERS_SHOWN = 50;
 
-export function ProduceDialog({ topic, partitionCount, initial, onClose }: ProduceDialogProps): JSX.Element {
+export function ProduceDialog({
+  topic,
+  partitionCount,
+  initial,
+  onProduced,
+  onClose,
+}: ProduceDialogProps): JSX.Element {
   const [key, setKey] = useState(() => draftOf(initial?.key ?? null));
   const [value, setValue] = useState(() => (initial?.value ? draftOf(initial.value) : EMPTY));
   const [isTombstone, setTombstone] = useState(initial?.value === null);
@@ -55,6 +62,7 @@ export function ProduceDialog({ topic, partitionCount, initial, onClose }: Produ
     const response = await request(`/topics/${encodeURIComponent(topic)}/records`, { method: 'POST', body });
     const [position] = JSON.parse(response) as [RecordPosition];
     toast(`Produced to partition ${position.partition} at offset ${position.offset}.`);
+    onProduced?.(position);
   };
   const isBrokenJson = value.format === 'Text' && /^\s*[[{]/.test(value.text) && !isJson(value.text);
   const isKeyEdited = initial !== undefined && partition !== null && partitionCount > 1 && !holds(key, initial.key);

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { call } from '../shell/api.ts';
 import { Dialog } from '../ui/dialog.tsx';
-import { formatBytes, formatCount, plural } from '../ui/format.ts';
+import { formatCount, plural } from '../ui/format.ts';
 import { saveFile } from '../ui/save-file.ts';
 import { toast } from '../ui/toast.tsx';
 import { EXPORT_LENGTH_MAX, EXPORT_RECORDS_MAX, type Export, exportRecords } from './export.ts';
@@ -22,7 +22,7 @@ export function DownloadDialog({ selection, onClose }: { selection: Selection; o
       <p>
         The file has one whole record per line, as JSON, with the oldest first. It holds the newest{' '}
         {formatCount(EXPORT_RECORDS_MAX)} records that match the current filters, or about{' '}
-        {formatBytes(EXPORT_LENGTH_MAX)} if that is less. For more, use <code>ottla consume --json</code>.
+        {EXPORT_LENGTH_MAX / 1024 ** 2} MiB if that is less. For more, use <code>ottla consume --json</code>.
       </p>
       {progress && (
         <p class="row muted">

@@ -38,6 +38,8 @@ export interface FeedState {
   readonly remaining: number;
   /** The number of records that arrived while the list was held. */
   readonly arrived: number;
+  /** The number of offsets that the live list has skipped since it was loaded or a gap was opened. */
+  readonly skipped: number;
   /** Paging back has pushed the newest entries out of the list. */
   readonly isTopDropped: boolean;
   /** The partitions whose records may be missing from the list. */
@@ -67,6 +69,7 @@ export const UNLOADED: FeedState = {
   scanned: 0,
   remaining: 0,
   arrived: 0,
+  skipped: 0,
   isTopDropped: false,
   unavailable: [],
   error: undefined,
@@ -117,7 +120,9 @@ export class Feed {
     const { entries } = this.#state;
     const index = gap === undefined ? -1 : (entries?.indexOf(gap) ?? -1);
     const cut =
-      gap && entries && index >= 0 ? { entries: entries.slice(0, index), cursor: gap.cursor, scanned: 0 } : {};
+      gap && entries && index >= 0
+        ? { entries: entries.slice(0, index), cursor: gap.cursor, scanned: 0, skipped: 0 }
+        : {};
     this.#wanted = PAGE_SIZE;
     this.#update({ ...cut, isReadingOlder: true });
     this.#restart();
@@ -175,6 +180,7 @@ export class Feed {
       scanned: before.scanned + page.scanned,
       remaining: page.remaining,
       arrived: before.arrived,
+      skipped: before.skipped,
       isTopDropped: before.isTopDropped || entries.length > ENTRIES_MAX,
       unavailable: union(before.unavailable, page.unavailable),
       error: undefined,
@@ -208,7 +214,8 @@ export class Feed {
       if (extended === null) this.#reload();
       else {
         this.#listedPosition = tail.position;
-        this.#update({ ...extended, arrived: 0, unavailable, error: undefined });
+        const skipped = this.#state.skipped + tail.skipped;
+        this.#update({ ...extended, arrived: 0, skipped, unavailable, error: undefined });
       }
     }
     // An expensive poll, such as a search of a busy topic, is repeated less often.

@@ -1,6 +1,7 @@
 /** What follows the last row: progress, the way to older records, or the reason why there are no rows. */
 import type { JSX } from 'preact';
 import { ApiError } from '../shell/api.ts';
+import { setQuery } from '../shell/route.ts';
 import { FirstRecord } from '../topics/first-record.tsx';
 import { formatCount, plural } from '../ui/format.ts';
 import { Empty } from '../ui/layout.tsx';
@@ -10,11 +11,13 @@ import { type FeedState, isGap, type Selection } from './feed.ts';
 export interface ListEndProps {
   readonly selection: Selection;
   readonly state: FeedState;
+  /** Whether the topic's statistics count any records. */
+  readonly hasRecords: boolean;
   readonly onShowOlder: () => void;
   readonly onCancel: () => void;
 }
 
-export function ListEnd({ selection, state, onShowOlder, onCancel }: ListEndProps): JSX.Element | null {
+export function ListEnd({ selection, state, hasRecords, onShowOlder, onCancel }: ListEndProps): JSX.Element | null {
   const { entries, cursor, isReadingOlder, scanned, remaining, error } = state;
   const isSearch = selection.search !== undefined;
   if (error instanceof ApiError && error.code === 'OTTLA_NOT_AUTHORIZED') {
@@ -23,7 +26,7 @@ export function ListEnd({ selection, state, onShowOlder, onCancel }: ListEndProp
   if (error !== undefined && !entries?.length) return null;
   if (entries === null && !isSearch) return <p class="loading muted">Loading…</p>;
   if (entries !== null && cursor === null) {
-    if (entries.length === 0) return <NoRecords selection={selection} state={state} />;
+    if (entries.length === 0) return <NoRecords selection={selection} state={state} hasRecords={hasRecords} />;
     if (isGap(entries.at(-1)!)) return null;
     return <p class="record-end muted">There are no older {isSearch ? 'matches' : 'records'}.</p>;
   }
@@ -45,7 +48,7 @@ export function ListEnd({ selection, state, onShowOlder, onCancel }: ListEndProp
   );
 }
 
-function NoRecords({ selection, state }: Pick<ListEndProps, 'selection' | 'state'>): JSX.Element {
+function NoRecords({ selection, state, hasRecords }: Omit<ListEndProps, 'onShowOlder' | 'onCancel'>): JSX.Element {
   const { topic, search, partition, offset, timestamp } = selection;
   if (state.unavailable.length > 0) {
     return <Empty title="No records could be read">A live list loads them when the partitions are available.</Empty>;
@@ -61,14 +64,31 @@ function NoRecords({ selection, state }: Pick<ListEndProps, 'selection' | 'state
         No key, value or header{partition !== undefined && ` in partition ${partition}`} contains “
         <Text value={search} />
         ”.
+        <SpacingHint search={search} />
       </Empty>
     );
   }
   if (partition !== undefined) return <Empty title={`Partition ${partition} has no records`} />;
+  // This state lasts if the offsets hold only transaction markers, or if compaction has removed every record.
+  if (hasRecords) return <Empty title="Waiting for records">New records appear here as they arrive.</Empty>;
   return (
     <>
       <Empty title="This topic has no records">New records appear here as they arrive.</Empty>
       <FirstRecord topic={topic} />
     </>
+  );
+}
+
+/** The JSON tree shows a space after each name, which the stored bytes usually lack. */
+function SpacingHint({ search }: { search: string }): JSX.Element | null {
+  const compact = search.replace(/":\s+/g, '":');
+  if (compact === search) return null;
+  return (
+    <p>
+      The search reads the stored text, and JSON is often stored without a space after the colon.{' '}
+      <button type="button" class="link" onClick={() => setQuery({ search: compact })}>
+        Search for <Text value={compact} />
+      </button>
+    </p>
   );
 }

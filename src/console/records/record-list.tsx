@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useLayoutEffect, useMemo } from 'preact/hooks';
 import type { Content } from '../../testkit/api/browse.ts';
 import { setQuery } from '../shell/route.ts';
 import { formatTime, plural } from '../ui/format.ts';
@@ -16,10 +16,15 @@ export interface RecordListProps {
   readonly onShowGap: (gap: Gap) => void;
   /** Is called when the keyboard moves the focus to a row. */
   readonly onKeyboardFocus: () => void;
+  /** Reports whether the mouse is over the rows. */
+  readonly onHover: (isHovered: boolean) => void;
 }
 
 /** The rows share one tab stop, and the arrow keys move between them. */
-export function RecordList({ entries, selected, search, onShowGap, onKeyboardFocus }: RecordListProps): JSX.Element {
+export function RecordList(props: RecordListProps): JSX.Element {
+  const { entries, selected, search, onShowGap, onKeyboardFocus, onHover } = props;
+  // A removed element gets no `pointerleave` event.
+  useLayoutEffect(() => () => onHover(false), []);
   const records = entries.filter((entry): entry is ListedRecord => !isGap(entry));
   const tabStop = records.find((record) => addressOf(record) === selected) ?? records[0];
   const hasDates = records.some(({ timestamp }) => new Date(timestamp).toDateString() !== new Date().toDateString());
@@ -45,7 +50,8 @@ export function RecordList({ entries, selected, search, onShowGap, onKeyboardFoc
             <th>Value</th>
           </tr>
         </thead>
-        <tbody>
+        {/* Only a movement counts, so rows that appear under a resting mouse do not stop the list. */}
+        <tbody onPointerMove={(event) => onHover(event.pointerType !== 'touch')} onPointerLeave={() => onHover(false)}>
           {entries.map((entry) =>
             isGap(entry) ? (
               <tr key={entry.cursor} class="record-gap">

@@ -3,14 +3,16 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { BrowsedRecord, RecordAddress } from '../../testkit/api/browse.ts';
 import { ProduceDialog } from '../produce/produce-dialog.tsx';
-import { call } from '../shell/api.ts';
+import { call, isPermanent } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
+import { setQuery } from '../shell/route.ts';
 import { formatBytes, formatCount } from '../ui/format.ts';
 import { Loaded, Notice } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
 import { previewOf } from '../values/bytes.ts';
 import { ValueView } from '../values/value-view.tsx';
 import { bytesOf } from './content.ts';
+import { addressOf } from './feed.ts';
 import { Marks, timeOf } from './record-list.tsx';
 
 export interface RecordPanelProps {
@@ -29,7 +31,7 @@ export function RecordPanel({ topic, partitionCount, address, onClose }: RecordP
   const [loaded] = useState<{ record?: BrowsedRecord }>({});
   const polled = usePoll(
     async (signal) => (loaded.record ??= await call('readRecord', { topic, ...address }, signal)),
-    { everyMs: loaded.record === undefined ? 2000 : null },
+    { everyMs: loaded.record === undefined ? 2000 : null, stopsOn: isPermanent },
   );
   return (
     <aside class="card record-panel" aria-label="Record">
@@ -54,6 +56,7 @@ interface DetailsProps extends Pick<RecordPanelProps, 'topic' | 'partitionCount'
 
 function Details({ topic, partitionCount, record }: DetailsProps): JSX.Element {
   const [isResending, setResending] = useState(false);
+  const [resent, setResent] = useState<RecordAddress | null>(null);
   const [headerLimit, setHeaderLimit] = useState(HEADERS_PER_STEP);
   const { key, value, headers } = useMemo(
     () => ({
@@ -76,6 +79,14 @@ function Details({ topic, partitionCount, record }: DetailsProps): JSX.Element {
         </button>
       </p>
       {record.truncated && <Notice>This record is too large to load completely, so it cannot be resent here.</Notice>}
+      {resent && (
+        <Notice>
+          Resent to partition {resent.partition} at offset {resent.offset}.{' '}
+          <button type="button" class="link" onClick={() => setQuery({ record: addressOf(resent) })}>
+            Open the new record
+          </button>
+        </Notice>
+      )}
       <section aria-label="Key">
         <h3>Key</h3>
         <ValueView bytes={key} size={record.key?.size} nullLabel="No key" />
@@ -118,6 +129,7 @@ function Details({ topic, partitionCount, record }: DetailsProps): JSX.Element {
           topic={topic}
           partitionCount={partitionCount}
           initial={{ key, value, headers, partition: record.partition }}
+          onProduced={setResent}
           onClose={() => setResending(false)}
         />
       )}
@@ -134,7 +146,7 @@ function useTransactionOutcome(topic: string, record: BrowsedRecord): BrowsedRec
     async (signal) => {
       if (isOpen) setLatest(await call('readRecord', { topic, partition, offset, maxBytes: 0 }, signal));
     },
-    { everyMs: isOpen ? 1000 : null },
+    { everyMs: isOpen ? 1000 : null, stopsOn: isPermanent },
   );
   return { partition, offset, ...content, ...(latest.transaction && { transaction: latest.transaction }) };
 }

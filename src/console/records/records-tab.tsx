@@ -22,7 +22,14 @@ const SOURCE: FeedSource = {
   wait: nextPoll,
 };
 
-export function RecordsTab({ topic, partitionCount }: { topic: string; partitionCount: number }): JSX.Element {
+export interface RecordsTabProps {
+  readonly topic: string;
+  readonly partitionCount: number;
+  /** Whether the topic's statistics count any records. They are polled separately, so they can be ahead of the list. */
+  readonly hasRecords: boolean;
+}
+
+export function RecordsTab({ topic, partitionCount, hasRecords }: RecordsTabProps): JSX.Element {
   const { query } = useRoute();
   const jump = parseJump(query.get('at') ?? '');
   const address = addressIn(query.get('record'));
@@ -33,8 +40,9 @@ export function RecordsTab({ topic, partitionCount }: { topic: string; partition
   const area = useRef<HTMLDivElement>(null);
   const isScrolled = useScrolledPast(area);
   const [isDownloading, setDownloading] = useState(false);
-  const isHeld = query.has('paused') || jump !== null || address !== null || isScrolled;
-  const [feed, state] = useFeed(selection, isHeld);
+  const [isHovered, setHovered] = useState(false);
+  const isPaused = query.has('paused') || jump !== null || address !== null || isScrolled;
+  const [feed, state] = useFeed(selection, isPaused || isHovered);
   const { entries, unavailable } = state;
   const reachable = useStore(isReachable);
 
@@ -43,6 +51,7 @@ export function RecordsTab({ topic, partitionCount }: { topic: string; partition
   };
   const resume = (): void => {
     scrollTo({ top: 0 });
+    setHovered(false);
     setQuery({ paused: undefined, at: undefined, record: undefined });
   };
   const showOlder = (gap?: Gap): void => {
@@ -66,9 +75,9 @@ export function RecordsTab({ topic, partitionCount }: { topic: string; partition
         )}
         <JumpBox jump={jump} />
         <span class="row end">
-          <Status state={state} isHeld={isHeld} />
-          <button type="button" onClick={isHeld ? resume : pause}>
-            {isHeld ? 'Resume' : 'Pause'}
+          <Status state={state} isPaused={isPaused} isHovered={isHovered} isSearch={search !== undefined} />
+          <button type="button" onClick={isPaused ? resume : pause}>
+            {isPaused ? 'Resume' : 'Pause'}
           </button>
           <button type="button" onClick={() => setDownloading(true)}>
             Download
@@ -94,9 +103,16 @@ export function RecordsTab({ topic, partitionCount }: { topic: string; partition
               search={search}
               onShowGap={showOlder}
               onKeyboardFocus={pause}
+              onHover={setHovered}
             />
           )}
-          <ListEnd selection={selection} state={state} onShowOlder={() => showOlder()} onCancel={() => feed.cancel()} />
+          <ListEnd
+            selection={selection}
+            state={state}
+            hasRecords={hasRecords}
+            onShowOlder={() => showOlder()}
+            onCancel={() => feed.cancel()}
+          />
         </div>
         {address && (
           <RecordPanel key={selected} topic={topic} partitionCount={partitionCount} address={address} onClose={close} />
@@ -107,12 +123,31 @@ export function RecordsTab({ topic, partitionCount }: { topic: string; partition
   );
 }
 
-function Status({ state, isHeld }: { state: FeedState; isHeld: boolean }): JSX.Element | null {
-  if (state.error !== undefined) return null;
+interface StatusProps {
+  readonly state: FeedState;
+  readonly isPaused: boolean;
+  readonly isHovered: boolean;
+  readonly isSearch: boolean;
+}
+
+function Status({
+  state: { error, arrived, skipped },
+  isPaused,
+  isHovered,
+  isSearch,
+}: StatusProps): JSX.Element | null {
+  if (error !== undefined) return null;
+  if (isPaused || isHovered) {
+    return (
+      <span class="record-status neutral">
+        {isPaused ? 'Paused' : 'Paused on hover'}
+        {arrived > 0 && ` · ${formatCount(arrived)} new`}
+      </span>
+    );
+  }
   return (
-    <span class={`record-status ${isHeld ? 'neutral' : 'good'}`}>
-      {isHeld ? 'Paused' : 'Live'}
-      {isHeld && state.arrived > 0 && ` · ${formatCount(state.arrived)} new`}
+    <span class="record-status good">
+      Live{skipped > 0 && ` · ${formatCount(skipped)} ${isSearch ? 'not searched' : 'skipped'}`}
     </span>
   );
 }

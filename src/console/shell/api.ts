@@ -16,6 +16,11 @@ export class ApiError extends Error {
   }
 }
 
+/** Returns whether the request names something that is invalid or does not exist, so that a retry is pointless. */
+export function isPermanent(error: unknown): boolean {
+  return error instanceof ApiError && ['OTTLA_INVALID_ARGUMENT', 'OTTLA_NOT_FOUND'].includes(error.code);
+}
+
 /** False from a request without a response until the broker serves again. */
 export const isReachable = new Store(true);
 

@@ -5,6 +5,8 @@ import { refresh } from './polling.ts';
 import { Store } from './store.ts';
 
 const CHECK_INTERVAL_MS = 1000;
+/** A broker that hangs keeps its connections open, so only a timeout detects it. */
+const CHECK_TIMEOUT_MS = 10_000;
 
 /** Null until the first response. */
 export const broker = new Store<ApiIndex | null>(null);
@@ -19,8 +21,12 @@ export async function watchBroker(): Promise<never> {
 }
 
 async function check(): Promise<void> {
-  const current: ApiIndex | null = await request('').then(JSON.parse, () => null);
-  if (current === null) return;
+  const signal = AbortSignal.timeout(CHECK_TIMEOUT_MS);
+  const current: ApiIndex | null = await request('', { signal }).then(JSON.parse, () => null);
+  if (current === null) {
+    if (signal.aborted) isReachable.set(false);
+    return;
+  }
   const previous = broker.value;
   if (previous?.incarnation !== current.incarnation || previous.principal !== current.principal) {
     broker.set(current);

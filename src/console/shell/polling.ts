@@ -18,6 +18,8 @@ export interface PollOptions {
   readonly key?: string;
   /** The pause between two polls. Null loads only once, and again after `refresh`. */
   readonly everyMs?: number | null;
+  /** Selects the errors that end the polling until the next `refresh`. */
+  readonly stopsOn?: (error: unknown) => boolean;
 }
 
 const refreshes = new Store(0);
@@ -40,7 +42,7 @@ export function nextPoll(delayMs: number, signal: AbortSignal): Promise<void> {
 
 export function usePoll<Data>(
   load: (signal: AbortSignal) => Promise<Data>,
-  { key = '', everyMs = 1000 }: PollOptions = {},
+  { key = '', everyMs = 1000, stopsOn }: PollOptions = {},
 ): Polled<Data> {
   const [state, setState] = useState<Polled<Data> & { key: string }>({ key, data: undefined, error: undefined });
   const latestLoad = useRef(load);
@@ -58,6 +60,7 @@ export function usePoll<Data>(
         } catch (error) {
           if (signal.aborted) return;
           setState((last) => ({ key, data: last.key === key ? last.data : undefined, error: error as Error }));
+          if (stopsOn?.(error)) return;
         }
         if (everyMs === null) return;
         // An expensive poll is repeated less often, so that a tab uses at most a fifth of the broker's time.

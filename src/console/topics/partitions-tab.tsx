@@ -44,7 +44,7 @@ function countColumn(title: string, countOf: (row: PartitionDetails) => number |
 }
 
 function statusOf({ leader, replicas, isr }: PartitionDetails): JSX.Element {
-  if (leader === null) return <Badge tone="bad">offline</Badge>;
+  if (leader === null) return <Badge tone="bad">no leader</Badge>;
   if (isr.length < replicas.length) return <Badge tone="warn">under-replicated</Badge>;
   return <span class="muted">in sync</span>;
 }

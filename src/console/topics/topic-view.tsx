@@ -59,7 +59,12 @@ export function TopicView({ topic }: { topic: string }): JSX.Element {
               <Numbers statistics={found} />
               <Tabs tabs={tabs} current={TABS.indexOf(current)} />
               {current.tab === undefined && (
-                <RecordsTab key={found.id} topic={topic} partitionCount={found.partitionCount} />
+                <RecordsTab
+                  key={found.id}
+                  topic={topic}
+                  partitionCount={found.partitionCount}
+                  hasRecords={found.records > 0}
+                />
               )}
               {current.tab === 'partitions' && <PartitionsTab topic={topic} />}
               {current.tab === 'settings' && <ConfigEditor type="topic" name={topic} />}

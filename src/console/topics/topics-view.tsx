@@ -138,7 +138,7 @@ function nameOf({ name, internal, cleanupPolicy, leaderless, underReplicated }: 
       </a>
       {internal && <Badge>internal</Badge>}
       {cleanupPolicy?.includes('compact') && <Badge>compacted</Badge>}
-      {leaderless > 0 && <Badge tone="bad">{formatCount(leaderless)} offline</Badge>}
+      {leaderless > 0 && <Badge tone="bad">{formatCount(leaderless)} with no leader</Badge>}
       {underReplicated > 0 && <Badge tone="warn">{formatCount(underReplicated)} under-replicated</Badge>}
     </span>
   );

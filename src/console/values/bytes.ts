@@ -7,6 +7,9 @@ const PREVIEW_HEX_BYTES = 32;
 const BASE64_STEP_BYTES = 8192;
 
 export function fromBase64(base64: string): Uint8Array {
+  // The loop below blocks the tab for a large record, so it is only for browsers that lack the native decoder.
+  const native = Uint8Array as { fromBase64?: (base64: string) => Uint8Array };
+  if (native.fromBase64 !== undefined) return native.fromBase64(base64);
   const binary = atob(base64);
   const bytes = new Uint8Array(binary.length);
   for (let index = 0; index < bytes.length; index++) bytes[index] = binary.charCodeAt(index);
@@ -70,7 +73,7 @@ export function previewOf(bytes: Uint8Array | null, size = bytes?.length ?? 0): 
   const isPrefix = size > Math.min(bytes.length, PREVIEW_BYTES);
   const text = textOf(bytes.subarray(0, PREVIEW_BYTES), { isPrefix });
   if (text === null || looksBinary(text)) {
-    return `0x ${toHex(bytes.subarray(0, PREVIEW_HEX_BYTES))}${size > PREVIEW_HEX_BYTES ? ' …' : ''}`;
+    return `0x${toHex(bytes.subarray(0, PREVIEW_HEX_BYTES)).replaceAll(' ', '')}${size > PREVIEW_HEX_BYTES ? '…' : ''}`;
   }
   return `${visible(text.replace(/[\t\n\r][\t\n\r ]*/g, ' '))}${isPrefix ? '…' : ''}`;
 }

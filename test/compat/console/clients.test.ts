@@ -3,6 +3,7 @@ import kafkajs, { type KafkaConfig } from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../../src/index.ts';
+import { TESTKIT_CLIENT_ID } from '../../../src/testkit/link/linked-cluster.ts';
 import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/browser.ts';
 import { startTestkit } from '../../support/testkit.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
@@ -36,7 +37,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
     const kafka = await startTestkit(kind, { topics: [{ name: 'orders', configs: { 'max.message.bytes': 1000 } }] });
     const page = await openConsole(kafka, '#/clients');
     const look = (name: string) => (kind === 'broker' ? screenshots(page, name) : undefined);
-    await expectTexts(page.locator('.empty strong')).toEqual(['No problems', 'No clients are connected']);
+    await expectTexts(page.locator('.empty strong')).toEqual(['No client problems', 'No clients are connected']);
     await look('clients-empty');
 
     const producer = await producerOf(kafka, { clientId: 'checkout' });
@@ -50,6 +51,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
     await kafka.expireMember(HOSTILE, (await kafka.group(HOSTILE)).members[0]!.memberId);
     const sendTooMuch = () =>
       expect(producer.send({ topic: 'orders', messages: [{ value: 'x'.repeat(2000) }] })).rejects.toThrow();
+    await expect(kafka.createTopic('typo', { configs: { 'retention.ms': 'soon' } })).rejects.toThrow();
     await sendTooMuch();
     const problems = eventsOf(page, 'Problems');
     const timedOut = containing('Member timed out', 'Client setting session.timeout.ms', `Group ${HOSTILE_SHOWN}`);
@@ -77,6 +79,10 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
     await expectTexts(events).toEqual([containing('Record rejected')]);
     await page.getByRole('button', { name: 'Client checkout' }).click();
     await expectTexts(events).toContainEqual(containing('Topic created'));
+    await expectTexts(events).toContainEqual(
+      containing('The console or control API could not', 'Client console or control API'),
+    );
+    expect(await page.locator('main').textContent()).not.toContain(TESTKIT_CLIENT_ID);
     await look('events');
     await page.getByLabel('Kind').selectOption('problems');
     await page.getByLabel('Search events').fill('session MISSED');

@@ -126,8 +126,13 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's cluster vi
       { name: 'solo', partitions: 3, replicas: 1 },
     ];
     const cluster = await startTestkit('cluster', { topics });
-    await cluster.kill(cluster.controllerId === 3 ? 2 : 3);
-    const page = await openConsole(cluster, '#/cluster');
+    const killed = cluster.controllerId === 3 ? 2 : 3;
+    await cluster.kill(killed);
+    const page = await openConsole(cluster, '#/clients');
+    await expectTexts(page.locator('.notice')).toContain(
+      `Broker ${killed} is down. 1 partition has no leader. Show the cluster`,
+    );
+    await page.getByRole('link', { name: 'Show the cluster' }).click();
     await expectTexts(page.locator('.stats dd')).toEqual(['2 of 3', expect.stringMatching(/^Node \d$/), '5', '2', '1']);
     await screenshots(page, 'overview-degraded');
     await page.locator('.stats').getByRole('link', { name: '1' }).click();

@@ -3,7 +3,7 @@ import { Producer } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { LIVE_ENTRIES_MAX } from '../../../src/console/records/feed.ts';
+import { LIVE_ENTRIES_MAX, PAGE_SIZE } from '../../../src/console/records/feed.ts';
 import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/browser.ts';
 import { asAdmin, securedClient } from '../../support/secured-client.ts';
 import { startTestkit } from '../../support/testkit.ts';
@@ -24,6 +24,15 @@ function orderKeys(newest: number, oldest: number, step = 1): string[] {
     { length: Math.floor((newest - oldest) / step) + 1 },
     (_, index) => `order-${newest - index * step}`,
   );
+}
+
+/** Returns the size of the newest gap in a burst. A poll has a time limit, so it may list less than a full page. */
+async function skippedOf(page: Page, burstSize: number): Promise<number> {
+  const text = (await page.locator('.record-gap').first().textContent()) ?? '';
+  const skipped = Number(/([\d,]+) records not shown/.exec(text)?.[1]?.replaceAll(',', ''));
+  expect(burstSize - skipped).toBeGreaterThan(0);
+  expect(burstSize - skipped).toBeLessThanOrEqual(PAGE_SIZE);
+  return skipped;
 }
 
 async function connectedProducer(bootstrapServers: string, options: kafkajs.ProducerConfig = {}) {
@@ -54,12 +63,15 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     await producer.send({ topic: 'orders', messages });
     await expectTexts(statusOf(page)).toEqual(['Paused · 120 new']);
     await button(page, 'Resume').click();
-    await expectTexts(keysOf(page)).toEqual(orderKeys(119, 70));
+    const skipped = await skippedOf(page, 120);
+    await expectTexts(keysOf(page)).toEqual(orderKeys(119, skipped));
     await expectTexts(page.locator('.stats dd').first()).toEqual(['120']);
     await screenshots(page, `${kind}-list`);
     await button(page, 'Show').click();
-    await expectTexts(keysOf(page)).toEqual(orderKeys(119, 20));
-    await button(page, 'Show older').click();
+    for (let oldest = skipped - PAGE_SIZE; oldest > 0; oldest -= PAGE_SIZE) {
+      await expectTexts(keysOf(page)).toEqual(orderKeys(119, oldest));
+      await button(page, 'Show older').click();
+    }
     await expectTexts(keysOf(page)).toEqual(orderKeys(119, 0));
     await button(page, 'Resume').click();
 
@@ -79,6 +91,9 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     await expectTexts(page.locator('.empty')).toEqual([
       `No matches No key, value or header contains “${HOSTILE_SHOWN}”.`,
     ]);
+    await page.getByRole('searchbox').fill('"id": 119');
+    await button(page, 'Search for "id":119').click();
+    await expectTexts(keysOf(page)).toEqual(['order-119']);
     await page.getByRole('searchbox').fill('NEEDLE');
     await expectTexts(keysOf(page)).toEqual(['order-9', 'order-4']);
     await button(page, 'Open offset 3 of partition 0').press('Enter');
@@ -105,6 +120,8 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     await page.getByRole('dialog').getByRole('button', { name: 'Produce' }).click();
     await expectTexts(statusOf(page)).toEqual(['Paused · 1 new']);
     await expectTexts(keysOf(page)).toEqual(['order-9', 'order-4']);
+    await button(page, 'Open the new record').click();
+    await expectTexts(panelOf(page).locator('h2')).toEqual(['Partition 1, offset 40']);
     await panelOf(page).getByRole('button', { name: 'Close' }).click();
     // The arrow key has paused the list, so that it stays still without an open record too.
     await button(page, 'Resume').click();
@@ -125,7 +142,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     const odd = { key: HOSTILE, value: HOSTILE, headers: { [HOSTILE]: HOSTILE } };
     await committed.send({ topic: 'orders', messages: [odd] });
     await kafka.produce('orders', [{ key: 'gone', value: null }, { value: Buffer.from([0xff, 0]) }]);
-    const listed = (mark: string) => ['0x ff 00', 'tombstone', `${mark}${HOSTILE_SHOWN}`, 'abortedfirst'];
+    const listed = (mark: string) => ['0xff00', 'tombstone', `${mark}${HOSTILE_SHOWN}`, 'abortedfirst'];
     await expectTexts(valuesOf(page)).toEqual(listed('open transaction'));
     await keysOf(page).nth(2).click();
     await expectTexts(panelOf(page).locator('dl')).toEqual([`${HOSTILE_SHOWN} ${HOSTILE_SHOWN}`]);
@@ -138,18 +155,36 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     // The rows stay in place while a record is open.
     await kafka.reset();
     await expectTexts(rowsOf(page, 'Records').getByText('deleted')).toHaveLength(4);
+    // They also stay while the mouse is over them.
+    await keysOf(page).first().hover();
     await page.keyboard.press('Escape');
+    await expectTexts(statusOf(page)).toEqual(['Paused on hover']);
+    const stale = await openConsole(kafka, '#/topics/orders?record=0:0', { expectedErrors: /status of 404/ });
+    await panelOf(stale).getByText('There is no record at offset 0').waitFor();
+    await stale.getByText('This topic has no records').waitFor();
+    const laterUrls: string[] = [];
+    stale.on('request', (request) => laterUrls.push(request.url()));
+    await expectTexts(keysOf(page)).toHaveLength(4);
+    await page.locator('h1').hover();
     await page.getByText('This topic has no records').waitFor();
 
     const flooder = new Producer({ clientId: 'flood', bootstrapBrokers: [kafka.bootstrapServers] });
     onTestFinished(() => flooder.close());
+    let skippedInAll = 0;
     for (let burst = 1; burst <= 5; burst++) {
       const value = Buffer.from(`burst ${burst}`);
       await flooder.send({ messages: Array.from({ length: 2000 }, () => ({ topic: 'orders', value })) });
       await expectTexts(valuesOf(page).first()).toEqual([`burst ${burst}`]);
+      const skipped = await skippedOf(page, 2000);
+      expect(await valuesOf(page).getByText(`burst ${burst}`).count()).toBe(2000 - skipped);
+      skippedInAll += skipped;
+      await expectTexts(statusOf(page)).toEqual([`Live · ${skippedInAll.toLocaleString('en')} skipped`]);
     }
     expect(await rowsOf(page, 'Records').count()).toBeLessThanOrEqual(LIVE_ENTRIES_MAX);
-    await page.getByText('1,950 records not shown').first().waitFor();
+    // The other page has kept polling during the flood, but not for its deleted record.
+    await expectTexts(statusOf(stale)).toEqual(['Paused · 10,000 new']);
+    expect(laterUrls.filter((url) => url.includes('/record-at'))).toEqual([]);
+    await stale.close();
 
     // A search is cancelled while its request is withheld, and can then be continued.
     await page.route('**/browse', () => undefined, { times: 1 });

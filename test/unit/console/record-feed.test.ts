@@ -97,8 +97,10 @@ describe('the list of records', () => {
     await list.run();
     await list.append(50_000);
     expect(list.shown()).toEqual([...descending(50_001, 49_952), '49950 skipped', 1, 0]);
+    expect(list.state().skipped).toBe(49_950);
     await list.older(list.state().entries?.find(isGap));
     expect(list.shown()).toEqual(descending(50_001, 49_902));
+    expect(list.state().skipped).toBe(0);
   });
 
   test.each([7, 25_000])('stays short at %i records per poll, and pages back without a hole', async (count) => {

@@ -18,8 +18,8 @@ describe('bytes', () => {
       '{ "a": 1 }',
     ]);
     expect(previewOf(utf8('\ufeffleft\u202eright'))).toBe('\\ufeffleft\\u202eright');
-    expect(previewOf(Uint8Array.of(0, 0, 0, 42))).toBe('0x 00 00 00 2a');
-    expect(previewOf(Uint8Array.of(0x61, 0xc3))).toBe('0x 61 c3');
+    expect(previewOf(Uint8Array.of(0, 0, 0, 42))).toBe('0x0000002a');
+    expect(previewOf(Uint8Array.of(0x61, 0xc3))).toBe('0x61c3');
   });
 
   it('does not take text for binary data because it was truncated inside a character', () => {
