@@ -133,7 +133,8 @@ export class EventLog implements EventSink {
     const { kind, message, explanation = message, fields } = event;
     const recorded = { explanation: truncated(explanation, EXPLANATION_LENGTH_MAX), fields: loggable(fields) };
     const repeatKey = repeatKeyOf(event);
-    this.recent.add(kind, recorded, repeatKey === undefined ? undefined : `${fields.error} ${repeatKey}`);
+    const origin = `${fields.error} ${recorded.fields['clientId']}`;
+    this.recent.add(kind, recorded, repeatKey === undefined ? undefined : `${origin} ${repeatKey}`);
     return recorded;
   }
 

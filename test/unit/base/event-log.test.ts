@@ -67,3 +67,10 @@ test('long text from a client is truncated', () => {
   log.report(created('x'.repeat(30_000)));
   expect(lines[0]!['topic']).toBe(`${'x'.repeat(500)}…`);
 });
+
+test('the same problem of two clients is two events, so that a filter by client finds each', () => {
+  const { lines, log } = newLog();
+  for (const clientId of ['a', 'b', 'a']) log.report({ ...rejected('A', 'same'), fields: { error: 'A', clientId } });
+  expect(lines).toHaveLength(1);
+  expect(log.recent.after(0).events.map(({ count }) => count)).toEqual([1, 2]);
+});
