@@ -1,5 +1,5 @@
 // What Node prints when a program does not catch an error of the built library, in a copy of the package at another path.
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { repositoryPath, run, temporaryFolder } from '../support/processes.ts';
@@ -11,7 +11,8 @@ beforeAll(() => cpSync(join(repositoryPath, 'dist/bundle'), bundle, { recursive:
 afterAll(() => project.remove());
 
 test('no built file, the code cache included, holds the path of the checkout', () => {
-  const names = readdirSync(bundle);
+  const paths = readdirSync(bundle, { recursive: true, encoding: 'utf8' });
+  const names = paths.filter((name) => statSync(join(bundle, name)).isFile());
   expect(names.filter((name) => name.endsWith('.cache'))).not.toEqual([]);
   expect(names.filter((name) => readFileSync(join(bundle, name)).includes(join(repositoryPath, 'dist')))).toEqual([]);
 });

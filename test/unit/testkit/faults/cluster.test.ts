@@ -44,7 +44,7 @@ describe('faults in an embedded cluster', () => {
 
   it('keep their counts when a broker is killed, and are not on the restarted broker', async () => {
     await expectCountsToSurvive({ kafka, addresses }, () => kafka.kill(1));
-    await expect(kafka.fault({ nodeId: 1 })).rejects.toThrow('broker 1 is not running');
+    await expect(kafka.fault({ nodeId: 1 })).rejects.toThrow('Broker 1 is not running');
     await kafka.fault({ ...failListGroups, times: 'always' });
     await kafka.restart(1);
     expect(await countErrors(addresses, 1)).toBe(2);
