@@ -48,6 +48,8 @@ async function modernMember(bootstrapServers: string, groupId: string): Promise<
   const consumer = new Consumer({ bootstrapBrokers, groupId, clientId: 'shipper', groupProtocol: 'consumer' });
   onTestFinished(() => consumer.close(true));
   const stream = await consumer.consume({ topics: ['orders'], mode: 'earliest', autocommit: true, maxWaitTime: 100 });
+  // This runs before the consumer closes. A stream that fetches from a closing consumer fails with an uncaught error.
+  onTestFinished(() => stream.close());
   stream.resume();
 }
 
