@@ -58,6 +58,9 @@ export const SLOWEST_FILES = [
   'test/chaos/process/transactional-copy.test.ts',
 ];
 
+/** Only `npm run test:crash` runs these a second time on disks that ignore case. */
+const SLOW_CRASH_TESTS = /\/(crash-points|faults|compaction-model)\.test\.ts$/;
+
 /** A file that patches or measures its process must not share that process with other files. */
 const USES_PROCESS_STATE =
   /\bvi\.(spyOn|useFakeTimers|setSystemTime|mock|doMock|stub\w+)\(|\bprocess\.(memoryUsage|chdir|on|once)\b|\bprocess\.env\S+ = |\/proc\/self|node:v8/;
@@ -86,7 +89,8 @@ export function findSuites(root: string): Suites {
     }
     const canShare = path.startsWith('test/unit/') && !USES_PROCESS_STATE.test(readFileSync(join(root, path), 'utf8'));
     (canShare ? suites.shared : suites.isolated).push(path);
-    if (/^test\/unit\/log\/[^/]+$/.test(path)) suites.caseInsensitive.push(path);
+    const isRepeated = process.env['OTTLA_CRASH_TESTS'] === 'full' || !SLOW_CRASH_TESTS.test(path);
+    if (/^test\/unit\/log\/[^/]+$/.test(path) && isRepeated) suites.caseInsensitive.push(path);
   }
   return suites;
 }

@@ -41,8 +41,12 @@ test('every test file is run by exactly one of the two commands', () => {
   expect(paths([...quick.filter((file) => !file.isSecondRun), ...compat])).toEqual(allFiles);
 });
 
-test("npm test runs the log's tests a second time on disks that ignore case", () => {
-  expect(paths(quick.filter((file) => file.isSecondRun))).toEqual(testFilesIn('test/unit/log').sort());
+test("npm test runs the log's tests a second time on disks that ignore case, but for three slow ones", () => {
+  const slow = ['compaction-model', 'crash-points', 'faults'].map((name) => `test/unit/log/${name}.test.ts`);
+  expect([...paths(quick.filter((file) => file.isSecondRun)), ...slow].sort()).toEqual(
+    testFilesIn('test/unit/log').sort(),
+  );
+  for (const path of slow) expect(scripts['test:crash']).toContain(path);
 });
 
 test('the lists of exceptions name only files that exist', () => {

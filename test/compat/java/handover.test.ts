@@ -297,10 +297,15 @@ async function handOverTwo(first: Kind, end: 'clean stop' | 'kill -9'): Promise<
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle('a data directory changes hands', toolchain), () => {
   test.each([
-    ['ottla', 'clean stop'],
     ['ottla', 'kill -9'],
     ['apache', 'clean stop'],
-    ['apache', 'kill -9'],
+    // Each case goes there and back, so those above cover both directions with both kinds of stop.
+    ...(process.env['OTTLA_JAVA_TESTS'] === 'full'
+      ? ([
+          ['ottla', 'clean stop'],
+          ['apache', 'kill -9'],
+        ] as const)
+      : []),
   ] as const)('from %s and back, after a %s', { timeout: 400_000 }, handOver);
 
   test.each([
