@@ -5,6 +5,7 @@
  */
 import { runTimeSliced } from '../../base/steps.ts';
 import { randomUuid } from '../../base/uuid.ts';
+import { usesSasl, usesTls } from '../../config/listener-protocols.ts';
 import { loginDenied } from '../../net/refusal-events.ts';
 import type { SaslListener } from '../../security/sasl/sasl-session.ts';
 import { TestkitError } from '../api/errors.ts';
@@ -95,7 +96,7 @@ export class RequestHandler {
   async #serve(exchange: Exchange): Promise<void> {
     const { request, response, peer } = exchange;
     const { clusterId } = this.#options;
-    const scheme = peer.securityProtocol.endsWith('SSL') ? 'https' : 'http';
+    const scheme = usesTls(peer.securityProtocol) ? 'https' : 'http';
     assertSameSite(request, { scheme, hostNames: this.#hostNames });
     const caller = await this.#callerOf(exchange);
     const [, typedPath = '', search] = /^([^?]*)(.*)$/s.exec(request.url ?? '') ?? [];
@@ -110,7 +111,7 @@ export class RequestHandler {
         incarnation: this.#incarnation,
         principal: caller.principal,
         securityProtocol: peer.securityProtocol,
-        saslMechanisms: peer.securityProtocol.startsWith('SASL_')
+        saslMechanisms: usesSasl(peer.securityProtocol)
           ? [...this.#options.sasl(peer.listenerName)!.mechanisms().keys()]
           : [],
         acceptsHtml: request.headers.accept?.includes('text/html') === true,
@@ -132,7 +133,7 @@ export class RequestHandler {
   async #callerOf({ request, peer, disconnected }: Exchange): Promise<HttpCaller> {
     const { listenerName, securityProtocol, clientAddress, localHost } = peer;
     const connection = { listenerName, securityProtocol, clientAddress, localHost };
-    if (!securityProtocol.startsWith('SASL_')) return { ...connection, principal: peer.principal };
+    if (!usesSasl(securityProtocol)) return { ...connection, principal: peer.principal };
     const login =
       this.#logins.get(listenerName) ?? new BasicLogin(this.#options.sasl(listenerName)!, this.#node.random);
     this.#logins.set(listenerName, login);
