@@ -117,7 +117,8 @@ async function commit(
 ): ReturnType<GroupCoordinator['commitTransactionalOffsets']> {
   // The group id is checked first, so that an invalid request adds nothing to the transaction.
   if (request.groupId === '') return { error: 'INVALID_GROUP_ID', topics: [] };
-  const { groupId, producerId, producerEpoch, generationId, memberId, groupInstanceId } = request;
+  const { groupId, producerId, producerEpoch, memberId, groupInstanceId } = request;
+  const generationId = request.generationIdOrMemberEpoch;
   const adds = apiVersion >= firstVersionThatAddsPartitions;
   const verifies = !adds && services.transactionSettings.verificationEnabled();
   // The guard detects a transaction that ends between its verification and the offset commit. A producer that adds

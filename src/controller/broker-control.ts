@@ -309,6 +309,10 @@ export class BrokerControl {
   replayRegisterController(record: RegisterControllerRecord): void {
     this.#controllers.set(record.controllerId, newControllerImage(record));
   }
+
+  replayUnregisterController(controllerId: number): void {
+    this.#controllers.delete(controllerId);
+  }
 }
 
 function featureRanges(features: Readonly<Record<string, SupportedVersions>>) {

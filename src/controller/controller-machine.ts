@@ -495,6 +495,9 @@ export class ControllerMachine {
       case 'RegisterControllerRecord':
         this.brokers.replayRegisterController(record.value);
         return;
+      case 'UnregisterControllerRecord':
+        this.brokers.replayUnregisterController(record.value.controllerId);
+        return;
       case 'ProducerIdsRecord':
         this.producerIds.replay(record.value);
         return;

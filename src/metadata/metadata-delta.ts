@@ -129,6 +129,10 @@ export class MetadataDelta {
         this.#controllers ??= new Map(this.#base.controllers);
         this.#controllers.set(record.value.controllerId, newControllerImage(record.value));
         return;
+      case 'UnregisterControllerRecord':
+        this.#controllers ??= new Map(this.#base.controllers);
+        this.#controllers.delete(record.value.controllerId);
+        return;
       case 'TopicRecord': {
         const { name, topicId } = record.value;
         this.#topics.set(topicId, { name, topicId, previous: null, partitions: new Map(), changed: new Set() });

@@ -4,7 +4,7 @@
  * `retriable` means that a client may send the same request again. `refreshesMetadata` means that the client refreshes
  * its metadata before it retries.
  *
- * The table matches Apache Kafka 4.3.1. A test compares it with this repository's copy of `errors.json`.
+ * The table matches Apache Kafka 4.4.0. A test compares it with this repository's copy of `errors.json`.
  */
 interface ErrorRow {
   readonly code: number;
@@ -148,6 +148,9 @@ export const errors = {
   STREAMS_INVALID_TOPOLOGY_EPOCH: { code: 131 },
   STREAMS_TOPOLOGY_FENCED: { code: 132 },
   SHARE_SESSION_LIMIT_REACHED: { code: 133, retriable: true },
+  GROUP_DELETION_FAILED: { code: 134 },
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: { code: 135 },
+  CONTROLLER_ID_NOT_REGISTERED: { code: 136 },
 } as const satisfies Record<string, ErrorRow>;
 
 export type ErrorName = keyof typeof errors;

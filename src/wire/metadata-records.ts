@@ -22,11 +22,12 @@ import { removeUserScramCredentialRecord } from './schema/remove-user-scram-cred
 import { topicRecord } from './schema/topic-record.ts';
 import { unfenceBrokerRecord } from './schema/unfence-broker-record.ts';
 import { unregisterBrokerRecord } from './schema/unregister-broker-record.ts';
+import { unregisterControllerRecord } from './schema/unregister-controller-record.ts';
 import { userScramCredentialRecord } from './schema/user-scram-credential-record.ts';
 import { zkMigrationStateRecord } from './schema/zk-migration-state-record.ts';
 import type { MessageSchema } from './schema.ts';
 
-/** The schemas of all records in `__cluster_metadata`, ordered by record type number. */
+/** Every record type of `__cluster_metadata`, in order of its record type. */
 export const metadataRecordSchemas = {
   RegisterBrokerRecord: registerBrokerRecord,
   UnregisterBrokerRecord: unregisterBrokerRecord,
@@ -54,4 +55,5 @@ export const metadataRecordSchemas = {
   RemoveDelegationTokenRecord: removeDelegationTokenRecord,
   RegisterControllerRecord: registerControllerRecord,
   ClearElrRecord: clearElrRecord,
+  UnregisterControllerRecord: unregisterControllerRecord,
 } as const satisfies Record<string, MessageSchema>;

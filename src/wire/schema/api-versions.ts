@@ -5,11 +5,13 @@ export const apiVersionsRequest = message({
   kind: 'request',
   apiKey: 18,
   listeners: ['broker', 'controller'],
-  versions: '0-4',
+  versions: '0-5',
   flexibleVersions: '3+',
   fields: () => ({
     clientSoftwareName: field(string, '3+', { ignorable: true }),
     clientSoftwareVersion: field(string, '3+', { ignorable: true }),
+    clusterId: field(string, '5+', { nullable: '5+', default: null, ignorable: true }),
+    nodeId: field(int32, '5+', { default: -1, ignorable: true }),
   }),
 });
 
@@ -19,7 +21,7 @@ export const apiVersionsResponse = message({
   name: 'ApiVersionsResponse',
   kind: 'response',
   apiKey: 18,
-  versions: '0-4',
+  versions: '0-5',
   flexibleVersions: '3+',
   fields: () => ({
     errorCode: field(int16, '0+'),

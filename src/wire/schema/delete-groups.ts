@@ -5,7 +5,7 @@ export const deleteGroupsRequest = message({
   kind: 'request',
   apiKey: 42,
   listeners: ['broker'],
-  versions: '0-2',
+  versions: '0-3',
   flexibleVersions: '2+',
   fields: () => ({
     groupsNames: field(array(string), '0+', { entityType: 'groupId' }),
@@ -18,7 +18,7 @@ export const deleteGroupsResponse = message({
   name: 'DeleteGroupsResponse',
   kind: 'response',
   apiKey: 42,
-  versions: '0-2',
+  versions: '0-3',
   flexibleVersions: '2+',
   fields: () => ({
     throttleTimeMs: field(int32, '0+'),
@@ -27,6 +27,7 @@ export const deleteGroupsResponse = message({
         struct('DeletableGroupResult', {
           groupId: field(string, '0+', { mapKey: true, entityType: 'groupId' }),
           errorCode: field(int16, '0+'),
+          errorMessage: field(string, '3+', { nullable: '3+', default: null, ignorable: true }),
         }),
       ),
       '0+',

@@ -11,7 +11,7 @@ export const describeProducersRequest = message({
     topics: field(
       array(
         struct('TopicRequest', {
-          name: field(string, '0+', { entityType: 'topicName' }),
+          name: field(string, '0+', { mapKey: true, entityType: 'topicName' }),
           partitionIndexes: field(array(int32), '0+'),
         }),
       ),

@@ -1,15 +1,29 @@
-import { array, bool, field, int16, int32, int64, message, string, struct, uint16, type ValueOf } from '../schema.ts';
+import {
+  array,
+  bool,
+  field,
+  int8,
+  int16,
+  int32,
+  int64,
+  message,
+  string,
+  struct,
+  uint16,
+  type ValueOf,
+} from '../schema.ts';
 
 export const streamsGroupDescribeRequest = message({
   name: 'StreamsGroupDescribeRequest',
   kind: 'request',
   apiKey: 89,
   listeners: ['broker'],
-  versions: '0',
+  versions: '0-1',
   flexibleVersions: '0+',
   fields: () => ({
     groupIds: field(array(string), '0+', { entityType: 'groupId' }),
     includeAuthorizedOperations: field(bool, '0+'),
+    includeTopologyDescription: field(bool, '1+', { default: false }),
   }),
 });
 
@@ -73,11 +87,51 @@ const streamsGroupDescribeResponseTopicInfo = struct(
   '0+',
 );
 
+const streamsGroupDescribeResponseTopologyDescriptionNode = struct(
+  'TopologyDescriptionNode',
+  {
+    name: field(string, '1+'),
+    nodeType: field(int8, '1+'),
+    sourceTopics: field(array(string), '1+', { entityType: 'topicName' }),
+    sinkTopic: field(string, '1+', { nullable: '1+', default: null, entityType: 'topicName' }),
+    stores: field(array(string), '1+'),
+    successors: field(array(string), '1+'),
+  },
+  '1+',
+);
+
+const streamsGroupDescribeResponseTopologyDescriptionSubtopology = struct(
+  'TopologyDescriptionSubtopology',
+  {
+    subtopologyId: field(string, '1+'),
+    nodes: field(array(streamsGroupDescribeResponseTopologyDescriptionNode), '1+'),
+  },
+  '1+',
+);
+
+const streamsGroupDescribeResponseTopologyDescriptionGlobalStore = struct(
+  'TopologyDescriptionGlobalStore',
+  {
+    source: field(streamsGroupDescribeResponseTopologyDescriptionNode, '1+'),
+    processor: field(streamsGroupDescribeResponseTopologyDescriptionNode, '1+'),
+  },
+  '1+',
+);
+
+const streamsGroupDescribeResponseTopologyDescription = struct(
+  'TopologyDescription',
+  {
+    subtopologies: field(array(streamsGroupDescribeResponseTopologyDescriptionSubtopology), '1+'),
+    globalStores: field(array(streamsGroupDescribeResponseTopologyDescriptionGlobalStore), '1+'),
+  },
+  '1+',
+);
+
 export const streamsGroupDescribeResponse = message({
   name: 'StreamsGroupDescribeResponse',
   kind: 'response',
   apiKey: 89,
-  versions: '0',
+  versions: '0-1',
   flexibleVersions: '0+',
   fields: () => ({
     throttleTimeMs: field(int32, '0+'),
@@ -133,6 +187,12 @@ export const streamsGroupDescribeResponse = message({
             '0+',
           ),
           authorizedOperations: field(int32, '0+', { default: -2147483648 }),
+          topologyDescription: field(streamsGroupDescribeResponseTopologyDescription, '1+', {
+            nullable: '1+',
+            default: null,
+          }),
+          topologyDescriptionStatus: field(int8, '1+', { default: 0 }),
+          assignorName: field(string, '1+', { nullable: '1+', default: null, ignorable: true }),
         }),
       ),
       '0+',

@@ -66,7 +66,7 @@ export const streamsGroupHeartbeatRequest = message({
   kind: 'request',
   apiKey: 88,
   listeners: ['broker'],
-  versions: '0',
+  versions: '0-1',
   flexibleVersions: '0+',
   fields: () => ({
     groupId: field(string, '0+', { entityType: 'groupId' }),
@@ -160,7 +160,7 @@ export const streamsGroupHeartbeatResponse = message({
   name: 'StreamsGroupHeartbeatResponse',
   kind: 'response',
   apiKey: 88,
-  versions: '0',
+  versions: '0-1',
   flexibleVersions: '0+',
   fields: () => ({
     throttleTimeMs: field(int32, '0+'),
@@ -169,12 +169,14 @@ export const streamsGroupHeartbeatResponse = message({
     memberId: field(string, '0+'),
     memberEpoch: field(int32, '0+'),
     heartbeatIntervalMs: field(int32, '0+'),
-    acceptableRecoveryLag: field(int32, '0+'),
+    acceptableRecoveryLagLegacy: field(int32, '0'),
     taskOffsetIntervalMs: field(int32, '0+'),
+    acceptableRecoveryLag: field(int64, '1+', { default: -1, ignorable: true }),
     status: field(array(streamsGroupHeartbeatResponseStatus), '0+', { nullable: '0+' }),
     activeTasks: field(array(streamsGroupHeartbeatResponseTaskIds), '0+', { nullable: '0+', default: null }),
     standbyTasks: field(array(streamsGroupHeartbeatResponseTaskIds), '0+', { nullable: '0+', default: null }),
     warmupTasks: field(array(streamsGroupHeartbeatResponseTaskIds), '0+', { nullable: '0+', default: null }),
+    topologyDescriptionRequired: field(bool, '1+', { default: false }),
     endpointInformationEpoch: field(int32, '0+'),
     partitionsByUserEndpoint: field(
       array(

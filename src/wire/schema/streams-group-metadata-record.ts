@@ -37,6 +37,8 @@ export const streamsGroupMetadataValue = message({
       tag: 1,
       tagged: '0+',
     }),
+    storedDescriptionTopologyEpoch: field(int32, '0+', { tag: 2, tagged: '0+', default: -1 }),
+    failedDescriptionTopologyEpoch: field(int32, '0+', { tag: 3, tagged: '0+', default: -1 }),
   }),
 });
 
