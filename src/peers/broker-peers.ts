@@ -4,7 +4,6 @@
  * Transaction verification and marker writes use separate connections. A broker processes the requests of a connection
  * in order, and marker writes wait for replication. On a shared connection, marker writes would therefore delay
  * verifications, and the producers that are waiting for those verifications.
- * them the producers.
  */
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeClient, NodeClients } from '../wire/node-client.ts';

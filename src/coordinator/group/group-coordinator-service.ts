@@ -60,6 +60,7 @@ import {
 } from './group-coordinator.ts';
 import { type GroupRecord, groupRecordCodec } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
+import type { GroupShards } from './group-shards.ts';
 
 export interface GroupCoordinatorOptions {
   readonly config: GroupConfig;
@@ -86,6 +87,8 @@ export interface GroupCoordinatorOptions {
   readonly defer?: (drain: () => void) => void;
 }
 
+const NOT_AVAILABLE = { kind: 'failed', error: 'COORDINATOR_NOT_AVAILABLE' } as const;
+
 type DeletedTopics = readonly {
   readonly name: string;
   readonly topicId: Uuid;
@@ -93,6 +96,12 @@ type DeletedTopics = readonly {
 }[];
 
 export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinatorEvents {
+  /** Access to the shards for the services of share groups and streams groups. */
+  readonly shards: GroupShards = {
+    submit: (groupId, command) =>
+      this.#active ? this.#submitTo(this.partitionFor(groupId), command) : Promise.resolve(NOT_AVAILABLE),
+    read: (groupId, query) => (this.#active ? this.#read(groupId, query) : NOT_AVAILABLE),
+  };
   readonly #options: GroupCoordinatorOptions;
   readonly #runtime: CoordinatorRuntime<GroupCommand, GroupResponse, GroupRecord, GroupReply, GroupShard>;
   /** Pending JoinGroup and SyncGroup requests, by request id. */
