@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, '../..');
 const source = join(root, 'src');
 
 /** Domain folders whose service interfaces, and the values that belong to these, APIs speak of. */
-const DOMAIN = ['raft', 'metadata', 'controller', 'coordinator', 'replication', 'security'];
+const DOMAIN = ['raft', 'metadata', 'controller', 'coordinator', 'replication', 'security', 'share'];
 const SERVED = ['base', 'wire', 'config', 'metrics', 'telemetry', ...DOMAIN];
 
 /** Folders of ours that a folder may import, also only for a type; itself always. */
@@ -28,6 +28,7 @@ const rules: Record<string, readonly string[]> = {
   coordinator: ['base', 'wire', 'metadata', 'metrics'],
   security: ['base', 'wire', 'config', 'metadata', 'metrics'],
   replication: ['base', 'wire', 'log', 'metadata', 'metrics'],
+  share: ['base', 'wire', 'log', 'metadata', 'metrics', 'coordinator', 'replication'],
   quorum: ['base', 'wire', 'io', 'log', 'raft', 'metadata', 'controller'],
   peers: ['base', 'wire', 'net', 'raft', 'metadata', 'controller', 'coordinator', 'replication'],
   workers: ['base', 'io', 'log'],
