@@ -1,7 +1,12 @@
 /** Dynamic configs of topics, brokers, the cluster, groups and client metrics. */
 import { javaSplit } from '../base/java-split.ts';
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
-import { allows, CORDONED_LOG_DIRS_METADATA_VERSION, metadataVersionName } from '../metadata/features.ts';
+import {
+  allows,
+  CORDONED_LOG_DIRS_METADATA_VERSION,
+  METADATA_VERSION,
+  needsFeatureLevel,
+} from '../metadata/features.ts';
 import { CLUSTER_DEFAULT, configResourceType, resourceKey } from '../metadata/metadata-image.ts';
 import { clearElrRecord } from '../wire/schema/clear-elr-record.ts';
 import { type ConfigRecord, configRecord } from '../wire/schema/config-record.ts';
@@ -235,8 +240,7 @@ export class ConfigControl {
           );
         }
         if (name === CORDONED_LOG_DIRS && !allows.cordonedLogDirs(features.metadataVersion)) {
-          const needed = metadataVersionName(CORDONED_LOG_DIRS_METADATA_VERSION);
-          return invalid(`${name} needs metadata.version ${needed} or later. Upgrade metadata.version first.`);
+          return invalid(needsFeatureLevel(name, METADATA_VERSION, CORDONED_LOG_DIRS_METADATA_VERSION));
         }
       }
       // A single request cannot carry a value this long, but repeated APPEND operations can build such a value.

@@ -38,6 +38,11 @@ export interface NodeOptions {
   readonly format: boolean;
   /** The cluster id for formatting a new directory. Defaults to a random id. */
   readonly clusterId?: string | undefined;
+  /**
+   * The release whose feature levels a new directory gets, such as '4.4'. An ephemeral node defaults to the newest, and
+   * any other node to DEFAULT_METADATA_VERSION.
+   */
+  readonly releaseVersion?: string | undefined;
   /** The initial quorum for formatting a new directory. By default it is derived from the config. */
   readonly quorum?: FormatOptions['quorum'];
   /** Topics to create at startup unless they exist. */

@@ -9,6 +9,7 @@ import { LogDirectories } from '../log/directory/log-directories.ts';
 import { LogDirectory, type LogDirectoryOptions } from '../log/directory/log-directory.ts';
 import { MemoryLimit } from '../log/directory/memory-limit.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import { LATEST_METADATA_VERSION, metadataVersionName } from '../metadata/features.ts';
 import { FirstStart } from '../quorum/first-start.ts';
 import {
   type IdentifiedDirectories,
@@ -34,7 +35,10 @@ const WORKING_BYTES = 192 * 1024 * 1024;
 const DEFAULT_LIMIT_BYTES_MIN = 16 * 1024 * 1024;
 
 export interface NodeStorageOptions
-  extends Pick<NodeOptions, 'ephemeral' | 'fileSystem' | 'format' | 'clusterId' | 'quorum' | 'onDirectoriesLocked'> {
+  extends Pick<
+    NodeOptions,
+    'ephemeral' | 'fileSystem' | 'format' | 'clusterId' | 'releaseVersion' | 'quorum' | 'onDirectoriesLocked'
+  > {
   /** Returns the epoch to write into the clean-shutdown marker. */
   readonly brokerEpoch: () => number;
 }
@@ -108,7 +112,7 @@ export class NodeStorage {
    */
   identify(logDirectories: LogDirectories): IdentifiedDirectories {
     const { config, platform, addresses } = this.#node;
-    const { ephemeral, format, clusterId, quorum } = this.#options;
+    const { ephemeral, format, clusterId, quorum, releaseVersion } = this.#options;
     const logger = this.#node.logger.child('node');
     const metadataPath = this.#metadataPath;
     const live = [...logDirectories.live];
@@ -130,6 +134,7 @@ export class NodeStorage {
       clusterId,
       isWholeCluster: config.isController && config.quorumVoters.length <= 1,
       quorum: quorum ?? initialQuorum(config, addresses),
+      releaseVersion: releaseVersion ?? (ephemeral ? metadataVersionName(LATEST_METADATA_VERSION) : undefined),
       random: platform.random,
       nowMs: platform.clock.nowMs(),
       logger,

@@ -14,6 +14,7 @@ import { makeDirectoryDurable } from '../io/make-directory.ts';
 import { type MetaProperties, readMetaProperties, writeMetaProperties } from '../log/directory/directory-files.ts';
 import {
   bootstrapFeatureLevels,
+  DEFAULT_METADATA_VERSION,
   featureDependencies,
   KRAFT_VERSION,
   LATEST_METADATA_VERSION,
@@ -62,8 +63,8 @@ export interface FormatOptions {
     | { readonly kind: 'initialControllers'; readonly voters: readonly Voter[] }
     | { readonly kind: 'joining' }
     | { readonly kind: 'static' };
-  /** The release version, for example '4.3-IV0' or '4.3'. Defaults to the latest release. */
-  readonly releaseVersion?: string;
+  /** The release version, for example '4.3-IV0' or '4.3'. Defaults to DEFAULT_METADATA_VERSION. */
+  readonly releaseVersion?: string | undefined;
   /** Feature levels that override the defaults of the release. */
   readonly features?: ReadonlyMap<string, number>;
   readonly scramCredentials?: readonly UserScramCredentialRecord[];
@@ -151,7 +152,7 @@ function formatDirectory(
   const { directory, directoryId, clusterId, levels } = target;
   makeDirectoryDurable(fileSystem, directory);
   writeSynced(fileSystem, `${directory}/${BOOTSTRAP_CHECKPOINT}`, newBootstrapFile(levels, scramCredentials, nowMs));
-  const release = metadataVersionName(levels.get(METADATA_VERSION) ?? LATEST_METADATA_VERSION);
+  const release = metadataVersionName(levels.get(METADATA_VERSION) ?? DEFAULT_METADATA_VERSION);
   options.onFormatting?.(
     `Formatting ${directoryDescription(options, directory)} ${directory} with metadata.version ${release}.`,
   );
@@ -216,7 +217,7 @@ function featureLevels(options: FormatOptions): ReadonlyMap<string, number> {
 function metadataVersionOf({ releaseVersion, features }: FormatOptions): number {
   const level = features?.get(METADATA_VERSION);
   if (level === undefined) {
-    if (releaseVersion === undefined) return LATEST_METADATA_VERSION;
+    if (releaseVersion === undefined) return DEFAULT_METADATA_VERSION;
     const known = metadataVersionLevel(releaseVersion);
     if (known !== null) return known;
     throw new FormatError(
@@ -259,13 +260,13 @@ function featureLevelRecords(levels: ReadonlyMap<string, number>): Buffer[] {
 
 /**
  * Returns the records that the first controller writes to the empty metadata log. If there is no bootstrap file,
- * returns records that set the latest feature levels.
+ * returns records that set the default feature levels.
  */
 export function readBootstrapRecords(fileSystem: FileSystem, directory: string): readonly Buffer[] {
   const path = `${directory}/${BOOTSTRAP_CHECKPOINT}`;
   if (fileSystem.exists(path)) return readSnapshotFile(fileSystem.readFile(path)).records;
-  const levels = new Map<string, number>([[METADATA_VERSION, LATEST_METADATA_VERSION]]);
-  for (const [name, level] of bootstrapFeatureLevels(LATEST_METADATA_VERSION)) {
+  const levels = new Map<string, number>([[METADATA_VERSION, DEFAULT_METADATA_VERSION]]);
+  for (const [name, level] of bootstrapFeatureLevels(DEFAULT_METADATA_VERSION)) {
     if (name !== KRAFT_VERSION) levels.set(name, level);
   }
   return featureLevelRecords(levels);

@@ -31,6 +31,8 @@ export interface NodeDirectoriesOptions {
   /** False if the cluster has other nodes, which must all use the same cluster id. */
   readonly isWholeCluster: boolean;
   readonly quorum: FormatOptions['quorum'];
+  /** The release whose feature levels a new node is formatted with. */
+  readonly releaseVersion: string | undefined;
   readonly random: Random;
   readonly nowMs: number;
   readonly logger: Logger;
@@ -131,6 +133,7 @@ function formatAll(options: NodeDirectoriesOptions) {
     directories: [...new Set([metadataPath, ...paths])],
     metadataDirectory: metadataPath,
     quorum,
+    releaseVersion: options.releaseVersion,
     random,
     nowMs,
   });

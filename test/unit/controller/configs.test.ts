@@ -104,7 +104,10 @@ test('directories are cordoned from metadata.version 4.3-IV0 on', () => {
   controller.replay([newControlRecord(featureLevelRecord, 0, { name: 'metadata.version', featureLevel: 29 })]);
   expect(alter(controller, 4, '1', cordon)).toMatchObject({
     error: 'INVALID_CONFIG',
-    message: 'cordoned.log.dirs needs metadata.version 4.3-IV0 or later. Upgrade metadata.version first.',
+    message:
+      'cordoned.log.dirs needs metadata.version 30 (4.3-IV0) or higher. Run "kafka-features.sh --bootstrap-server ' +
+      'HOST:PORT upgrade --feature metadata.version=30", or start with a new data directory and --release-version 4.3 ' +
+      "(releaseVersion: '4.3').",
   });
 });
 
