@@ -1,5 +1,5 @@
 // Three nodes, each broker and controller and a process of its own, from server.properties files and a formatted dynamic quorum: of Ottla, or of
-// Apache Kafka 4.3.1. Both give the same handle, so a test does not know which one it talks to.
+// Apache Kafka 4.4.0. Both give the same handle, so a test does not know which one it talks to.
 
 import { randomBytes } from 'node:crypto';
 import { copyFileSync, existsSync, readdirSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Starts brokers as processes of their own: Ottla from its build, and Apache Kafka 4.3.1, which says what is right where outputs are
+// Starts brokers as processes of their own: Ottla from its build, and Apache Kafka 4.4.0, which says what is right where outputs are
 // compared. Both give the same handle, so a test does not know which one it talks to.
 
 import { existsSync, writeFileSync } from 'node:fs';

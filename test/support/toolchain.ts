@@ -132,6 +132,22 @@ export function javaArguments(
   ];
 }
 
+/** Returns the class path of a Maven project's dependencies. */
+async function downloadJars(name: string, pomName: string): Promise<string> {
+  const pomPath = join(javaFolder, pomName);
+  const jars = await cached(name, [readFileSync(pomPath, 'utf8')], async (path) => {
+    await runOrThrow('mvn', ['-q', '-B', '-f', pomPath, 'dependency:copy-dependencies', `-DoutputDirectory=${path}`], {
+      timeoutMs: 300_000,
+    });
+  });
+  return readdirSync(jars)
+    .filter((file) => file.endsWith('.jar'))
+    .sort()
+    .map((file) => join(jars, file))
+    .join(':');
+}
+
+/** Apache Kafka 4.4.0, the reference, with the tool host and our programs compiled against it. */
 export async function prepareJava(): Promise<Toolchain<JavaToolchain>> {
   const what = await firstMissing([
     { what: 'java', command: 'javac', args: ['-version'] },
@@ -139,18 +155,7 @@ export async function prepareJava(): Promise<Toolchain<JavaToolchain>> {
   ]);
   if (what !== null) return { kind: 'missing', what };
   const pom = readFileSync(join(javaFolder, 'pom.xml'), 'utf8');
-  const jars = await cached('kafka-jars', [pom], async (path) => {
-    await runOrThrow(
-      'mvn',
-      ['-q', '-B', '-f', join(javaFolder, 'pom.xml'), 'dependency:copy-dependencies', `-DoutputDirectory=${path}`],
-      { timeoutMs: 300_000 },
-    );
-  });
-  const classPath = readdirSync(jars)
-    .filter((name) => name.endsWith('.jar'))
-    .sort()
-    .map((name) => join(jars, name))
-    .join(':');
+  const classPath = await downloadJars('kafka-jars', 'pom.xml');
   const source = join(javaFolder, 'host', 'ToolHost.java');
   const hostClassPath = await cached('kafka-tool-host', [pom, readFileSync(source, 'utf8')], async (path) => {
     await runOrThrow('javac', ['-d', path, '-cp', classPath, source], { timeoutMs: 300_000 });
@@ -163,6 +168,14 @@ export async function prepareJava(): Promise<Toolchain<JavaToolchain>> {
     await runOrThrow('javac', ['-d', path, '-cp', classPath, ...sources], { timeoutMs: 300_000 });
   });
   return { kind: 'ready', tools: { classPath, hostClassPath, programClassPath } };
+}
+
+/**
+ * The same toolchain with the jars of Apache Kafka 4.3.1, which are downloaded on first use. Pass the result to `startApacheKafka`,
+ * `javaArguments` or `runWrapper`. The tool host runs only on the reference release.
+ */
+export async function previousRelease(java: JavaToolchain): Promise<JavaToolchain> {
+  return { ...java, classPath: await downloadJars('kafka-previous-jars', 'pom-previous.xml') };
 }
 
 // ---- Python: kafka-python and confluent-kafka ----------------------------------------------------------------------------------

@@ -7,7 +7,14 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningBroker, startApacheKafka, startTested } from '../../support/brokers.ts';
 import { freePort, type RunningProcess, startProcess, temporaryFolder } from '../../support/processes.ts';
 import { javaSecurity, propertiesText, securedNodeSettings } from '../../support/secured.ts';
-import { javaArguments, prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import {
+  type JavaToolchain,
+  javaArguments,
+  prepareJava,
+  previousRelease,
+  suiteTitle,
+  toolsOf,
+} from '../../support/toolchain.ts';
 import { ToolHost, type ToolName } from './tool-host.ts';
 
 const toolchain = await prepareJava();
@@ -26,10 +33,13 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
   const securityPath = join(folder.path, 'client.properties');
   let ottla: RunningBroker;
   let tools: ToolHost;
+  /** The file connectors and MirrorMaker are not published for 4.4.0. */
+  let connect: JavaToolchain;
   let running: RunningProcess | null = null;
 
   beforeAll(async () => {
     tools = new ToolHost(toolsOf(toolchain));
+    connect = await previousRelease(toolsOf(toolchain));
     writeFileSync(securityPath, propertiesText(security));
     ottla = await startTested({
       properties: {
@@ -54,7 +64,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
   function start(mainClass: string, properties: Readonly<Record<string, string>>): void {
     const path = join(folder.path, 'connect.properties');
     writeFileSync(path, propertiesText(properties));
-    running = startProcess('java', javaArguments(toolsOf(toolchain), HEAP, mainClass, [path]));
+    running = startProcess('java', javaArguments(connect, HEAP, mainClass, [path]));
   }
 
   function connectionTo(broker: RunningBroker): string[] {

@@ -1,5 +1,6 @@
-// Kafka Streams 4.3.1 with `exactly_once_v2`: the official word count, and a program of ours with joins, windows and a state store
-// (programs/StreamsProgram.java). Instances are killed with `kill -9` in the middle of their work and started again.
+// Kafka Streams with `exactly_once_v2`: the official word count on 4.3.1 (the examples are not published for 4.4.0), and a program of ours
+// with joins, windows and a state store on 4.4.0 (programs/StreamsProgram.java). Instances are killed with `kill -9` in the middle of
+// their work and started again.
 //
 // Nothing is cached (`statestore.cache.max.bytes=0`), so each input record gives one output record that counts on from the one before it
 // for its key: under read_committed a record that was lost, processed twice or aborted shows as a gap or a repetition.
@@ -11,7 +12,14 @@ import kafkajs, { type Consumer, type Kafka as KafkaClient, type Producer } from
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningBroker, startTested } from '../../support/brokers.ts';
 import { type RunningProcess, startProcess, temporaryFolder } from '../../support/processes.ts';
-import { prepareJava, programArguments, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import {
+  type JavaToolchain,
+  prepareJava,
+  previousRelease,
+  programArguments,
+  suiteTitle,
+  toolsOf,
+} from '../../support/toolchain.ts';
 
 const { Kafka, Partitioners, logLevel } = kafkajs;
 
@@ -30,11 +38,13 @@ interface Output {
 
 /** One instance of a Streams application with a state directory of its own, which survives its kills. */
 class Instance {
+  readonly #java: JavaToolchain;
   readonly #main: string;
   readonly #propertiesPath: string;
   #process: RunningProcess;
 
-  constructor(main: string, folder: string, properties: Readonly<Record<string, string>>) {
+  constructor(java: JavaToolchain, main: string, folder: string, properties: Readonly<Record<string, string>>) {
+    this.#java = java;
     this.#main = main;
     this.#propertiesPath = join(folder, `${properties['client.id']}.properties`);
     writeFileSync(
@@ -47,7 +57,7 @@ class Instance {
   }
 
   #start(): RunningProcess {
-    const args = programArguments(toolsOf(toolchain), '160m', this.#main, [this.#propertiesPath]);
+    const args = programArguments(this.#java, '160m', this.#main, [this.#propertiesPath]);
     return startProcess('java', args);
   }
 
@@ -70,7 +80,7 @@ class Instance {
   }
 }
 
-describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Streams 4.3.1', toolchain), () => {
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Streams', toolchain), () => {
   const folder = temporaryFolder('streams');
   let broker: RunningBroker;
   let kafka: KafkaClient;
@@ -121,7 +131,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Streams 4.3.1', 
     await producer.send({ topic, acks: -1, messages });
   }
 
-  function start(main: string, applicationId: string, count: number): void {
+  function start(java: JavaToolchain, main: string, applicationId: string, count: number): void {
     for (let index = 0; index < count; index++) {
       const clientId = `${applicationId}-${index}`;
       const properties = {
@@ -139,7 +149,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Streams 4.3.1', 
         // What a killed instance left open is waited for, not given up on.
         'default.api.timeout.ms': '60000',
       };
-      instances.push(new Instance(main, folder.path, properties));
+      instances.push(new Instance(java, main, folder.path, properties));
     }
   }
 
@@ -186,7 +196,8 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Streams 4.3.1', 
   test('word count: every word is counted once, though the only instance is killed three times', async () => {
     await createTopics(['streams-plaintext-input', 'streams-wordcount-output']);
     await follow(['streams-wordcount-output']);
-    start('org.apache.kafka.streams.examples.wordcount.WordCountDemo', 'word-count', 1);
+    const java = await previousRelease(toolsOf(toolchain));
+    start(java, 'org.apache.kafka.streams.examples.wordcount.WordCountDemo', 'word-count', 1);
     const rounds = 4;
     const linesPerRound = 150;
     const wordsPerLine = 4;
@@ -228,7 +239,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Streams 4.3.1', 
       'customers',
       Array.from({ length: customers }, (_, at) => ({ key: `c${at}`, value: `name-${at}`, timestamp: startMs })),
     );
-    start('StreamsProgram', 'shop', 2);
+    start(toolsOf(toolchain), 'StreamsProgram', 'shop', 2);
     const rounds = 5;
     const ordersPerRound = 200;
     for (let round = 0; round < rounds; round++) {

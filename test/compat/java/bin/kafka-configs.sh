@@ -1,2 +1,2 @@
 #!/bin/sh
-exec "$(dirname "$0")/kafka-run-class.sh" kafka.admin.ConfigCommand "$@"
+exec "$(dirname "$0")/kafka-run-class.sh" org.apache.kafka.tools.ConfigCommand "$@"
