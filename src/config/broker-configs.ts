@@ -9,6 +9,8 @@ import { quorumConfigs } from './broker/quorum-configs.ts';
 import { remoteLogConfigs } from './broker/remote-log-configs.ts';
 import { replicationConfigs } from './broker/replication-configs.ts';
 import { securityConfigs } from './broker/security-configs.ts';
+import { shareConfigs } from './broker/share-configs.ts';
+import { streamsConfigs } from './broker/streams-configs.ts';
 import { transactionConfigs } from './broker/transaction-configs.ts';
 import { type ConfigTable, type ConfigType, key, type NamesOfType } from './config-key.ts';
 
@@ -17,6 +19,8 @@ export const brokerConfigs = {
   ...replicationConfigs,
   ...quorumConfigs,
   ...groupConfigs,
+  ...shareConfigs,
+  ...streamsConfigs,
   ...transactionConfigs,
   ...securityConfigs,
   ...remoteLogConfigs,

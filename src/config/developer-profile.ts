@@ -30,6 +30,7 @@ export function developerSettings(clusterSize: number): Map<string, string> {
     ['log.dirs', DEFAULT_DATA_DIRECTORY],
     ...INTERNAL_REPLICATION_FACTORS.map((name) => [name, replicas] as const),
     ['group.initial.rebalance.delay.ms', '0'],
+    ['group.streams.initial.rebalance.delay.ms', '0'],
     // This disables the controller's periodic no-op records. They only serve to monitor metadata lag, and writing them
     // would keep an idle laptop's disk awake.
     ['metadata.max.idle.interval.ms', '0'],

@@ -8,12 +8,15 @@ import { type GroupConfigName, groupConfigSynonyms, groupConfigs } from './group
 type Configs = ReadonlyMap<string, string>;
 
 function groupDefaults(broker: BrokerSettings): Map<string, ParsedValue> {
-  return new Map(
+  const defaults = new Map(
     Object.entries(groupConfigs).map(([name, configKey]) => {
       const synonym = groupConfigSynonyms[name as GroupConfigName];
       return [name, synonym === undefined ? defaultValue(name, configKey) : broker.parsed(synonym)];
     }),
   );
+  // The broker setting lists the available assignors, and the first one is the default.
+  const assignor = broker.list('group.streams.assignors')[0] ?? null;
+  return defaults.set('streams.assignor.name', { value: assignor, text: assignor });
 }
 
 /** Returns the effective value of every group config. An invalid stored value is ignored. */
@@ -35,7 +38,7 @@ export function effectiveGroupConfigs(broker: BrokerSettings, overrides: Configs
 export function withinBounds(broker: BrokerSettings, name: GroupConfigName, value: number): number {
   const known = bounds.find((each) => each.name === name);
   if (known === undefined) return value;
-  const highest = Math.min(value, broker.number(known.highest));
+  const highest = known.highest === undefined ? value : Math.min(value, broker.number(known.highest));
   return known.lowest === undefined ? highest : Math.max(highest, broker.number(known.lowest));
 }
 
@@ -66,7 +69,7 @@ type Bound = Parameters<BrokerSettings['number']>[0] & BrokerConfigName;
 interface Bounds {
   readonly name: GroupConfigName;
   readonly lowest?: Bound;
-  readonly highest: Bound;
+  readonly highest?: Bound;
 }
 
 const bounds: readonly Bounds[] = [
@@ -93,6 +96,8 @@ const bounds: readonly Bounds[] = [
     highest: 'group.share.max.partition.max.record.locks',
   },
   { name: 'streams.num.standby.replicas', highest: 'group.streams.max.standby.replicas' },
+  { name: 'streams.num.warmup.replicas', highest: 'group.streams.max.warmup.replicas' },
+  { name: 'streams.task.offset.interval.ms', lowest: 'group.streams.min.task.offset.interval.ms' },
 ];
 
 function validateTogether(broker: BrokerSettings, configs: ReadonlyMap<string, ParsedValue>): string | null {
@@ -101,7 +106,9 @@ function validateTogether(broker: BrokerSettings, configs: ReadonlyMap<string, P
     if (lowest !== undefined && number(name) < broker.number(lowest)) {
       return `${name} is below the broker's ${lowest}. Use a higher value.`;
     }
-    if (number(name) > broker.number(highest)) return `${name} is above the broker's ${highest}. Use a lower value.`;
+    if (highest !== undefined && number(name) > broker.number(highest)) {
+      return `${name} is above the broker's ${highest}. Use a lower value.`;
+    }
   }
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const [session, heartbeat] = [`${kind}.session.timeout.ms`, `${kind}.heartbeat.interval.ms`] as const;

@@ -33,6 +33,10 @@ export const topicConfigs = {
     acts: true,
     doc: 'How long a tombstone is kept after compaction.',
   }),
+  'errors.deadletterqueue.group.enable': key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide', {
+    acts: true,
+    doc: 'Whether share groups may use the topic as a dead-letter topic.',
+  }),
   'file.delete.delay.ms': key('LONG', '60000', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
     acts: true,
@@ -70,6 +74,11 @@ export const topicConfigs = {
     valid: '[1,...]',
     acts: true,
     doc: 'A record older than this is due for compaction.',
+  }),
+  'max.decompressed.message.bytes': key('INT', '2147483639', 'MEDIUM', 'cluster-wide', {
+    valid: '[1,...,2147483639]',
+    acts: true,
+    doc: 'Largest record that the broker decompresses from a compressed batch.',
   }),
   'max.message.bytes': key('INT', '1048588', 'MEDIUM', 'cluster-wide', {
     valid: '[0,...]',
@@ -109,6 +118,8 @@ export const topicConfigs = {
   preallocate: key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide', {
     doc: 'Whether segment files are allocated at full size when they are created.',
   }),
+  'remote.copy.lag.bytes': key('LONG', '-1', 'MEDIUM', 'cluster-wide', { valid: '[-1,...]' }),
+  'remote.copy.lag.ms': key('LONG', '0', 'MEDIUM', 'cluster-wide', { valid: '[-1,...]' }),
   'remote.log.copy.disable': key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide'),
   'remote.log.delete.on.disable': key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide'),
   'remote.storage.enable': key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide'),
@@ -179,6 +190,7 @@ export const topicConfigSynonyms: { readonly [K in TopicConfigName]?: readonly B
   'local.retention.bytes': [{ name: 'log.local.retention.bytes', factor: 1 }],
   'local.retention.ms': [{ name: 'log.local.retention.ms', factor: 1 }],
   'max.compaction.lag.ms': [{ name: 'log.cleaner.max.compaction.lag.ms', factor: 1 }],
+  'max.decompressed.message.bytes': [{ name: 'max.decompressed.message.bytes', factor: 1 }],
   'max.message.bytes': [{ name: 'message.max.bytes', factor: 1 }],
   'message.timestamp.after.max.ms': [{ name: 'log.message.timestamp.after.max.ms', factor: 1 }],
   'message.timestamp.before.max.ms': [{ name: 'log.message.timestamp.before.max.ms', factor: 1 }],
@@ -187,6 +199,8 @@ export const topicConfigSynonyms: { readonly [K in TopicConfigName]?: readonly B
   'min.compaction.lag.ms': [{ name: 'log.cleaner.min.compaction.lag.ms', factor: 1 }],
   'min.insync.replicas': [{ name: 'min.insync.replicas', factor: 1 }],
   preallocate: [{ name: 'log.preallocate', factor: 1 }],
+  'remote.copy.lag.bytes': [{ name: 'log.remote.copy.lag.bytes', factor: 1 }],
+  'remote.copy.lag.ms': [{ name: 'log.remote.copy.lag.ms', factor: 1 }],
   'retention.bytes': [{ name: 'log.retention.bytes', factor: 1 }],
   'retention.ms': [
     { name: 'log.retention.ms', factor: 1 },

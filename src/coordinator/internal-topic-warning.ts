@@ -1,6 +1,7 @@
 /** Explains to the user why a coordinator cannot write: the ISR of its partition is below `min.insync.replicas`. */
 import type { EventSink } from '../base/event-log.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
+import { SHARE_STATE_TOPIC } from './share/share-state.ts';
 import { TRANSACTION_STATE_TOPIC } from './transaction/transaction-coordinator.ts';
 
 export interface UnderMinIsrPartition {
@@ -9,6 +10,11 @@ export interface UnderMinIsrPartition {
   readonly state: { readonly replicas: readonly number[]; readonly isr: readonly number[] };
   readonly effectiveMinInsyncReplicas: number;
 }
+
+const TOPICS_WITH_OWN_MIN_ISR: ReadonlyMap<string, { readonly users: string; readonly setting: string }> = new Map([
+  [TRANSACTION_STATE_TOPIC, { users: 'transactions', setting: 'transaction.state.log.min.isr' }],
+  [SHARE_STATE_TOPIC, { users: 'share groups', setting: 'share.coordinator.state.topic.min.isr' }],
+]);
 
 export function reportUnderMinIsr(
   events: EventSink,
@@ -20,12 +26,11 @@ export function reportUnderMinIsr(
   // cluster restart, and clients retry meanwhile.
   if (liveCount >= effectiveMinInsyncReplicas) return;
   const isrSize = state.isr.length;
-  // `transaction.state.log.min.isr` is copied into the topic's config when the topic is created. Changing the setting
-  // later has no effect, so the message suggests this setting only for a new cluster.
-  const [users, forNewCluster] =
-    topic === TRANSACTION_STATE_TOPIC
-      ? ['transactions', ` (transaction.state.log.min.isr=${isrSize} for a new cluster)`]
-      : ['consumer groups', ''];
+  const own = TOPICS_WITH_OWN_MIN_ISR.get(topic);
+  const users = own?.users ?? 'consumer groups';
+  // The setting is copied into the topic's config when the topic is created. Changing the setting later has no effect,
+  // so the message suggests it only for a new cluster.
+  const forNewCluster = own === undefined ? '' : ` (${own.setting}=${isrSize} for a new cluster)`;
   events.report({
     kind: 'internal-topic-unavailable',
     message:

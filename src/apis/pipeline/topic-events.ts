@@ -39,6 +39,7 @@ const routineErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
 const replicationFactorSettings: ReadonlyMap<string, { readonly setting: string; readonly users: string }> = new Map([
   ['__consumer_offsets', { setting: 'offsets.topic.replication.factor', users: 'consumer groups' }],
   ['__transaction_state', { setting: 'transaction.state.log.replication.factor', users: 'transactions' }],
+  ['__share_group_state', { setting: 'share.coordinator.state.topic.replication.factor', users: 'share groups' }],
 ]);
 
 const BROKER_DEFAULT = -1;

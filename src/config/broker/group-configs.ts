@@ -1,4 +1,4 @@
-/** Settings for groups, committed offsets and the share coordinator, in alphabetical order. */
+/** Settings for the group coordinator, classic and consumer groups, and committed offsets, in alphabetical order. */
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const groupConfigs = {
@@ -7,6 +7,7 @@ export const groupConfigs = {
     acts: true,
     doc: 'Minimum time between two assignments of a consumer group; a group config can override it.',
   }),
+  'group.consumer.assignor.offload.enable': key('BOOLEAN', 'true', 'MEDIUM', 'cluster-wide', { internal: true }),
   'group.consumer.assignors': key('LIST', 'uniform,range', 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'Server-side assignors of consumer groups; the first is the default.',
@@ -105,115 +106,6 @@ export const groupConfigs = {
     acts: true,
     doc: 'Shortest session timeout that a classic group member may request.',
   }),
-  'group.share.assignment.interval.ms': key('INT', '1000', 'MEDIUM', 'cluster-wide', {
-    valid: '[0,...]',
-    doc: 'Minimum time between two assignments of a share group; a group config can override it.',
-  }),
-  'group.share.assignors': key('LIST', 'simple', 'MEDIUM', 'read-only'),
-  'group.share.delivery.count.limit': key('INT', '5', 'MEDIUM', 'read-only', { valid: '[2,...,10]' }),
-  'group.share.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Time between heartbeats of a share group member; a group config can override it.',
-  }),
-  'group.share.initialize.retry.interval.ms': key('INT', '30000', 'LOW', 'read-only', {
-    valid: '[1,...]',
-    internal: true,
-  }),
-  'group.share.max.assignment.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
-    valid: '[0,...]',
-    doc: 'Highest allowed assignment interval of a share group.',
-  }),
-  'group.share.max.delivery.count.limit': key('INT', '10', 'MEDIUM', 'read-only', { valid: '[5,...,25]' }),
-  'group.share.max.heartbeat.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Highest allowed time between heartbeats of a share group member.',
-  }),
-  'group.share.max.partition.max.record.locks': key('INT', '4000', 'MEDIUM', 'read-only', {
-    valid: '[2000,...,10000]',
-  }),
-  'group.share.max.record.lock.duration.ms': key('INT', '60000', 'MEDIUM', 'read-only', {
-    valid: '[30000,...,3600000]',
-  }),
-  'group.share.max.session.timeout.ms': key('INT', '60000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Highest allowed session timeout of a share group member.',
-  }),
-  'group.share.max.share.sessions': key('INT', '2000', 'MEDIUM', 'read-only', { valid: '[1,...]' }),
-  'group.share.max.size': key('INT', '200', 'MEDIUM', 'read-only', {
-    valid: '[1,...,1000]',
-    doc: 'Maximum number of members in a share group.',
-  }),
-  'group.share.min.assignment.interval.ms': key('INT', '0', 'MEDIUM', 'read-only', {
-    valid: '[0,...]',
-    doc: 'Lowest allowed assignment interval of a share group.',
-  }),
-  'group.share.min.delivery.count.limit': key('INT', '2', 'MEDIUM', 'read-only', { valid: '[2,...,5]' }),
-  'group.share.min.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Lowest allowed time between heartbeats of a share group member.',
-  }),
-  'group.share.min.partition.max.record.locks': key('INT', '100', 'MEDIUM', 'read-only', { valid: '[100,...,2000]' }),
-  'group.share.min.record.lock.duration.ms': key('INT', '15000', 'MEDIUM', 'read-only', { valid: '[1000,...,30000]' }),
-  'group.share.min.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Lowest allowed session timeout of a share group member.',
-  }),
-  'group.share.partition.max.record.locks': key('INT', '2000', 'MEDIUM', 'read-only', { valid: '[100,...,10000]' }),
-  'group.share.persister.class.name': key(
-    'STRING',
-    'org.apache.kafka.server.share.persister.DefaultStatePersister',
-    'MEDIUM',
-    'read-only',
-    { internal: true },
-  ),
-  'group.share.record.lock.duration.ms': key('INT', '30000', 'MEDIUM', 'read-only', { valid: '[1000,...,3600000]' }),
-  'group.share.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Session timeout of a share group member; a group config can override it.',
-  }),
-  'group.streams.assignment.interval.ms': key('INT', '1000', 'MEDIUM', 'cluster-wide', {
-    valid: '[0,...]',
-    doc: 'Minimum time between two assignments of a streams group; a group config can override it.',
-  }),
-  'group.streams.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Time between heartbeats of a streams group member; a group config can override it.',
-  }),
-  'group.streams.initial.rebalance.delay.ms': key('INT', '3000', 'MEDIUM', 'read-only', { valid: '[0,...]' }),
-  'group.streams.max.assignment.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
-    valid: '[0,...]',
-    doc: 'Highest allowed assignment interval of a streams group.',
-  }),
-  'group.streams.max.heartbeat.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Highest allowed time between heartbeats of a streams group member.',
-  }),
-  'group.streams.max.session.timeout.ms': key('INT', '60000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Highest allowed session timeout of a streams group member.',
-  }),
-  'group.streams.max.size': key('INT', '2147483647', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Maximum number of members in a streams group.',
-  }),
-  'group.streams.max.standby.replicas': key('INT', '2', 'MEDIUM', 'read-only', { valid: '[0,...]' }),
-  'group.streams.min.assignment.interval.ms': key('INT', '0', 'MEDIUM', 'read-only', {
-    valid: '[0,...]',
-    doc: 'Lowest allowed assignment interval of a streams group.',
-  }),
-  'group.streams.min.heartbeat.interval.ms': key('INT', '5000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Lowest allowed time between heartbeats of a streams group member.',
-  }),
-  'group.streams.min.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Lowest allowed session timeout of a streams group member.',
-  }),
-  'group.streams.num.standby.replicas': key('INT', '0', 'MEDIUM', 'read-only', { valid: '[0,...]' }),
-  'group.streams.session.timeout.ms': key('INT', '45000', 'MEDIUM', 'read-only', {
-    valid: '[1,...]',
-    doc: 'Session timeout of a streams group member; a group config can override it.',
-  }),
   'offset.metadata.max.bytes': key('INT', '4096', 'HIGH', 'read-only', {
     acts: true,
     doc: 'Maximum size of the metadata string in an offset commit.',
@@ -257,28 +149,4 @@ export const groupConfigs = {
     acts: true,
     doc: 'Segment size of __consumer_offsets.',
   }),
-  'share.coordinator.append.linger.ms': key('INT', '-1', 'MEDIUM', 'read-only', { valid: '[-1,...]' }),
-  'share.coordinator.cached.buffer.max.bytes': key('INT', '1048588', 'MEDIUM', 'cluster-wide', {
-    valid: '[524288,...]',
-  }),
-  'share.coordinator.cold.partition.snapshot.interval.ms': key('INT', '300000', 'LOW', 'read-only', {
-    valid: '[1,...]',
-    internal: true,
-  }),
-  'share.coordinator.load.buffer.size': key('INT', '5242880', 'HIGH', 'read-only', { valid: '[1,...]' }),
-  'share.coordinator.snapshot.update.records.per.snapshot': key('INT', '500', 'MEDIUM', 'read-only', {
-    valid: '[0,...,500]',
-  }),
-  'share.coordinator.state.topic.compression.codec': key('INT', '0', 'HIGH', 'read-only'),
-  'share.coordinator.state.topic.min.isr': key('SHORT', '2', 'HIGH', 'read-only', { valid: '[1,...]' }),
-  'share.coordinator.state.topic.num.partitions': key('INT', '50', 'HIGH', 'read-only', { valid: '[1,...]' }),
-  'share.coordinator.state.topic.prune.interval.ms': key('INT', '300000', 'LOW', 'read-only', {
-    valid: '[1,...]',
-    internal: true,
-  }),
-  'share.coordinator.state.topic.replication.factor': key('SHORT', '3', 'HIGH', 'read-only', { valid: '[1,...]' }),
-  'share.coordinator.state.topic.segment.bytes': key('INT', '104857600', 'HIGH', 'read-only', { valid: '[1,...]' }),
-  'share.coordinator.threads': key('INT', '1', 'MEDIUM', 'read-only', { valid: '[1,...]' }),
-  'share.coordinator.write.timeout.ms': key('INT', '5000', 'HIGH', 'read-only', { valid: '[1,...]' }),
-  'share.fetch.purgatory.purge.interval.requests': key('INT', '1000', 'MEDIUM', 'read-only'),
 } satisfies ConfigTable;

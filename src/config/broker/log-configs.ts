@@ -153,6 +153,8 @@ export const logConfigs = {
   'log.preallocate': key('BOOLEAN', 'false', 'MEDIUM', 'cluster-wide', {
     doc: 'Whether segment files are allocated at full size when they are created.',
   }),
+  'log.remote.copy.lag.bytes': key('LONG', '-1', 'MEDIUM', 'cluster-wide', { valid: '[-1,...]' }),
+  'log.remote.copy.lag.ms': key('LONG', '0', 'MEDIUM', 'cluster-wide', { valid: '[-1,...]' }),
   'log.retention.bytes': key('LONG', '-1', 'HIGH', 'cluster-wide', {
     acts: true,
     doc: 'Partition size above which old segments are deleted; -1 means no limit.',
@@ -201,6 +203,11 @@ export const logConfigs = {
     valid: '[0,...]',
     acts: true,
     doc: 'Time between the removal of a segment and the deletion of its files.',
+  }),
+  'max.decompressed.message.bytes': key('INT', '2147483639', 'MEDIUM', 'cluster-wide', {
+    valid: '[1,...,2147483639]',
+    acts: true,
+    doc: 'Largest record that the broker decompresses from a compressed batch.',
   }),
   'message.max.bytes': key('INT', '1048588', 'HIGH', 'cluster-wide', {
     valid: '[0,...]',

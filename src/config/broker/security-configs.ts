@@ -91,6 +91,8 @@ export const securityConfigs = {
     acts: true,
     doc: 'The SASL mechanism with which this broker logs in to other brokers. A change takes effect at the next start.',
   }),
+  'sasl.oauthbearer.allow.unverified.audience': key('BOOLEAN', 'false', 'MEDIUM', 'read-only'),
+  'sasl.oauthbearer.allow.unverified.issuer': key('BOOLEAN', 'false', 'MEDIUM', 'read-only'),
   'sasl.oauthbearer.assertion.algorithm': key('STRING', 'RS256', 'MEDIUM', 'read-only', {
     valid: '(case insensitive) [ES256, RS256]',
   }),

@@ -26,7 +26,7 @@ interface Fact {
   readonly brokerSynonym?: string;
 }
 
-// The repository's own copy of the facts about Apache Kafka 4.3.1.
+// The repository's own copy of the facts about Apache Kafka 4.4.0.
 const facts: Record<string, readonly Fact[]> = JSON.parse(
   readFileSync(new URL('../../golden/protocol/configs.json', import.meta.url), 'utf8'),
 );
@@ -55,7 +55,7 @@ function withoutSynonyms({ synonyms, brokerSynonyms, brokerSynonym, ...fact }: F
   return fact;
 }
 
-describe('the table of settings is that of Apache Kafka 4.3.1, field by field', () => {
+describe('the table of settings is that of Apache Kafka 4.4.0, field by field', () => {
   test.each([
     ['broker', brokerConfigs, true],
     ['topic', topicConfigs, false],
@@ -121,7 +121,7 @@ test('a setting that is acted on has documentation, unless it is internal', () =
 test('a setting that is said to act is asked for by its name', () => {
   // Made of parts where they are asked for.
   const composed =
-    /^(leader|follower)\.replication\.throttled\.|replication\.quota\.window\.|^group\.consumer\.(min|max)\./;
+    /^(leader|follower)\.replication\.throttled\.|replication\.quota\.window\.|^group\.(consumer|share|streams)\.(min|max)\.(assignment|heartbeat|session)\./;
   // That it is set at all is refused.
   const refused = ['client.quota.callback.class'];
   const tables = /^src\/config\/(broker\/.*|\w+-configs)\.ts$/;
