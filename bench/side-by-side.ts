@@ -1,5 +1,5 @@
 /**
- * Apache Kafka 4.3.1 and Ottla in turn (A B A B …) on this machine, driven by the same official clients. Both run with the same
+ * Apache Kafka 4.4.0 and Ottla in turn (A B A B …) on this machine, driven by the same official clients. Both run with the same
  * properties; Apache Kafka's virtual machine gets the options that its start script gives it.
  */
 import { type RunningBroker, startApacheKafka, startOttla } from '../test/support/brokers.ts';

@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { copyFileSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ottlaMainPath, type RunningBroker } from './brokers.ts';
+import { ottlaMainPath, REFERENCE_RELEASE, type RunningBroker } from './brokers.ts';
 import {
   freePort,
   type RunningProcess,
@@ -166,11 +166,12 @@ export class BrokerCluster {
   }
 }
 
+/** The cluster has the same feature levels as that of `startApacheCluster`. */
 export function startOttlaCluster(properties: Readonly<Record<string, string>>): Promise<BrokerCluster> {
   const mainPath = ottlaMainPath();
   const server: ClusterServer = {
     kind: 'ottla',
-    format: (args) => runOrThrow(process.execPath, [mainPath, ...args]),
+    format: (args) => runOrThrow(process.execPath, [mainPath, ...args, '--release-version', REFERENCE_RELEASE]),
     launch: (configPath) => startProcess(process.execPath, [mainPath, 'start', configPath]),
   };
   return BrokerCluster.start(server, properties);

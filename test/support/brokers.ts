@@ -17,6 +17,9 @@ import { type JavaToolchain, javaArguments, prepareJava, programArguments, tools
 /** Of a JVM on a machine that has other things to do. */
 const START_TIMEOUT_MS = 180_000;
 
+/** The `--release-version` that gives the default feature levels of the reference broker. */
+export const REFERENCE_RELEASE = '4.4';
+
 export interface RunningBroker {
   readonly kind: 'ottla' | 'apache';
   /** host:port */
@@ -51,6 +54,8 @@ export interface BrokerOptions {
   readonly properties?: Readonly<Record<string, string>>;
   /** A broker alone, of the cluster of these controllers; a node that is its own cluster when absent. */
   readonly joins?: ClusterToJoin;
+  /** The release whose feature levels a new directory gets. The defaults differ, so a comparison passes `REFERENCE_RELEASE`. */
+  readonly releaseVersion?: string;
   /** A data directory that another broker left; without it a new one is made. It stays when the broker is removed. */
   readonly dataPath?: string;
   /** Of Apache Kafka's virtual machine, in the place of what suits a process that lives for seconds. */
@@ -167,11 +172,12 @@ async function startBroker(
 }
 
 /** Of kafka-storage, and of `ottla`. */
-function formatArguments(propertiesPath: string, joins: ClusterToJoin | undefined): string[] {
+function formatArguments(propertiesPath: string, { joins, releaseVersion }: BrokerOptions): string[] {
   // Any 16 bytes make a cluster id.
   const clusterId = joins?.clusterId ?? Buffer.from(propertiesPath.slice(-16)).toString('base64url');
   const quorum = joins === undefined ? ['--standalone'] : [];
-  return ['format', ...quorum, '--cluster-id', clusterId, '--config', propertiesPath];
+  const release = releaseVersion === undefined ? [] : ['--release-version', releaseVersion];
+  return ['format', ...quorum, ...release, '--cluster-id', clusterId, '--config', propertiesPath];
 }
 
 /** The command line of the build, or what OTTLA_MAIN names. */
@@ -191,9 +197,9 @@ export async function startOttla(options: BrokerOptions = {}): Promise<RunningBr
         ownSession: options.ownSession === true,
       }),
     async (propertiesPath) => {
-      // One that is its own cluster formats itself.
-      if (options.joins === undefined) return;
-      await runOrThrow(process.execPath, [mainPath, ...formatArguments(propertiesPath, options.joins)]);
+      // A node that is its own cluster formats itself at the default levels.
+      if (options.joins === undefined && options.releaseVersion === undefined) return;
+      await runOrThrow(process.execPath, [mainPath, ...formatArguments(propertiesPath, options)]);
     },
     options,
   );
@@ -208,7 +214,7 @@ export async function startApacheKafka(java: JavaToolchain, options: BrokerOptio
         ownSession: options.ownSession === true,
       }),
     async (propertiesPath) => {
-      const args = formatArguments(propertiesPath, options.joins);
+      const args = formatArguments(propertiesPath, options);
       if (options.runStorageTool !== undefined) await options.runStorageTool(args);
       else await runOrThrow('java', javaArguments(java, '256m', 'kafka.tools.StorageTool', args));
     },

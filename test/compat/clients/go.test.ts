@@ -20,6 +20,10 @@ clientSuite('franz-go', toolchain, (broker) => {
 
   commonScenarios('franz', broker, program);
 
+  test('the version guess is Apache Kafka 4.4', async () => {
+    expect(await program().run(broker(), 'version')).toEqual(['v4.4']);
+  });
+
   if (scope.consumerGroupProtocol)
     test('a group of three under the KIP-848 protocol reads every record once', async () => {
       await program().run(broker(), 'create', 'franz-848', 6);

@@ -1,11 +1,17 @@
-// The same requests to Ottla and to Apache Kafka 4.3.1, started with the same settings: each answer has to be the same, field by field,
+// The same requests to Ottla and to Apache Kafka 4.4.0, started with the same settings: each answer has to be the same, field by field,
 // or the difference has to be listed (deviations.ts). With OTTLA_DIFFERENTIAL_DUMP=<folder>, all transcripts are written there; with
 // OTTLA_DIFFERENTIAL_ONLY=<text>, only scripts with that in their name are run.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type RunningBroker, selfTest, startApacheKafka, startTested } from '../../support/brokers.ts';
+import {
+  REFERENCE_RELEASE,
+  type RunningBroker,
+  selfTest,
+  startApacheKafka,
+  startTested,
+} from '../../support/brokers.ts';
 import { repositoryPath } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { compareTranscripts, type Difference } from './compare.ts';
@@ -47,7 +53,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Requests to both broke
       started.push(broker);
       return broker;
     };
-    const ottla = await kept(startTested({ properties }));
+    const ottla = await kept(startTested({ properties, releaseVersion: REFERENCE_RELEASE }));
     brokers = { ottla, apache: await kept(startApacheKafka(java, { properties })) };
   });
 

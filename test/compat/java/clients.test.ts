@@ -25,7 +25,7 @@ async function runScenarios(broker: RunningBroker): Promise<Map<string, string>>
 const asLater = (text: string): string =>
   text.replace('after its time: InvalidTxnStateException', 'after its time: ProducerFencedException');
 
-describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.3.1 Java clients', toolchain), () => {
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.4.0 Java clients', toolchain), () => {
   const brokers: RunningBroker[] = [];
 
   beforeAll(async () => {

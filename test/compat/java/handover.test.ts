@@ -1,6 +1,6 @@
 // A data directory changes hands twice: one broker fills it and stops or is killed, the other one serves what is there and adds to it, the first
 // one comes back. All codecs, a compacted topic, one whose front was deleted, transactions, a group's offset, a topic's config. After Ottla,
-// kafka-dump-log has nothing to complain about.
+// kafka-dump-log has nothing to complain about. The first broker formats the directory with its own default feature levels.
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { type BrokerOptions, type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
 import { temporaryFolder } from '../../support/processes.ts';
-import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { type JavaToolchain, prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side } from './comparison.ts';
 import { ToolHost } from './tool-host.ts';
 
@@ -36,9 +36,14 @@ interface View {
   readonly configs: string;
 }
 
-function start(kind: Kind, options: BrokerOptions, properties: Readonly<Record<string, string>> = {}) {
+function start(
+  java: JavaToolchain,
+  kind: Kind,
+  options: BrokerOptions,
+  properties: Readonly<Record<string, string>> = {},
+) {
   const all = { ...options, properties: { ...PROPERTIES, ...properties } };
-  return kind === 'ottla' ? startOttla(all) : startApacheKafka(toolsOf(toolchain), all);
+  return kind === 'ottla' ? startOttla(all) : startApacheKafka(java, all);
 }
 
 const printed = ['offset', 'timestamp', 'key', 'headers'].flatMap((what) => [
@@ -174,14 +179,15 @@ async function expectNoComplaint(host: ToolHost, dataPath: string, activeIndexes
   expect(metadata.match(/^.*(exception|failed to decode|isvalid: false).*$/im)?.[0]).toBeUndefined();
 }
 
-async function handOver(first: Kind, end: 'clean stop' | 'kill -9'): Promise<void> {
+async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.4.0' | '4.3.1'): Promise<void> {
+  const java = release === '4.4.0' ? toolsOf(toolchain) : await previousRelease(toolsOf(toolchain));
   const second: Kind = first === 'ottla' ? 'apache' : 'ottla';
   const host = new ToolHost(toolsOf(toolchain));
-  const broker = await start(first, {});
+  const broker = await start(java, first, {});
   const { dataPath } = broker;
   const adopted: RunningBroker[] = [];
   const adopt = async (kind: Kind): Promise<Side> => {
-    const next = await start(kind, { dataPath });
+    const next = await start(java, kind, { dataPath });
     adopted.push(next);
     return new Side(next, host);
   };
@@ -238,12 +244,13 @@ async function placement(side: Side): Promise<Record<string, string[]>> {
 /** Two log directories, with a partition that was moved from the one to the other. */
 async function handOverTwo(first: Kind, end: 'clean stop' | 'kill -9'): Promise<void> {
   const second: Kind = first === 'ottla' ? 'apache' : 'ottla';
-  const host = new ToolHost(toolsOf(toolchain));
+  const java = toolsOf(toolchain);
+  const host = new ToolHost(java);
   const properties = { 'log.dirs': '<data>/one,<data>/two' };
-  const broker = await start(first, {}, properties);
+  const broker = await start(java, first, {}, properties);
   const adopted: RunningBroker[] = [];
   const adopt = async (kind: Kind): Promise<Side> => {
-    const next = await start(kind, { dataPath: broker.dataPath }, properties);
+    const next = await start(java, kind, { dataPath: broker.dataPath }, properties);
     adopted.push(next);
     return new Side(next, host);
   };
@@ -297,16 +304,18 @@ async function handOverTwo(first: Kind, end: 'clean stop' | 'kill -9'): Promise<
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle('a data directory changes hands', toolchain), () => {
   test.each([
-    ['ottla', 'kill -9'],
-    ['apache', 'clean stop'],
+    // Ottla's default levels are those of 4.3, so that this release can take over a new directory.
+    ['ottla', 'kill -9', '4.3.1'],
+    ['apache', 'clean stop', '4.4.0'],
     // Each case goes there and back, so those above cover both directions with both kinds of stop.
     ...(process.env['OTTLA_JAVA_TESTS'] === 'full'
       ? ([
-          ['ottla', 'clean stop'],
-          ['apache', 'kill -9'],
+          ['ottla', 'kill -9', '4.4.0'],
+          ['ottla', 'clean stop', '4.4.0'],
+          ['apache', 'kill -9', '4.4.0'],
         ] as const)
       : []),
-  ] as const)('from %s and back, after a %s', { timeout: 400_000 }, handOver);
+  ] as const)('from %s and back, after a %s, with Apache Kafka %s', { timeout: 400_000 }, handOver);
 
   test.each([
     ['ottla', 'kill -9'],

@@ -1,5 +1,6 @@
-// One cluster of Apache Kafka 4.3.1 and Ottla: brokers of both under a controller of either, with official tools and clients. What is
-// acknowledged with acks=all is kept, and read once, whoever leads; so are transactions and the offsets of groups.
+// One cluster of Apache Kafka and Ottla: brokers of both under a controller of either, with official tools and clients. What is
+// acknowledged with acks=all is kept, and read once, whoever leads; so are transactions and the offsets of groups. Each controller
+// has its own default feature levels: Ottla's admit a 4.3.1 broker, and an Ottla broker must support those of 4.4.0.
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +9,7 @@ import { type BrokerOptions, type RunningBroker, startApacheKafka, startOttla } 
 import { ControllerQuorum } from '../../support/controllers.ts';
 import { describeQuorum } from '../../support/process-cluster.ts';
 import { temporaryFolder } from '../../support/processes.ts';
-import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import {
   clusterIdOf,
   expectSameBytes,
@@ -45,7 +46,7 @@ const TWO_DIRECTORIES = { 'log.dirs': '<data>/a,<data>/b' };
 /** By Java clients, in transactions of transaction.version 2, which kafkajs does not know. */
 const COPIED = 20;
 
-describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache Kafka 4.3.1', toolchain), () => {
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache Kafka', toolchain), () => {
   const closing: (() => Promise<void>)[] = [];
 
   afterEach(async () => {
@@ -107,11 +108,12 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     expect(await clients.read('cut', clients.kept.length)).toEqual(expect.arrayContaining([...clients.kept]));
   }
 
-  test('under an Ottla controller each broker leads what the other one copies, and takes over', {
+  test('under an Ottla controller, a 4.3.1 broker and an Ottla broker replicate each other and take over', {
     timeout: 400_000,
   }, async () => {
     const [OTTLA, APACHE] = [2, 3];
     const tools = toolHost();
+    const previous = await previousRelease(toolsOf(toolchain));
     const quorum = await ControllerQuorum.start(['ottla'], null, OF_CONTROLLERS);
     closing.push(() => quorum.remove());
     const controller = quorum.controllers[0]!;
@@ -121,7 +123,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     });
     const [ottla, apache] = await Promise.all([
       started(startOttla(joining(OTTLA, {}))),
-      started(startApacheKafka(toolsOf(toolchain), joining(APACHE, TWO_DIRECTORIES))),
+      started(startApacheKafka(previous, joining(APACHE, TWO_DIRECTORIES))),
     ]);
     await untilGroupsHaveCoordinator(apache);
     // By default no broker makes a snapshot so soon: it is the controller's.
@@ -180,7 +182,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     expect(await clients.read('copied', copied.length)).toEqual([...copied].sort());
   });
 
-  test('under an Apache controller an Ottla broker leads, copies, leaves and comes back', {
+  test('under a 4.4.0 controller an Ottla broker leads, copies, leaves and comes back', {
     timeout: 400_000,
   }, async () => {
     const [APACHE, OTTLA] = [1, 2];

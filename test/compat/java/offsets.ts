@@ -90,16 +90,14 @@ export function offsetSuite(sides: () => Sides): void {
   });
 
   describe('kafka-broker-api-versions', () => {
-    test('every API that is offered has the versions that Apache Kafka offers', async () => {
+    test('the APIs and versions are those that Apache Kafka offers', async () => {
       const { ottla, apache } = await onBoth(sides(), async (side) => {
         const text = await side.output('kafka-broker-api-versions', patientClient);
         expect(side.normalise(text)).toMatch(/^<broker> \(id: 1 rack: null isFenced: false\) -> \($/m);
         return apiVersions(text);
       });
       expect(ottla.size).toBeGreaterThan(20);
-      // UNSUPPORTED is the tool's word for an API that a broker does not list.
-      const offered = [...ottla].filter(([, range]) => !range.includes('UNSUPPORTED'));
-      expect(Object.fromEntries(offered)).toEqual(Object.fromEntries(offered.map(([api]) => [api, apache.get(api)])));
+      expect(Object.fromEntries(ottla)).toEqual(Object.fromEntries(apache));
     });
   });
 

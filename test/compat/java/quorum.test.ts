@@ -1,4 +1,4 @@
-// Quorums of Apache Kafka 4.3.1 and Ottla together: they elect, replicate and fail over; and kafka-metadata-quorum, unmodified.
+// Quorums of Apache Kafka 4.4.0 and Ottla together: they elect, replicate and fail over; and kafka-metadata-quorum, unmodified.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -17,7 +17,7 @@ import { ToolHost, type ToolName } from './tool-host.ts';
 
 const toolchain = await prepareJava();
 
-describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Kafka 4.3.1', toolchain), () => {
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Kafka 4.4.0', toolchain), () => {
   let quorum: ControllerQuorum | null = null;
   let tools: ToolHost;
 

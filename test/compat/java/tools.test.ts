@@ -1,11 +1,11 @@
-// Apache Kafka 4.3.1's own command line tools against Ottla. Where the output can be compared, the same run is made against an Apache
-// Kafka 4.3.1 broker with the same settings, and both texts have to be equal after ids, times and addresses are taken out.
+// Apache Kafka 4.4.0's own command line tools against Ottla. Where the output can be compared, the same run is made against an Apache
+// Kafka 4.4.0 broker with the same settings, and both texts have to be equal after ids, times and addresses are taken out.
 //
 // One broker of each kind and one tool JVM for each serve all suites, since starting them is most of the cost; so the suites are
 // functions called here in order, and each uses topics and groups of its own.
 
 import { afterAll, beforeAll, describe } from 'vitest';
-import { startApacheKafka, startTested } from '../../support/brokers.ts';
+import { REFERENCE_RELEASE, startApacheKafka, startTested } from '../../support/brokers.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side, type Sides } from './comparison.ts';
 import { configSuite } from './configs.ts';
@@ -23,7 +23,7 @@ import { wrapperSuite } from './wrappers.ts';
 
 const toolchain = await prepareJava();
 
-describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.3.1 tools', toolchain), () => {
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.4.0 tools', toolchain), () => {
   let sides: Sides | null = null;
   const get = (): Sides => {
     if (sides === null) throw new Error('the brokers did not start');
@@ -32,7 +32,10 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.3.1 too
 
   beforeAll(async () => {
     const java = toolsOf(toolchain);
-    const [ottla, apache] = await Promise.all([startTested(), startApacheKafka(java)]);
+    const [ottla, apache] = await Promise.all([
+      startTested({ releaseVersion: REFERENCE_RELEASE }),
+      startApacheKafka(java),
+    ]);
     sides = { ottla: new Side(ottla, new ToolHost(java)), apache: new Side(apache, new ToolHost(java)) };
   });
 

@@ -4,7 +4,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type RunningBroker, selfTest, startApacheKafka, startTested } from '../../support/brokers.ts';
+import {
+  REFERENCE_RELEASE,
+  type RunningBroker,
+  selfTest,
+  startApacheKafka,
+  startTested,
+} from '../../support/brokers.ts';
 import { repositoryPath } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { compareTranscripts } from '../differential/compare.ts';
@@ -31,7 +37,7 @@ async function transcriptsOf(starting: Promise<RunningBroker>): Promise<Transcri
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Authorization on both brokers', toolchain), () => {
   test('every user gets the same responses, apart from the listed deviations', { timeout: 900_000 }, async () => {
     const runs = [
-      transcriptsOf(startTested({ properties })),
+      transcriptsOf(startTested({ properties, releaseVersion: REFERENCE_RELEASE })),
       transcriptsOf(startApacheKafka(toolsOf(toolchain), { properties })),
     ] as const;
     // If one run fails, the other must still remove its broker.

@@ -1,4 +1,4 @@
-// Ottla and Apache Kafka 4.3.1 in one cluster over SASL_SSL with ACLs on, under a controller of either. Node 1 is the controller and
+// Ottla and Apache Kafka 4.4.0 in one cluster over SASL_SSL with ACLs on, under a controller of either. Node 1 is the controller and
 // a broker. Node 2 is only a broker, so it forwards, and it enforces the ACLs and users that the other implementation wrote.
 
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
@@ -6,6 +6,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import {
   type BrokerOptions,
   ottlaMainPath,
+  REFERENCE_RELEASE,
   type RunningBroker,
   startApacheKafka,
   startOttla,
@@ -21,7 +22,7 @@ const PATIENT = { timeout: 120_000 };
 /** Only Linux has this loopback address by default. */
 const CLIENT_HOST = process.platform === 'linux' ? '127.0.0.2' : '127.0.0.1';
 
-describe.skipIf(toolchain.kind === 'missing')(suiteTitle('secured clusters with Apache Kafka 4.3.1', toolchain), () => {
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('secured clusters with Apache Kafka 4.4.0', toolchain), () => {
   const closing: (() => unknown)[] = [];
 
   afterEach(async () => {
@@ -58,7 +59,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('secured clusters with 
       'transaction.state.log.num.partitions': '1',
       'replica.fetch.backoff.ms': '200',
     };
-    const first = await start(controllerKind, { properties });
+    const first = await start(controllerKind, { properties, releaseVersion: REFERENCE_RELEASE });
     const firstAdmin = await clientOf(first, { user: 'admin' });
     expect(await firstAdmin.addScramUser('node')).toBe('NONE');
     const joins = { nodeId: 2, clusterId: clusterIdOf(first), controllers: `127.0.0.1:${first.controllerPort}` };

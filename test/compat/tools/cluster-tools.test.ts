@@ -1,5 +1,5 @@
 // The tools that are about several brokers, unmodified, against three of Ottla. What they have to print was recorded from three of Apache Kafka
-// 4.3.1 with the same settings (cluster-expected.json), because three more virtual machines are too slow for every run: `npm run
+// 4.4.0 with the same settings (cluster-expected.json), because three more virtual machines are too slow for every run: `npm run
 // record:cluster-tools` records it anew. With OTTLA_TOOLS_ONLY=<text>,…, only scripts with that in
 // their name are run.
 

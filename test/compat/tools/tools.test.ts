@@ -1,11 +1,11 @@
-// Apache Kafka's own tools, unmodified: the same calls against Apache Kafka 4.3.1 and against Ottla, started with the same settings, have
+// Apache Kafka's own tools, unmodified: the same calls against Apache Kafka 4.4.0 and against Ottla, started with the same settings, have
 // to print the same, or the difference has to be listed. `npm run test:tools` runs every script and writes docs/tools.md; without it, the
 // scripts that are marked as extended are left out. With OTTLA_TOOLS_ONLY=<text>, only scripts with that in their name are run.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { selfTest, startApacheKafka, startTested } from '../../support/brokers.ts';
+import { REFERENCE_RELEASE, selfTest, startApacheKafka, startTested } from '../../support/brokers.ts';
 import { repositoryPath } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side } from '../java/comparison.ts';
@@ -30,7 +30,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Official tools beside 
 
   beforeAll(async () => {
     const java = toolsOf(toolchain);
-    const brokers = await Promise.all([startApacheKafka(java), startTested()]);
+    const brokers = await Promise.all([startApacheKafka(java), startTested({ releaseVersion: REFERENCE_RELEASE })]);
     const started = brokers.map((broker) => new Side(broker, new ToolHost(java)));
     sides.push(...started);
     const run = async (side: Side, chosen: readonly ToolScript[]): Promise<Map<string, Outcome>> => {

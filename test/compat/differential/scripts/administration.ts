@@ -173,7 +173,7 @@ const features: Script = {
         updates(`ELR ${level} by ${upgradeType}`, [update('eligible.leader.replicas.version', level, { upgradeType })]),
       ),
     ),
-    ...[-1, 0, 6, 7, 22, 23, 29, 30, 31, 127].flatMap((level) =>
+    ...[-1, 0, 6, 7, 22, 23, 29, 30, 31, 32, 33, 34, 127].flatMap((level) =>
       [1, 2, 3].map((upgradeType) =>
         updates(`metadata.version ${level} by ${upgradeType}`, [update('metadata.version', level, { upgradeType })]),
       ),

@@ -1,17 +1,18 @@
-import { everyApi } from '../../../../scripts/generate-api-table.ts';
 import { ask, createTopic, eachVersion, type Script, UNKNOWN_ID, ZERO_ID } from '../script.ts';
 
-/** The APIs that Ottla has; docs/apis.md tells what else Apache Kafka offers. */
-const OTTLA_API_KEYS = everyApi().map(({ apiKey }) => apiKey);
+const software = { clientSoftwareName: 'differential', clientSoftwareVersion: '1.0' };
 
 const apiVersions: Script = {
   name: 'api-versions',
   steps: [
+    // The whole response is compared: every API, version range and feature level.
+    ...eachVersion('ApiVersions', () => ({ body: software })),
     ...eachVersion('ApiVersions', () => ({
-      body: { clientSoftwareName: 'differential', clientSoftwareVersion: '1.0' },
-      keep: { of: 'apiKeys', by: 'apiKey', values: OTTLA_API_KEYS },
+      name: 'on the controller listener',
+      listener: 'controller',
+      body: software,
     })),
-    { name: 'a version to come', api: 'ApiVersions', version: 5, keep: { of: 'apiKeys', by: 'apiKey', values: [18] } },
+    { name: 'a version to come', api: 'ApiVersions', version: 6, keep: { of: 'apiKeys', by: 'apiKey', values: [18] } },
     {
       name: 'a version far away',
       api: 'ApiVersions',

@@ -37,8 +37,8 @@ export const features = Object.entries({
   'eligible.leader.replicas.version': 1,
   'group.version': 1,
   'kraft.version': 1,
-  'metadata.version': 30,
-  'share.version': 1,
+  'metadata.version': 33,
+  'share.version': 2,
   'streams.version': 1,
   'transaction.version': 2,
 }).map(([name, maxSupportedVersion]) => ({

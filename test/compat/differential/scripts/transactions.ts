@@ -350,7 +350,7 @@ const badInput: Script = {
     ...[3, 4, 5].flatMap((version) =>
       (
         [
-          ['a generation without group', { generationId: 3, memberId: 'm' }],
+          ['a generation without group', { generationIdOrMemberEpoch: 3, memberId: 'm' }],
           ['an unknown member', { memberId: 'm' }],
           ['an unknown instance', { groupInstanceId: 'i', memberId: 'm' }],
         ] as const

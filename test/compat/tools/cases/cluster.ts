@@ -60,7 +60,7 @@ const cluster: ToolScript[] = [
       step('upgrade --feature transaction.version=2'),
       step('upgrade --feature transaction.version=9'),
       step('upgrade --feature nonsense=1'),
-      step('upgrade --release-version 4.3-IV0 --dry-run'),
+      step('upgrade --release-version 4.4-IV2 --dry-run'),
       step('downgrade --metadata 3.3-IV3 --dry-run'),
       step('downgrade --release-version 3.9-IV0 --unsafe --dry-run'),
       step('disable --feature group.version --dry-run'),
