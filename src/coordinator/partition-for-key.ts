@@ -3,9 +3,14 @@
  * Java's String.hashCode.
  */
 export function partitionForKey(key: string, partitionCount: number): number {
-  let hash = 0;
-  for (let i = 0; i < key.length; i++) hash = (Math.imul(hash, 31) + key.charCodeAt(i)) | 0;
+  const hash = javaHashCode(key);
   // Integer.MIN_VALUE has no 32-bit absolute value. Kafka maps it to 0.
   const absolute = hash === -(2 ** 31) ? 0 : Math.abs(hash);
   return absolute % partitionCount;
+}
+
+export function javaHashCode(text: string): number {
+  let hash = 0;
+  for (let i = 0; i < text.length; i++) hash = (Math.imul(hash, 31) + text.charCodeAt(i)) | 0;
+  return hash;
 }

@@ -46,6 +46,8 @@ interface CreateTopicsCommand extends Omit<Parameters<CreateTopics>[0], 'timeout
    * The client that `mutationQuota` belongs to. A remote controller authorizes this client and tracks its quota usage.
    */
   readonly client?: ForwardedClient;
+  /** How the event describes the client's part. The default is `implicit`, which means auto-creation. */
+  readonly cause?: 'request' | 'implicit';
 }
 
 export class ClusterChanges implements TopicVisibility {
@@ -56,7 +58,7 @@ export class ClusterChanges implements TopicVisibility {
   }
 
   /** Resolves when this broker's metadata image contains every topic that was created successfully. */
-  async createTopics({ client, ...command }: CreateTopicsCommand): ReturnType<CreateTopics> {
+  async createTopics({ client, cause = 'implicit', ...command }: CreateTopicsCommand): ReturnType<CreateTopics> {
     const { forwarding, events, image } = this.#options;
     const here = (controller: Controller) => controller.createTopics(command);
     const elsewhere = async () => {
@@ -74,7 +76,7 @@ export class ClusterChanges implements TopicVisibility {
     };
     const results = await forwarding.atActiveController({ here, elsewhere }, command.timeoutMs);
     if (events !== undefined && !command.validateOnly) {
-      const origin: CreationOrigin = client === undefined ? { cause: 'broker' } : { cause: 'implicit', client };
+      const origin: CreationOrigin = client === undefined ? { cause: 'broker' } : { cause, client };
       reportCreation({ events, image }, command.topics, results, origin);
     }
     return results;
