@@ -52,7 +52,7 @@ export class GroupLookup {
       case 'share':
         return new ShareGroupOperations(groupId, persisted, this.#store);
       case 'streams':
-        return new StreamsGroupOperations(groupId, persisted, this.#store);
+        return new StreamsGroupOperations(persisted);
       default:
         return unreachable(persisted);
     }

@@ -4,7 +4,8 @@
  *     type 0, 1  OffsetCommit      group, topic, partition → offset      (0 is the layout before 0.9)
  *     type 2     GroupMetadata     group → generation and members of a classic group
  *     type 3-8, 16  KIP-848 groups: consumer-group-records.ts
- *     other      share and streams groups (KIP-932, KIP-1071): preserved as bytes
+ *     type 17, 19-23  streams groups: streams-group-records.ts
+ *     other      share groups (KIP-932): preserved as bytes
  *
  * A null value is a tombstone. Like Kafka 4.3.1, Ottla writes GroupMetadataValue version 3 and OffsetCommitValue
  * version 4. If the client set its own retention, it writes OffsetCommitValue version 1, the only one with that field.
@@ -30,6 +31,12 @@ import {
   decodeConsumerGroupRecord,
   encodeConsumerGroupRecord,
 } from './consumer/consumer-group-records.ts';
+import {
+  decodeStreamsGroupRecord,
+  encodeStreamsGroupRecord,
+  isStreamsGroupRecord,
+  type StreamsGroupRecord,
+} from './streams/streams-group-records.ts';
 
 export interface OffsetCommitRecord {
   readonly kind: 'offsetCommit';
@@ -58,7 +65,12 @@ export interface OtherGroupRecord {
   readonly value: Buffer | null;
 }
 
-export type GroupRecord = OffsetCommitRecord | GroupMetadataRecord | ConsumerGroupRecord | OtherGroupRecord;
+export type GroupRecord =
+  | OffsetCommitRecord
+  | GroupMetadataRecord
+  | ConsumerGroupRecord
+  | StreamsGroupRecord
+  | OtherGroupRecord;
 
 const GROUP_METADATA_VALUE_VERSION = 3;
 const OFFSET_COMMIT_VALUE_VERSION = 4;
@@ -123,6 +135,7 @@ export const groupRecordCodec: RecordCodec<GroupRecord> = {
       case 'other':
         return { key: record.key, value: record.value };
       default:
+        if (isStreamsGroupRecord(record)) return encodeStreamsGroupRecord(record);
         return encodeConsumerGroupRecord(record);
     }
   },
@@ -165,7 +178,7 @@ function decodeKnown(key: Buffer, value: Buffer | null): GroupRecord | null {
       };
     }
     default:
-      return decodeConsumerGroupRecord(type, key, value);
+      return decodeConsumerGroupRecord(type, key, value) ?? decodeStreamsGroupRecord(type, key, value);
   }
 }
 

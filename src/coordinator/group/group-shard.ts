@@ -41,6 +41,8 @@ import { GroupOffsets } from './offsets/group-offsets.ts';
 import { resetGroup } from './offsets/group-reset.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
+import type { StreamsGroup } from './streams/streams-group.ts';
+import { isStreamsGroupRecord } from './streams/streams-group-records.ts';
 
 const EXPIRY_KEY = 'expire offsets';
 
@@ -260,7 +262,8 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         this.#groups.replayOther(record);
         return;
       default:
-        this.#groups.replayConsumer(record);
+        if (isStreamsGroupRecord(record)) this.#groups.replayStreams(record);
+        else this.#groups.replayConsumer(record);
     }
   }
 
@@ -313,6 +316,12 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       group?.describeConsumer?.(committedOffset) ??
       noConsumerGroup(groupId, groupNotFoundMessage(groupId, 'consumer', group !== undefined))
     );
+  }
+
+  /** Returns the streams group as of `atOffset`. If there is none, returns the message for GROUP_ID_NOT_FOUND. */
+  streamsGroup(groupId: string, atOffset: Offset): StreamsGroup | string {
+    const group = this.#groups.get(groupId, atOffset);
+    return group?.kind === 'streams' ? group : groupNotFoundMessage(groupId, 'streams', group !== undefined);
   }
 
   groupIds(committedOffset: Offset): string[] {

@@ -11,6 +11,8 @@ import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
 import { ConsumerGroup } from './consumer/consumer-group.ts';
 import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
 import type { GroupMetadataRecord, GroupRecord, OtherGroupRecord } from './group-records.ts';
+import { StreamsGroup } from './streams/streams-group.ts';
+import type { StreamsGroupRecord } from './streams/streams-group-records.ts';
 
 export interface PersistedMember {
   readonly memberId: string;
@@ -33,14 +35,14 @@ export interface PersistedClassicGroup {
   readonly members: readonly PersistedMember[];
 }
 
-export type OtherGroupKind = 'share' | 'streams';
+export type OtherGroupKind = 'share';
 
 export interface PersistedOtherGroup {
   readonly kind: OtherGroupKind;
   readonly memberCount: number;
 }
 
-export type PersistedGroup = PersistedClassicGroup | ConsumerGroup | PersistedOtherGroup;
+export type PersistedGroup = PersistedClassicGroup | ConsumerGroup | StreamsGroup | PersistedOtherGroup;
 
 const SIMPLE_GROUP: PersistedClassicGroup = {
   kind: 'classic',
@@ -61,11 +63,10 @@ const otherKinds: Record<
   { readonly groupType: number; readonly memberType: number; readonly tombstoneOrder: readonly number[] }
 > = {
   share: { groupType: 11, memberType: 10, tombstoneOrder: [14, 13, 12, 10, 15, 11] },
-  streams: { groupType: 17, memberType: 19, tombstoneOrder: [22, 21, 20, 19, 23, 17] },
 };
 
 function otherKindOf(recordType: number): OtherGroupKind | null {
-  for (const kind of ['share', 'streams'] as const) {
+  for (const kind of ['share'] as const) {
     if (otherKinds[kind].tombstoneOrder.includes(recordType)) return kind;
   }
   return null;
@@ -150,6 +151,19 @@ export class GroupStore {
       this.#groups.set(groupId, group);
     }
     group.replay(record);
+  }
+
+  /** Follows the same rules as `replayConsumer`. */
+  replayStreams(record: StreamsGroupRecord): void {
+    const { groupId } = record;
+    let group = this.#groups.get(groupId);
+    if (group?.kind !== 'streams') {
+      if (record.value === null || (group !== undefined && !isSimple(group))) return;
+      group = new StreamsGroup(groupId, this.#registry);
+      this.#groups.set(groupId, group);
+    }
+    if (record.kind === 'streamsEpoch' && record.value === null) this.#groups.delete(groupId);
+    else group.replay(record);
   }
 
   replayOther(record: OtherGroupRecord): void {

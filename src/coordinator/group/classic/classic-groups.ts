@@ -98,8 +98,8 @@ export class ClassicGroups {
       return;
     }
     if (persisted !== undefined) {
-      // An empty KIP-848 group becomes a classic group when a classic member joins. It keeps its offsets.
-      if (persisted.kind !== 'consumer' || persisted.memberCount > 0) {
+      // An empty KIP-848 group or streams group becomes a classic group when a classic member joins. It keeps its offsets.
+      if ((persisted.kind !== 'consumer' && persisted.kind !== 'streams') || persisted.memberCount > 0) {
         decision.replyToJoin(requestId, joinGroupFailure('', 'INCONSISTENT_GROUP_PROTOCOL'));
         return;
       }
@@ -108,9 +108,8 @@ export class ClassicGroups {
       decision.replyToJoin(requestId, joinGroupFailure(input.memberId, 'UNKNOWN_MEMBER_ID'));
       return;
     }
-    if (persisted?.kind === 'consumer') {
-      decision.records.push(...groupTombstones(persisted));
-    }
+    if (persisted?.kind === 'consumer') decision.records.push(...groupTombstones(persisted));
+    if (persisted?.kind === 'streams') decision.records.push(...persisted.tombstones());
     const group = new ClassicGroup(groupId, decision.nowMs);
     this.#groups.set(groupId, group);
     joinClassicGroup(group, command, parts, decision);

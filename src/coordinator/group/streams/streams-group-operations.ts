@@ -1,7 +1,5 @@
-/**
- * A streams group (KIP-1071) in a log that Apache Kafka wrote. The streams protocol is not implemented: the group's
- * records are preserved as bytes, and only its member count is known. Requests from its members are therefore rejected.
- */
+/** Lists and deletes a streams group (KIP-1071), and defines the rules for committing and expiring its offsets. */
+import type { Offset } from '../../../base/flavor.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
 import type {
   ListedGroup,
@@ -11,63 +9,98 @@ import type {
 } from '../group-coordinator.ts';
 import { type GroupOperations, type RetentionStart, sinceCommit } from '../group-operations.ts';
 import type { GroupRecord } from '../group-records.ts';
-import type { GroupStore, PersistedOtherGroup } from '../group-store.ts';
+import type { StreamsGroup } from './streams-group.ts';
+import type { StreamsMember } from './streams-member.ts';
+import { taskId } from './tasks.ts';
+
+/** The first OffsetCommit version whose clients understand STALE_MEMBER_EPOCH. */
+const FIRST_VERSION_WITH_MEMBER_EPOCH = 9;
 
 export class StreamsGroupOperations implements GroupOperations {
   readonly hasOffsets = true;
-  readonly #groupId: string;
-  readonly #isEmpty: boolean;
-  readonly #store: GroupStore;
+  readonly #group: StreamsGroup;
 
-  constructor(groupId: string, persisted: PersistedOtherGroup, store: GroupStore) {
-    this.#groupId = groupId;
-    this.#isEmpty = persisted.memberCount === 0;
-    this.#store = store;
+  constructor(group: StreamsGroup) {
+    this.#group = group;
   }
 
-  list(): ListedGroup {
-    const groupState = this.#isEmpty ? 'Empty' : 'Stable';
-    return { groupId: this.#groupId, protocolType: 'streams', groupState, groupType: 'streams' };
+  list(atOffset: Offset): ListedGroup {
+    const { groupId } = this.#group;
+    return { groupId, protocolType: 'streams', groupState: this.#group.state(atOffset), groupType: 'streams' };
   }
 
   checkDelete(): ErrorName {
-    return this.#isEmpty ? 'NONE' : 'NON_EMPTY_GROUP';
+    return this.#group.memberCount === 0 ? 'NONE' : 'NON_EMPTY_GROUP';
   }
 
   canExpire(): boolean {
-    return false;
+    return this.#group.memberCount === 0;
   }
 
   tombstones(): readonly GroupRecord[] {
-    return this.#store.newOtherGroupTombstones(this.#groupId, 'streams');
+    return this.#group.tombstones();
   }
 
   checkOffsetCommit(input: OffsetCommitInput): ErrorName {
-    return this.#checkCommit(input.generationIdOrMemberEpoch);
+    const epoch = input.generationIdOrMemberEpoch;
+    if (epoch < 0 && this.#group.memberCount === 0) return 'NONE';
+    const member = this.#group.member(input.memberId);
+    if (member === undefined) return 'UNKNOWN_MEMBER_ID';
+    if (input.apiVersion < FIRST_VERSION_WITH_MEMBER_EPOCH) return 'UNSUPPORTED_VERSION';
+    return this.#mayCommit(member, epoch, input.topics) ? 'NONE' : 'STALE_MEMBER_EPOCH';
   }
 
   checkTransactionalOffsetCommit(input: TransactionalOffsetCommitInput): ErrorName {
-    return this.#checkCommit(input.generationId);
+    const epoch = input.generationId;
+    if (epoch < 0 && this.#group.memberCount === 0) return 'NONE';
+    // A producer that names no member is fenced only through its transactional id.
+    if (epoch === -1 && input.memberId === '' && input.groupInstanceId === null) return 'NONE';
+    const member = this.#group.member(input.memberId);
+    if (member === undefined) return 'UNKNOWN_MEMBER_ID';
+    return this.#mayCommit(member, epoch, input.topics) ? 'NONE' : 'ILLEGAL_GENERATION';
   }
 
-  checkOffsetFetch(input: OffsetFetchInput): ErrorName {
-    return input.memberId === null && input.memberEpoch < 0 ? 'NONE' : 'UNKNOWN_MEMBER_ID';
+  checkOffsetFetch(input: OffsetFetchInput, atOffset?: Offset): ErrorName {
+    if (input.memberId === null && input.memberEpoch < 0) return 'NONE';
+    const member = this.#group.member(input.memberId ?? '', atOffset);
+    if (member === undefined) return 'UNKNOWN_MEMBER_ID';
+    return input.memberEpoch === member.memberEpoch ? 'NONE' : 'STALE_MEMBER_EPOCH';
   }
 
   checkOffsetDelete(): ErrorName {
     return 'NONE';
   }
 
-  /** The subscriptions are not decoded, so a group with members counts as subscribed to every topic. */
-  isSubscribedTo(): boolean {
-    return !this.#isEmpty;
+  isSubscribedTo(topic: string): boolean {
+    return this.#group.memberCount > 0 && this.#subtopologyReading(topic) !== undefined;
   }
 
   offsetRetentionStart(): RetentionStart {
     return sinceCommit;
   }
 
-  #checkCommit(memberEpoch: number): ErrorName {
-    return this.#isEmpty && memberEpoch < 0 ? 'NONE' : 'UNKNOWN_MEMBER_ID';
+  /**
+   * A commit with an earlier epoch is accepted for tasks that have been active on the member since that epoch, because
+   * the epoch may have been bumped while the request was in flight.
+   */
+  #mayCommit(member: StreamsMember, epoch: number, topics: OffsetCommitInput['topics']): boolean {
+    if (epoch >= member.memberEpoch) return epoch === member.memberEpoch;
+    return topics.every(({ name, partitions }) => {
+      const subtopologyId = this.#subtopologyReading(name);
+      return partitions.every(({ partition }) => {
+        const since =
+          subtopologyId === undefined ? undefined : member.activeSince.get(taskId(subtopologyId, partition));
+        return since !== undefined && since <= epoch;
+      });
+    });
+  }
+
+  #subtopologyReading(topic: string): string | undefined {
+    return this.#group
+      .topology()
+      ?.subtopologies.find(
+        ({ sourceTopics, repartitionSourceTopics }) =>
+          sourceTopics.includes(topic) || repartitionSourceTopics.some(({ name }) => name === topic),
+      )?.subtopologyId;
   }
 }

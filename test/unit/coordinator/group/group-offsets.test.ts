@@ -11,6 +11,7 @@ import {
   type OffsetCommitRecord,
 } from '../../../../src/coordinator/group/group-records.ts';
 import { ShardFixture } from './shard-fixture.ts';
+import { streamsGroupRecords } from './streams-records.ts';
 
 const TOPIC_ID = 'abcdefghijklmnopqrstuA';
 const DAY_MS = 86_400_000;
@@ -366,9 +367,9 @@ describe('groups of other kinds', () => {
     return groupRecordCodec.decode(Buffer.concat([id, Buffer.from(rest)]), value);
   };
 
-  test('are kept, listed and not taken over by classic members while they have members', () => {
+  test('are listed, and not taken over by classic members while they have members', () => {
     const f = new ShardFixture();
-    f.load(record(19, 'member', Buffer.from([0, 0])), record(17, '', Buffer.from([0, 0])));
+    f.load(...streamsGroupRecords('member'));
     f.registry.take(100);
     expect(f.shard.list(100)).toEqual([
       { groupId: 'g', protocolType: 'streams', groupState: 'Stable', groupType: 'streams' },
@@ -380,7 +381,7 @@ describe('groups of other kinds', () => {
       errorMessage:
         'This request needs a classic group, but group g has another type. List the groups to see its type.',
     });
-    expect(f.shard.otherRecords().length).toBe(2);
+    expect(f.shard.otherRecords()).toEqual([]);
   });
 
   test('an empty KIP-848 group becomes a classic one', () => {

@@ -13,6 +13,7 @@ import { groupRecordCodec, newOffsetCommitRecord } from '../../../../src/coordin
 import { type Commands, expectRecorded, type Situation, textOfTable } from '../decision-table.ts';
 import { ConsumerGroupFixture, idOf, imageOf } from './consumer-group-fixture.ts';
 import { subscription } from './shard-fixture.ts';
+import { streamsGroupRecords } from './streams-records.ts';
 
 type Of<K extends GroupCommand['kind']> = Extract<GroupCommand, { kind: K }>;
 type OffsetCommand = Of<
@@ -266,6 +267,12 @@ function otherIn(groupType: number, memberType: number, memberCount: number): Fi
   return f;
 }
 
+function streamsIn(...memberIds: string[]): Fixture {
+  const f = fresh();
+  for (const record of streamsGroupRecords(...memberIds)) f.replay(record);
+  return f;
+}
+
 /** `state` is the state that ListGroups reports. */
 const situations: readonly (Situation<Fixture> & { readonly state: string })[] = [
   { title: 'nothing but offsets', state: 'classic Empty', given: fresh },
@@ -319,12 +326,12 @@ const situations: readonly (Situation<Fixture> & { readonly state: string })[] =
     state: 'share Stable',
     given: () => otherIn(11, 10, 1),
   },
-  { title: 'a streams group without members', state: 'streams Empty', given: () => otherIn(17, 19, 0) },
+  { title: 'a streams group without members', state: 'streams Empty', given: () => streamsIn() },
   {
     title: 'a streams group with a member',
     like: 'a streams group without members',
     state: 'streams Stable',
-    given: () => otherIn(17, 19, 1),
+    given: () => streamsIn('member-0'),
   },
 ];
 
