@@ -1,11 +1,13 @@
 /**
- * ApiVersions, key 18, versions 0-4.
+ * ApiVersions, key 18, versions 0-5.
  *
  * Version 1 adds the throttle time. Version 3 is flexible, and adds the client software name and version (KIP-511) and
  * features (KIP-584). Version 4 also lists supported features whose minimum level is 0, which older clients cannot read
- * (KAFKA-17492). Every version uses response header v0.
- * Errors: The request fails with INVALID_REQUEST if the client software name or version is invalid. For an unsupported
- * request version, the dispatcher sends UNSUPPORTED_VERSION in a version 0 response.
+ * (KAFKA-17492). In version 5 the client may name the cluster and the node that it expects at this address (KIP-1242).
+ * Every version uses response header v0.
+ * Errors: The request fails with INVALID_REQUEST if the client software name or version is invalid, or if it has only
+ * one of the cluster id and the node id. It fails with REBOOTSTRAP_REQUIRED if it was meant for another broker. For an
+ * unsupported request version, the dispatcher sends UNSUPPORTED_VERSION in a version 0 response.
  */
 import { errorCode } from '../wire/errors.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
@@ -31,8 +33,11 @@ export interface ApiVersionsServices {
   /** Returns every API in the table, in ascending order of key. */
   readonly apis: () => readonly AdvertisedApi[];
   readonly features: () => FeatureView;
+  /** Omitted for a controller listener, where Apache Kafka does not compare the ids either. */
+  readonly broker?: { readonly clusterId: string; readonly brokerId: number };
 }
 
+const NO_NODE_ID = -1;
 const SOFTWARE_NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
 export function apiVersionsHandler(
@@ -43,6 +48,8 @@ export function apiVersionsHandler(
     response: apiVersionsResponse,
     access: 'anyone',
     handle(request, context) {
+      const { clusterId, nodeId } = request;
+      if ((clusterId === null) !== (nodeId === NO_NODE_ID)) return { errorCode: errorCode('INVALID_REQUEST') };
       if (context.apiVersion >= 3) {
         const { clientSoftwareName, clientSoftwareVersion } = request;
         if (!SOFTWARE_NAME.test(clientSoftwareName) || !SOFTWARE_NAME.test(clientSoftwareVersion)) {
@@ -50,6 +57,15 @@ export function apiVersionsHandler(
         }
         context.connection.clientSoftwareName = clientSoftwareName;
         context.connection.clientSoftwareVersion = clientSoftwareVersion;
+      }
+      // The request that precedes a SASL login is not compared, as in Apache Kafka. Clients send another after the login.
+      const broker = context.connection.loginPhase === undefined ? services.broker : undefined;
+      if (
+        broker !== undefined &&
+        clusterId !== null &&
+        (clusterId !== broker.clusterId || nodeId !== broker.brokerId)
+      ) {
+        return { errorCode: errorCode('REBOOTSTRAP_REQUIRED') };
       }
       const features = services.features();
       const supported = [...features.supported].filter(([, levels]) => context.apiVersion >= 4 || levels.min > 0);

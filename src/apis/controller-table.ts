@@ -43,6 +43,7 @@ import { saslHandshakeHandler } from './sasl-handshake.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
 import type { TokenServices } from './shared/token-requests.ts';
 import { unregisterBrokerHandler } from './unregister-broker.ts';
+import { unregisterControllerHandler } from './unregister-controller.ts';
 import { updateFeaturesHandler } from './update-features.ts';
 import { updateRaftVoterHandler } from './update-raft-voter.ts';
 import { voteHandler } from './vote.ts';
@@ -114,6 +115,7 @@ function forwardedApis(services: ForwardedApiServices, newApi: typeof apiOf): Ap
     newApi(alterPartitionReassignmentsHandler(services)),
     newApi(listPartitionReassignmentsHandler(services)),
     newApi(unregisterBrokerHandler(services)),
+    newApi(unregisterControllerHandler(services)),
     newApi(updateFeaturesHandler(services)),
     newApi(describeQuorumHandler(services)),
     newApi(addRaftVoterHandler(services)),

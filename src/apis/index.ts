@@ -70,6 +70,7 @@ import { forwardedTokenRequest, type TokenServices } from './shared/token-reques
 import { syncGroupHandler } from './sync-group.ts';
 import { txnOffsetCommitHandler } from './txn-offset-commit.ts';
 import { unregisterBrokerHandler } from './unregister-broker.ts';
+import { unregisterControllerHandler } from './unregister-controller.ts';
 import { updateFeaturesHandler } from './update-features.ts';
 import { writeTxnMarkersHandler } from './write-txn-markers.ts';
 
@@ -138,7 +139,13 @@ export function createApiTable(services: ApiServices): ApiTable {
   const { telemetry, forwarding, topicVisibility, tokens } = services;
   const table: ApiTable = apiTableOf([
     apiOf(metadataHandler(services)),
-    apiOf(apiVersionsHandler({ apis: (): readonly Api[] => [...table.values()], features: services.features })),
+    apiOf(
+      apiVersionsHandler({
+        apis: (): readonly Api[] => [...table.values()],
+        features: services.features,
+        broker: services.metadata,
+      }),
+    ),
     apiOf(
       forwarded(createTopicsHandler(services), services.forwarding, createdTopicsVisible(services.topicVisibility)),
     ),
@@ -203,6 +210,7 @@ export function createApiTable(services: ApiServices): ApiTable {
     apiOf(forwarded(addRaftVoterHandler(services), services.forwarding)),
     apiOf(forwarded(removeRaftVoterHandler(services), services.forwarding)),
     apiOf(forwarded(unregisterBrokerHandler(services), services.forwarding)),
+    apiOf(forwarded(unregisterControllerHandler(services), services.forwarding)),
     apiOf(forwarded(listPartitionReassignmentsHandler(services), services.forwarding)),
     apiOf(forwarded(electLeadersHandler(services), services.forwarding)),
     apiOf(forwarded(alterPartitionReassignmentsHandler(services), services.forwarding)),

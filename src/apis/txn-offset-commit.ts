@@ -1,13 +1,14 @@
 /**
- * TxnOffsetCommit, key 28, versions 0-5: commits offsets that take effect when the producer's transaction commits.
+ * TxnOffsetCommit, key 28, versions 0-6: commits offsets that take effect when the producer's transaction commits.
  *
  * Version 2 adds leader epochs. Version 3 is flexible, and adds the consumer's member id and generation (KIP-447).
  * Version 4 adds TRANSACTION_ABORTABLE. Version 5 implicitly adds the group's partition to the transaction (KIP-890).
- * Errors: A partition can fail with UNKNOWN_TOPIC_OR_PARTITION or OFFSET_METADATA_TOO_LARGE. All partitions can fail
- * together with INVALID_GROUP_ID, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID,
- * INVALID_PRODUCER_ID_MAPPING, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, TRANSACTION_ABORTABLE (from version 4),
- * CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS (COORDINATOR_NOT_AVAILABLE before version 2),
- * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
+ * Version 6 uses topic ids, and reports GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH instead of ILLEGAL_GENERATION.
+ * Errors: A partition can fail with UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID or OFFSET_METADATA_TOO_LARGE. All
+ * partitions can fail together with INVALID_GROUP_ID, ILLEGAL_GENERATION, GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH,
+ * UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, INVALID_PRODUCER_ID_MAPPING, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE,
+ * TRANSACTION_ABORTABLE (from version 4), CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS
+ * (COORDINATOR_NOT_AVAILABLE before version 2), COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import {
@@ -17,7 +18,7 @@ import {
 } from '../coordinator/group/group-coordinator.ts';
 import { toGroupError } from '../coordinator/group/group-coordinator-service.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
-import { type ErrorName, errorCode } from '../wire/errors.ts';
+import type { ErrorName } from '../wire/errors.ts';
 import {
   type TxnOffsetCommitRequest,
   txnOffsetCommitRequest,
@@ -25,6 +26,7 @@ import {
 } from '../wire/schema/txn-offset-commit.ts';
 import type { Handler } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
+import { CommittedTopics, failedTopics } from './shared/committed-topics.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface TxnOffsetCommitServices {
@@ -43,6 +45,7 @@ type Topic = OffsetCommitInput['topics'][number];
 const firstVersionWithLoadInProgress = 2;
 const firstVersionThatKnowsAbortable = 4;
 const firstVersionThatAddsPartitions = 5;
+const firstVersionWithTopicIds = 6;
 
 export function txnOffsetCommitHandler(
   services: TxnOffsetCommitServices,
@@ -57,55 +60,16 @@ export function txnOffsetCommitHandler(
     ],
 
     async handle(request, { apiVersion, permissions }) {
-      const { image } = services.metadata;
-      const results = new Map<string, { partitionIndex: number; errorCode: number }[]>();
-      const addResult = (name: string, partitionIndex: number, error: ErrorName): void => {
-        const entry = { partitionIndex, errorCode: errorCode(knownError(error, apiVersion)) };
-        const partitions = results.get(name);
-        if (partitions === undefined) results.set(name, [entry]);
-        else partitions.push(entry);
-      };
-      const topics: Topic[] = [];
-      for (const { name, partitions } of request.topics) {
-        const known = image.topicsByName.get(name);
-        const isAllowed = permissions.allows('READ', 'TOPIC', name);
-        const existing: Topic['partitions'][number][] = [];
-        for (const { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata } of partitions) {
-          if (!isAllowed) {
-            addResult(name, partitionIndex, 'TOPIC_AUTHORIZATION_FAILED');
-          } else if (known?.partitions.has(partitionIndex)) {
-            existing.push({
-              partition: partitionIndex,
-              committedOffset,
-              committedLeaderEpoch,
-              metadata: committedMetadata,
-            });
-          } else {
-            addResult(name, partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION');
-          }
-        }
-        if (known !== undefined && existing.length > 0) {
-          topics.push({ name, topicId: known.topicId, partitions: existing });
-        }
+      const useTopicIds = apiVersion >= firstVersionWithTopicIds;
+      const topics = new CommittedTopics(request.topics, { image: services.metadata.image, permissions, useTopicIds });
+      if (topics.accepted.length > 0) {
+        const result = await commit(services, request, topics.accepted, apiVersion);
+        topics.addResult({ ...result, error: knownError(result.error, apiVersion) });
       }
-      if (topics.length > 0) {
-        const result = await commit(services, request, topics, apiVersion);
-        for (const [index, { name, partitions }] of topics.entries()) {
-          for (const [place, { partition }] of partitions.entries()) {
-            const error = result.error === 'NONE' ? result.topics[index]!.partitions[place]!.error : result.error;
-            addResult(name, partition, error);
-          }
-        }
-      }
-      return { topics: [...results].map(([name, partitions]) => ({ name, partitions })) };
+      return { topics: topics.response() };
     },
 
-    failed: (request, error) => ({
-      topics: request.topics.map(({ name, partitions }) => ({
-        name,
-        partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: errorCode(error) })),
-      })),
-    }),
+    failed: (request, error) => ({ topics: failedTopics(request.topics, error) }),
   };
 }
 
@@ -135,6 +99,7 @@ async function commit(
     memberId,
     groupInstanceId,
     topics,
+    knowsGroupErrors: apiVersion >= firstVersionWithTopicIds,
     transactionGuard,
   });
 }

@@ -141,6 +141,7 @@ export interface CommandTable {
     readonly response: BrokerHeartbeatReply | ControlFailure;
   };
   unregisterBroker: { readonly command: { readonly brokerId: number }; readonly response: ControlFailure };
+  unregisterController: { readonly command: { readonly controllerId: number }; readonly response: ControlFailure };
   alterPartition: {
     readonly command: BrokerOfEpoch & Pick<AlterPartitionRequest, 'topics'>;
     readonly response: ResultOf<ReturnType<IsrControl['alterPartitions']>>['response'] | ControlFailure;

@@ -14,14 +14,22 @@ import { unreachable } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
 import { runToCompletion, type Steps } from '../base/steps.ts';
 import { SnapshotRegistry } from '../base/timeline-map.ts';
-import { allows, ELIGIBLE_LEADER_REPLICAS_VERSION } from '../metadata/features.ts';
+import {
+  allows,
+  CONTROLLER_UNREGISTRATION_METADATA_VERSION,
+  ELIGIBLE_LEADER_REPLICAS_VERSION,
+  METADATA_VERSION,
+  needsFeatureLevel,
+} from '../metadata/features.ts';
 import { type BrokerImage, CLUSTER_DEFAULT, configResourceType } from '../metadata/metadata-image.ts';
+import type { ErrorName } from '../wire/errors.ts';
 import type { MetadataRecord } from '../wire/record-framing.ts';
 import { abortTransactionRecord } from '../wire/schema/abort-transaction-record.ts';
 import { beginTransactionRecord } from '../wire/schema/begin-transaction-record.ts';
 import { configRecord } from '../wire/schema/config-record.ts';
 import { endTransactionRecord } from '../wire/schema/end-transaction-record.ts';
 import { noOpRecord } from '../wire/schema/no-op-record.ts';
+import { unregisterControllerRecord } from '../wire/schema/unregister-controller-record.ts';
 import { AclControl } from './acl-control.ts';
 import { BrokerControl, listenerProblem } from './broker-control.ts';
 import type {
@@ -195,6 +203,8 @@ export class ControllerMachine {
         return yield* this.#registerBroker(command);
       case 'registerController':
         return this.#registerController(command);
+      case 'unregisterController':
+        return this.#unregisterController(command.controllerId);
       case 'unfenceBroker':
         return this.#staleEpochResult(command) ?? (yield* this.#unfenceBroker(command));
       case 'controlledShutdown':
@@ -308,6 +318,26 @@ export class ControllerMachine {
     const problem = listenerProblem(registration);
     if (problem !== null) return { records: [], response: problem, append: 'atomic' };
     return { records: [this.brokers.registerControllerRecord(registration)], response: succeeded, append: 'atomic' };
+  }
+
+  #unregisterController(controllerId: number): ControlResult<ControlFailure> {
+    const refused = (error: ErrorName, message: string): ControlResult<ControlFailure> => ({
+      records: [],
+      response: failure(error, message),
+      append: 'atomic',
+    });
+    if (controllerId === this.#nodeId) {
+      return refused('INVALID_REQUEST', `Controller ${controllerId} is the active controller. Stop it first.`);
+    }
+    if (!allows.controllerUnregistration(this.features.metadataVersion)) {
+      const level = CONTROLLER_UNREGISTRATION_METADATA_VERSION;
+      return refused('UNSUPPORTED_VERSION', needsFeatureLevel('Unregistering a controller', METADATA_VERSION, level));
+    }
+    if (this.brokers.controller(controllerId) === undefined) {
+      return refused('CONTROLLER_ID_NOT_REGISTERED', `Controller ${controllerId} is not registered.`);
+    }
+    const records = [newControlRecord(unregisterControllerRecord, 0, { controllerId })];
+    return { records, response: succeeded, append: 'atomic' };
   }
 
   *#unfenceBroker(command: CommandOf<'unfenceBroker'>): Steps<ControlResult<ControlFailure>> {

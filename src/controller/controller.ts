@@ -343,6 +343,10 @@ export class Controller {
     return this.#run({ kind: 'registerController', registration });
   }
 
+  async unregisterController(controllerId: number): Promise<ControlFailure> {
+    return this.#run({ kind: 'unregisterController', controllerId });
+  }
+
   /**
    * Unfences a broker that is ready, and makes it the leader of the leaderless partitions that it is eligible to lead.
    */

@@ -109,6 +109,7 @@ export class QuotaControl {
   #valueProblem(kind: QuotaEntityKind, key: string, value: number): ControlFailure | null {
     const type = this.#rules.quotaType(kind, key);
     if (type === null) return invalid(`${key} is not a quota of this entity type.`);
+    if (!Number.isFinite(value)) return invalid(`${key} needs a finite value. To lift the limit, remove the quota.`);
     if (value <= 0) return invalid(`${key} needs a value above 0. To lift the limit, remove the quota.`);
     if (type === 'DOUBLE') return null;
     const [max, name] =

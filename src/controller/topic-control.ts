@@ -28,6 +28,7 @@ import {
   failure,
   newControlRecord,
   OPERATION_TOO_LARGE,
+  OperationTooLargeError,
   RECORDS_PER_USER_OPERATION_MAX,
   succeeded,
 } from './control-record.ts';
@@ -317,8 +318,15 @@ export class TopicControl {
     if (replicas.length === 0) return invalid('The replica assignment must give each partition at least one broker.');
     const sorted = [...replicas].sort((a, b) => a - b);
     for (const [index, brokerId] of sorted.entries()) {
-      if (this.#options.brokers.broker(brokerId) === undefined) {
+      const broker = this.#options.brokers.broker(brokerId);
+      if (broker === undefined) {
         return invalid(`The replica assignment names broker ${brokerId}, which is not registered.`);
+      }
+      if (!this.#options.brokers.hasUncordonedDirectory(broker)) {
+        return invalid(
+          `The replica assignment names broker ${brokerId}, whose log directories are all cordoned. ` +
+            'Choose another broker, or change its cordoned.log.dirs.',
+        );
       }
       if (sorted[index - 1] === brokerId) {
         return invalid(`The replica assignment repeats broker ${brokerId} within one partition.`);
@@ -423,6 +431,11 @@ export class TopicControl {
     placementStart,
     mutationQuota,
   }: CreatePartitionsCommand): Steps<ControlResult<ReadonlyMap<string, ControlFailure>>> {
+    let additional = 0;
+    for (const { name, count } of topics) {
+      additional += Math.max(0, count - (this.topicNamed(name)?.partitions.size ?? count));
+    }
+    if (additional > RECORDS_PER_USER_OPERATION_MAX) throw new OperationTooLargeError();
     const records: ControlRecord[] = [];
     const response = new Map<string, ControlFailure>();
     for (const topic of topics) {
@@ -457,7 +470,6 @@ export class TopicControl {
       return failure('INVALID_PARTITIONS', message);
     }
     const additional = count - present;
-    if (additional > RECORDS_PER_USER_OPERATION_MAX) return tooManyRecords;
     if (!mutationQuota.take(additional)) return quotaExceeded;
     if (assignments !== null && assignments.length !== additional) {
       const message =

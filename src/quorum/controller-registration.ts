@@ -46,6 +46,8 @@ export class ControllerRegistrations {
     if (!this.#started || this.#stopped || this.#sending || this.#retry !== null || this.#isRegistered()) return;
     const { send, registration, image, logger } = this.#options;
     if (!allows.controllerRegistration(image().features.get(METADATA_VERSION) ?? 0)) return;
+    // A controller that is unregistered while it runs registers again, as in Apache Kafka.
+    if (!image().controllers.has(registration.controllerId)) this.#wasRegistered = false;
     if (this.#wasRegistered) {
       // Another controller has replaced this controller's registration. Stop here, because otherwise the two would keep
       // replacing each other's registration forever.

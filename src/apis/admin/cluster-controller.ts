@@ -19,5 +19,6 @@ export interface ClusterController {
   ): Result<'alterPartitionReassignments'>;
   listPartitionReassignments(command: Command<'listPartitionReassignments'>): Result<'listPartitionReassignments'>;
   unregisterBroker(brokerId: number): Result<'unregisterBroker'>;
+  unregisterController(controllerId: number): Result<'unregisterController'>;
   updateFeatures(command: Omit<Command<'updateFeatures'>, 'kraft'>): Result<'updateFeatures'>;
 }

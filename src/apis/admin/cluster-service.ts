@@ -37,6 +37,10 @@ export class LocalClusterController implements ClusterController {
     return this.#controller.unregisterBroker(brokerId);
   }
 
+  unregisterController(controllerId: number): ReturnType<ClusterController['unregisterController']> {
+    return this.#controller.unregisterController(controllerId);
+  }
+
   updateFeatures(
     command: Parameters<ClusterController['updateFeatures']>[0],
   ): ReturnType<ClusterController['updateFeatures']> {

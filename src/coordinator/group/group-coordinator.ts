@@ -188,6 +188,8 @@ export interface TransactionalOffsetCommitInput {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly topics: OffsetCommitInput['topics'];
+  /** Whether the producer understands GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH. If not, it gets ILLEGAL_GENERATION. */
+  readonly knowsGroupErrors?: boolean;
   /** The result of `guardTransaction`. It is set if the transaction was verified with the transaction coordinator. */
   readonly transactionGuard?: TransactionGuard | undefined;
 }

@@ -32,8 +32,7 @@ export function checkConsumerCommit(
     return 'UNSUPPORTED_VERSION';
   }
   if (received === member.memberEpoch) return 'NONE';
-  // Producers do not understand STALE_MEMBER_EPOCH.
-  const stale = transactional ? 'ILLEGAL_GENERATION' : epochError(member);
+  const stale = epochError(member);
   if (received > member.memberEpoch) return stale;
   for (const { topicId, partitions } of input.topics) {
     for (const { partition } of partitions) {

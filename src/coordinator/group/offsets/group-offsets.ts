@@ -51,10 +51,9 @@ export class GroupOffsets {
   commitTransactional(input: TransactionalOffsetCommitInput, decision: DecisionBuilder): OffsetCommitResult {
     const group = this.#groups.forWrite(input.groupId);
     const error = group?.checkTransactionalOffsetCommit(input) ?? checkTransactionalCommitToUnknownGroup(input);
+    if (error === 'STALE_MEMBER_EPOCH' && !input.knowsGroupErrors) return { error: 'ILLEGAL_GENERATION', topics: [] };
     if (error !== 'NONE') return { error, topics: [] };
-    // Kafka writes no topic id in the records of transactional offsets.
-    const topics = input.topics.map((topic) => ({ ...topic, topicId: ZERO_UUID }));
-    return { error: 'NONE', topics: this.#write(input.groupId, topics, -1, decision) };
+    return { error: 'NONE', topics: this.#write(input.groupId, input.topics, -1, decision) };
   }
 
   #write(
@@ -228,5 +227,6 @@ function checkCommitToUnknownGroup(input: OffsetCommitInput, { consumer }: Group
 }
 
 function checkTransactionalCommitToUnknownGroup(input: TransactionalOffsetCommitInput): ErrorName {
-  return input.generationId < 0 ? 'NONE' : 'ILLEGAL_GENERATION';
+  if (input.generationId < 0) return 'NONE';
+  return input.knowsGroupErrors ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION';
 }
