@@ -108,22 +108,10 @@ export const deviations: readonly Deviation[] = [
     documented: 'AddPartitionsToTxn v4+ without transactions',
   },
   {
-    script: /^consumer-group-assignors$/,
-    step: /wishes another one/,
-    path: /^memberEpoch$/,
-    documented: 'When most members switch to a different server-side assignor',
-  },
-  {
     script: /^zombie-consumers$/,
     step: /s joins as i again/,
     path: /./,
     documented: 'A static member that rejoins with its current member id',
-  },
-  {
-    script: /^zombie-consumers$/,
-    step: /s joins as j/,
-    path: /./,
-    documented: 'A member that joins again with another instance id is refused',
   },
 ];
 

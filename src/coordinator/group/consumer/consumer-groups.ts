@@ -353,13 +353,7 @@ export class ConsumerGroups {
       return { before: member, replacedId: null };
     }
     const known = group.member(memberId);
-    if (known !== undefined && known.instanceId !== instanceId) {
-      throw new KafkaError(
-        'INVALID_REQUEST',
-        `Member ${memberId} did not join with instance id ${instanceId}. Leave the group before changing the instance id.`,
-      );
-    }
-    if (existing === undefined) return { before: newConsumerMember(memberId), replacedId: null };
+    if (existing === undefined) return { before: known ?? newConsumerMember(memberId), replacedId: null };
     const hasLeft = existing.memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
     // The member is joining again because it was fenced or missed its join response. Treat it like a dynamic member.
     if (existing.memberId === memberId && !hasLeft) return { before: existing, replacedId: null };
@@ -369,6 +363,13 @@ export class ConsumerGroups {
       throw new KafkaError(
         'UNRELEASED_INSTANCE_ID',
         `Member ${memberId} cannot use instance id ${instanceId} while member ${existing.memberId} holds it. Stop that consumer, or give each consumer its own group.instance.id.`,
+      );
+    }
+    // Replacing the other member would overwrite this member's assignment and leave its partitions without a consumer.
+    if (known !== undefined && known.instanceId !== instanceId) {
+      throw new KafkaError(
+        'INVALID_REQUEST',
+        `Member ${memberId} did not join with instance id ${instanceId}. Leave the group before changing the instance id.`,
       );
     }
     return { before: this.replaceStatic(group, existing, memberId, decision), replacedId: existing.memberId };
@@ -458,8 +459,14 @@ export class ConsumerGroups {
     const names = new Set<string>();
     for (const member of rest) for (const name of subscribedTopicNames(member, regexes)) names.add(name);
     const hash = groupMetadataHash(names, this.#config.image());
-    decision.records.push(newEpochRecord(groupId, group.epochs().groupEpoch + 1, hash));
-    if (rest.length === 0) return;
+    const groupEpoch = group.epochs().groupEpoch + 1;
+    decision.records.push(newEpochRecord(groupId, groupEpoch, hash));
+    if (rest.length === 0) {
+      // An empty group has nothing to assign. The zero timestamp spares its next member the assignment interval.
+      const value = { assignmentEpoch: groupEpoch, assignmentTimestamp: 0 };
+      decision.records.push({ kind: 'consumerTargetEpoch', groupId, value });
+      return;
+    }
     const cause = departure.cause === 'left' ? 'member-left' : departure.cause;
     decision.events.push(rebalanceStarted(groupId, { ...departure, cause, member: members[0] }));
   }

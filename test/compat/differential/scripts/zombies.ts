@@ -344,6 +344,8 @@ const consumers: Script = {
     begins('s joins as i', 's', { instanceId: 'i' }),
     begins('s joins as i again', 's', { instanceId: 'i' }),
     begins('s joins as j', 's', { instanceId: 'j' }),
+    heartbeat('s uses its former instance id', { memberId: 's', memberEpoch: -2, instanceId: 'i' }),
+    begins('s changes back to i', 's', { instanceId: 'i' }),
     heartbeat('s goes for a while', { memberId: 's', memberEpoch: -2, instanceId: 'i' }),
     heartbeat('s goes for a while again', { memberId: 's', memberEpoch: -2, instanceId: 'i' }),
     begins('t comes in its place', 't', { instanceId: 'i' }),

@@ -122,6 +122,16 @@ describe('joining', () => {
     expect(f.beat({ memberId: 'b', memberEpoch: 2, topicPartitions: [] }).memberEpoch).toBe(3);
   });
 
+  test('the first member of a group that became empty does not wait for the assignment interval', () => {
+    const f = new ConsumerGroupFixture(orders, {
+      timesOf: () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 1000 }),
+    });
+    f.joins('a', ['orders']);
+    f.beat({ memberId: 'a', memberEpoch: -1 });
+    expect(f.describeConsumer()).toMatchObject({ groupEpoch: 3, assignmentEpoch: 3 });
+    expect(f.joins('b', ['orders'])).toMatchObject({ memberEpoch: 4, assignment: { length: 1 } });
+  });
+
   // Found by seed 14 of the simulation, whose coordinators' clocks differ by hours.
   test('an assignment with a timestamp in the future does not delay the next one', () => {
     const f = new ConsumerGroupFixture(orders, {
@@ -180,6 +190,7 @@ describe('epochs and fencing', () => {
       'consumerTarget a tombstone',
       'consumerMember a tombstone',
       'group epoch 3',
+      'assignment epoch 3',
     ]);
     expect(f.describeConsumer()).toMatchObject({ groupState: 'Empty', members: [] });
   });
@@ -228,13 +239,15 @@ describe('static members (KIP-345)', () => {
     expect(f.written).toEqual([]);
   });
 
-  test('a member cannot change its instance id or take that of another member', () => {
+  test('a member can rejoin with a new instance id, but cannot take that of another member', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('one', ['orders'], { instanceId: 'i' });
     f.joins('two', ['orders']);
     f.beat({ memberId: 'one', memberEpoch: -2, instanceId: 'i' });
     expect(f.joins('two', ['orders'], { instanceId: 'i' }).error).toBe('INVALID_REQUEST');
-    expect(f.joins('one', ['orders'], { instanceId: 'j' }).error).toBe('INVALID_REQUEST');
+    expect(f.joins('one', ['orders'], { instanceId: 'j' })).toMatchObject({ error: 'NONE', memberEpoch: 3 });
+    expect(f.beat({ memberId: 'one', memberEpoch: -2, instanceId: 'i' }).error).toBe('UNKNOWN_MEMBER_ID');
+    expect(f.joins('three', ['orders'], { instanceId: 'i' }).error).toBe('NONE');
   });
 
   test('the group is reassigned when most members return with another assignor', () => {
