@@ -1,0 +1,79 @@
+/**
+ * Merges the changes of a share partition's state. The result does not depend on the order of the changes, so a leader
+ * may have several writes in flight, and may repeat a write whose outcome it does not know.
+ */
+import type { Offset } from '../../base/flavor.ts';
+import type { ShareStateSummary, StateBatch } from './share-state.ts';
+
+type Progress = Pick<ShareStateSummary, 'startOffset' | 'deliveryCompleteCount'>;
+
+/** The start offset never moves back, and a count is meaningful only with the start offset that it was counted from. */
+export function furthestProgress(a: Progress, b: Progress): Progress {
+  const order = a.startOffset - b.startOffset || a.deliveryCompleteCount - b.deliveryCompleteCount;
+  const { startOffset, deliveryCompleteCount } = order >= 0 ? a : b;
+  return { startOffset, deliveryCompleteCount };
+}
+
+/**
+ * Returns sorted batches that do not overlap and have no offset below `startOffset`. Where batches overlap, the higher
+ * delivery count wins, and then the higher state. Adjacent batches with the same count and state are joined.
+ *
+ * `merged` must be an earlier result of this function. `added` may be in any order and may overlap.
+ */
+export function mergeStateBatches(
+  merged: readonly StateBatch[],
+  added: readonly StateBatch[],
+  startOffset: Offset,
+): readonly StateBatch[] {
+  // The start offset -1 means that there is none yet.
+  const from = startOffset === -1 ? Number.MIN_SAFE_INTEGER : startOffset;
+  return overlay(merged, sorted(added, from), from);
+}
+
+function sorted(batches: readonly StateBatch[], from: Offset): readonly StateBatch[] {
+  if (batches.length <= 1) return batches;
+  const middle = batches.length >>> 1;
+  return overlay(sorted(batches.slice(0, middle), from), sorted(batches.slice(middle), from), from);
+}
+
+/** Merges two lists, each of which is sorted and free of overlaps. */
+function overlay(left: readonly StateBatch[], right: readonly StateBatch[], from: Offset): StateBatch[] {
+  const result: StateBatch[] = [];
+  let next = from;
+  for (let l = 0, r = 0; ; ) {
+    while (l < left.length && isEmptyFrom(left[l]!, next)) l++;
+    while (r < right.length && isEmptyFrom(right[r]!, next)) r++;
+    const a = left[l];
+    const b = right[r];
+    if (a === undefined && b === undefined) return result;
+    const aFirst = a === undefined ? Number.POSITIVE_INFINITY : Math.max(a.firstOffset, next);
+    const bFirst = b === undefined ? Number.POSITIVE_INFINITY : Math.max(b.firstOffset, next);
+    let lastOffset: Offset;
+    if (aFirst === bFirst) {
+      lastOffset = Math.min(a!.lastOffset, b!.lastOffset);
+      append(result, aFirst, lastOffset, outranks(a!, b!) ? a! : b!);
+    } else {
+      const earlier = aFirst < bFirst ? a! : b!;
+      lastOffset = Math.min(earlier.lastOffset, Math.max(aFirst, bFirst) - 1);
+      append(result, Math.min(aFirst, bFirst), lastOffset, earlier);
+    }
+    next = lastOffset + 1;
+  }
+}
+
+function isEmptyFrom({ firstOffset, lastOffset }: StateBatch, from: Offset): boolean {
+  return lastOffset < Math.max(firstOffset, from);
+}
+
+function outranks(a: StateBatch, b: StateBatch): boolean {
+  return (a.deliveryCount - b.deliveryCount || a.deliveryState - b.deliveryState) > 0;
+}
+
+function append(batches: StateBatch[], firstOffset: Offset, lastOffset: Offset, source: StateBatch): void {
+  const { deliveryState, deliveryCount } = source;
+  const tail = batches.at(-1);
+  const continuesTail =
+    tail?.lastOffset === firstOffset - 1 && tail.deliveryState === deliveryState && tail.deliveryCount === deliveryCount;
+  if (continuesTail) batches[batches.length - 1] = { ...tail, lastOffset };
+  else batches.push({ firstOffset, lastOffset, deliveryState, deliveryCount });
+}
