@@ -6,12 +6,18 @@
  * NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS and COORDINATOR_NOT_AVAILABLE.
  */
 
-import { deleteShareGroupStateRequest, deleteShareGroupStateResponse } from '../wire/schema/delete-share-group-state.ts';
+import {
+  deleteShareGroupStateRequest,
+  deleteShareGroupStateResponse,
+} from '../wire/schema/delete-share-group-state.ts';
 import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
 import { failEveryPartition, runPerPartition, type ShareStateServices } from './shared/share-state-requests.ts';
 
-export function deleteShareGroupStateHandler({ shareCoordinator, timeBudget }: ShareStateServices): Handler<typeof deleteShareGroupStateRequest, typeof deleteShareGroupStateResponse> {
+export function deleteShareGroupStateHandler({
+  shareCoordinator,
+  timeBudget,
+}: ShareStateServices): Handler<typeof deleteShareGroupStateRequest, typeof deleteShareGroupStateResponse> {
   return {
     request: deleteShareGroupStateRequest,
     response: deleteShareGroupStateResponse,

@@ -3,7 +3,7 @@
  *
  * Version 1 adds coordinator types (KIP-98), and version 3 is flexible. Version 4 accepts several keys and returns a
  * separate error for each (KIP-699). Version 6 adds share coordinators (KIP-932).
- * Errors: A key can fail with COORDINATOR_NOT_AVAILABLE. An unknown or unsupported coordinator type gets
+ * Errors: A key can fail with COORDINATOR_NOT_AVAILABLE. An unknown coordinator type or a malformed share key gets
  * INVALID_REQUEST, which makes clients fail immediately and show the error message.
  *
  * The first request creates the coordinator's internal topic, and waits until the partition has a leader. Apache Kafka
@@ -27,11 +27,13 @@ import { endpointFor, type MetadataView } from './shared/metadata-view.ts';
 export interface CoordinatorKind {
   readonly topic: string;
   partitionFor(key: string): number;
+  /** Returns why a key is malformed, or null if it is not. If this is omitted, every key is valid. */
+  problemOf?(key: string): string | null;
 }
 
 export interface InternalTopics {
   /** Resolves when the topic exists and its leaders serve requests. Rejects with a KafkaError on timeout. */
-  create(topic: string, context: RequestContext): Promise<void>;
+  create(topic: string): Promise<void>;
 }
 
 export interface FindCoordinatorServices {
@@ -124,7 +126,7 @@ function invalid(message: string): Found {
   return { error: 'INVALID_REQUEST', message };
 }
 
-/** The internal topic is created only if the client may describe at least one of the requested keys. */
+/** The internal topic is created only if the client may look up at least one of the requested keys. */
 async function authorizedFinderOf(
   services: FindCoordinatorServices,
   kind: CoordinatorKind,
@@ -132,7 +134,15 @@ async function authorizedFinderOf(
   context: RequestContext,
 ): Promise<(key: string) => Found> {
   const { permissions } = context;
-  if (!permissions.isEnforced || keyType === keyTypes.share) return finderOf(services, kind, context);
+  if (keyType === keyTypes.share) {
+    const isAnyValid = keys.some((key) => (kind.problemOf?.(key) ?? null) === null);
+    const findValid = isAnyValid ? await finderOf(services, kind, context) : () => notAvailable;
+    return (key) => {
+      const problem = kind.problemOf?.(key) ?? null;
+      return problem === null ? findValid(key) : invalid(problem);
+    };
+  }
+  if (!permissions.isEnforced) return finderOf(services, kind, context);
   const type = keyType === keyTypes.group ? 'GROUP' : 'TRANSACTIONAL_ID';
   const isAnyAllowed = keys.some((key) => permissions.allowsSilently('DESCRIBE', type, key));
   const findOne = isAnyAllowed ? await finderOf(services, kind, context) : () => notAvailable;
@@ -148,7 +158,7 @@ async function finderOf(
 ): Promise<(key: string) => Found> {
   if (!services.metadata.image.topicsByName.has(kind.topic)) {
     try {
-      await services.internalTopics.create(kind.topic, context);
+      await services.internalTopics.create(kind.topic);
     } catch (error) {
       // The cause (too few brokers, no controller) may be temporary, so the client gets a retriable error.
       if (!(error instanceof KafkaError)) throw error;

@@ -7,17 +7,24 @@
  * NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS and COORDINATOR_NOT_AVAILABLE.
  */
 
-import { readShareGroupStateSummaryRequest, readShareGroupStateSummaryResponse } from '../wire/schema/read-share-group-state-summary.ts';
+import {
+  readShareGroupStateSummaryRequest,
+  readShareGroupStateSummaryResponse,
+} from '../wire/schema/read-share-group-state-summary.ts';
 import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
 import { failEveryPartition, runPerPartition, type ShareStateServices } from './shared/share-state-requests.ts';
 
-export function readShareGroupStateSummaryHandler({ shareCoordinator, timeBudget }: ShareStateServices): Handler<typeof readShareGroupStateSummaryRequest, typeof readShareGroupStateSummaryResponse> {
+export function readShareGroupStateSummaryHandler({
+  shareCoordinator,
+  timeBudget,
+}: ShareStateServices): Handler<typeof readShareGroupStateSummaryRequest, typeof readShareGroupStateSummaryResponse> {
   return {
     request: readShareGroupStateSummaryRequest,
     response: readShareGroupStateSummaryResponse,
     access: [onCluster('CLUSTER_ACTION')],
-    handle: (request) => runPerPartition(request, timeBudget, (key) => shareCoordinator.run({ kind: 'read-summary', key })),
+    handle: (request) =>
+      runPerPartition(request, timeBudget, (key) => shareCoordinator.run({ kind: 'read-summary', key })),
     failed: failEveryPartition,
   };
 }

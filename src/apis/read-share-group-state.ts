@@ -12,12 +12,18 @@ import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
 import { failEveryPartition, runPerPartition, type ShareStateServices } from './shared/share-state-requests.ts';
 
-export function readShareGroupStateHandler({ shareCoordinator, timeBudget }: ShareStateServices): Handler<typeof readShareGroupStateRequest, typeof readShareGroupStateResponse> {
+export function readShareGroupStateHandler({
+  shareCoordinator,
+  timeBudget,
+}: ShareStateServices): Handler<typeof readShareGroupStateRequest, typeof readShareGroupStateResponse> {
   return {
     request: readShareGroupStateRequest,
     response: readShareGroupStateResponse,
     access: [onCluster('CLUSTER_ACTION')],
-    handle: (request) => runPerPartition(request, timeBudget, (key, { leaderEpoch }) => shareCoordinator.run({ kind: 'read', key, leaderEpoch })),
+    handle: (request) =>
+      runPerPartition(request, timeBudget, (key, { leaderEpoch }) =>
+        shareCoordinator.run({ kind: 'read', key, leaderEpoch }),
+      ),
     failed: failEveryPartition,
   };
 }

@@ -13,12 +13,16 @@ import type { Handler } from './handler.ts';
 import { onCluster } from './pipeline/access.ts';
 import { failEveryPartition, runPerPartition, type ShareStateServices } from './shared/share-state-requests.ts';
 
-export function writeShareGroupStateHandler({ shareCoordinator, timeBudget }: ShareStateServices): Handler<typeof writeShareGroupStateRequest, typeof writeShareGroupStateResponse> {
+export function writeShareGroupStateHandler({
+  shareCoordinator,
+  timeBudget,
+}: ShareStateServices): Handler<typeof writeShareGroupStateRequest, typeof writeShareGroupStateResponse> {
   return {
     request: writeShareGroupStateRequest,
     response: writeShareGroupStateResponse,
     access: [onCluster('CLUSTER_ACTION')],
-    handle: (request) => runPerPartition(request, timeBudget, (key, update) => shareCoordinator.run({ kind: 'write', key, update })),
+    handle: (request) =>
+      runPerPartition(request, timeBudget, (key, update) => shareCoordinator.run({ kind: 'write', key, update })),
     failed: failEveryPartition,
   };
 }

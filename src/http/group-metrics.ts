@@ -71,10 +71,12 @@ export function groupMetrics(
 export function coordinatorMetrics(counters: {
   readonly group: CoordinatorCounters;
   readonly transaction: CoordinatorCounters;
+  readonly share: CoordinatorCounters;
 }): MetricSource {
   return (samples) => {
     samples.add('kafka_server_group_coordinator_metrics_partition_load_time_max', counters.group.loadMsMax);
     samples.add('kafka_server_transaction_coordinator_metrics_partition_load_time_max', counters.transaction.loadMsMax);
+    samples.add('kafka_server_share_coordinator_metrics_partition_load_time_max', counters.share.loadMsMax);
     for (const [coordinator, counted] of Object.entries(counters)) {
       samples.add('ottla_coordinator_loaded_partitions_total', counted.loadedPartitions, { coordinator });
       samples.add('ottla_coordinator_failed_loads_total', counted.failedLoads, { coordinator });

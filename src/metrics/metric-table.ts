@@ -187,7 +187,7 @@ export const metricTable = {
   kafka_server_raft_metrics_current_leader: gauge([], 'Node id of the metadata quorum leader, or -1 if there is none.'),
   kafka_server_raft_metrics_current_epoch: gauge([], 'Leader epoch of the metadata quorum.'),
 
-  // The group and transaction coordinators.
+  // The group, transaction and share coordinators.
   kafka_server_group_coordinator_metrics_partition_load_time_max: gauge(
     [],
     'Longest time in milliseconds that loading a partition of __consumer_offsets took.',
@@ -195,6 +195,10 @@ export const metricTable = {
   kafka_server_transaction_coordinator_metrics_partition_load_time_max: gauge(
     [],
     'Longest time in milliseconds that loading a partition of __transaction_state took.',
+  ),
+  kafka_server_share_coordinator_metrics_partition_load_time_max: gauge(
+    [],
+    'Longest time in milliseconds that loading a partition of __share_group_state took.',
   ),
   ottla_coordinator_loaded_partitions_total: counter(
     perCoordinator,

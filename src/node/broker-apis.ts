@@ -114,8 +114,7 @@ export interface BrokerApis {
 export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): BrokerApis {
   const { config, brokerConfig, controller, clock, timer, logger, events } = options;
   const { image, changes, coordinators } = parts;
-  const { groups, transactions } = coordinators;
-  const internalTopics = coordinators.internalTopics(changes);
+  const { groups, transactions, internalTopics } = coordinators;
   const transactionSettings = {
     verificationEnabled: () => brokerConfig.current.boolean('transaction.partition.verification.enable'),
     retryBackoffMs: config.number('add.partitions.to.txn.retry.backoff.ms'),
@@ -161,7 +160,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       changes,
       isInternal: isInternalTopic,
       quotas: options.quotas,
-      createInternal: (topic, context) => internalTopics.create(topic, context),
+      createInternal: (topic) => internalTopics.create(topic),
       timer,
       logger: events.limitedLogger('apis'),
     }),
@@ -215,6 +214,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     coordinators: {
       group: { topic: GROUP_METADATA_TOPIC, partitionFor: (groupId) => groups.partitionFor(groupId) },
       transaction: { topic: TRANSACTION_STATE_TOPIC, partitionFor: (id) => transactions.partitionFor(id) },
+      share: coordinators.shareCoordinator.lookup,
     },
     internalTopics,
   });

@@ -1,6 +1,6 @@
 /**
- * Builds a broker's group and transaction coordinators, each of which serves the partitions of its internal topic that
- * this broker leads. It also defines those internal topics, which are created on first use.
+ * Builds a broker's group, transaction and share coordinators, each of which serves the partitions of its internal
+ * topic that this broker leads. It also defines those internal topics, which are created on first use.
  */
 
 import type { ClusterChanges } from '../apis/admin/cluster-changes.ts';
@@ -19,6 +19,8 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { GroupCoordinatorService } from '../coordinator/group/group-coordinator-service.ts';
 import { reportUnderMinIsr } from '../coordinator/internal-topic-warning.ts';
+import type { ShareCoordinatorService } from '../coordinator/share/share-coordinator-service.ts';
+import { SHARE_STATE_TOPIC, type ShareStateStore } from '../coordinator/share/share-state.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
 import { TransactionCoordinatorService } from '../coordinator/transaction/transaction-coordinator-service.ts';
 import { coordinatorMetrics, groupMetrics } from '../http/group-metrics.ts';
@@ -34,6 +36,7 @@ import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { Partition } from '../replication/partition.ts';
 import { ProducerIds } from '../replication/producer-ids.ts';
 import { consumerGroupConfig } from './settings/consumer-group-settings.ts';
+import { newShareState, shareStateTopicSettings } from './share-state-parts.ts';
 
 export interface BrokerCoordinatorsOptions {
   readonly config: NodeConfig;
@@ -54,13 +57,16 @@ const COORDINATOR_QUEUE_COUNT_MAX = 10_000;
 const MS_PER_MINUTE = 60_000;
 /** How long a new group member may wait in its first JoinGroup request. Apache Kafka hard-codes the same value. */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
-/** Indexed by the value of `offsets.topic.compression.codec`. */
+/** Indexed by the value of a setting such as `offsets.topic.compression.codec`. */
 const COMPRESSION_TYPES = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
 export class BrokerCoordinators {
   readonly groups: GroupCoordinatorService;
   readonly transactions: TransactionCoordinatorService;
   readonly markers: TransactionMarkers;
+  readonly shareCoordinator: ShareCoordinatorService;
+  readonly internalTopics: InternalTopicCreation;
+  readonly #shareState: ReturnType<typeof newShareState>['store'];
   readonly #options: BrokerCoordinatorsOptions;
   readonly #partitions: HostedPartitions;
   readonly #image: () => MetadataImage;
@@ -71,12 +77,17 @@ export class BrokerCoordinators {
       readonly partitions: HostedPartitions;
       readonly peers: BrokerPeers;
       readonly image: () => MetadataImage;
+      readonly changes: ClusterChanges;
     },
   ) {
     const { partitions, peers, image } = broker;
     this.#options = options;
     this.#partitions = partitions;
     this.#image = image;
+    this.internalTopics = this.#newInternalTopics(broker.changes);
+    const { coordinator, store } = this.#newShareState(peers);
+    this.shareCoordinator = coordinator;
+    this.#shareState = store;
     this.groups = this.#newGroups();
     this.markers = new TransactionMarkers({
       groupTopic: GROUP_METADATA_TOPIC,
@@ -89,10 +100,19 @@ export class BrokerCoordinators {
     this.transactions = this.#newTransactions();
   }
 
+  /** Reaches the share coordinator of any share partition, on this broker or another. */
+  get shareState(): ShareStateStore {
+    return this.#shareState;
+  }
+
   get metricSources(): readonly MetricSource[] {
     return [
       groupMetrics(this.groups, this.#partitions, this.#options.timeBudget, this.#options.config.groupMetricsLimits),
-      coordinatorMetrics({ group: this.groups.counters, transaction: this.transactions.counters }),
+      coordinatorMetrics({
+        group: this.groups.counters,
+        transaction: this.transactions.counters,
+        share: this.shareCoordinator.counters,
+      }),
     ];
   }
 
@@ -103,7 +123,7 @@ export class BrokerCoordinators {
     else coordinator.resigned(partition, this.#image().topicsByName.has(topic) ? leaderEpoch : null);
   }
 
-  /** Notifies the group coordinator of created, expanded and deleted topics. */
+  /** Notifies the coordinators of created, expanded and deleted topics. */
   topicsChanged({ createdTopics, deletedTopics, changedPartitions }: MetadataChanges, image: MetadataImage): void {
     const changedTopics = new Set([
       ...createdTopics.map(({ name }) => name),
@@ -111,6 +131,7 @@ export class BrokerCoordinators {
       ...changedPartitions.filter(({ previous }) => previous === null).map(({ topic }) => topic.name),
     ]);
     this.groups.topicsChanged([...changedTopics], createdTopics.length > 0 ? image.highestOffset : null);
+    this.shareCoordinator.topicsDeleted(deletedTopics.map(({ topicId }) => topicId));
     this.groups.topicsDeleted(
       deletedTopics.map(({ name, topicId, partitions }) => ({ name, topicId, partitions: [...partitions.keys()] })),
     );
@@ -120,10 +141,13 @@ export class BrokerCoordinators {
   close(): void {
     this.transactions.close();
     this.groups.close();
+    this.#shareState.close();
+    this.shareCoordinator.close();
   }
 
   #coordinatorOf(topic: string): Pick<GroupCoordinatorService, 'elected' | 'resigned'> | null {
     if (topic === GROUP_METADATA_TOPIC) return this.groups;
+    if (topic === SHARE_STATE_TOPIC) return this.shareCoordinator;
     return topic === TRANSACTION_STATE_TOPIC ? this.transactions : null;
   }
 
@@ -132,6 +156,23 @@ export class BrokerCoordinators {
     return new CoordinatorPartitions(this.#partitions, clock, (partition) =>
       reportUnderMinIsr(events, this.#image(), partition),
     );
+  }
+
+  #newShareState(peers: BrokerPeers): ReturnType<typeof newShareState> {
+    const { config, clock, timer, timeBudget, events } = this.#options;
+    return newShareState({
+      config,
+      image: this.#image,
+      peers,
+      createTopic: () => this.internalTopics.create(SHARE_STATE_TOPIC),
+      writer: this.#newWriter(),
+      clock,
+      timer,
+      timeBudget,
+      logger: events.limitedLogger('coordinator'),
+      compression: COMPRESSION_TYPES[config.number('share.coordinator.state.topic.compression.codec')] ?? 'none',
+      queueCountMax: COORDINATOR_QUEUE_COUNT_MAX,
+    });
   }
 
   #newTransactions(): TransactionCoordinatorService {
@@ -197,7 +238,7 @@ export class BrokerCoordinators {
     });
   }
 
-  internalTopics(changes: ClusterChanges): InternalTopicCreation {
+  #newInternalTopics(changes: ClusterChanges): InternalTopicCreation {
     const { config } = this.#options;
     return new InternalTopicCreation(
       changes,
@@ -221,6 +262,7 @@ export class BrokerCoordinators {
             }),
           },
         ],
+        [SHARE_STATE_TOPIC, shareStateTopicSettings(config)],
       ]),
     );
   }

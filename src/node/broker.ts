@@ -105,11 +105,11 @@ export class BrokerParts {
     const timeoutMs = config.number('request.timeout.ms');
     const image = () => this.#image;
     const [partitions, moves, fetchSessions, peers] = [this.#partitions, this.#moves, this.#fetchSessions, this.#peers];
-    this.#coordinators = new BrokerCoordinators(options, { partitions, peers, image });
-    const coordinators = this.#coordinators;
     const forwarding = new ForwardedRequests({ channel, clock, timer, timeoutMs });
     const changes = new ClusterChanges({ forwarding, image, timer, events: options.events });
     this.changes = changes;
+    this.#coordinators = new BrokerCoordinators(options, { partitions, peers, image, changes });
+    const coordinators = this.#coordinators;
     const unlistedApi = (apiKey: number) => (apiKey === LINK_API_KEY ? this.testkit.linkApi : undefined);
     const parts = { image, changes, forwarding, peers, partitions, fetchSessions, moves, coordinators, unlistedApi };
     const apis = newBrokerApis(options, parts);

@@ -11,10 +11,10 @@ import { microtask } from '../base/microtask.ts';
 export interface CoalescedRequestsOptions<Item, Result> {
   /**
    * Returns the key that identifies an item in the response. Two items with the same key can be in the same request
-   * only if `unitOf` returns the same object for both.
+   * only if `unitOf` returns the same value for both.
    */
   readonly keyOf: (item: Item) => string | number;
-  readonly unitOf: (item: Item) => object;
+  readonly unitOf: (item: Item) => object | string;
   /** Sends one request and returns a lookup of each item's result. Rejects if the broker does not respond. */
   readonly send: (brokerId: number, items: readonly Item[]) => Promise<(item: Item) => Result>;
   readonly noResponse: (item: Item) => Result;
@@ -72,7 +72,7 @@ export class CoalescedRequests<Item, Result> {
     readonly later: Waiting<Item, Result>[];
   } {
     const { keyOf, unitOf } = this.#options;
-    const unitByKey = new Map<string | number, object>();
+    const unitByKey = new Map<string | number, object | string>();
     const now: Waiting<Item, Result>[] = [];
     const later: Waiting<Item, Result>[] = [];
     for (const waiting of this.#waiting.get(brokerId) ?? []) {

@@ -3,6 +3,7 @@
  * one kind of operation for one group, and names each partition once. Waiting writes of the same share partition are
  * therefore merged into one, so that the acknowledgements of many consumers share a round trip.
  */
+import { groupedBy } from '../base/grouped-by.ts';
 import type { Uuid } from '../base/uuid.ts';
 import {
   failure,
@@ -16,7 +17,10 @@ import type { ShareStateUpdate } from '../coordinator/share/share-state.ts';
 import { furthestProgress, mergeStateBatches } from '../coordinator/share/state-batches.ts';
 import { errorName } from '../wire/errors.ts';
 import { type NodeClient, NodeUnavailableError } from '../wire/node-client.ts';
-import { deleteShareGroupStateRequest, deleteShareGroupStateResponse } from '../wire/schema/delete-share-group-state.ts';
+import {
+  deleteShareGroupStateRequest,
+  deleteShareGroupStateResponse,
+} from '../wire/schema/delete-share-group-state.ts';
 import {
   initializeShareGroupStateRequest,
   initializeShareGroupStateResponse,
@@ -64,7 +68,7 @@ export class RemoteShareState {
     const client = this.#peers.clientOf(brokerId, 'share-state');
     if (client === null) return () => NO_RESPONSE;
     const results = new Map<string, OperationResult>();
-    const requests = Map.groupBy(operations, ({ kind, key }) => `${kind} ${key.groupId}`);
+    const requests = groupedBy(operations, ({ kind, key }) => `${kind} ${key.groupId}`);
     await Promise.all(
       [...requests.values()].map(async (ofRequest) => {
         const { kind, key } = ofRequest[0]!;
@@ -100,11 +104,14 @@ async function exchange(
   groupId: string,
   operations: readonly ShareOperation[],
 ): Promise<PartitionResult[]> {
-  const bodyOf = <Kind extends OperationKind, Fields>(_kind: Kind, fieldsOf: (same: SamePartition<Kind>) => Fields) => ({
+  const bodyOf = <Kind extends OperationKind, Fields>(
+    _kind: Kind,
+    fieldsOf: (same: SamePartition<Kind>) => Fields,
+  ) => ({
     groupId,
-    topics: [...Map.groupBy(operations, ({ key }) => key.topicId)].map(([topicId, ofTopic]) => ({
+    topics: [...groupedBy(operations, ({ key }) => key.topicId)].map(([topicId, ofTopic]) => ({
       topicId,
-      partitions: [...Map.groupBy(ofTopic, ({ key }) => key.partition)].map(([partition, same]) => ({
+      partitions: [...groupedBy(ofTopic, ({ key }) => key.partition)].map(([partition, same]) => ({
         partition,
         // The cast is safe because all operations of a request have the same kind, and no group is empty.
         ...fieldsOf(same as unknown as SamePartition<Kind>),

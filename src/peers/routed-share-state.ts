@@ -7,6 +7,7 @@
  */
 import { Backoffs } from '../base/backoffs.ts';
 import type { Clock, Timer } from '../base/clock.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { LeaderEpoch } from '../base/flavor.ts';
 import {
   failure,
@@ -22,7 +23,7 @@ import {
   type ShareStateUpdate,
 } from '../coordinator/share/share-state.ts';
 import { type MetadataImage, NO_LEADER } from '../metadata/metadata-image.ts';
-import { type ErrorName, KafkaError } from '../wire/errors.ts';
+import type { ErrorName } from '../wire/errors.ts';
 import type { RemoteShareState } from './remote-share-state.ts';
 
 export interface RoutedShareStateOptions {
@@ -123,8 +124,7 @@ export class RoutedShareState implements ShareStateStore {
       await this.#options.createTopic();
       return unavailable(`${SHARE_STATE_TOPIC} is being created.`);
     } catch (error) {
-      const cause = error instanceof KafkaError ? error.message : String(error);
-      return unavailable(`${SHARE_STATE_TOPIC} cannot be created: ${cause}`);
+      return unavailable(`${SHARE_STATE_TOPIC} cannot be created: ${errorMessage(error)}`);
     }
   }
 

@@ -103,6 +103,23 @@ export class CoordinatorPartitions {
   }
 
   /**
+   * Syncs the log, and then advances its start offset if this broker still leads it in `leaderEpoch`. Never rejects.
+   */
+  async deleteRecordsBefore(topicPartition: TopicPartition, offset: Offset, leaderEpoch: LeaderEpoch): Promise<void> {
+    const partition = this.#partitions.find(topicPartition.topic, topicPartition.partition);
+    if (typeof partition === 'string') return;
+    const { log } = partition;
+    try {
+      await log.flush();
+    } catch {
+      // The log reports its own storage errors. The records stay until a later call succeeds.
+      return;
+    }
+    const isUnchanged = partition.isLeader && partition.leaderEpoch === leaderEpoch && partition.log === log;
+    if (isUnchanged && offset <= partition.highWatermark) partition.deleteRecordsBefore(offset);
+  }
+
+  /**
    * Registers a listener and returns a function that removes it. If this broker does not host the partition,
    * `lostLeadership` is called immediately.
    */

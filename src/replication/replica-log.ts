@@ -44,6 +44,7 @@ export type ReplicaLog = Pick<
   | 'abortedTransactions'
   | 'activeProducers'
   | 'startTransactionVerification'
+  | 'flush'
   | 'advanceLogStartOffset'
   | 'saveLogStartOffset'
   | 'savedLogStartOffset'

@@ -4,7 +4,6 @@
  */
 import { errorName, KafkaError } from '../../wire/errors.ts';
 import type { InternalTopics } from '../find-coordinator.ts';
-import type { RequestContext } from '../handler.ts';
 import type { TopicController } from './topic-controller.ts';
 
 export interface InternalTopicSettings {
@@ -42,44 +41,60 @@ export function transactionTopicConfigs(options: {
   };
 }
 
+/** The config overrides of `__share_group_state`. Its coordinator deletes old records, so retention must not. */
+export function shareStateTopicConfigs(options: {
+  readonly segmentBytes: number;
+  readonly minInsyncReplicas: number;
+}): Readonly<Record<string, string>> {
+  return {
+    'cleanup.policy': 'delete',
+    'compression.type': 'producer',
+    'min.insync.replicas': String(options.minInsyncReplicas),
+    'retention.ms': '-1',
+    'segment.bytes': String(options.segmentBytes),
+  };
+}
+
+/** Creates topics in the broker's own name, because no client chooses the settings of an internal topic. */
+interface TopicCreator {
+  createTopics(command: Parameters<TopicController['createTopics']>[0]): ReturnType<TopicController['createTopics']>;
+}
+
 export class InternalTopicCreation implements InternalTopics {
-  readonly #controller: Pick<TopicController, 'createTopics'>;
+  readonly #controller: TopicCreator;
   readonly #settings: ReadonlyMap<string, InternalTopicSettings>;
   readonly #inFlight = new Map<string, Promise<void>>();
 
-  constructor(controller: Pick<TopicController, 'createTopics'>, settings: ReadonlyMap<string, InternalTopicSettings>) {
+  constructor(controller: TopicCreator, settings: ReadonlyMap<string, InternalTopicSettings>) {
     this.#controller = controller;
     this.#settings = settings;
   }
 
-  create(topic: string, context: RequestContext): Promise<void> {
+  create(topic: string): Promise<void> {
     let creation = this.#inFlight.get(topic);
     if (creation === undefined) {
-      creation = this.#create(topic, context).finally(() => this.#inFlight.delete(topic));
+      creation = this.#create(topic).finally(() => this.#inFlight.delete(topic));
       this.#inFlight.set(topic, creation);
     }
     return creation;
   }
 
-  async #create(name: string, context: RequestContext): Promise<void> {
+  async #create(name: string): Promise<void> {
     const settings = this.#settings.get(name);
     if (settings === undefined) throw new KafkaError('INVALID_TOPIC_EXCEPTION', `${name} is not created on demand`);
-    const [result] = await this.#controller.createTopics(
-      {
-        topics: [
-          {
-            name,
-            numPartitions: settings.numPartitions,
-            replicationFactor: settings.replicationFactor(),
-            assignments: [],
-            configs: Object.entries(settings.configs).map(([key, value]) => ({ name: key, value })),
-          },
-        ],
-        timeoutMs: creationTimeoutMs,
-        validateOnly: false,
-      },
-      context,
-    );
+    const [result] = await this.#controller.createTopics({
+      topics: [
+        {
+          name,
+          numPartitions: settings.numPartitions,
+          replicationFactor: settings.replicationFactor(),
+          assignments: [],
+          configs: Object.entries(settings.configs).map(([key, value]) => ({ name: key, value })),
+        },
+      ],
+      timeoutMs: creationTimeoutMs,
+      validateOnly: false,
+    });
     const error = errorName(result?.errorCode ?? 0);
     // Another broker may have created the topic first.
     if (error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS') {

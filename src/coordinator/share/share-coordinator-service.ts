@@ -14,7 +14,7 @@ import {
   type ShareResponse,
 } from './commands.ts';
 import { LogPruning, type PrunableLogs } from './log-pruning.ts';
-import { coordinatorKeyOf } from './share-key.ts';
+import { coordinatorKeyOf, parseCoordinatorKey } from './share-key.ts';
 import { type ShareRecord, shareRecordCodec } from './share-records.ts';
 import { ShareShard, type ShareShardConfig } from './share-shard.ts';
 import { SHARE_STATE_TOPIC, type SharePartitionKey } from './share-state.ts';
@@ -32,6 +32,8 @@ export interface ShareCoordinatorOptions extends Omit<Runtime, 'topic' | 'newSha
   /** `share.coordinator.state.topic.prune.interval.ms` */
   readonly pruneIntervalMs: number;
 }
+
+const MALFORMED_KEY = 'The key of a share coordinator must have the form <group id>:<topic id>:<partition>.';
 
 export class ShareCoordinatorService implements ShareCoordinator {
   readonly #partitionCount: () => number;
@@ -79,6 +81,18 @@ export class ShareCoordinatorService implements ShareCoordinator {
 
   partitionFor(key: SharePartitionKey): number {
     return partitionForKey(coordinatorKeyOf(key), this.#partitionCount());
+  }
+
+  /** Describes this coordinator to FindCoordinator, which has keys as text. */
+  get lookup() {
+    return {
+      topic: SHARE_STATE_TOPIC,
+      problemOf: (text: string) => (parseCoordinatorKey(text) === null ? MALFORMED_KEY : null),
+      partitionFor: (text: string) => {
+        const key = parseCoordinatorKey(text);
+        return key === null ? -1 : this.partitionFor(key);
+      },
+    };
   }
 
   async run<Operation extends ShareOperation>(operation: Operation): Promise<OperationResult<Operation['kind']>> {

@@ -1,4 +1,5 @@
 /** The text form of a share partition's key, which FindCoordinator carries and which selects the coordinator. */
+import { javaSplit } from '../../base/java-split.ts';
 import type { SharePartitionKey } from './share-state.ts';
 
 export function coordinatorKeyOf({ groupId, topicId, partition }: SharePartitionKey): string {
@@ -10,8 +11,7 @@ export function coordinatorKeyOf({ groupId, topicId, partition }: SharePartition
  * also accepts trailing colons, a padded topic id and a partition such as `+07`, and hashes the canonical form.
  */
 export function parseCoordinatorKey(text: string): SharePartitionKey | null {
-  const parts = text.split(':');
-  while (parts.at(-1) === '') parts.pop();
+  const parts = javaSplit(text, ':');
   const partitionText = parts.pop() ?? '';
   const topicText = parts.pop() ?? '';
   const groupId = parts.join(':');

@@ -73,7 +73,9 @@ function append(batches: StateBatch[], firstOffset: Offset, lastOffset: Offset, 
   const { deliveryState, deliveryCount } = source;
   const tail = batches.at(-1);
   const continuesTail =
-    tail?.lastOffset === firstOffset - 1 && tail.deliveryState === deliveryState && tail.deliveryCount === deliveryCount;
+    tail?.lastOffset === firstOffset - 1 &&
+    tail.deliveryState === deliveryState &&
+    tail.deliveryCount === deliveryCount;
   if (continuesTail) batches[batches.length - 1] = { ...tail, lastOffset };
   else batches.push({ firstOffset, lastOffset, deliveryState, deliveryCount });
 }

@@ -1,4 +1,5 @@
 /** Reads and writes the committed offsets of a group. */
+import { groupedBy } from '../../base/grouped-by.ts';
 import { clampLong } from '../../base/long.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../../wire/schema/offset-commit.ts';
@@ -6,7 +7,6 @@ import { offsetFetchRequest, offsetFetchResponse } from '../../wire/schema/offse
 import { quoted } from '../checked-input.ts';
 import { assertSuccess } from '../client/request-errors.ts';
 import type { GroupAddress } from './group-type.ts';
-import { groupedBy } from './log-offsets.ts';
 import { partitionName } from './phrases.ts';
 
 export interface PartitionOffset extends TopicPartition {

@@ -2,6 +2,7 @@
  * Lists all groups with their members, topics and lag. It describes many groups per request, and reads the offsets of each
  * partition once, however many groups consume it.
  */
+import { groupedBy } from '../../base/grouped-by.ts';
 import { clampLong } from '../../base/long.ts';
 import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../wire/schema/offset-fetch.ts';
@@ -14,7 +15,7 @@ import { describeConsumerGroups } from './consumer-group.ts';
 import type { GroupBatch, Membership } from './group-type.ts';
 import { locate } from './lag.ts';
 import { listGroupsWithCoordinators } from './list-groups.ts';
-import { groupedBy, type LocatedPartition, type LogRange, logRanges } from './log-offsets.ts';
+import { type LocatedPartition, type LogRange, logRanges } from './log-offsets.ts';
 import { type LogPosition, nextRecords } from './next-record.ts';
 import { partitionName } from './phrases.ts';
 

@@ -1,4 +1,5 @@
 /** Looks up the offsets of many partitions, with one ListOffsets request per leader. */
+import { groupedBy } from '../../base/grouped-by.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { errorName } from '../../wire/errors.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
@@ -30,15 +31,6 @@ export function partitionsOf({ name, partitions }: TopicMetadata): LocatedPartit
       leader: leaderId < 0 ? null : leaderId,
     }))
     .sort((a, b) => a.partition - b.partition);
-}
-
-export function groupedBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (!groups.get(key)?.push(item)) groups.set(key, [item]);
-  }
-  return groups;
 }
 
 /**

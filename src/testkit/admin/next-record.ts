@@ -3,13 +3,14 @@
  * offsets, and many clients commit only the offset after the last record that they processed. The difference between the
  * end of the log and such a commit never reaches 0, so lag is counted from the next record instead.
  */
+import { groupedBy } from '../../base/grouped-by.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { readRecords } from '../../wire/records/records.ts';
 import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
 import { abortedBatchTest, batchesOf } from '../records/fetched-batches.ts';
 import type { FetchedPartition } from '../records/partition-requests.ts';
-import { groupedBy, type LocatedPartition } from './log-offsets.ts';
+import type { LocatedPartition } from './log-offsets.ts';
 import { partitionName } from './phrases.ts';
 
 /** The first request reads little, because the first batch usually has the answer. */

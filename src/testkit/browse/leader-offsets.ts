@@ -1,7 +1,8 @@
 /** Looks up the offsets of many partitions, and tolerates the failure of some of them. */
+import { groupedBy } from '../../base/grouped-by.ts';
 import { errorName } from '../../wire/errors.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
-import { groupedBy, ISOLATION_LEVELS, type LocatedPartition } from '../admin/log-offsets.ts';
+import { ISOLATION_LEVELS, type LocatedPartition } from '../admin/log-offsets.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
 import { isRetriable } from '../client/request-errors.ts';
 import type { Isolation } from '../records/partition-requests.ts';

@@ -2,13 +2,13 @@
  * One call's access to the partitions of a topic. A partition that cannot be read yields null after a short wait at
  * most, so that the other partitions are still shown.
  */
+import { groupedBy } from '../../base/grouped-by.ts';
 import type { SliceBudget } from '../../base/steps.ts';
 import { errorName } from '../../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../wire/schema/describe-producers.ts';
 import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import {
   EARLIEST,
-  groupedBy,
   ISOLATION_LEVELS,
   LATEST,
   type LocatedPartition,

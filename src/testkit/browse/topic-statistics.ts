@@ -1,9 +1,10 @@
 /** The figures of the topic list. They take three requests per broker, however many topics there are. */
+import { groupedBy } from '../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
 import { effectiveTopicConfigs } from '../../config/topic-config.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts';
 import { describeLogDirsRequest, describeLogDirsResponse } from '../../wire/schema/describe-log-dirs.ts';
-import { EARLIEST, groupedBy, LATEST, type LocatedPartition, partitionsOf } from '../admin/log-offsets.ts';
+import { EARLIEST, LATEST, type LocatedPartition, partitionsOf } from '../admin/log-offsets.ts';
 import type { TopicStatistics } from '../api/browse.ts';
 import type { Input } from '../api/operations.ts';
 import type { TopicMetadata } from '../client/cluster-client.ts';

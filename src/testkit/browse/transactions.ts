@@ -1,6 +1,7 @@
 /** Finds the outcome of a transaction whose marker a backward scan has not passed. */
+import { groupedBy } from '../../base/grouped-by.ts';
 import * as header from '../../wire/records/record-batch.ts';
-import { groupedBy, LATEST, type LogRange } from '../admin/log-offsets.ts';
+import { LATEST, type LogRange } from '../admin/log-offsets.ts';
 import type { RecordAddress, RecordTail } from '../api/browse.ts';
 import { abortedBatchTest, batchesOf, markerIn } from '../records/fetched-batches.ts';
 import type { TopicLog } from './topic-log.ts';

@@ -3,11 +3,12 @@
  * not in records, because markers, aborted transactions and compaction leave offsets that have no record to return.
  */
 
+import { groupedBy } from '../../base/grouped-by.ts';
 import type { SliceBudget } from '../../base/steps.ts';
 import { errorName } from '../../wire/errors.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordError } from '../../wire/records/record-error.ts';
-import { EARLIEST, groupedBy, LATEST } from '../admin/log-offsets.ts';
+import { EARLIEST, LATEST } from '../admin/log-offsets.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { RecordData } from '../api/records.ts';
 import { quoted } from '../checked-input.ts';

@@ -6,8 +6,8 @@
  * Each step is one call to every broker. All steps are repeated if a broker dies or a leader changes between them.
  */
 
+import { groupedBy } from '../../base/grouped-by.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
-import { groupedBy } from '../admin/log-offsets.ts';
 import type { Input } from '../api/operations.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { inSession, type Session } from '../session.ts';

@@ -1,5 +1,6 @@
 /** Returns the topics and the dynamic configs to those of a snapshot. It sends no request if nothing has changed. */
 
+import { groupedBy } from '../../base/grouped-by.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import { type MetadataImage, resourceKey } from '../../metadata/metadata-image.ts';
@@ -11,7 +12,6 @@ import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
 } from '../../wire/schema/incremental-alter-configs.ts';
-import { groupedBy } from '../admin/log-offsets.ts';
 import { quoted } from '../checked-input.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
 import { assertSuccess } from '../client/request-errors.ts';

@@ -1,9 +1,9 @@
 /** Takes a snapshot. Clients are held meanwhile, so it shows all partitions and groups at the same moment. */
 
+import { groupedBy } from '../../base/grouped-by.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import { committedBatches } from '../../replication/committed-batches.ts';
 import { untilCommitted } from '../../replication/partition-reset.ts';
-import { groupedBy } from '../admin/log-offsets.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { Snapshot } from '../api/snapshots.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
