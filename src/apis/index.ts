@@ -23,6 +23,7 @@ import { createdTopicsVisible, createTopicsHandler } from './create-topics.ts';
 import { deleteAclsHandler, deletedAclsGone } from './delete-acls.ts';
 import { deleteGroupsHandler } from './delete-groups.ts';
 import { deleteRecordsHandler } from './delete-records.ts';
+import { deleteShareGroupStateHandler } from './delete-share-group-state.ts';
 import { deletedTopicsGone, deleteTopicsHandler } from './delete-topics.ts';
 import { describeAclsHandler } from './describe-acls.ts';
 import { describeClientQuotasHandler } from './describe-client-quotas.ts';
@@ -45,6 +46,7 @@ import { getTelemetrySubscriptionsHandler, type TelemetryServices } from './get-
 import { heartbeatHandler } from './heartbeat.ts';
 import { incrementalAlterConfigsHandler } from './incremental-alter-configs.ts';
 import { initProducerIdHandler } from './init-producer-id.ts';
+import { initializeShareGroupStateHandler } from './initialize-share-group-state.ts';
 import { joinGroupHandler } from './join-group.ts';
 import { leaveGroupHandler } from './leave-group.ts';
 import { listConfigResourcesHandler } from './list-config-resources.ts';
@@ -61,17 +63,21 @@ import { type Api, type ApiTable, apiOf, apiTableOf } from './pipeline/dispatch.
 import { type Forwarding, forwarded } from './pipeline/forwarding.ts';
 import { produceHandler } from './produce.ts';
 import { pushTelemetryHandler } from './push-telemetry.ts';
+import { readShareGroupStateHandler } from './read-share-group-state.ts';
+import { readShareGroupStateSummaryHandler } from './read-share-group-state-summary.ts';
 import { removeRaftVoterHandler } from './remove-raft-voter.ts';
 import { renewDelegationTokenHandler } from './renew-delegation-token.ts';
 import { saslAuthenticateHandler } from './sasl-authenticate.ts';
 import { saslHandshakeHandler } from './sasl-handshake.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
+import type { ShareStateServices } from './shared/share-state-requests.ts';
 import { forwardedTokenRequest, type TokenServices } from './shared/token-requests.ts';
 import { syncGroupHandler } from './sync-group.ts';
 import { txnOffsetCommitHandler } from './txn-offset-commit.ts';
 import { unregisterBrokerHandler } from './unregister-broker.ts';
 import { unregisterControllerHandler } from './unregister-controller.ts';
 import { updateFeaturesHandler } from './update-features.ts';
+import { writeShareGroupStateHandler } from './write-share-group-state.ts';
 import { writeTxnMarkersHandler } from './write-txn-markers.ts';
 
 export { type ControllerApiServices, createControllerApiTable, createForwardedApiTable } from './controller-table.ts';
@@ -86,6 +92,7 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   readonly topicVisibility: TopicVisibility;
 } & QuorumServices &
   TokenServices &
+  ShareStateServices &
   ServicesOf<typeof metadataHandler> &
   ServicesOf<typeof createTopicsHandler> &
   ServicesOf<typeof deleteTopicsHandler> &
@@ -219,6 +226,11 @@ export function createApiTable(services: ApiServices): ApiTable {
       : [apiOf(getTelemetrySubscriptionsHandler({ telemetry })), apiOf(pushTelemetryHandler({ telemetry }))]),
     apiOf(describeLogDirsHandler(services)),
     apiOf(alterReplicaLogDirsHandler(services)),
+    apiOf(initializeShareGroupStateHandler(services)),
+    apiOf(readShareGroupStateHandler(services)),
+    apiOf(writeShareGroupStateHandler(services)),
+    apiOf(deleteShareGroupStateHandler(services)),
+    apiOf(readShareGroupStateSummaryHandler(services)),
   ]);
   return table;
 }

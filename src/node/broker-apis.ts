@@ -195,6 +195,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       transactionSettings,
     }),
     markers: coordinators.markers,
+    shareCoordinator: coordinators.shareCoordinator,
     logDirs: parts.moves,
     brokerConfig,
     configs: configsView(image),
