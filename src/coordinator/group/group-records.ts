@@ -7,7 +7,7 @@
  *     type 17, 19-23  streams groups: streams-group-records.ts
  *     other      share groups (KIP-932): preserved as bytes
  *
- * A null value is a tombstone. Like Kafka 4.3.1, Ottla writes GroupMetadataValue version 3 and OffsetCommitValue
+ * A null value is a tombstone. Like Kafka 4.4.0, Ottla writes GroupMetadataValue version 3 and OffsetCommitValue
  * version 4. If the client set its own retention, it writes OffsetCommitValue version 1, the only one with that field.
  */
 import {

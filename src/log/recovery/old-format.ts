@@ -1,6 +1,6 @@
 /**
  * Detects records of magic 0 and 1. Brokers wrote these formats before Kafka 0.11, and later brokers could be
- * configured to write them. Apache Kafka 4.3.1 still reads them, but Ottla does not. Without this check, recovery would
+ * configured to write them. Apache Kafka 4.4.0 still reads them, but Ottla does not. Without this check, recovery would
  * mistake them for a torn tail.
  *
  *     int64 offset · int32 size of what follows · uint32 CRC-32 of what follows it · int8 magic · int8 attributes · …
