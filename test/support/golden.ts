@@ -2,6 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import type { MessageSchema } from '../../src/wire/schema.ts';
+import { includesVersion } from '../../src/wire/versions.ts';
 
 const ownDirectory = join(import.meta.dirname, '../golden');
 /** The folder of the vectors; GOLDEN_DIR names another one, so that other vectors can be tried. */
@@ -33,6 +35,28 @@ export function readGolden<Row>(name: string): Row[] {
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => JSON.parse(line.replace(/([:,[])(-?\d{16,})(?=[,\]}])/g, '$1"$2"')) as Row);
+}
+
+/** The fields that Apache Kafka 4.4 renamed, by message. Vectors from an earlier release have the old names. */
+const renamedFields: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  StreamsGroupHeartbeatResponse: { acceptableRecoveryLag: 'acceptableRecoveryLagLegacy' },
+  TxnOffsetCommitRequest: { generationId: 'generationIdOrMemberEpoch' },
+};
+
+/**
+ * Gives the fields of a vector their current names. A name that exists in the vector's version is kept, because a later
+ * version of a message may use an old name for another field.
+ */
+export function withCurrentNames(
+  schema: MessageSchema,
+  version: number,
+  json: Record<string, unknown>,
+): Record<string, unknown> {
+  const nameOf = (name: string): string => {
+    const isPresent = includesVersion(schema.fields[name]?.versions, version);
+    return isPresent ? name : (renamedFields[schema.name]?.[name] ?? name);
+  };
+  return Object.fromEntries(Object.entries(json).map(([name, value]) => [nameOf(name), value]));
 }
 
 export function goldenFiles(folder: string): string[] {

@@ -37,8 +37,17 @@ const table = everyApi();
 /** The facts are those of a broker that has no receiver for client metrics. */
 const onlyWithReceiver = ['GetTelemetrySubscriptions', 'PushTelemetry'];
 const offered = table.filter(({ name }) => !onlyWithReceiver.includes(name));
-const handler = apiVersionsHandler({ apis: () => offered, features: () => features });
-const software = { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: '4.3.1' };
+const handler = apiVersionsHandler({
+  apis: () => offered,
+  features: () => features,
+  broker: { clusterId: 'ours', brokerId: 2 },
+});
+const software = {
+  clientSoftwareName: 'apache-kafka-java',
+  clientSoftwareVersion: '4.4.0',
+  clusterId: null as string | null,
+  nodeId: -1,
+};
 
 async function answer(apiVersion: number, request = software) {
   const response = await handler.handle(request, contextOf(apiVersion));
@@ -124,7 +133,30 @@ describe('ApiVersions', () => {
     }
     expect(errorCode('INVALID_REQUEST')).toBe(fact.errorCode);
     // Versions below 3 have no such fields.
-    expect((await answer(2, { clientSoftwareName: '', clientSoftwareVersion: '' })).errorCode).toBeUndefined();
+    expect(
+      (await answer(2, { ...software, clientSoftwareName: '', clientSoftwareVersion: '' })).errorCode,
+    ).toBeUndefined();
+  });
+
+  it.each([
+    [null, -1, 'NONE'],
+    ['ours', 2, 'NONE'],
+    ['ours', 3, 'REBOOTSTRAP_REQUIRED'],
+    ['theirs', 2, 'REBOOTSTRAP_REQUIRED'],
+    ['ours', -1, 'INVALID_REQUEST'],
+    [null, 2, 'INVALID_REQUEST'],
+  ] as const)(
+    'answers a client that expects cluster %s and node %i with %s (KIP-1242)',
+    async (clusterId, nodeId, error) => {
+      expect((await answer(5, { ...software, clusterId, nodeId })).errorCode ?? 0).toBe(errorCode(error));
+    },
+  );
+
+  it('does not compare the expected node before a SASL login', async () => {
+    const context = contextOf(5);
+    const beforeLogin = { ...context, connection: { ...context.connection, loginPhase: 'handshake' as const } };
+    const response = await handler.handle({ ...software, clusterId: 'theirs', nodeId: 3 }, beforeLogin);
+    expect(response?.errorCode).toBeUndefined();
   });
 
   it('keeps the client software with the connection', async () => {

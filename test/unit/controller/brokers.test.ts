@@ -10,10 +10,10 @@ test('activation of an empty log writes the bootstrap records in a transaction, 
   const level = (name: string, featureLevel: number) => ['FeatureLevelRecord', 0, { name, featureLevel }];
   expect(records.map(shown)).toEqual([
     ['BeginTransactionRecord', 0, { name: 'Bootstrap records' }],
-    level('metadata.version', 30),
+    level('metadata.version', 33),
     level('eligible.leader.replicas.version', 1),
     level('group.version', 1),
-    level('share.version', 1),
+    level('share.version', 2),
     level('streams.version', 1),
     level('transaction.version', 2),
     ['ConfigRecord', 0, { resourceType: 4, resourceName: '', name: 'min.insync.replicas', value: '2' }],
@@ -76,7 +76,7 @@ test.each([
   [
     { supportedFeatures: { 'metadata.version': { min: 7, max: 29 } } },
     'UNSUPPORTED_VERSION',
-    'The cluster uses metadata.version level 30, but the broker supports only levels 7 to 29. ' +
+    'The cluster uses metadata.version level 33, but the broker supports only levels 7 to 29. ' +
       'Run a release that supports this level.',
   ],
 ])('the registration with %j is refused', (change, error, message) => {

@@ -35,7 +35,7 @@ test('of several updates all succeed or none', () => {
   );
   expect(response).toEqual({
     error: 'INVALID_UPDATE_VERSION',
-    message: 'Cannot set share.version to level 9. Controller 1 supports only levels 0-1.',
+    message: 'Cannot set share.version to level 9. Controller 1 supports only levels 0-2.',
   });
   expect(records).toEqual([]);
 });
@@ -62,14 +62,14 @@ test('a configured controller that has never registered may know less', () => {
   const controller = TestController.withBroker();
   const raise = () =>
     controller.run('updateFeatures', {
-      updates: [{ name: 'share.version', level: 1, upgradeType: 'upgrade' }],
+      updates: [{ name: 'share.version', level: 2, upgradeType: 'upgrade' }],
       validateOnly: true,
       kraft: { ...kraft, configuredVoters: [1, 2] },
     }).response;
   expect(raise()).toEqual({
     error: 'INVALID_UPDATE_VERSION',
     message:
-      'Cannot set share.version to level 1. ' +
+      'Cannot set share.version to level 2. ' +
       'The levels that controller 2 supports are unknown. Start it so that it registers.',
   });
   const { incarnationId, listeners } = registration();
@@ -92,11 +92,11 @@ test('a controller of the quorum that does not know a level holds it up; one tha
   });
   const raise = (isMember: boolean) =>
     controller.run('updateFeatures', {
-      updates: [{ name: 'share.version', level: 1, upgradeType: 'upgrade' }],
+      updates: [{ name: 'share.version', level: 2, upgradeType: 'upgrade' }],
       validateOnly: true,
       kraft: { ...kraft, isMember: () => isMember },
     }).response;
-  expect(raise(true).message).toBe('Cannot set share.version to level 1. Controller 2 has no support for it.');
+  expect(raise(true).message).toBe('Cannot set share.version to level 2. Controller 2 has no support for it.');
   expect(raise(false).error).toBe('NONE');
 });
 
@@ -105,7 +105,7 @@ test('a metadata.version that would lose what is written is refused', () => {
   expect(update(controller, { name: 'metadata.version', level: 29, upgradeType: 'safe downgrade' }).response).toEqual({
     error: 'INVALID_UPDATE_VERSION',
     message:
-      'Cannot lower metadata.version from level 30 to 29. ' +
+      'Cannot lower metadata.version from level 33 to 29. ' +
       'The lower level cannot represent all metadata, so some could be lost.',
   });
 });
@@ -150,4 +150,44 @@ test('the quorum is raised by records of its own; the controller waits for a rec
   expect(raise(2, 'upgrade', true).response.message).toBe(
     'Cannot set kraft.version to level 2. Controller 1 supports only levels 0-1.',
   );
+});
+
+test('of the levels of 4.4, only 4.4-IV0 and share.version can be lowered again', () => {
+  const controller = TestController.withBroker();
+  const lower = (name: string, level: number) =>
+    update(controller, { name, level, upgradeType: 'safe downgrade' }).response.error;
+  expect(lower('share.version', 1)).toBe('NONE');
+  for (const [level, error] of [
+    [33, 'INVALID_UPDATE_VERSION'],
+    [32, 'INVALID_UPDATE_VERSION'],
+    [31, 'NONE'],
+  ] as const) {
+    controller.machine.features.replay({ name: 'metadata.version', featureLevel: level });
+    expect(lower('metadata.version', level - 1)).toBe(error);
+  }
+});
+
+test('a controller is unregistered once, unless it is the active one or metadata.version is too low', () => {
+  const controller = TestController.withBroker();
+  const { incarnationId, listeners } = registration();
+  for (const controllerId of [1, 2, 3]) {
+    controller.run('registerController', {
+      registration: { controllerId, incarnationId, listeners, supportedFeatures },
+    });
+  }
+  const unregister = (controllerId: number) => controller.run('unregisterController', { controllerId });
+  expect(unregister(1).response.error).toBe('INVALID_REQUEST');
+  expect(unregister(2).records).toEqual([['UnregisterControllerRecord', 0, { controllerId: 2 }]]);
+  expect(unregister(2).response.error).toBe('CONTROLLER_ID_NOT_REGISTERED');
+  controller.machine.features.replay({ name: 'metadata.version', featureLevel: 32 });
+  expect(unregister(3)).toEqual({
+    records: [],
+    response: {
+      error: 'UNSUPPORTED_VERSION',
+      message:
+        'Unregistering a controller needs metadata.version 33 (4.4-IV2) or higher. Run "kafka-features.sh ' +
+        '--bootstrap-server HOST:PORT upgrade --feature metadata.version=33", or start with a new data directory and ' +
+        "--release-version 4.4 (releaseVersion: '4.4').",
+    },
+  });
 });

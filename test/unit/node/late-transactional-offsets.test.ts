@@ -37,7 +37,7 @@ test.each([
     metadata: view([broker(1)], [topic('t', topicIdA)]),
   });
   const offset = { partitionIndex: 0, committedOffset: 5, committedLeaderEpoch: -1, committedMetadata: '' };
-  const consumer = { groupId: 'g', generationId: -1, memberId: '', groupInstanceId: null };
+  const consumer = { groupId: 'g', generationIdOrMemberEpoch: -1, memberId: '', groupInstanceId: null };
   const request = { ...producer, ...consumer, topics: [{ name: 't', partitions: [offset] }] };
   const answer = await handler.handle(request, contextOf(4));
   expect(errorName(answer!.topics![0]!.partitions![0]!.errorCode!)).toBe(error);

@@ -75,3 +75,11 @@ test('a metadata.version before 3.7 knows no registrations; the upgrade brings t
   registrations.check();
   expect(state.sent).toBe(1);
 });
+
+test('a running controller that is unregistered registers again', async () => {
+  const { state, registrations } = start([async () => succeeded], imageWith(registration.incarnationId));
+  expect(state.sent).toBe(0);
+  state.image = imageWith(null);
+  registrations.check();
+  expect(state).toMatchObject({ sent: 1, errors: [] });
+});

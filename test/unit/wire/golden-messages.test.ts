@@ -4,7 +4,7 @@ import { Reader } from '../../../src/wire/reader.ts';
 import { requestHeader } from '../../../src/wire/schema/request-header.ts';
 import { responseHeader } from '../../../src/wire/schema/response-header.ts';
 import { Writer } from '../../../src/wire/writer.ts';
-import { goldenFiles, readGolden } from '../../support/golden.ts';
+import { goldenFiles, readGolden, withCurrentNames } from '../../support/golden.ts';
 import { messageFromJson, messageToJson, saturateInt64s } from '../../support/message-json.ts';
 import { allSchemas } from '../../support/schemas.ts';
 
@@ -45,7 +45,10 @@ function schemaOf(name: string) {
 
 describe('golden vectors of the official classes', () => {
   test.each(goldenFiles('messages'))('messages/%s decodes to its JSON and encodes to its bytes', (file) => {
-    const vectors = readGolden<Vector>(`messages/${file}`);
+    const vectors = readGolden<Vector>(`messages/${file}`).map((vector) => ({
+      ...vector,
+      json: withCurrentNames(schemaOf(vector.name), vector.version, vector.json),
+    }));
     expect(vectors.length).toBeGreaterThan(0);
     for (const vector of vectors) {
       const label = `${vector.name} v${vector.version} ${vector.fill}`;

@@ -12,6 +12,7 @@ import { offsetScripts } from './offsets.ts';
 import { quorumScripts } from './quorum.ts';
 import { quotaScripts } from './quotas.ts';
 import { recordScripts } from './records.ts';
+import { releaseScripts } from './release-4-4.ts';
 import { securityScripts } from './security.ts';
 import { storageScripts } from './storage.ts';
 import { strangerScripts } from './strangers.ts';
@@ -35,6 +36,7 @@ export const scripts: readonly Script[] = [
   ...clusterScripts,
   ...administrationScripts,
   ...quorumScripts,
+  ...releaseScripts,
   ...securityScripts,
   ...logDirScripts,
   ...controllerListenerScripts,

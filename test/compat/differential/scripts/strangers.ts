@@ -150,7 +150,7 @@ const replaced: Script = {
 };
 
 const transactional = (name: string, more: object, offset = 5): RequestStep[] =>
-  [3, 4, 5].map((version) => ({
+  [3, 4, 5, 6].map((version) => ({
     name,
     api: 'TxnOffsetCommit',
     version,
@@ -162,6 +162,7 @@ const transactional = (name: string, more: object, offset = 5): RequestStep[] =>
       topics: [
         {
           name: '@topic',
+          topicId: '$topicId',
           partitions: [{ partitionIndex: 0, committedOffset: offset, committedLeaderEpoch: -1, committedMetadata: '' }],
         },
       ],

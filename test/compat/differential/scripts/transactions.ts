@@ -46,7 +46,9 @@ const commitOffsets = (transactionalId: string, groupId: string, more: object = 
   transactionalId,
   groupId,
   ...owner,
-  topics: [{ name: '@t', partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: 'five' }] }],
+  topics: [
+    { name: '@t', topicId: '$tId', partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: 'five' }] },
+  ],
   ...more,
 });
 
@@ -331,7 +333,11 @@ const badInput: Script = {
         commitOffsets('@id', '@g', {
           topics: [
             { name: '@missing', partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: null }] },
-            { name: '@t', partitions: [{ partitionIndex: 7, committedOffset: 5, committedMetadata: null }] },
+            {
+              name: '@t',
+              topicId: '$tId',
+              partitions: [{ partitionIndex: 7, committedOffset: 5, committedMetadata: null }],
+            },
           ],
         }),
       ],
@@ -341,13 +347,14 @@ const badInput: Script = {
           topics: [
             {
               name: '@t',
+              topicId: '$tId',
               partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: 'x'.repeat(5000) }],
             },
           ],
         }),
       ],
     ]),
-    ...[3, 4, 5].flatMap((version) =>
+    ...[3, 4, 5, 6].flatMap((version) =>
       (
         [
           ['a generation without group', { generationIdOrMemberEpoch: 3, memberId: 'm' }],

@@ -38,7 +38,11 @@ const addPartitions = (epoch: string, verifyOnly = false) => ({
 });
 
 const offsetsOf = (committedOffset = 5) => [
-  { name: '@t', partitions: [{ partitionIndex: 0, committedOffset, committedLeaderEpoch: -1, committedMetadata: '' }] },
+  {
+    name: '@t',
+    topicId: '$tId',
+    partitions: [{ partitionIndex: 0, committedOffset, committedLeaderEpoch: -1, committedMetadata: '' }],
+  },
 ];
 
 const produce = (name: string, epoch: string, version: number): RequestStep => ({
@@ -153,7 +157,7 @@ const sync = (name: string, more: object): RequestStep =>
   });
 
 const transactional = (name: string, more: object): RequestStep[] =>
-  [3, 4, 5].map((version) => ({
+  [3, 4, 5, 6].map((version) => ({
     name,
     api: 'TxnOffsetCommit',
     version,

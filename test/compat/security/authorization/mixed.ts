@@ -312,11 +312,18 @@ const transactions: Script = {
         version: 12,
       }),
       ask('a hidden group', 'AddOffsetsToTxn', { ...producer, groupId: '@hidden' }),
-      ask('', 'TxnOffsetCommit', {
-        ...producer,
-        groupId: '@open',
-        topics: names.map((name) => ({ name, partitions: [{ partitionIndex: 0, committedOffset: 1 }] })),
-      }),
+      ...both(
+        [5, 6],
+        ask('', 'TxnOffsetCommit', {
+          ...producer,
+          groupId: '@open',
+          topics: withAbsent.map(([name, topicId]) => ({
+            name,
+            topicId,
+            partitions: [{ partitionIndex: 0, committedOffset: 1 }],
+          })),
+        }),
+      ),
     ),
   ],
 };

@@ -123,7 +123,7 @@ const writes: readonly Case[] = [
   ask('', 'TxnOffsetCommit', {
     ...producer,
     groupId: '@h',
-    topics: [{ name: '@t', partitions: [{ partitionIndex: 0, committedOffset: 2 }] }],
+    topics: [{ name: '@t', topicId: '$tId', partitions: [{ partitionIndex: 0, committedOffset: 2 }] }],
   }),
   ask('', 'WriteTxnMarkers', { markers: [{ producerId: 424_242, producerEpoch: 0, topics: partitionZero }] }),
   ask('', 'EndTxn', { ...producer, committed: true }),
@@ -192,6 +192,7 @@ function administration(suffix: string): Case[] {
       featureUpdates: [{ feature: 'group.version', maxVersionLevel: 1, upgradeType: 1 }],
     }),
     ask('', 'UnregisterBroker', { brokerId: 77 }),
+    ask('', 'UnregisterController', { controllerId: 77 }),
     ask('', 'AddRaftVoter', { ...ofOtherCluster, timeoutMs, voterId: 77, voterDirectoryId: UNKNOWN_ID, listeners }),
     ask('', 'RemoveRaftVoter', { ...ofOtherCluster, voterId: 77, voterDirectoryId: UNKNOWN_ID }),
     since(3, ask('for another owner', 'CreateDelegationToken', tokenOwner)),

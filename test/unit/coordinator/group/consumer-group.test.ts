@@ -3,7 +3,6 @@
 import { describe, expect, test } from 'vitest';
 import { PackageLoadError } from '../../../../src/base/packages.ts';
 import { SnapshotRegistry } from '../../../../src/base/timeline-map.ts';
-import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import {
   ConsumerGroup,
   newConsumerMember,
@@ -381,22 +380,23 @@ describe('offsets', () => {
     expect(commit(f, 'a', 3, 0, 8)).toMatchObject({ error: 'UNSUPPORTED_VERSION' });
   });
 
-  test('in a transaction, too; their records name no topic id', () => {
+  test('in a transaction, too; their records have the topic id', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     f.joins('b', ['orders']);
     f.beat({ memberId: 'a', memberEpoch: 2, topicPartitions: owned('orders', 0, 1) });
     f.written.length = 0;
-    const commitOf = (partition: number) => {
+    const commitOf = (partition: number, knowsGroupErrors = false) => {
       const partitions = [{ partition, committedOffset: 1, committedLeaderEpoch: -1, metadata: null }];
       const topics = [{ name: 'orders', topicId: idOf('orders'), partitions }];
       const member = { generationId: 2, memberId: 'a', groupInstanceId: null };
-      const input = { groupId: 'g', producerId: 7, producerEpoch: 0, ...member, topics };
+      const input = { groupId: 'g', producerId: 7, producerEpoch: 0, ...member, topics, knowsGroupErrors };
       return f.handle({ kind: 'commitTransactionalOffsets', input }).response;
     };
     expect(commitOf(0)).toMatchObject({ error: 'NONE' });
-    expect(f.written).toMatchObject([{ kind: 'offsetCommit', value: { topicId: ZERO_UUID } }]);
+    expect(f.written).toMatchObject([{ kind: 'offsetCommit', value: { topicId: idOf('orders') } }]);
     expect(commitOf(3)).toMatchObject({ error: 'ILLEGAL_GENERATION' });
+    expect(commitOf(3, true)).toMatchObject({ error: 'STALE_MEMBER_EPOCH' });
   });
 
   test('of an empty group expire, and the group with them', () => {
