@@ -12,6 +12,7 @@ import { alterClientQuotasHandler } from './alter-client-quotas.ts';
 import { alterConfigsHandler } from './alter-configs.ts';
 import { alterPartitionReassignmentsHandler } from './alter-partition-reassignments.ts';
 import { alterReplicaLogDirsHandler } from './alter-replica-log-dirs.ts';
+import { alterShareGroupOffsetsHandler } from './alter-share-group-offsets.ts';
 import { alterUserScramCredentialsHandler } from './alter-user-scram-credentials.ts';
 import { type ApiVersionsServices, apiVersionsHandler } from './api-versions.ts';
 import { consumerGroupDescribeHandler } from './consumer-group-describe.ts';
@@ -23,6 +24,7 @@ import { createdTopicsVisible, createTopicsHandler } from './create-topics.ts';
 import { deleteAclsHandler, deletedAclsGone } from './delete-acls.ts';
 import { deleteGroupsHandler } from './delete-groups.ts';
 import { deleteRecordsHandler } from './delete-records.ts';
+import { deleteShareGroupOffsetsHandler } from './delete-share-group-offsets.ts';
 import { deleteShareGroupStateHandler } from './delete-share-group-state.ts';
 import { deletedTopicsGone, deleteTopicsHandler } from './delete-topics.ts';
 import { describeAclsHandler } from './describe-acls.ts';
@@ -34,6 +36,7 @@ import { describeGroupsHandler } from './describe-groups.ts';
 import { describeLogDirsHandler } from './describe-log-dirs.ts';
 import { describeProducersHandler } from './describe-producers.ts';
 import { describeQuorumHandler } from './describe-quorum.ts';
+import { describeShareGroupOffsetsHandler } from './describe-share-group-offsets.ts';
 import { describeTopicPartitionsHandler } from './describe-topic-partitions.ts';
 import { describeTransactionsHandler } from './describe-transactions.ts';
 import { describeUserScramCredentialsHandler } from './describe-user-scram-credentials.ts';
@@ -69,6 +72,8 @@ import { removeRaftVoterHandler } from './remove-raft-voter.ts';
 import { renewDelegationTokenHandler } from './renew-delegation-token.ts';
 import { saslAuthenticateHandler } from './sasl-authenticate.ts';
 import { saslHandshakeHandler } from './sasl-handshake.ts';
+import { shareGroupDescribeHandler } from './share-group-describe.ts';
+import { shareGroupHeartbeatHandler } from './share-group-heartbeat.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
 import type { ShareStateServices } from './shared/share-state-requests.ts';
 import { forwardedTokenRequest, type TokenServices } from './shared/token-requests.ts';
@@ -135,6 +140,11 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   ServicesOf<typeof listTransactionsHandler> &
   ServicesOf<typeof consumerGroupHeartbeatHandler> &
   ServicesOf<typeof consumerGroupDescribeHandler> &
+  ServicesOf<typeof shareGroupHeartbeatHandler> &
+  ServicesOf<typeof shareGroupDescribeHandler> &
+  ServicesOf<typeof describeShareGroupOffsetsHandler> &
+  ServicesOf<typeof alterShareGroupOffsetsHandler> &
+  ServicesOf<typeof deleteShareGroupOffsetsHandler> &
   ServicesOf<typeof electLeadersHandler> &
   ServicesOf<typeof describeLogDirsHandler> &
   ServicesOf<typeof alterReplicaLogDirsHandler> & {
@@ -212,6 +222,11 @@ export function createApiTable(services: ApiServices): ApiTable {
     apiOf(listTransactionsHandler(services)),
     apiOf(consumerGroupHeartbeatHandler(services)),
     apiOf(consumerGroupDescribeHandler(services)),
+    apiOf(shareGroupHeartbeatHandler(services)),
+    apiOf(shareGroupDescribeHandler(services)),
+    apiOf(describeShareGroupOffsetsHandler(services)),
+    apiOf(alterShareGroupOffsetsHandler(services)),
+    apiOf(deleteShareGroupOffsetsHandler(services)),
     apiOf(forwarded(updateFeaturesHandler(services), services.forwarding)),
     apiOf(forwarded(describeQuorumHandler(services), services.forwarding)),
     apiOf(forwarded(addRaftVoterHandler(services), services.forwarding)),

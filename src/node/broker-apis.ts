@@ -209,6 +209,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       changeTokenExpiry: (change) => controller.changeTokenExpiry(change),
     },
     groups,
+    shareGroups: coordinators.shareGroups,
     tokens: newDelegationTokens(config),
     hosts: { addressOf },
     quotas: options.quotas,

@@ -18,6 +18,7 @@ import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { GroupCoordinatorService } from '../coordinator/group/group-coordinator-service.ts';
+import { ShareGroupService } from '../coordinator/group/share/share-group-service.ts';
 import { reportUnderMinIsr } from '../coordinator/internal-topic-warning.ts';
 import type { ShareCoordinatorService } from '../coordinator/share/share-coordinator-service.ts';
 import { SHARE_STATE_TOPIC, type ShareStateStore } from '../coordinator/share/share-state.ts';
@@ -29,6 +30,7 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
 import type { BrokerPeers } from '../peers/broker-peers.ts';
 import type { ControllerChannel } from '../peers/controller-channel.ts';
+import { EndOffsets } from '../peers/end-offsets.ts';
 import { RemoteMarkers } from '../peers/remote-markers.ts';
 import { TransactionMarkers } from '../peers/transaction-markers.ts';
 import { CoordinatorPartitions } from '../replication/coordinator-partitions.ts';
@@ -36,6 +38,7 @@ import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { Partition } from '../replication/partition.ts';
 import { ProducerIds } from '../replication/producer-ids.ts';
 import { consumerGroupConfig } from './settings/consumer-group-settings.ts';
+import { shareGroupConfig } from './settings/share-group-settings.ts';
 import { newShareState, shareStateTopicSettings } from './share-state-parts.ts';
 
 export interface BrokerCoordinatorsOptions {
@@ -62,6 +65,7 @@ const COMPRESSION_TYPES = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
 export class BrokerCoordinators {
   readonly groups: GroupCoordinatorService;
+  readonly shareGroups: ShareGroupService;
   readonly transactions: TransactionCoordinatorService;
   readonly markers: TransactionMarkers;
   readonly shareCoordinator: ShareCoordinatorService;
@@ -89,6 +93,16 @@ export class BrokerCoordinators {
     this.shareCoordinator = coordinator;
     this.#shareState = store;
     this.groups = this.#newGroups();
+    const endOffsets = new EndOffsets({ brokerId: options.config.nodeId, partitions, peers, image });
+    this.shareGroups = new ShareGroupService({
+      shards: this.groups.shards,
+      store,
+      image,
+      endOffsetOf: (partition) => endOffsets.find(partition),
+      timer: options.timer,
+      timeBudget: options.timeBudget,
+      logger: options.events.limitedLogger('coordinator'),
+    });
     this.markers = new TransactionMarkers({
       groupTopic: GROUP_METADATA_TOPIC,
       groups: this.groups,
@@ -141,6 +155,7 @@ export class BrokerCoordinators {
   close(): void {
     this.transactions.close();
     this.groups.close();
+    this.shareGroups.close();
     this.#shareState.close();
     this.shareCoordinator.close();
   }
@@ -219,6 +234,7 @@ export class BrokerCoordinators {
         offsetsRetentionCheckIntervalMs: config.number('offsets.retention.check.interval.ms'),
         ages: this.#options.ages,
         consumer: consumerGroupConfig(this.#options, this.#image),
+        share: shareGroupConfig(this.#options, this.#image),
       },
       partitionCount: () =>
         this.#image().topicsByName.get(GROUP_METADATA_TOPIC)?.partitions.size ??

@@ -26,6 +26,7 @@ import type {
   TransactionalOffsetCommitInput,
 } from './group-coordinator.ts';
 import type { GroupRecord } from './group-records.ts';
+import type { ShareCommand, ShareResponses } from './share/share-commands.ts';
 
 export interface JoinGroupCommand {
   readonly kind: 'joinGroup';
@@ -116,6 +117,7 @@ export interface GroupReset {
 }
 
 export type GroupCommand =
+  | ShareCommand
   | ClassicMemberWrittenCommand
   | ConsumerHeartbeatCommand
   | JoinGroupCommand
@@ -191,7 +193,7 @@ export type GroupCommand =
   | AssignmentWrittenCommand
   | StaticMemberWrittenCommand;
 
-export type DeletedGroup = { readonly groupId: string; readonly error: ErrorName };
+export type DeletedGroup = { readonly groupId: string; readonly error: ErrorName; readonly message?: string };
 
 export type MemberExpiry =
   | { readonly kind: 'expired' }
@@ -199,7 +201,7 @@ export type MemberExpiry =
   | { readonly kind: 'unknownMember'; readonly memberIds: readonly string[] };
 
 /** The response type of each kind of command. joinGroup and syncGroup respond through a reply effect instead. */
-export interface GroupResponses {
+export interface GroupResponses extends ShareResponses {
   consumerHeartbeat: ConsumerGroupHeartbeatResult;
   topicsChanged: null;
   classicMemberWritten: null;

@@ -1,5 +1,6 @@
 import type { Ages } from '../../base/ages.ts';
 import type { ConsumerGroupConfig } from './consumer/consumer-group-config.ts';
+import type { ShareGroupConfig } from './share/share-group-config.ts';
 
 /** The value of `newMemberJoinTimeoutMs`. Kafka fixes it at five minutes. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
@@ -24,4 +25,5 @@ export interface GroupConfig {
   readonly ages?: Ages;
   /** The settings of KIP-848 groups. */
   readonly consumer: ConsumerGroupConfig;
+  readonly share: ShareGroupConfig;
 }

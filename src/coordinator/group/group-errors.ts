@@ -4,3 +4,5 @@ export function groupNotFoundMessage(groupId: string, expectedType: string, exis
     ? `This request needs a ${expectedType} group, but group ${groupId} has another type. List the groups to see its type.`
     : `No group with the id ${groupId} exists.`;
 }
+
+export const NON_EMPTY_GROUP_MESSAGE = 'The group still has members. Stop its consumers first.';

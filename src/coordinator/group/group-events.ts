@@ -1,4 +1,4 @@
-/** The events that a group shard reports to the broker's event log. Classic and KIP-848 groups use the same events. */
+/** The events that a group shard reports to the broker's event log. All types of group use the same events. */
 import type { BrokerEvent } from '../../base/event-log.ts';
 import { clientPhrase } from '../../base/phrases.ts';
 
@@ -12,6 +12,7 @@ export type RebalanceCause =
   | 'rebalance-timeout'
   | 'subscription-changed'
   | 'topics-changed'
+  | 'partitions-initialized'
   | 'regex-resolved'
   | 'assignor-changed'
   | 'assignment-not-written'
@@ -43,10 +44,12 @@ interface Member {
   readonly groupInstanceId?: string | null;
   readonly instanceId?: string | null;
   readonly classic?: object | null;
+  /** The members of classic and KIP-848 groups omit this field. */
+  readonly protocol?: 'share' | 'streams';
 }
 
 export function memberJoined(groupId: string, member: Member, replaces: string | null = null): BrokerEvent {
-  const protocol = speaksClassic(member) ? 'classic' : 'consumer';
+  const protocol = protocolOf(member);
   return {
     kind: 'member-joined',
     message: 'member joined',
@@ -105,6 +108,8 @@ function causeOf({ cause, member, timeoutMs }: RebalanceTrigger): string {
       return `${who} changed its subscription`;
     case 'topics-changed':
       return 'a subscribed topic was created or deleted, or its partitions changed';
+    case 'partitions-initialized':
+      return 'the share state of new partitions is ready, so they can be assigned';
     case 'regex-resolved':
       return 'the topics that match a subscribed pattern have changed';
     case 'assignor-changed':
@@ -134,7 +139,7 @@ function missed(cause: Exclude<LeaveCause, 'left'>, timeoutMs: number | undefine
 
 function timeoutSetting(cause: Exclude<LeaveCause, 'left'>, member: Member): string {
   if (cause === 'rebalance-timeout') return 'max.poll.interval.ms';
-  return speaksClassic(member) ? 'session.timeout.ms' : 'group.consumer.session.timeout.ms';
+  return speaksClassic(member) ? 'session.timeout.ms' : `group.${protocolOf(member)}.session.timeout.ms`;
 }
 
 function givenReason(reason: string | null | undefined): string {
@@ -142,7 +147,11 @@ function givenReason(reason: string | null | undefined): string {
 }
 
 function speaksClassic(member: Member): boolean {
-  return member.classic !== null;
+  return protocolOf(member) === 'classic';
+}
+
+function protocolOf(member: Member): string {
+  return member.protocol ?? (member.classic === null ? 'consumer' : 'classic');
 }
 
 function memberFields(group: string, member: Member): Readonly<Record<string, unknown>> {

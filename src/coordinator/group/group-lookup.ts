@@ -50,7 +50,7 @@ export class GroupLookup {
       case 'consumer':
         return new ConsumerGroupOperations(persisted, this.#config.consumer);
       case 'share':
-        return new ShareGroupOperations(groupId, persisted, this.#store);
+        return new ShareGroupOperations(persisted);
       case 'streams':
         return new StreamsGroupOperations(persisted);
       default:

@@ -4,8 +4,9 @@
  *     type 0, 1  OffsetCommit      group, topic, partition → offset      (0 is the layout before 0.9)
  *     type 2     GroupMetadata     group → generation and members of a classic group
  *     type 3-8, 16  KIP-848 groups: consumer-group-records.ts
+ *     type 10-15  share groups: share-group-records.ts
  *     type 17, 19-23  streams groups: streams-group-records.ts
- *     other      share groups (KIP-932): preserved as bytes
+ *     other      preserved as bytes
  *
  * A null value is a tombstone. Like Kafka 4.4.0, Ottla writes GroupMetadataValue version 3 and OffsetCommitValue
  * version 4. If the client set its own retention, it writes OffsetCommitValue version 1, the only one with that field.
@@ -32,6 +33,12 @@ import {
   encodeConsumerGroupRecord,
 } from './consumer/consumer-group-records.ts';
 import {
+  decodeShareGroupRecord,
+  encodeShareGroupRecord,
+  isShareGroupRecord,
+  type ShareGroupRecord,
+} from './share/share-group-records.ts';
+import {
   decodeStreamsGroupRecord,
   encodeStreamsGroupRecord,
   isStreamsGroupRecord,
@@ -55,7 +62,7 @@ export interface GroupMetadataRecord {
   readonly valueVersion: number;
 }
 
-/** A record of a share or streams group, one that a later release wrote, or one that cannot be decoded. */
+/** A record that a later release wrote, or one that cannot be decoded. */
 export interface OtherGroupRecord {
   readonly kind: 'other';
   readonly type: number;
@@ -69,6 +76,7 @@ export type GroupRecord =
   | OffsetCommitRecord
   | GroupMetadataRecord
   | ConsumerGroupRecord
+  | ShareGroupRecord
   | StreamsGroupRecord
   | OtherGroupRecord;
 
@@ -135,6 +143,7 @@ export const groupRecordCodec: RecordCodec<GroupRecord> = {
       case 'other':
         return { key: record.key, value: record.value };
       default:
+        if (isShareGroupRecord(record)) return encodeShareGroupRecord(record);
         if (isStreamsGroupRecord(record)) return encodeStreamsGroupRecord(record);
         return encodeConsumerGroupRecord(record);
     }
@@ -178,7 +187,11 @@ function decodeKnown(key: Buffer, value: Buffer | null): GroupRecord | null {
       };
     }
     default:
-      return decodeConsumerGroupRecord(type, key, value) ?? decodeStreamsGroupRecord(type, key, value);
+      return (
+        decodeConsumerGroupRecord(type, key, value) ??
+        decodeShareGroupRecord(type, key, value) ??
+        decodeStreamsGroupRecord(type, key, value)
+      );
   }
 }
 

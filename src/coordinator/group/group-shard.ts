@@ -41,12 +41,16 @@ import { GroupOffsets } from './offsets/group-offsets.ts';
 import { resetGroup } from './offsets/group-reset.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
+import { isShareCommand } from './share/share-commands.ts';
+import { isShareGroupRecord } from './share/share-group-records.ts';
+import { ShareGroups } from './share/share-groups.ts';
 import type { StreamsGroup } from './streams/streams-group.ts';
 import { isStreamsGroupRecord } from './streams/streams-group-records.ts';
 
 const EXPIRY_KEY = 'expire offsets';
 
 export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse, GroupRecord, GroupReply> {
+  readonly share: ShareGroups;
   readonly #config: GroupConfig;
   readonly #groups: GroupStore;
   readonly #offsets: OffsetStore;
@@ -65,6 +69,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     this.#classic = new ClassicGroups(config, this.#groups);
     this.#consumer = new ConsumerGroups(config.consumer, this.#groups, new GroupMigration(config, this.#classic));
     this.#classicMembers = new ConsumerClassicMembers(config.consumer, this.#consumer);
+    this.share = new ShareGroups(config.share, this.#groups);
     this.#lookup = new GroupLookup(config, this.#groups, this.#classic);
     this.#groupOffsets = new GroupOffsets(config, this.#lookup, this.#offsets);
     this.#expiry = new OffsetExpiry(config, this.#lookup, this.#offsets);
@@ -72,12 +77,14 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
 
   handle(command: GroupCommand, nowMs: number): GroupDecision {
     const decision = new DecisionBuilder(nowMs);
+    if (isShareCommand(command)) return decision.build(this.share.handle(command, decision));
     switch (command.kind) {
       case 'consumerHeartbeat':
         return decision.build(this.#consumer.heartbeat(command, decision));
       case 'topicsChanged':
         this.#consumer.topicsChanged(command.names, command.createdAtVersion);
-        return decision.build(null);
+        this.share.topicsChanged(command.names, decision);
+        return decision.build(null, true);
       case 'consumerMemberExpired':
         this.#classicMembers.expired(command.groupId, command.memberId);
         this.#consumer.memberExpired(command.groupId, command.memberId, command.cause ?? 'session-timeout', decision);
@@ -211,6 +218,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     decision: DecisionBuilder,
   ): MemberExpiry {
     if (this.#lookup.forWrite(groupId) === undefined) return { kind: 'unknownGroup' };
+    if (this.share.has(groupId)) return this.share.expireMember(groupId, memberId, decision);
     const consumerGroup = this.#consumer.get(groupId);
     const classicGroup = consumerGroup === undefined ? this.#classic.get(groupId) : undefined;
     const classicMembers = [...(classicGroup?.members.values() ?? [])];
@@ -262,7 +270,8 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         this.#groups.replayOther(record);
         return;
       default:
-        if (isStreamsGroupRecord(record)) this.#groups.replayStreams(record);
+        if (isShareGroupRecord(record)) this.#groups.replayShare(record);
+        else if (isStreamsGroupRecord(record)) this.#groups.replayStreams(record);
         else this.#groups.replayConsumer(record);
     }
   }
@@ -279,6 +288,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     const decision = new DecisionBuilder(nowMs);
     this.#classic.loaded(decision);
     this.#consumer.loaded(decision);
+    this.share.loaded(decision);
     this.#scheduleExpiry(decision, this.#config.offsetsRetentionCheckIntervalMs);
     return decision.build(null);
   }
@@ -342,7 +352,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return groupIds.flatMap((groupId) => this.#lookup.forRead(groupId, committedOffset)?.list(committedOffset) ?? []);
   }
 
-  /** Returns the records that Ottla preserves as bytes without decoding them, such as those of share groups. */
+  /** Returns the records that Ottla preserves as bytes without decoding them. */
   otherRecords(): readonly OtherGroupRecord[] {
     return this.#groups.otherRecords();
   }

@@ -2,15 +2,16 @@
  * The groups of a shard, as replayed from the log. The state can also be read as of an earlier log offset.
  *
  * A classic group is created by its GroupMetadata record or by an offset commit. An offset commit creates a "simple"
- * group, which has no members and no protocol type. KIP-848 groups keep all their state here (consumer-group.ts). The
- * records of share and streams groups are preserved as bytes. Only the type and member count of such a group are
- * tracked, so that a classic request cannot take over its group id.
+ * group, which has no members and no protocol type. Consumer, share and streams groups keep all their state
+ * here. Records that cannot be decoded are preserved as bytes.
  */
 import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
 import { ConsumerGroup } from './consumer/consumer-group.ts';
 import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
-import type { GroupMetadataRecord, GroupRecord, OtherGroupRecord } from './group-records.ts';
+import type { GroupMetadataRecord, OtherGroupRecord } from './group-records.ts';
+import { ShareGroup } from './share/share-group.ts';
+import type { ShareGroupRecord } from './share/share-group-records.ts';
 import { StreamsGroup } from './streams/streams-group.ts';
 import type { StreamsGroupRecord } from './streams/streams-group-records.ts';
 
@@ -35,14 +36,7 @@ export interface PersistedClassicGroup {
   readonly members: readonly PersistedMember[];
 }
 
-export type OtherGroupKind = 'share';
-
-export interface PersistedOtherGroup {
-  readonly kind: OtherGroupKind;
-  readonly memberCount: number;
-}
-
-export type PersistedGroup = PersistedClassicGroup | ConsumerGroup | StreamsGroup | PersistedOtherGroup;
+export type PersistedGroup = PersistedClassicGroup | ConsumerGroup | ShareGroup | StreamsGroup;
 
 const SIMPLE_GROUP: PersistedClassicGroup = {
   kind: 'classic',
@@ -54,33 +48,18 @@ const SIMPLE_GROUP: PersistedClassicGroup = {
   members: [],
 };
 
-/**
- * Describes the records of share groups and streams groups. `groupType` is the record type that creates a group, and
- * `memberType` is the record type that creates a member. Kafka expects a group's tombstones in `tombstoneOrder`.
- */
-const otherKinds: Record<
-  OtherGroupKind,
-  { readonly groupType: number; readonly memberType: number; readonly tombstoneOrder: readonly number[] }
-> = {
-  share: { groupType: 11, memberType: 10, tombstoneOrder: [14, 13, 12, 10, 15, 11] },
-};
-
-function otherKindOf(recordType: number): OtherGroupKind | null {
-  for (const kind of ['share'] as const) {
-    if (otherKinds[kind].tombstoneOrder.includes(recordType)) return kind;
-  }
-  return null;
-}
-
 export class GroupStore {
   readonly #registry: SnapshotRegistry;
   readonly #groups: TimelineMap<string, PersistedGroup>;
+  /** An index of the share groups in `#groups`. */
+  readonly #shareGroups: TimelineMap<string, ShareGroup>;
   /** The records that Ottla does not decode. The map's key is the record's key, converted to a latin1 string. */
   readonly #others: TimelineMap<string, OtherGroupRecord>;
 
   constructor(registry: SnapshotRegistry) {
     this.#registry = registry;
     this.#groups = new TimelineMap(registry);
+    this.#shareGroups = new TimelineMap(registry);
     this.#others = new TimelineMap(registry);
   }
 
@@ -95,6 +74,10 @@ export class GroupStore {
 
   entries(atOffset?: Offset): IterableIterator<[string, PersistedGroup]> {
     return this.#groups.entries(atOffset);
+  }
+
+  shareGroups(): IterableIterator<ShareGroup> {
+    return this.#shareGroups.values();
   }
 
   /** Returns the records that Ottla preserves as bytes without decoding them. */
@@ -166,39 +149,26 @@ export class GroupStore {
     else group.replay(record);
   }
 
-  replayOther(record: OtherGroupRecord): void {
-    const key = record.key.toString('latin1');
-    const known = this.#others.has(key);
-    if (record.value === null) this.#others.delete(key);
-    else this.#others.set(key, record);
-
-    const kind = otherKindOf(record.type);
-    if (kind === null || record.groupId === null) return;
-    const group = this.#groups.get(record.groupId);
-    const existing = group?.kind === kind ? group : null;
-    const { groupType, memberType } = otherKinds[kind];
-    if (record.value === null) {
-      if (existing === null) return;
-      if (record.type === groupType) this.#groups.delete(record.groupId);
-      else if (record.type === memberType && known) {
-        this.#groups.set(record.groupId, { kind, memberCount: existing.memberCount - 1 });
-      }
-      return;
+  /** Follows the same rules as `replayConsumer`. */
+  replayShare(record: ShareGroupRecord): void {
+    const { groupId } = record;
+    let group = this.#groups.get(groupId);
+    if (group?.kind !== 'share') {
+      if (record.value === null || (group !== undefined && !isSimple(group))) return;
+      group = new ShareGroup(groupId, this.#registry);
+      this.#groups.set(groupId, group);
+      this.#shareGroups.set(groupId, group);
     }
-    // If an earlier offset commit created a simple group with this id, the new group replaces it. Any other existing
-    // group is kept.
-    if (existing === null && group !== undefined && !isSimple(group)) return;
-    const memberCount = (existing?.memberCount ?? 0) + (record.type === memberType && !known ? 1 : 0);
-    this.#groups.set(record.groupId, { kind, memberCount });
+    if (record.kind === 'shareEpoch' && record.value === null) {
+      this.#groups.delete(groupId);
+      this.#shareGroups.delete(groupId);
+    } else group.replay(record);
   }
 
-  /** Returns tombstones for all records of a share or streams group, in an order that Kafka can replay. */
-  newOtherGroupTombstones(groupId: string, kind: OtherGroupKind): GroupRecord[] {
-    const order = otherKinds[kind].tombstoneOrder;
-    return [...this.#others.values()]
-      .filter((record) => record.groupId === groupId && order.includes(record.type))
-      .sort((a, b) => order.indexOf(a.type) - order.indexOf(b.type))
-      .map((record) => ({ ...record, value: null }));
+  replayOther(record: OtherGroupRecord): void {
+    const key = record.key.toString('latin1');
+    if (record.value === null) this.#others.delete(key);
+    else this.#others.set(key, record);
   }
 }
 

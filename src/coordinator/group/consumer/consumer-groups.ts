@@ -48,6 +48,7 @@ import { groupMetadataHash } from './metadata-hash.ts';
 import { type OwnedPartitions, reconcile, sameCurrentAssignment } from './reconciliation.ts';
 import {
   computeTarget,
+  isWithinAssignmentInterval,
   membersWith,
   type Regexes,
   subscribedTopicIds,
@@ -283,11 +284,7 @@ export class ConsumerGroups {
    */
   isAssignmentDelayed(group: ConsumerGroup, nowMs: number): boolean {
     const { assignmentTimestampMs } = group.epochs();
-    const { assignmentIntervalMs } = this.#config.timesOf(group.groupId);
-    // A timestamp in the future was taken from another broker's clock, or from this broker's clock before it was set
-    // back. Apache Kafka waits until its clock reaches the timestamp; Ottla ignores the timestamp.
-    const sinceMs = nowMs - assignmentTimestampMs;
-    return assignmentTimestampMs !== 0 && sinceMs >= 0 && sinceMs < assignmentIntervalMs;
+    return isWithinAssignmentInterval(assignmentTimestampMs, this.#config.timesOf(group.groupId), nowMs);
   }
 
   #changesAssignor({ group, before, updated, replacedId }: Step): boolean {

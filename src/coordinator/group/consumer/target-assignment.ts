@@ -54,6 +54,18 @@ export function membersWith(
   return members;
 }
 
+/** Whether the last target assignment is so recent that the next one must wait. A timestamp of 0 means none. */
+export function isWithinAssignmentInterval(
+  assignmentTimestampMs: number,
+  { assignmentIntervalMs }: { readonly assignmentIntervalMs: number },
+  nowMs: number,
+): boolean {
+  // A timestamp in the future was taken from another broker's clock, or from this broker's clock before it was set
+  // back. Apache Kafka waits until its clock reaches the timestamp; Ottla ignores the timestamp.
+  const sinceMs = nowMs - assignmentTimestampMs;
+  return assignmentTimestampMs !== 0 && sinceMs >= 0 && sinceMs < assignmentIntervalMs;
+}
+
 export function computeTarget(input: {
   readonly group: ConsumerGroup;
   readonly groupEpoch: number;

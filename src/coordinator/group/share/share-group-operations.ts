@@ -1,36 +1,32 @@
-/**
- * A share group (KIP-932) in a log that Apache Kafka wrote. The share protocol is not implemented: the group's records
- * are preserved as bytes, and only its member count is known. Share groups have no committed offsets.
- */
+/** The operations of a share group. Its progress is stored by the share coordinator, so it has no committed offsets. */
+import type { Offset } from '../../../base/flavor.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
 import type { ListedGroup } from '../group-coordinator.ts';
 import type { GroupOperations } from '../group-operations.ts';
 import type { GroupRecord } from '../group-records.ts';
-import type { GroupStore, PersistedOtherGroup } from '../group-store.ts';
+import type { ShareGroup } from './share-group.ts';
+import { topicNamesOf } from './share-topics.ts';
 
 export class ShareGroupOperations implements GroupOperations {
   readonly hasOffsets = false;
-  readonly #groupId: string;
-  readonly #isEmpty: boolean;
-  readonly #store: GroupStore;
+  readonly #group: ShareGroup;
 
-  constructor(groupId: string, persisted: PersistedOtherGroup, store: GroupStore) {
-    this.#groupId = groupId;
-    this.#isEmpty = persisted.memberCount === 0;
-    this.#store = store;
+  constructor(group: ShareGroup) {
+    this.#group = group;
   }
 
-  list(): ListedGroup {
-    const groupState = this.#isEmpty ? 'Empty' : 'Stable';
-    return { groupId: this.#groupId, protocolType: 'share', groupState, groupType: 'share' };
+  list(atOffset: Offset): ListedGroup {
+    const { groupId } = this.#group;
+    return { groupId, protocolType: 'share', groupState: this.#group.state(atOffset), groupType: 'share' };
   }
 
   /**
-   * A share group cannot be deleted even if it is empty, because Ottla cannot delete the group's delivery state from
-   * `__share_group_state`.
+   * The group's records are the only reference to its share state, so that state must be deleted first
+   * (`ShareGroupService.deleteGroup`). A client retries the error that is returned until then.
    */
   checkDelete(): ErrorName {
-    return this.#isEmpty ? 'INVALID_REQUEST' : 'NON_EMPTY_GROUP';
+    if (this.#group.memberCount > 0) return 'NON_EMPTY_GROUP';
+    return topicNamesOf(this.#group.header().topics).size > 0 ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE';
   }
 
   canExpire(): boolean {
@@ -38,7 +34,7 @@ export class ShareGroupOperations implements GroupOperations {
   }
 
   tombstones(): readonly GroupRecord[] {
-    return this.#store.newOtherGroupTombstones(this.#groupId, 'share');
+    return this.#group.tombstones();
   }
 
   checkOffsetCommit(): ErrorName {
@@ -57,9 +53,8 @@ export class ShareGroupOperations implements GroupOperations {
     return 'GROUP_ID_NOT_FOUND';
   }
 
-  /** The subscriptions are not decoded, so a group with members counts as subscribed to every topic. */
-  isSubscribedTo(): boolean {
-    return !this.#isEmpty;
+  isSubscribedTo(topic: string): boolean {
+    return this.#group.members().some(({ subscribedTopicNames }) => subscribedTopicNames.includes(topic));
   }
 
   offsetRetentionStart(): null {

@@ -34,6 +34,13 @@ export const testConfig: GroupConfig = {
     },
     image: () => emptyImage,
   },
+  share: {
+    groupSizeMax: 100,
+    rejoinsLostGroups: false,
+    assignsEagerly: false,
+    timesOf: () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 0 }),
+    image: () => emptyImage,
+  },
 };
 
 /** A consumer's subscription, version 0. */

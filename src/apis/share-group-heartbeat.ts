@@ -1,0 +1,56 @@
+/**
+ * ShareGroupHeartbeat, key 76, version 1 (KIP-932).
+ *
+ * Errors: The request can fail with INVALID_REQUEST, UNSUPPORTED_VERSION (if `share.version` is 0), GROUP_ID_NOT_FOUND,
+ * GROUP_MAX_SIZE_REACHED, UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
+ */
+
+import type { ShareGroupService } from '../coordinator/group/share/share-group-service.ts';
+import { errorCode, KafkaError } from '../wire/errors.ts';
+import { shareGroupHeartbeatRequest, shareGroupHeartbeatResponse } from '../wire/schema/share-group-heartbeat.ts';
+import type { Handler } from './handler.ts';
+import { onResource, perItem } from './pipeline/access.ts';
+import { groupClientOf } from './shared/group-client.ts';
+import { requireShareGroups } from './shared/share-groups-enabled.ts';
+
+export interface ShareGroupHeartbeatServices {
+  readonly shareGroups: Pick<ShareGroupService, 'isEnabled' | 'heartbeat'>;
+}
+
+/** The length of a UUID with hyphens. */
+const MEMBER_ID_LENGTH_MAX = 36;
+
+export function shareGroupHeartbeatHandler(
+  services: ShareGroupHeartbeatServices,
+): Handler<typeof shareGroupHeartbeatRequest, typeof shareGroupHeartbeatResponse> {
+  return {
+    request: shareGroupHeartbeatRequest,
+    response: shareGroupHeartbeatResponse,
+    access: [onResource('READ', 'GROUP', (request) => request.groupId), perItem('DESCRIBE', 'TOPIC')],
+
+    async handle(request, context) {
+      requireShareGroups(services.shareGroups);
+      if (request.memberId === '' || request.memberId.length > MEMBER_ID_LENGTH_MAX) {
+        const message = `MemberId must have 1 to ${MEMBER_ID_LENGTH_MAX} characters. Send a UUID.`;
+        throw new KafkaError('INVALID_REQUEST', message);
+      }
+      if (request.subscribedTopicNames?.some((topic) => !context.permissions.allows('DESCRIBE', 'TOPIC', topic))) {
+        return { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };
+      }
+      const result = await services.shareGroups.heartbeat(request, groupClientOf(context));
+      return {
+        errorCode: errorCode(result.error),
+        errorMessage: result.errorMessage,
+        memberId: result.memberId,
+        memberEpoch: result.memberEpoch,
+        heartbeatIntervalMs: result.heartbeatIntervalMs,
+        assignment: result.assignment === null ? null : { topicPartitions: result.assignment },
+      };
+    },
+
+    failed(_request, error, message) {
+      return { errorCode: errorCode(error), errorMessage: message };
+    },
+  };
+}

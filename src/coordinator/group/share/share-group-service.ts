@@ -1,0 +1,85 @@
+/** Serves the requests of share groups on a broker. Errors are returned as values, and no method rejects. */
+import type { MetadataImage } from '../../../metadata/metadata-image.ts';
+import type { DeletedGroup } from '../commands.ts';
+import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
+import { heartbeatFailure } from '../consumer/consumer-groups.ts';
+import type { GroupClient } from '../group-coordinator.ts';
+import { toGroupError } from '../group-coordinator-service.ts';
+import {
+  type DescribedShareGroup,
+  type ShareGroupHeartbeatInput,
+  type ShareGroupHeartbeatResult,
+  type ShareResult,
+  shareFailure,
+} from './share-commands.ts';
+import { ShareGroupOffsets, type ShareGroupOffsetsOptions } from './share-group-offsets.ts';
+import { ShareStateDriver, type ShareStateDriverOptions } from './share-state-driver.ts';
+
+export interface ShareGroupServiceOptions extends ShareStateDriverOptions, ShareGroupOffsetsOptions {
+  readonly image: () => MetadataImage;
+}
+
+export class ShareGroupService {
+  readonly offsets: ShareGroupOffsets;
+  /** The number of heartbeats that have bumped a group epoch. */
+  rebalanceCount = 0;
+  readonly #options: ShareGroupServiceOptions;
+  readonly #driver: ShareStateDriver;
+
+  constructor(options: ShareGroupServiceOptions) {
+    this.#options = options;
+    this.#driver = new ShareStateDriver(options);
+    this.offsets = new ShareGroupOffsets(options, this.#driver);
+  }
+
+  /** Whether the cluster's `share.version` enables share groups. The API handlers check this before all else. */
+  isEnabled(): boolean {
+    return (this.#options.image().features.get('share.version') ?? 0) >= 1;
+  }
+
+  close(): void {
+    this.#driver.close();
+  }
+
+  async heartbeat(input: ShareGroupHeartbeatInput, client: GroupClient): Promise<ShareGroupHeartbeatResult> {
+    const invalid = validateHeartbeat(input);
+    if (invalid !== null) return heartbeatFailure('INVALID_REQUEST', invalid);
+    const outcome = await this.#options.shards.submit(input.groupId, { kind: 'shareHeartbeat', input, client });
+    if (outcome.kind === 'failed') return heartbeatFailure(toGroupError(outcome.error), null);
+    if (outcome.value.rebalanced === true) this.rebalanceCount++;
+    // The response does not wait. A later heartbeat assigns the partitions, or starts another attempt.
+    if (outcome.value.needsInitialization === true) void this.#driver.initialize(input.groupId);
+    return outcome.value;
+  }
+
+  describe(groupId: string): ShareResult<DescribedShareGroup> {
+    if (groupId === '') return shareFailure('INVALID_GROUP_ID');
+    const outcome = this.#options.shards.read(groupId, (shard, committed) => shard.share.describe(groupId, committed));
+    return outcome.kind === 'done' ? outcome.value : shareFailure(toGroupError(outcome.error));
+  }
+
+  /** Whether this broker coordinates a share group with this id. */
+  has(groupId: string): boolean {
+    const outcome = this.#options.shards.read(groupId, (shard) => shard.share.has(groupId));
+    return outcome.kind === 'done' && outcome.value;
+  }
+
+  /** Deletes an empty share group together with its share state. */
+  deleteGroup(groupId: string): Promise<DeletedGroup> {
+    return this.#driver.deleteGroup(groupId);
+  }
+}
+
+/** Returns the message for an INVALID_REQUEST error, or null if the request is valid. */
+function validateHeartbeat(input: ShareGroupHeartbeatInput): string | null {
+  if (input.memberId.trim() === '') return 'MemberId is blank. Send a member id.';
+  if (input.groupId.trim() === '') return 'GroupId is blank. Set group.id.';
+  if (input.rackId?.trim() === '') return 'RackId is blank. Send the name of a rack, or null.';
+  if (input.memberEpoch === JOIN_GROUP_MEMBER_EPOCH && (input.subscribedTopicNames ?? []).length === 0) {
+    return 'A joining member needs a subscription. Name at least one topic in SubscribedTopicNames.';
+  }
+  if (input.memberEpoch < LEAVE_GROUP_MEMBER_EPOCH) {
+    return 'MemberEpoch is out of range. Send the current epoch, or one that joins or leaves the group.';
+  }
+  return null;
+}

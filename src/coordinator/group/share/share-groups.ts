@@ -1,0 +1,366 @@
+/**
+ * The share groups of a shard (KIP-932): heartbeats, leaving, and the timers that expire members.
+ *
+ * A heartbeat takes the same steps as in a KIP-848 group, each of which may write records:
+ *
+ *     member and its subscription ─▶ group epoch ─▶ target assignment ─▶ the member's current assignment
+ *
+ * There are two differences. Members may share a partition, so a member moves to its target in one step. And a
+ * partition is assigned only after its share state has been initialized (share-state-changes.ts).
+ */
+import type { Offset } from '../../../base/flavor.ts';
+import type { MetadataImage } from '../../../metadata/metadata-image.ts';
+import type { DecisionBuilder, GroupResponse, MemberExpiry } from '../commands.ts';
+import {
+  type Assignment,
+  JOIN_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_MEMBER_EPOCH,
+  sortedUnique,
+} from '../consumer/consumer-group.ts';
+import { heartbeatFailure } from '../consumer/consumer-groups.ts';
+import { groupMetadataHash } from '../consumer/metadata-hash.ts';
+import { sameAssignment } from '../consumer/reconciliation.ts';
+import { isWithinAssignmentInterval } from '../consumer/target-assignment.ts';
+import type { GroupClient } from '../group-coordinator.ts';
+import { type Departure, memberJoined, memberLeft, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
+import type { GroupStore } from '../group-store.ts';
+import { assignShares, SHARE_ASSIGNOR_NAME } from './share-assignor.ts';
+import {
+  type DescribedShareGroup,
+  type ShareCommand,
+  type ShareFailure,
+  type ShareGroupHeartbeatInput,
+  type ShareGroupHeartbeatResult,
+  type ShareResult,
+  shareFailure,
+} from './share-commands.ts';
+import {
+  memberTombstones,
+  NO_PARTITIONS,
+  newCurrentRecord,
+  newEpochRecord,
+  newMemberRecord,
+  newShareMember,
+  newTargetEpochRecord,
+  newTargetRecord,
+  type ShareGroup,
+  type ShareGroupHeader,
+  type ShareMember,
+  subscribedNamesOf,
+  topicPartitionsOf,
+} from './share-group.ts';
+import type { ShareGroupConfig } from './share-group-config.ts';
+import { findOrNewShareGroup, findShareGroup } from './share-group-lookup.ts';
+import { ShareStateChanges } from './share-state-changes.ts';
+import { hasUnassigned, type SubscribedPartitions, subscribedPartitions } from './share-subscriptions.ts';
+import type { SharedTopic } from './share-topics.ts';
+
+/** With `assignsEagerly`, the heartbeat interval while the group is about to get a new assignment. */
+const ASSIGNING_HEARTBEAT_INTERVAL_MS = 50;
+/** With `assignsEagerly`, the heartbeat interval of a member that subscribes to a topic that does not exist. */
+const MISSING_TOPIC_HEARTBEAT_INTERVAL_MS = 200;
+
+/** How a group's subscriptions compare with the metadata. It holds until the header or the topics are replaced. */
+interface Survey extends SubscribedPartitions {
+  readonly header: ShareGroupHeader;
+  readonly topicsByName: MetadataImage['topicsByName'];
+  readonly metadataHash: bigint;
+  readonly hasUnassigned: boolean;
+}
+
+export class ShareGroups {
+  readonly #config: ShareGroupConfig;
+  readonly #store: GroupStore;
+  readonly #stateChanges: ShareStateChanges;
+  /** Makes the cost of an ordinary heartbeat independent of the number of members and partitions. */
+  readonly #surveys = new WeakMap<ShareGroup, Survey>();
+
+  constructor(config: ShareGroupConfig, store: GroupStore) {
+    this.#config = config;
+    this.#store = store;
+    this.#stateChanges = new ShareStateChanges(config, store);
+  }
+
+  handle(command: ShareCommand, decision: DecisionBuilder): GroupResponse {
+    switch (command.kind) {
+      case 'shareHeartbeat':
+        return this.#heartbeat(command.input, command.client, decision);
+      case 'shareMemberExpired':
+        this.expireMember(command.groupId, command.memberId, decision);
+        return null;
+      default:
+        return this.#stateChanges.handle(command, decision);
+    }
+  }
+
+  #heartbeat(
+    input: ShareGroupHeartbeatInput,
+    client: GroupClient,
+    decision: DecisionBuilder,
+  ): ShareGroupHeartbeatResult {
+    const { groupId, memberId, memberEpoch } = input;
+    const group = this.#groupOf(input);
+    if (group.kind === 'failed') return heartbeatFailure(group.error, group.message);
+    const refusal = this.#checkMember(group, input);
+    if (refusal !== null) return heartbeatFailure(refusal.error, refusal.message);
+    const before = group.member(memberId) ?? newShareMember(memberId);
+    if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH) {
+      this.#remove(group, before, { cause: 'left' }, decision);
+      return { error: 'NONE', errorMessage: null, memberId, memberEpoch, heartbeatIntervalMs: 0, assignment: null };
+    }
+
+    const updated = withSubscription(before, input, client);
+    const namesChanged = !sameNames(before, updated);
+    if (namesChanged || !sameClient(before, updated)) decision.records.push(newMemberRecord(groupId, updated));
+    if (group.member(memberId) === undefined) decision.events.push(memberJoined(groupId, updated));
+
+    const survey = namesChanged ? this.#newSurvey(group, membersWith(group, updated)) : this.#surveyOf(group);
+    const trigger = triggerOf(group, survey, namesChanged ? updated : null);
+    const groupEpoch = group.header().groupEpoch + (trigger === null ? 0 : 1);
+    if (trigger !== null) {
+      decision.records.push(newEpochRecord(groupId, groupEpoch, survey.metadataHash));
+      decision.events.push(rebalanceStarted(groupId, trigger));
+    }
+
+    const { targetEpoch, target } = this.#target(group, updated, groupEpoch, survey.initialized, decision);
+    const after = this.#reconcile(updated, targetEpoch, target, trigger !== null);
+    const assignmentChanged = !sameAssignment(before.assigned, after.assigned);
+    if (assignmentChanged || after.memberEpoch !== before.memberEpoch) {
+      decision.records.push(newCurrentRecord(groupId, after));
+    }
+
+    this.#scheduleSession(groupId, memberId, decision);
+    const needsInitialization = survey.uninitialized.length > 0;
+    return {
+      error: 'NONE',
+      errorMessage: null,
+      memberId,
+      memberEpoch: after.memberEpoch,
+      heartbeatIntervalMs: this.#heartbeatIntervalMs(groupId, after, needsInitialization || targetEpoch < groupEpoch),
+      // A client repeats its subscription when it joins or after a failed heartbeat, whose response it may have missed.
+      assignment: assignmentChanged || input.subscribedTopicNames !== null ? topicPartitionsOf(after.assigned) : null,
+      rebalanced: trigger !== null,
+      needsInitialization,
+    };
+  }
+
+  #groupOf({ groupId, memberEpoch }: ShareGroupHeartbeatInput): ShareGroup | ShareFailure {
+    if (memberEpoch === JOIN_GROUP_MEMBER_EPOCH) return findOrNewShareGroup(this.#store, groupId);
+    const group = findShareGroup(this.#store, groupId);
+    const isLost = group.kind === 'failed' && this.#config.rejoinsLostGroups && this.#store.get(groupId) === undefined;
+    return isLost ? shareFailure('UNKNOWN_MEMBER_ID', `${group.message} Rejoin the group.`) : group;
+  }
+
+  /** The checks run in Kafka's order. */
+  #checkMember(group: ShareGroup, { memberId, memberEpoch }: ShareGroupHeartbeatInput): ShareFailure | null {
+    const member = group.member(memberId);
+    const { groupSizeMax } = this.#config;
+    if (member === undefined && memberEpoch !== LEAVE_GROUP_MEMBER_EPOCH && group.memberCount >= groupSizeMax) {
+      return shareFailure(
+        'GROUP_MAX_SIZE_REACHED',
+        `The group is full: it may have at most ${groupSizeMax} members. Remove a member or raise group.share.max.size.`,
+      );
+    }
+    if (memberEpoch === JOIN_GROUP_MEMBER_EPOCH) return null;
+    if (member === undefined) {
+      return shareFailure('UNKNOWN_MEMBER_ID', `Group ${group.groupId} has no member ${memberId}. Rejoin the group.`);
+    }
+    // The previous epoch is accepted, because the response that carried the current one may have been lost.
+    const isPrevious = memberEpoch === member.previousMemberEpoch && memberEpoch < member.memberEpoch;
+    if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH || memberEpoch === member.memberEpoch || isPrevious) return null;
+    return shareFailure(
+      'FENCED_MEMBER_EPOCH',
+      `The member sent epoch ${memberEpoch}, but its current epoch is ${member.memberEpoch}. Rejoin the group with epoch 0.`,
+    );
+  }
+
+  #surveyOf(group: ShareGroup): Survey {
+    const known = this.#surveys.get(group);
+    if (known?.header === group.header() && known.topicsByName === this.#config.image().topicsByName) return known;
+    const survey = this.#newSurvey(group, group.members());
+    this.#surveys.set(group, survey);
+    return survey;
+  }
+
+  #newSurvey(group: ShareGroup, members: readonly ShareMember[]): Survey {
+    const header = group.header();
+    const image = this.#config.image();
+    const partitions = subscribedPartitions(members, header.topics, image);
+    return {
+      ...partitions,
+      header,
+      topicsByName: image.topicsByName,
+      metadataHash: groupMetadataHash(subscribedNamesOf(members), image),
+      hasUnassigned: hasUnassigned(group, partitions.initialized),
+    };
+  }
+
+  #target(
+    group: ShareGroup,
+    member: ShareMember,
+    groupEpoch: number,
+    topics: readonly SharedTopic[],
+    decision: DecisionBuilder,
+  ): { readonly targetEpoch: number; readonly target: Assignment } {
+    const { groupId } = group;
+    const { assignmentEpoch, assignmentTimestampMs } = group.header();
+    const isUrgent = this.#config.assignsEagerly && member.assigned.size === 0;
+    const mustWait = () =>
+      !isUrgent && isWithinAssignmentInterval(assignmentTimestampMs, this.#config.timesOf(groupId), decision.nowMs);
+    if (groupEpoch <= assignmentEpoch || mustWait()) {
+      return { targetEpoch: assignmentEpoch, target: group.target(member.memberId) ?? NO_PARTITIONS };
+    }
+    const members = membersWith(group, member).map(({ memberId, subscribedTopicNames }) => ({
+      memberId,
+      subscribedTopicNames,
+      assignment: group.target(memberId) ?? NO_PARTITIONS,
+    }));
+    const targets = assignShares(members, topics);
+    for (const [memberId, target] of targets) {
+      const old = group.target(memberId);
+      if (old === undefined || !sameAssignment(old, target)) {
+        decision.records.push(newTargetRecord(groupId, memberId, target));
+      }
+    }
+    decision.records.push(newTargetEpochRecord(groupId, groupEpoch, decision.nowMs));
+    return { targetEpoch: groupEpoch, target: targets.get(member.memberId)! };
+  }
+
+  /** The target may be older than the subscription, so topics that the member has dropped are left out. */
+  #reconcile(member: ShareMember, targetEpoch: number, target: Assignment, epochBumped: boolean): ShareMember {
+    const { memberEpoch, subscribedTopicNames } = member;
+    if (memberEpoch === targetEpoch && !epochBumped) return member;
+    const { topicsByName } = this.#config.image();
+    const topicIds = new Set(subscribedTopicNames.map((name) => topicsByName.get(name)?.topicId));
+    const assigned = new Map([...target].filter(([topicId]) => topicIds.has(topicId)));
+    if (memberEpoch === targetEpoch) return { ...member, assigned };
+    return { ...member, assigned, memberEpoch: targetEpoch, previousMemberEpoch: memberEpoch };
+  }
+
+  #heartbeatIntervalMs(groupId: string, member: ShareMember, isAssigning: boolean): number {
+    const { heartbeatIntervalMs } = this.#config.timesOf(groupId);
+    if (!this.#config.assignsEagerly) return heartbeatIntervalMs;
+    if (isAssigning) return Math.min(heartbeatIntervalMs, ASSIGNING_HEARTBEAT_INTERVAL_MS);
+    const { topicsByName } = this.#config.image();
+    if (member.subscribedTopicNames.every((name) => topicsByName.has(name))) return heartbeatIntervalMs;
+    return Math.min(heartbeatIntervalMs, MISSING_TOPIC_HEARTBEAT_INTERVAL_MS);
+  }
+
+  /**
+   * Removes a member and bumps the group epoch. Its session timer keeps running, because the member must still expire
+   * if the removal cannot be written.
+   */
+  #remove(group: ShareGroup, member: ShareMember, departure: Departure, decision: DecisionBuilder): void {
+    const { groupId } = group;
+    const rest = group.members().filter((each) => each !== member);
+    const groupEpoch = group.header().groupEpoch + 1;
+    decision.records.push(
+      ...memberTombstones(groupId, member.memberId),
+      newEpochRecord(groupId, groupEpoch, groupMetadataHash(subscribedNamesOf(rest), this.#config.image())),
+    );
+    decision.events.push(memberLeft(groupId, member, departure));
+    // No heartbeat follows that could bring the assignment epoch of an empty group up to date.
+    if (rest.length === 0) decision.records.push(newTargetEpochRecord(groupId, groupEpoch, 0));
+    else {
+      const cause = departure.cause === 'left' ? 'member-left' : departure.cause;
+      decision.events.push(rebalanceStarted(groupId, { ...departure, cause, member }));
+    }
+  }
+
+  /** Removes a member whose session has timed out. */
+  expireMember(groupId: string, memberId: string, decision: DecisionBuilder): MemberExpiry {
+    const group = findShareGroup(this.#store, groupId);
+    if (group.kind === 'failed') return { kind: 'unknownGroup' };
+    const member = group.member(memberId);
+    if (member === undefined) return { kind: 'unknownMember', memberIds: group.members().map((each) => each.memberId) };
+    const timeoutMs = this.#config.timesOf(groupId).sessionTimeoutMs;
+    this.#remove(group, member, { cause: 'session-timeout', timeoutMs }, decision);
+    return { kind: 'expired' };
+  }
+
+  topicsChanged(names: readonly string[], decision: DecisionBuilder): void {
+    this.#stateChanges.forgetDeletedTopics(names, decision);
+  }
+
+  loaded(decision: DecisionBuilder): void {
+    for (const group of this.#store.shareGroups()) {
+      for (const { memberId } of group.members()) this.#scheduleSession(group.groupId, memberId, decision);
+    }
+  }
+
+  #scheduleSession(groupId: string, memberId: string, decision: DecisionBuilder): void {
+    const key = `share session ${groupId.length} ${groupId} ${memberId}`;
+    const { sessionTimeoutMs } = this.#config.timesOf(groupId);
+    decision.schedule(key, sessionTimeoutMs, { kind: 'shareMemberExpired', groupId, memberId });
+  }
+
+  /** Whether the id belongs to a share group, counting records that are not committed yet. */
+  has(groupId: string): boolean {
+    return this.#store.get(groupId)?.kind === 'share';
+  }
+
+  /** Returns the initialized partitions of the topics that still exist. An unknown group has none. */
+  initializedTopics(groupId: string, atOffset: Offset): SharedTopic[] {
+    const group = findShareGroup(this.#store, groupId, atOffset);
+    if (group.kind === 'failed') return [];
+    const { topicsById } = this.#config.image();
+    return [...group.header(atOffset).topics.initialized.values()].filter(({ topicId }) => topicsById.has(topicId));
+  }
+
+  describe(groupId: string, atOffset: Offset): ShareResult<DescribedShareGroup> {
+    const group = findShareGroup(this.#store, groupId, atOffset);
+    if (group.kind === 'failed') return group;
+    const { groupEpoch, assignmentEpoch } = group.header(atOffset);
+    const { topicsById } = this.#config.image();
+    const members = group.members(atOffset).map((member) => {
+      const { memberId, rackId, memberEpoch, clientId, clientHost, subscribedTopicNames } = member;
+      const assignment = topicPartitionsOf(member.assigned).flatMap((topic) => {
+        const topicName = topicsById.get(topic.topicId)?.name;
+        return topicName === undefined ? [] : [{ ...topic, topicName }];
+      });
+      return { memberId, rackId, memberEpoch, clientId, clientHost, subscribedTopicNames, assignment };
+    });
+    const groupState = group.state(atOffset);
+    return {
+      kind: 'done',
+      value: { groupState, groupEpoch, assignmentEpoch, assignorName: SHARE_ASSIGNOR_NAME, members },
+    };
+  }
+}
+
+/** Returns the reason to bump the group epoch, if there is one. `changed` is a member with a new subscription. */
+function triggerOf(group: ShareGroup, survey: Survey, changed: ShareMember | null): RebalanceTrigger | null {
+  if (changed !== null) {
+    const isNew = group.member(changed.memberId) === undefined;
+    return { cause: isNew ? 'member-joined' : 'subscription-changed', member: changed };
+  }
+  const { groupEpoch, assignmentEpoch, metadataHash } = group.header();
+  if (survey.metadataHash !== metadataHash) return { cause: 'topics-changed' };
+  // If the assignment is behind the group epoch, the next one includes the new partitions anyway.
+  return survey.hasUnassigned && assignmentEpoch >= groupEpoch ? { cause: 'partitions-initialized' } : null;
+}
+
+/** Returns the group's members after the current request. */
+function membersWith(group: ShareGroup, updated: ShareMember): ShareMember[] {
+  const members = group.members().map((member) => (member.memberId === updated.memberId ? updated : member));
+  return group.member(updated.memberId) === undefined ? [...members, updated] : members;
+}
+
+function withSubscription(member: ShareMember, input: ShareGroupHeartbeatInput, client: GroupClient): ShareMember {
+  return {
+    ...member,
+    rackId: input.rackId ?? member.rackId,
+    subscribedTopicNames:
+      input.subscribedTopicNames === null ? member.subscribedTopicNames : sortedUnique(input.subscribedTopicNames),
+    clientId: client.clientId,
+    clientHost: client.clientHost,
+  };
+}
+
+function sameNames({ subscribedTopicNames: a }: ShareMember, { subscribedTopicNames: b }: ShareMember): boolean {
+  return a === b || (a.length === b.length && a.every((name, index) => name === b[index]));
+}
+
+function sameClient(a: ShareMember, b: ShareMember): boolean {
+  return a.rackId === b.rackId && a.clientId === b.clientId && a.clientHost === b.clientHost;
+}

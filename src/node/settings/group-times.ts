@@ -1,0 +1,40 @@
+/** Resolves the timing settings of a group, in which the group's dynamic configs override the broker's settings. */
+import type { BrokerSettings } from '../../config/broker-settings.ts';
+import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
+import { effectiveGroupConfigs, withinBounds } from '../../config/group-config.ts';
+import type { GroupConfigName } from '../../config/group-configs.ts';
+import type { ConsumerGroupTimes } from '../../coordinator/group/consumer/consumer-group-config.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
+
+type GroupType = 'consumer' | 'share' | 'streams';
+
+export function groupTimes(
+  type: GroupType,
+  brokerConfig: DynamicBrokerConfig,
+  image: () => MetadataImage,
+): (groupId: string) => ConsumerGroupTimes {
+  let defaults: { readonly settings: BrokerSettings; readonly times: ConsumerGroupTimes } | null = null;
+  return (groupId) => {
+    const overrides = image().configs.group(groupId);
+    if (overrides.size > 0) return timesOf(type, brokerConfig.current, overrides);
+    // The defaults are cached because every heartbeat reads them and few groups have overrides.
+    if (defaults?.settings !== brokerConfig.current) {
+      defaults = { settings: brokerConfig.current, times: timesOf(type, brokerConfig.current, overrides) };
+    }
+    return defaults.times;
+  };
+}
+
+function timesOf(
+  type: GroupType,
+  settings: BrokerSettings,
+  overrides: ReadonlyMap<string, string>,
+): ConsumerGroupTimes {
+  const effective = effectiveGroupConfigs(settings, overrides);
+  const number = (name: GroupConfigName) => withinBounds(settings, name, Number(effective.get(name)?.value));
+  return {
+    sessionTimeoutMs: number(`${type}.session.timeout.ms`),
+    heartbeatIntervalMs: number(`${type}.heartbeat.interval.ms`),
+    assignmentIntervalMs: number(`${type}.assignment.interval.ms`),
+  };
+}
