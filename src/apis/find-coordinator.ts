@@ -27,8 +27,8 @@ import { endpointFor, type MetadataView } from './shared/metadata-view.ts';
 export interface CoordinatorKind {
   readonly topic: string;
   partitionFor(key: string): number;
-  /** Returns why a key is malformed, or null if it is not. If this is omitted, every key is valid. */
-  problemOf?(key: string): string | null;
+  /** If this is omitted, every key is valid. */
+  isValid?(key: string): boolean;
 }
 
 export interface InternalTopics {
@@ -135,12 +135,10 @@ async function authorizedFinderOf(
 ): Promise<(key: string) => Found> {
   const { permissions } = context;
   if (keyType === keyTypes.share) {
-    const isAnyValid = keys.some((key) => (kind.problemOf?.(key) ?? null) === null);
-    const findValid = isAnyValid ? await finderOf(services, kind, context) : () => notAvailable;
-    return (key) => {
-      const problem = kind.problemOf?.(key) ?? null;
-      return problem === null ? findValid(key) : invalid(problem);
-    };
+    const isValid = (key: string): boolean => kind.isValid?.(key) ?? true;
+    const findValid = keys.some(isValid) ? await finderOf(services, kind, context) : () => notAvailable;
+    // Only brokers send share keys, and Kafka gives no message for a malformed one.
+    return (key) => (isValid(key) ? findValid(key) : invalid(''));
   }
   if (!permissions.isEnforced) return finderOf(services, kind, context);
   const type = keyType === keyTypes.group ? 'GROUP' : 'TRANSACTIONAL_ID';

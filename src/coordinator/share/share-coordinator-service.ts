@@ -33,8 +33,6 @@ export interface ShareCoordinatorOptions extends Omit<Runtime, 'topic' | 'newSha
   readonly pruneIntervalMs: number;
 }
 
-const MALFORMED_KEY = 'The key of a share coordinator must have the form <group id>:<topic id>:<partition>.';
-
 export class ShareCoordinatorService implements ShareCoordinator {
   readonly #partitionCount: () => number;
   readonly #runtime: CoordinatorRuntime<ShareCommand, ShareResponse, ShareRecord, never, ShareShard>;
@@ -87,7 +85,7 @@ export class ShareCoordinatorService implements ShareCoordinator {
   get lookup() {
     return {
       topic: SHARE_STATE_TOPIC,
-      problemOf: (text: string) => (parseCoordinatorKey(text) === null ? MALFORMED_KEY : null),
+      isValid: (text: string) => parseCoordinatorKey(text) !== null,
       partitionFor: (text: string) => {
         const key = parseCoordinatorKey(text);
         return key === null ? -1 : this.partitionFor(key);

@@ -54,13 +54,6 @@ export const deviations: readonly Deviation[] = [
     documented: "the high watermark in the response to a follower's fetch",
   },
   {
-    script: /^find-coordinator$/,
-    step: /share key .* v6$/,
-    path: /errorMessage$/,
-    apache: '',
-    documented: 'FindCoordinator for a share group returns INVALID_REQUEST',
-  },
-  {
     script: /^fetch$/,
     step: /negative bytes|unknown isolation/,
     path: /errorCode$/,

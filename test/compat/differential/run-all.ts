@@ -1,10 +1,11 @@
 // Runs all scripts against one broker, several at a time; those that want to be alone, at the end.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { errorCode } from '../../../src/wire/errors.ts';
 import type { RunningBroker } from '../../support/brokers.ts';
 import { valueAt } from './normalise.ts';
 import { connectAs, runScript, type ScriptTarget, type TranscriptEntry } from './run-script.ts';
-import type { Script } from './script.ts';
+import { type Script, UNKNOWN_ID } from './script.ts';
 
 const LANES = 4;
 const GROUPS_TRIED = 32;
@@ -31,7 +32,7 @@ export async function runAll(scripts: readonly Script[], broker: Target, user?: 
   return transcripts;
 }
 
-/** The group coordinator is up, in all of its partitions, and producer ids are there, before a script asks. Gives the cluster's id. */
+/** The group and share coordinators are up, and producer ids are there, before a script asks. Gives the cluster's id. */
 async function prepare(broker: Target, user: string | undefined): Promise<string> {
   const connection = await connectAs(user, broker.port);
   const ask = async (api: string, version: number, body: { [field: string]: unknown }): Promise<unknown> => {
@@ -55,6 +56,15 @@ async function prepare(broker: Target, user: string | undefined): Promise<string
       return valueAt(fetched, 'errorCode') === 0;
     });
   }
+  await until('there is a share coordinator', async () => {
+    const found = await ask('FindCoordinator', 6, { keyType: 2, coordinatorKeys: [`any:${UNKNOWN_ID}:0`] });
+    return valueAt(found, 'coordinators.0.errorCode') === 0;
+  });
+  await until('the share coordinator serves', async () => {
+    const topics = [{ topicId: UNKNOWN_ID, partitions: [{ partition: 0 }] }];
+    const read = await ask('ReadShareGroupStateSummary', 0, { groupId: 'any', topics });
+    return valueAt(read, 'results.0.partitions.0.errorCode') === errorCode('UNKNOWN_TOPIC_OR_PARTITION');
+  });
   await until('producer ids can be had', async () => {
     const initialised = await ask('InitProducerId', 0, { transactionalId: null, transactionTimeoutMs: 1000 });
     return valueAt(initialised, 'errorCode') === 0;

@@ -14,6 +14,7 @@ import { quotaScripts } from './quotas.ts';
 import { recordScripts } from './records.ts';
 import { releaseScripts } from './release-4-4.ts';
 import { securityScripts } from './security.ts';
+import { shareStateScripts } from './share-state.ts';
 import { storageScripts } from './storage.ts';
 import { strangerScripts } from './strangers.ts';
 import { topicScripts } from './topics.ts';
@@ -31,6 +32,7 @@ export const scripts: readonly Script[] = [
   ...groupScripts,
   ...consumerGroupScripts,
   ...transactionScripts,
+  ...shareStateScripts,
   ...strangerScripts,
   ...zombieScripts,
   ...clusterScripts,

@@ -29,13 +29,6 @@ export const deviations: readonly Deviation[] = [
     documented: 'A controller serves DescribeDelegationToken',
   },
   {
-    script: /./,
-    step: /of a share partition/,
-    path: /errorMessage$/,
-    apache: '',
-    documented: 'FindCoordinator for a share group returns INVALID_REQUEST',
-  },
-  {
     script: /^(allowed|without-cluster|topic-only)$/,
     step: /of a new topic/,
     path: /^topics\[0\]\.(errorCode|partitions\.length)$/,

@@ -18,6 +18,7 @@ import {
   producer,
   tokenOwner,
 } from './fixture.ts';
+import { shareStateCases } from './share-state-requests.ts';
 
 /** Its `version` is the newest one in which it makes sense. */
 export interface Case extends RequestStep {
@@ -255,6 +256,7 @@ export const cases: readonly Case[] = [
   ...clusterReads,
   ...[...configReads, describingTokens].map(onController),
   ...groups,
+  ...shareStateCases,
   ...writes,
   ...administration(''),
   ...[...administration('-too'), ...betweenNodes].map(onController),
