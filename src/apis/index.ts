@@ -72,6 +72,8 @@ import { removeRaftVoterHandler } from './remove-raft-voter.ts';
 import { renewDelegationTokenHandler } from './renew-delegation-token.ts';
 import { saslAuthenticateHandler } from './sasl-authenticate.ts';
 import { saslHandshakeHandler } from './sasl-handshake.ts';
+import { shareAcknowledgeHandler } from './share-acknowledge.ts';
+import { shareFetchHandler } from './share-fetch.ts';
 import { shareGroupDescribeHandler } from './share-group-describe.ts';
 import { shareGroupHeartbeatHandler } from './share-group-heartbeat.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
@@ -107,6 +109,7 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   ServicesOf<typeof describeTopicPartitionsHandler> &
   ServicesOf<typeof produceHandler> &
   ServicesOf<typeof fetchHandler> &
+  ServicesOf<typeof shareFetchHandler> &
   ServicesOf<typeof listOffsetsHandler> &
   ServicesOf<typeof deleteRecordsHandler> &
   ServicesOf<typeof offsetForLeaderEpochHandler> &
@@ -173,6 +176,8 @@ export function createApiTable(services: ApiServices): ApiTable {
     apiOf(describeTopicPartitionsHandler(services)),
     apiOf(produceHandler(services)),
     apiOf(fetchHandler(services)),
+    apiOf(shareFetchHandler(services)),
+    apiOf(shareAcknowledgeHandler(services)),
     apiOf(listOffsetsHandler(services)),
     apiOf(deleteRecordsHandler(services)),
     apiOf(offsetForLeaderEpochHandler(services)),

@@ -56,6 +56,17 @@ export class BufferPool {
     this.#parts.set(part, lender);
   }
 
+  /** Returns a part of `buffer`. The caller must pass that part to `give` instead of `buffer`. */
+  narrow(buffer: Buffer, start: number, end: number): Buffer {
+    const part = buffer.subarray(start, end);
+    const lender = this.#parts.get(buffer);
+    if (lender !== undefined) {
+      this.#parts.delete(buffer);
+      this.#parts.set(part, lender);
+    }
+    return part;
+  }
+
   /**
    * Returns a buffer to the pool, or ends a loan. `buffer` is one of the following:
    * - the same object that was passed to `lend`;

@@ -24,6 +24,8 @@ const KINDS = {
   'record-rejected': ['apis', 'warn'],
   'request-rejected': ['apis', 'warn'],
   'offset-out-of-range': ['apis', 'info'],
+  'lock-expired': ['apis', 'warn'],
+  'record-archived': ['apis', 'warn'],
   'transaction-aborted': ['coordinator', 'info'],
   'producer-fenced': ['coordinator', 'warn'],
   'leader-changed': ['controller', 'info'],

@@ -64,6 +64,28 @@ export const metricTable = {
     'Fetch requests whose records could not be read, counted once per partition.',
   ),
 
+  // Delivery to share groups.
+  kafka_server_sharegroupmetrics_recordacknowledgements_total: counter(
+    ['acktype'],
+    'Offsets that share consumers acknowledged, by type: accept, release, reject, renew or gap.',
+  ),
+  kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total: counter(
+    [],
+    'Acquired records whose lock expired before they were acknowledged.',
+  ),
+  kafka_server_sharepartitionmetrics_inflightmessagecount: gauge(
+    [],
+    'Offsets between the start and the end offset of the share partitions that this broker leads.',
+  ),
+  kafka_server_sharesessioncache_sharesessionscount: gauge([], 'Share sessions (KIP-932).'),
+  kafka_server_sharesessioncache_sharepartitionscount: gauge([], 'Partitions in all share sessions.'),
+  kafka_server_sharesessioncache_sharesessionevictions_total: counter(
+    [],
+    'Share sessions that ended because their connection closed.',
+  ),
+  ottla_share_cached_partitions: gauge([], 'Share partitions whose state this broker holds in memory as the leader.'),
+  ottla_share_delivery_limit_records_total: counter([], 'Records that were archived at the delivery limit.'),
+
   // Requests.
   kafka_network_requestmetrics_requests_total: counter(['request', 'version'], 'Completed requests.'),
   kafka_network_requestmetrics_errors_total: counter(

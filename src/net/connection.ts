@@ -278,6 +278,7 @@ export class Connection implements SlowReader {
   #onEnd(): void {
     if (this.#closed) return;
     this.#inputEnded = true;
+    this.peer.hasClientLeft = true;
     if (this.#yielding) return;
     // Closing is time-sliced too, because it is expensive and thousands of clients may disconnect at once.
     if (this.#timeBudget.isSpent()) this.#yield();
@@ -287,6 +288,7 @@ export class Connection implements SlowReader {
   #onSocketClosed(): void {
     this.#socketGone = true;
     this.#inputEnded = true;
+    this.peer.hasClientLeft = true;
     this.#endThrottle();
     this.#loginDeadline?.cancel();
     const loginFailure = this.#sasl?.disconnected() ?? null;
@@ -300,6 +302,7 @@ export class Connection implements SlowReader {
     this.#onClosed(this);
     // Complete frames are still handled, but their responses are dropped.
     this.#pump();
+    this.peer.onClosed?.();
   }
 
   /** Dispatches every frame that is ready, and then pauses or resumes reading. */

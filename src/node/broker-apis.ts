@@ -45,6 +45,7 @@ import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { nearestReplica } from '../replication/nearest-replica.ts';
 import type { ReplicaMoves } from '../replication/replica-moves.ts';
 import { ALL_PERMISSIONS, type Authorizer } from '../security/authorization/permissions.ts';
+import type { ShareDelivery } from '../share/share-delivery.ts';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
 import { newDelegationTokens } from './security/tokens.ts';
@@ -88,6 +89,7 @@ export interface ServingParts {
   readonly peers: BrokerPeers;
   readonly partitions: HostedPartitions;
   readonly fetchSessions: FetchSessionCache;
+  readonly shares: ShareDelivery;
   readonly moves: ReplicaMoves;
   readonly coordinators: BrokerCoordinators;
   readonly unlistedApi: (apiKey: number) => Api | undefined;
@@ -167,6 +169,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     limits: { maxRequestPartitionSizeLimit: config.number('max.request.partition.size.limit') },
     partitions: parts.partitions,
     sessions: parts.fetchSessions,
+    shares: parts.shares,
     monitor: options.requestMonitor,
     telemetry: options.telemetry,
     clock,

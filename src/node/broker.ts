@@ -31,6 +31,8 @@ import { IsrChanges } from '../replication/isr-changes.ts';
 import { reportLeaderChanges } from '../replication/leader-events.ts';
 import { ReplicaFetchers } from '../replication/replica-fetchers.ts';
 import { ReplicaMoves } from '../replication/replica-moves.ts';
+import { NO_DEAD_LETTERS } from '../share/dead-letters.ts';
+import { ShareDelivery } from '../share/share-delivery.ts';
 import { LINK_API_KEY } from '../testkit/link/peer-protocol.ts';
 import { KafkaError } from '../wire/errors.ts';
 import type { NodeClients } from '../wire/node-client.ts';
@@ -39,6 +41,7 @@ import { BrokerCoordinators, type BrokerCoordinatorsOptions } from './broker-coo
 import { BrokerTestkit, type BrokerTestkitOptions } from './broker-testkit.ts';
 import { cleanerSettings } from './settings/cleaner-settings.ts';
 import { ReplicationThrottles } from './settings/replication-throttles.ts';
+import { shareDeliverySettings } from './settings/share-delivery-settings.ts';
 import { updateStoredSettings } from './settings/stored-settings.ts';
 import { TopicSettings } from './settings/topic-settings.ts';
 
@@ -78,6 +81,7 @@ export class BrokerParts {
   readonly #moves: ReplicaMoves;
   readonly #fetchSessions: FetchSessionCache;
   readonly #coordinators: BrokerCoordinators;
+  readonly #shares: ShareDelivery;
   readonly #newTestkit: () => BrokerTestkit;
   #testkit: BrokerTestkit | null = null;
   #image: MetadataImage = emptyImage;
@@ -110,8 +114,21 @@ export class BrokerParts {
     this.changes = changes;
     this.#coordinators = new BrokerCoordinators(options, { partitions, peers, image, changes });
     const coordinators = this.#coordinators;
+    const shares = this.#newShares();
+    this.#shares = shares;
     const unlistedApi = (apiKey: number) => (apiKey === LINK_API_KEY ? this.testkit.linkApi : undefined);
-    const parts = { image, changes, forwarding, peers, partitions, fetchSessions, moves, coordinators, unlistedApi };
+    const parts = {
+      image,
+      changes,
+      forwarding,
+      peers,
+      partitions,
+      fetchSessions,
+      moves,
+      coordinators,
+      shares,
+      unlistedApi,
+    };
     const apis = newBrokerApis(options, parts);
     this.dispatch = apis.dispatch;
     this.#newTestkit = () => new BrokerTestkit(options, parts, apis);
@@ -133,7 +150,11 @@ export class BrokerParts {
   }
 
   get metricSources(): readonly MetricSource[] {
-    return [partitionMetrics(this.#partitions, this.#fetchSessions), ...this.#coordinators.metricSources];
+    return [
+      partitionMetrics(this.#partitions, this.#fetchSessions),
+      ...this.#coordinators.metricSources,
+      (samples) => this.#shares.collectMetrics(samples),
+    ];
   }
 
   get partitions(): HostedPartitions {
@@ -203,6 +224,7 @@ export class BrokerParts {
   /** Ends the waits of fetches and of intercepted requests, so that the connections can close without delay. */
   endRequestWaits(): void {
     this.#partitions.endFetchWaits();
+    this.#shares.endWaits();
     this.#testkit?.interception.interceptor?.close();
   }
 
@@ -211,6 +233,7 @@ export class BrokerParts {
     this.#stopped = true;
     this.#testkit?.close();
     const movesEnded = this.#moves.close();
+    this.#shares.close();
     this.#coordinators.close();
     this.#fetchers.close();
     this.#isrChanges.close();
@@ -300,6 +323,23 @@ export class BrokerParts {
         // If this report fails, it is repeated at the partition's next change.
         void directoryReports.assign(replica);
       },
+    });
+  }
+
+  #newShares(): ShareDelivery {
+    const { config, brokerConfig, clock, timer, requestBudget, readBuffers, events } = this.#options;
+    return new ShareDelivery({
+      partitions: this.#partitions,
+      store: this.#coordinators.shareState,
+      deadLetters: NO_DEAD_LETTERS,
+      settingsOf: shareDeliverySettings(brokerConfig, () => this.#image),
+      sessionsMax: config.number('group.share.max.share.sessions'),
+      clock,
+      timer,
+      timeBudget: requestBudget,
+      readBuffers,
+      events,
+      logger: events.limitedLogger('apis'),
     });
   }
 

@@ -42,6 +42,10 @@ export interface ConnectionContext {
    * absent unless request metrics or the request log are enabled.
    */
   requestTimes?: SocketTimes | null;
+  /** True once the client has closed its side. Requests that it sent before may still be handled. */
+  hasClientLeft?: boolean;
+  /** Called once when the socket has closed. Share sessions set it, because they end with their connection. */
+  onClosed?: () => void;
 }
 
 /**

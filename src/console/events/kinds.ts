@@ -17,6 +17,8 @@ export const KINDS: Readonly<Record<EventKind, readonly [label: string, severity
   'client-throttled': ['Client throttled', 'warn'],
   'member-timed-out': ['Member timed out', 'warn'],
   'offset-out-of-range': ['Offset out of range', 'warn'],
+  'lock-expired': ['Lock expired', 'warn'],
+  'record-archived': ['Record archived', 'warn'],
   'transaction-aborted': ['Transaction aborted', 'neutral'],
   'leader-changed': ['Leader changed', 'neutral'],
   rebalance: ['Rebalance', 'neutral'],

@@ -8,6 +8,8 @@ export type EventKind =
   | 'record-rejected'
   | 'request-rejected'
   | 'offset-out-of-range'
+  | 'lock-expired'
+  | 'record-archived'
   | 'transaction-aborted'
   | 'producer-fenced'
   | 'leader-changed'

@@ -1,0 +1,122 @@
+/** A share partition's access to its durable state. It translates the coordinator's errors into those for a client. */
+import type { LeaderEpoch, Offset } from '../base/flavor.ts';
+import type { SharePartitionKey, ShareState } from '../coordinator/share/share-state.ts';
+import type { Partition } from '../replication/partition.ts';
+import { earliestTimestamp, latestTimestamp, listOffset } from '../replication/partition-offsets.ts';
+import type { ErrorName } from '../wire/errors.ts';
+import type { ShareFailure } from './acknowledgements.ts';
+import type { StateChange } from './in-flight-records.ts';
+import type { ShareDependencies } from './share-dependencies.ts';
+
+export interface StoreFailure extends ShareFailure {
+  /** True if the stored state has been replaced, deleted or taken over by another leader. */
+  readonly isFenced: boolean;
+}
+
+export class StoredState {
+  readonly #dependencies: ShareDependencies;
+  readonly #key: SharePartitionKey;
+  readonly #log: Partition;
+  readonly #leaderEpoch: LeaderEpoch;
+  #stateEpoch = -1;
+  /** The stored start offset is known to be at least this. */
+  #startOffset: Offset = -1;
+
+  constructor(dependencies: ShareDependencies, groupId: string, log: Partition) {
+    this.#dependencies = dependencies;
+    this.#key = { groupId, topicId: log.topicId, partition: log.partition };
+    this.#log = log;
+    this.#leaderEpoch = log.leaderEpoch;
+  }
+
+  /**
+   * Reads the state. If `share.auto.offset.reset` chooses the start offset, that offset is stored before anything is
+   * delivered. Otherwise a later load would choose again, and `latest` would skip the records in between.
+   */
+  async load(): Promise<ShareState | StoreFailure> {
+    const read = await this.#dependencies.store.read(this.#key, this.#leaderEpoch);
+    if (read.kind === 'failed') return failureOf(read.error);
+    this.#stateEpoch = read.value.stateEpoch;
+    this.#startOffset = read.value.startOffset;
+    if (read.value.startOffset >= 0) return read.value;
+    const startOffset = await this.#resetOffset();
+    if (typeof startOffset === 'string') {
+      return { error: startOffset, message: 'The start offset cannot be determined yet. Retry.', isFenced: false };
+    }
+    const failure = await this.write({ startOffset, deliveryCompleteCount: 0, stateBatches: [] });
+    return failure ?? { ...read.value, startOffset };
+  }
+
+  async write(change: StateChange): Promise<StoreFailure | null> {
+    const update = { ...change, stateEpoch: this.#stateEpoch, leaderEpoch: this.#leaderEpoch };
+    const written = await this.#dependencies.store.write(this.#key, update);
+    if (written.kind === 'failed') return failureOf(written.error);
+    this.#startOffset = change.startOffset;
+    return null;
+  }
+
+  /**
+   * Whether the state has been initialized again or deleted since it was loaded. A recreated group may reuse a state
+   * epoch, so the start offset is compared too. An unavailable coordinator counts as no change.
+   */
+  async isReplaced(currentStartOffset: () => Offset): Promise<boolean> {
+    const startOffsetMin = this.#startOffset;
+    const summary = await this.#dependencies.store.readSummary(this.#key);
+    if (summary.kind === 'failed') return failureOf(summary.error).isFenced;
+    const { stateEpoch, startOffset } = summary.value;
+    return stateEpoch !== this.#stateEpoch || startOffset < startOffsetMin || startOffset > currentStartOffset();
+  }
+
+  async #resetOffset(): Promise<Offset | ErrorName> {
+    const { settingsOf, clock } = this.#dependencies;
+    const { offsetReset } = settingsOf(this.#key.groupId);
+    if (offsetReset === 'earliest') return this.#offsetAt(earliestTimestamp);
+    // The end is looked up first, so that a record that arrives during the search by time is not skipped.
+    const endOffset = await this.#offsetAt(latestTimestamp);
+    if (offsetReset === 'latest') return endOffset;
+    const offset = await this.#offsetAt(Math.max(0, clock.nowMs() - offsetReset));
+    return offset === -1 ? endOffset : offset;
+  }
+
+  async #offsetAt(timestamp: number): Promise<Offset | ErrorName> {
+    const { partitions, timeBudget } = this.#dependencies;
+    const { topic, partition } = this.#log;
+    const { error, offset } = await listOffset(
+      partitions,
+      { topic, partition, timestamp, currentLeaderEpoch: -1, visibility: 'uncommitted', leaderOnly: true },
+      timeBudget,
+    );
+    return error === 'NONE' ? offset : error;
+  }
+}
+
+function failureOf(cause: ErrorName): StoreFailure {
+  switch (cause) {
+    case 'NOT_COORDINATOR':
+    case 'COORDINATOR_NOT_AVAILABLE':
+    case 'COORDINATOR_LOAD_IN_PROGRESS':
+      return {
+        error: 'COORDINATOR_NOT_AVAILABLE',
+        message: 'The share coordinator is unavailable. Check that the partitions of __share_group_state have leaders.',
+        isFenced: false,
+      };
+    case 'FENCED_LEADER_EPOCH':
+    case 'FENCED_STATE_EPOCH':
+      return {
+        error: 'NOT_LEADER_OR_FOLLOWER',
+        message: "The partition has a new leader, or the group's offsets were altered. Fetch the records again.",
+        isFenced: true,
+      };
+    case 'GROUP_ID_NOT_FOUND':
+    case 'UNKNOWN_TOPIC_OR_PARTITION':
+      return { error: cause, message: 'The group or the topic has been deleted.', isFenced: true };
+    case 'INVALID_REQUEST':
+      return {
+        error: 'UNKNOWN_SERVER_ERROR',
+        message: 'The group has no state for this partition. Join the group, and fetch only assigned partitions.',
+        isFenced: true,
+      };
+    default:
+      return { error: 'UNKNOWN_SERVER_ERROR', message: `The share coordinator failed with ${cause}.`, isFenced: false };
+  }
+}
