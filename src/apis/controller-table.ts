@@ -27,6 +27,7 @@ import { describeConfigsHandler } from './describe-configs.ts';
 import { describeControllersHandler } from './describe-controllers.ts';
 import { describeDelegationTokenHandler } from './describe-delegation-token.ts';
 import { describeQuorumHandler } from './describe-quorum.ts';
+import { describeUserScramCredentialsHandler } from './describe-user-scram-credentials.ts';
 import { electLeadersHandler } from './elect-leaders.ts';
 import { endQuorumEpochHandler } from './end-quorum-epoch.ts';
 import { type EnvelopeServices, envelopeHandler } from './envelope.ts';
@@ -66,6 +67,7 @@ export type ControllerApiServices = Pick<ApiVersionsServices, 'features'> &
   ForwardedApiServices &
   ServicesOf<typeof describeControllersHandler> &
   ServicesOf<typeof describeConfigsHandler> &
+  ServicesOf<typeof describeUserScramCredentialsHandler> &
   ServicesOf<typeof controllerRegistrationHandler> &
   ServicesOf<typeof brokerRegistrationHandler> &
   EnvelopeServices &
@@ -81,6 +83,7 @@ export function createControllerApiTable(services: ControllerApiServices): ApiTa
     apiOf(saslAuthenticateHandler),
     apiOf(describeAclsHandler(services)),
     apiOf(describeDelegationTokenHandler(services)),
+    apiOf(describeUserScramCredentialsHandler(services)),
     apiOf(controllerRegistrationHandler(services)),
     apiOf(brokerRegistrationHandler(services)),
     apiOf(brokerHeartbeatHandler(services)),

@@ -16,7 +16,7 @@ import { onCluster } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export function describeUserScramCredentialsHandler(services: {
-  readonly metadata: MetadataView;
+  readonly metadata: Pick<MetadataView, 'image'>;
 }): Handler<typeof describeUserScramCredentialsRequest, typeof describeUserScramCredentialsResponse> {
   return {
     request: describeUserScramCredentialsRequest,

@@ -29,6 +29,13 @@ export const deviations: readonly Deviation[] = [
     documented: 'A controller serves DescribeDelegationToken',
   },
   {
+    // Apache Kafka's controller advertises this API too, and has no handler for it.
+    script: /./,
+    step: /on the controller DescribeUserScramCredentials/,
+    path: /^(errorCode|errorMessage|results)/,
+    documented: 'A controller serves DescribeDelegationToken',
+  },
+  {
     script: /^(allowed|without-cluster|topic-only)$/,
     step: /of a new topic/,
     path: /^topics\[0\]\.(errorCode|partitions\.length)$/,

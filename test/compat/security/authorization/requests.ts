@@ -208,6 +208,8 @@ const describingTokens = ask('listing', 'DescribeDelegationToken', {
   owners: [{ principalType: 'User', principalName: '@owner' }],
 });
 
+const describingCredentials = ask('', 'DescribeUserScramCredentials', { users: [{ name: '@ann' }] });
+
 const clusterReads: readonly Case[] = [
   ...configReads,
   ask(
@@ -217,7 +219,7 @@ const clusterReads: readonly Case[] = [
     { ...ownOnly('configResources', 'resourceName'), unordered: ['configResources'] },
   ),
   ask('', 'DescribeClientQuotas', { components: [{ entityType: 'user', matchType: 0, match: '@ann' }] }),
-  ask('', 'DescribeUserScramCredentials', { users: [{ name: '@ann' }] }),
+  describingCredentials,
   describingTokens,
 ];
 
@@ -254,7 +256,7 @@ const betweenNodes: readonly Case[] = [
 export const cases: readonly Case[] = [
   ...topicReads,
   ...clusterReads,
-  ...[...configReads, describingTokens].map(onController),
+  ...[...configReads, describingTokens, describingCredentials].map(onController),
   ...groups,
   ...shareStateCases,
   ...writes,
