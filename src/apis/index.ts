@@ -79,6 +79,7 @@ import { shareGroupHeartbeatHandler } from './share-group-heartbeat.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
 import type { ShareStateServices } from './shared/share-state-requests.ts';
 import { forwardedTokenRequest, type TokenServices } from './shared/token-requests.ts';
+import { streamsGroupHeartbeatHandler } from './streams-group-heartbeat.ts';
 import { syncGroupHandler } from './sync-group.ts';
 import { txnOffsetCommitHandler } from './txn-offset-commit.ts';
 import { unregisterBrokerHandler } from './unregister-broker.ts';
@@ -143,6 +144,7 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   ServicesOf<typeof listTransactionsHandler> &
   ServicesOf<typeof consumerGroupHeartbeatHandler> &
   ServicesOf<typeof consumerGroupDescribeHandler> &
+  ServicesOf<typeof streamsGroupHeartbeatHandler> &
   ServicesOf<typeof shareGroupHeartbeatHandler> &
   ServicesOf<typeof shareGroupDescribeHandler> &
   ServicesOf<typeof describeShareGroupOffsetsHandler> &
@@ -227,6 +229,7 @@ export function createApiTable(services: ApiServices): ApiTable {
     apiOf(listTransactionsHandler(services)),
     apiOf(consumerGroupHeartbeatHandler(services)),
     apiOf(consumerGroupDescribeHandler(services)),
+    apiOf(streamsGroupHeartbeatHandler(services)),
     apiOf(shareGroupHeartbeatHandler(services)),
     apiOf(shareGroupDescribeHandler(services)),
     apiOf(describeShareGroupOffsetsHandler(services)),

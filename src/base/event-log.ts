@@ -34,6 +34,7 @@ const KINDS = {
   'client-throttled': ['apis', 'info'],
   'address-unreachable': ['net', 'warn'],
   'internal-topic-unavailable': ['coordinator', 'warn'],
+  'streams-group-blocked': ['coordinator', 'warn'],
   reset: ['node', 'info'],
   'fault-hit': ['apis', 'info'],
 } as const;

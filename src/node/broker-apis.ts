@@ -3,6 +3,7 @@
 import type { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { LocalClusterController } from '../apis/admin/cluster-service.ts';
 import type { LoggerLevels } from '../apis/admin/logger-levels.ts';
+import { StreamsTopicCreation } from '../apis/admin/streams-topic-creation.ts';
 import { AutoTopics, LocalTopicController } from '../apis/admin/topic-service.ts';
 import type { ReplicaSelector } from '../apis/fetch.ts';
 import { configsView, createApiTable, createDispatch } from '../apis/index.ts';
@@ -213,6 +214,8 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     },
     groups,
     shareGroups: coordinators.shareGroups,
+    streamsHeartbeats: coordinators.streamsHeartbeats,
+    streamsTopics: new StreamsTopicCreation({ changes, quotas: options.quotas, clock, events }),
     tokens: newDelegationTokens(config),
     hosts: { addressOf },
     quotas: options.quotas,

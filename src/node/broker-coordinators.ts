@@ -19,6 +19,8 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { GroupCoordinatorService } from '../coordinator/group/group-coordinator-service.ts';
 import { ShareGroupService } from '../coordinator/group/share/share-group-service.ts';
+import type { StreamsGroupConfig } from '../coordinator/group/streams/streams-group-config.ts';
+import { StreamsHeartbeatService } from '../coordinator/group/streams/streams-heartbeat-service.ts';
 import { reportUnderMinIsr } from '../coordinator/internal-topic-warning.ts';
 import type { ShareCoordinatorService } from '../coordinator/share/share-coordinator-service.ts';
 import { SHARE_STATE_TOPIC, type ShareStateStore } from '../coordinator/share/share-state.ts';
@@ -39,6 +41,7 @@ import type { Partition } from '../replication/partition.ts';
 import { ProducerIds } from '../replication/producer-ids.ts';
 import { consumerGroupConfig } from './settings/consumer-group-settings.ts';
 import { shareGroupConfig } from './settings/share-group-settings.ts';
+import { streamsGroupConfig } from './settings/streams-group-settings.ts';
 import { newShareState, shareStateTopicSettings } from './share-state-parts.ts';
 
 export interface BrokerCoordinatorsOptions {
@@ -66,6 +69,7 @@ const COMPRESSION_TYPES = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 export class BrokerCoordinators {
   readonly groups: GroupCoordinatorService;
   readonly shareGroups: ShareGroupService;
+  readonly streamsHeartbeats: StreamsHeartbeatService;
   readonly transactions: TransactionCoordinatorService;
   readonly markers: TransactionMarkers;
   readonly shareCoordinator: ShareCoordinatorService;
@@ -92,7 +96,9 @@ export class BrokerCoordinators {
     const { coordinator, store } = this.#newShareState(peers);
     this.shareCoordinator = coordinator;
     this.#shareState = store;
-    this.groups = this.#newGroups();
+    const streams = streamsGroupConfig(options, image);
+    this.groups = this.#newGroups(streams);
+    this.streamsHeartbeats = new StreamsHeartbeatService(streams, this.groups.shards, options.timer);
     const endOffsets = new EndOffsets({ brokerId: options.config.nodeId, partitions, peers, image });
     this.shareGroups = new ShareGroupService({
       shards: this.groups.shards,
@@ -156,6 +162,7 @@ export class BrokerCoordinators {
     this.transactions.close();
     this.groups.close();
     this.shareGroups.close();
+    this.streamsHeartbeats.close();
     this.#shareState.close();
     this.shareCoordinator.close();
   }
@@ -220,7 +227,7 @@ export class BrokerCoordinators {
     });
   }
 
-  #newGroups(): GroupCoordinatorService {
+  #newGroups(streams: StreamsGroupConfig): GroupCoordinatorService {
     const { config, clock, timer, timeBudget, random, events } = this.#options;
     return new GroupCoordinatorService({
       config: {
@@ -235,6 +242,7 @@ export class BrokerCoordinators {
         ages: this.#options.ages,
         consumer: consumerGroupConfig(this.#options, this.#image),
         share: shareGroupConfig(this.#options, this.#image),
+        streams,
       },
       partitionCount: () =>
         this.#image().topicsByName.get(GROUP_METADATA_TOPIC)?.partitions.size ??

@@ -72,6 +72,8 @@ function adviceOf({ kind, error }: KafkaEvent): string | undefined {
       return 'Allow this operation for the principal in the ACLs or in the authorizer function.';
     case 'login-denied':
       return "Check the client's credentials, and that its TLS and SASL settings match the listener.";
+    case 'streams-group-blocked':
+      return 'Create or repartition the topics that the event names, or see the log of the member that it names.';
     case 'record-rejected':
     case 'request-rejected':
     case 'producer-fenced':

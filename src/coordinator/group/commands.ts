@@ -27,6 +27,7 @@ import type {
 } from './group-coordinator.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { ShareCommand, ShareResponses } from './share/share-commands.ts';
+import type { StreamsCommand, StreamsResponses } from './streams/streams-commands.ts';
 
 export interface JoinGroupCommand {
   readonly kind: 'joinGroup';
@@ -118,6 +119,7 @@ export interface GroupReset {
 
 export type GroupCommand =
   | ShareCommand
+  | StreamsCommand
   | ClassicMemberWrittenCommand
   | ConsumerHeartbeatCommand
   | JoinGroupCommand
@@ -201,7 +203,7 @@ export type MemberExpiry =
   | { readonly kind: 'unknownMember'; readonly memberIds: readonly string[] };
 
 /** The response type of each kind of command. joinGroup and syncGroup respond through a reply effect instead. */
-export interface GroupResponses extends ShareResponses {
+export interface GroupResponses extends ShareResponses, StreamsResponses {
   consumerHeartbeat: ConsumerGroupHeartbeatResult;
   topicsChanged: null;
   classicMemberWritten: null;

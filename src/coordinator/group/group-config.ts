@@ -1,6 +1,7 @@
 import type { Ages } from '../../base/ages.ts';
 import type { ConsumerGroupConfig } from './consumer/consumer-group-config.ts';
 import type { ShareGroupConfig } from './share/share-group-config.ts';
+import type { StreamsGroupConfig } from './streams/streams-group-config.ts';
 
 /** The value of `newMemberJoinTimeoutMs`. Kafka fixes it at five minutes. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
@@ -26,4 +27,5 @@ export interface GroupConfig {
   /** The settings of KIP-848 groups. */
   readonly consumer: ConsumerGroupConfig;
   readonly share: ShareGroupConfig;
+  readonly streams: StreamsGroupConfig;
 }

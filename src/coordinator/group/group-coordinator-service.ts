@@ -362,7 +362,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
 
   async listGroups(statesFilter: readonly string[], typesFilter: readonly string[]): Promise<ListGroupsResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', groups: [] };
-    const states = new Set(statesFilter.map((state) => state.toLowerCase().trim()));
+    // Kafka lists a streams group as NotReady, but its filter knows that state as not_ready.
+    const states = new Set(statesFilter.map((state) => state.toLowerCase().trim().replace('not_ready', 'notready')));
     const types = new Set(typesFilter.map((type) => type.toLowerCase().trim()));
     const isWanted = (group: ListedGroup): boolean =>
       (states.size === 0 || states.has(group.groupState.toLowerCase())) &&

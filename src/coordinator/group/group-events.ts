@@ -11,6 +11,8 @@ export type RebalanceCause =
   | 'session-timeout'
   | 'rebalance-timeout'
   | 'subscription-changed'
+  | 'member-changed'
+  | 'config-changed'
   | 'topics-changed'
   | 'partitions-initialized'
   | 'regex-resolved'
@@ -106,6 +108,10 @@ function causeOf({ cause, member, timeoutMs }: RebalanceTrigger): string {
       return `${who} ${missed(cause, timeoutMs)}`;
     case 'subscription-changed':
       return `${who} changed its subscription`;
+    case 'member-changed':
+      return `${who} changed its metadata`;
+    case 'config-changed':
+      return 'its number of standby replicas or its rack-aware tags changed';
     case 'topics-changed':
       return 'a subscribed topic was created or deleted, or its partitions changed';
     case 'partitions-initialized':

@@ -46,6 +46,7 @@ import { isShareGroupRecord } from './share/share-group-records.ts';
 import { ShareGroups } from './share/share-groups.ts';
 import type { StreamsGroup } from './streams/streams-group.ts';
 import { isStreamsGroupRecord } from './streams/streams-group-records.ts';
+import { StreamsGroups } from './streams/streams-groups.ts';
 
 const EXPIRY_KEY = 'expire offsets';
 
@@ -57,6 +58,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   readonly #classic: ClassicGroups;
   readonly #consumer: ConsumerGroups;
   readonly #classicMembers: ConsumerClassicMembers;
+  readonly #streams: StreamsGroups;
   readonly #lookup: GroupLookup;
   readonly #groupOffsets: GroupOffsets;
   readonly #expiry: OffsetExpiry;
@@ -70,6 +72,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     this.#consumer = new ConsumerGroups(config.consumer, this.#groups, new GroupMigration(config, this.#classic));
     this.#classicMembers = new ConsumerClassicMembers(config.consumer, this.#consumer);
     this.share = new ShareGroups(config.share, this.#groups);
+    this.#streams = new StreamsGroups(config.streams, this.#groups, this.#classic);
     this.#lookup = new GroupLookup(config, this.#groups, this.#classic);
     this.#groupOffsets = new GroupOffsets(config, this.#lookup, this.#offsets);
     this.#expiry = new OffsetExpiry(config, this.#lookup, this.#offsets);
@@ -79,6 +82,11 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     const decision = new DecisionBuilder(nowMs);
     if (isShareCommand(command)) return decision.build(this.share.handle(command, decision));
     switch (command.kind) {
+      case 'streamsHeartbeat':
+      case 'streamsSessionExpired':
+      case 'streamsRebalanceExpired':
+      case 'streamsInitialDelayPassed':
+        return decision.build(this.#streams.handle(command, decision));
       case 'consumerHeartbeat':
         return decision.build(this.#consumer.heartbeat(command, decision));
       case 'topicsChanged':
@@ -222,17 +230,20 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     const consumerGroup = this.#consumer.get(groupId);
     const classicGroup = consumerGroup === undefined ? this.#classic.get(groupId) : undefined;
     const classicMembers = [...(classicGroup?.members.values() ?? [])];
+    const streamsGroup = this.#streams.get(groupId);
+    const otherGroup = consumerGroup ?? streamsGroup;
     const members =
-      consumerGroup === undefined
+      otherGroup === undefined
         ? classicMembers.map(({ memberId, groupInstanceId }) => ({ memberId, instanceId: groupInstanceId }))
-        : [...consumerGroup.members()];
+        : [...otherGroup.members()];
     const found = members.find((member) => member.memberId === memberId || member.instanceId === memberId)?.memberId;
     if (found === undefined)
       return {
         kind: 'unknownMember',
         memberIds: members.flatMap((member) => [member.memberId, member.instanceId ?? []].flat()),
       };
-    if (classicGroup === undefined) {
+    if (streamsGroup !== undefined) this.#streams.sessionExpired(groupId, found, decision);
+    else if (classicGroup === undefined) {
       this.#classicMembers.expired(groupId, found);
       this.#consumer.memberExpired(groupId, found, 'session-timeout', decision);
     } else this.#classic.rebalance.endSession(classicGroup, classicGroup.members.get(found)!, decision);
@@ -289,6 +300,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     this.#classic.loaded(decision);
     this.#consumer.loaded(decision);
     this.share.loaded(decision);
+    this.#streams.loaded(decision);
     this.#scheduleExpiry(decision, this.#config.offsetsRetentionCheckIntervalMs);
     return decision.build(null);
   }

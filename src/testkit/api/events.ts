@@ -19,6 +19,7 @@ export type EventKind =
   | 'address-unreachable'
   | 'reset'
   | 'internal-topic-unavailable'
+  | 'streams-group-blocked'
   | 'fault-hit';
 
 /** Something that happened in a broker, with its cause. */

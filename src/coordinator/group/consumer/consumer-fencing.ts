@@ -12,7 +12,10 @@ import {
 } from './consumer-group.ts';
 import { ownsSubsetOf } from './reconciliation.ts';
 
-export function knownMember(group: ConsumerGroup, memberId: string): ConsumerMember {
+export function knownMember<Member>(
+  group: { readonly groupId: string; member(memberId: string): Member | undefined },
+  memberId: string,
+): Member {
   const member = group.member(memberId);
   if (member !== undefined) return member;
   throw new KafkaError('UNKNOWN_MEMBER_ID', `Group ${group.groupId} has no member ${memberId}. Rejoin the group.`);
@@ -34,11 +37,11 @@ export function dynamicMember(
   return member;
 }
 
-export function checkStaticMember(
-  existing: ConsumerMember | undefined,
+export function checkStaticMember<Member extends { readonly memberId: string }>(
+  existing: Member | undefined,
   memberId: string,
   instanceId: string,
-): ConsumerMember {
+): Member {
   if (existing === undefined) {
     throw new KafkaError('UNKNOWN_MEMBER_ID', `No member has the instance id ${instanceId}. Rejoin the group.`);
   }

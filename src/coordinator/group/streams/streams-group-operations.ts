@@ -57,7 +57,7 @@ export class StreamsGroupOperations implements GroupOperations {
     if (epoch === -1 && input.memberId === '' && input.groupInstanceId === null) return 'NONE';
     const member = this.#group.member(input.memberId);
     if (member === undefined) return 'UNKNOWN_MEMBER_ID';
-    return this.#mayCommit(member, epoch, input.topics) ? 'NONE' : 'ILLEGAL_GENERATION';
+    return this.#mayCommit(member, epoch, input.topics) ? 'NONE' : 'STALE_MEMBER_EPOCH';
   }
 
   checkOffsetFetch(input: OffsetFetchInput, atOffset?: Offset): ErrorName {

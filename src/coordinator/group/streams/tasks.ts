@@ -56,19 +56,25 @@ export function taskLists(tasks: Tasks): Record<keyof TaskLists, { subtopologyId
   };
 }
 
-function listOf(tasks: Tasks, wanted: TaskRole): { subtopologyId: string; partitions: number[] }[] {
-  const bySubtopology = new Map<string, number[]>();
+function listOf(tasks: Tasks, role: TaskRole): { subtopologyId: string; partitions: number[] }[] {
+  const bySubtopology = tasksBySubtopology(tasks, role);
+  return [...bySubtopology.keys()].sort().map((subtopologyId) => ({
+    subtopologyId,
+    partitions: [...bySubtopology.get(subtopologyId)!].sort((a, b) => a - b),
+  }));
+}
+
+/** Returns the partitions of the tasks that have this role, by subtopology id. */
+export function tasksBySubtopology(tasks: Tasks, wanted: TaskRole): Map<string, Set<number>> {
+  const bySubtopology = new Map<string, Set<number>>();
   for (const [task, role] of tasks) {
     if (role !== wanted) continue;
     const separator = task.lastIndexOf('_');
     const subtopologyId = task.slice(0, separator);
-    const partition = Number(task.slice(separator + 1));
-    if (bySubtopology.get(subtopologyId)?.push(partition) === undefined) bySubtopology.set(subtopologyId, [partition]);
+    const partitions = bySubtopology.get(subtopologyId) ?? new Set();
+    bySubtopology.set(subtopologyId, partitions.add(Number(task.slice(separator + 1))));
   }
-  return [...bySubtopology.keys()].sort().map((subtopologyId) => ({
-    subtopologyId,
-    partitions: bySubtopology.get(subtopologyId)!.sort((a, b) => a - b),
-  }));
+  return bySubtopology;
 }
 
 export function sameEntries<K, V>(a: ReadonlyMap<K, V>, b: ReadonlyMap<K, V>): boolean {

@@ -41,6 +41,23 @@ export const testConfig: GroupConfig = {
     timesOf: () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 0 }),
     image: () => emptyImage,
   },
+  streams: {
+    enabled: () => true,
+    groupSizeMax: 100,
+    rejoinsLostGroups: false,
+    settingsOf: () => ({
+      sessionTimeoutMs: 45_000,
+      heartbeatIntervalMs: 5000,
+      assignmentIntervalMs: 0,
+      initialRebalanceDelayMs: 0,
+      numStandbyReplicas: 0,
+      rackAwareTags: [],
+      taskOffsetIntervalMs: 60_000,
+      acceptableRecoveryLag: 10_000,
+      hasFastHeartbeats: false,
+    }),
+    image: () => emptyImage,
+  },
 };
 
 /** A consumer's subscription, version 0. */

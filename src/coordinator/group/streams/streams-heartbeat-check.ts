@@ -1,0 +1,69 @@
+/** Validates the fields of a StreamsGroupHeartbeat request. The checks of each function run in Kafka's order. */
+import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
+import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
+import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
+import { TASK_ROLES, taskId } from './tasks.ts';
+import type { ConfiguredTopology } from './topology/configured-topology.ts';
+import { checkChangelogTopics, checkNoSourcePatterns } from './topology/topology.ts';
+
+interface Rejection {
+  readonly error: ErrorName;
+  readonly message: string;
+}
+
+/** Makes the checks that do not depend on the group's state. */
+export function validateStreamsHeartbeat(input: StreamsHeartbeatInput): Rejection | null {
+  const { memberEpoch, topology } = input;
+  const unsupported = topology && checkNoSourcePatterns(topology);
+  if (unsupported !== null) return unsupported;
+  if (isBlank(input.memberId)) return invalid('MemberId is blank. Send a member id.');
+  if (isBlank(input.groupId)) return invalid('GroupId is blank. Set application.id.');
+  if (isBlank(input.instanceId)) return invalid('InstanceId is blank. Send an id, or null for a dynamic member.');
+  if (isBlank(input.rackId)) return invalid('RackId is blank. Send the name of a rack, or null.');
+  const lists = [input.activeTasks, input.standbyTasks, input.warmupTasks];
+  if (memberEpoch === JOIN_GROUP_MEMBER_EPOCH) {
+    if (input.rebalanceTimeoutMs === -1) return invalid('A joining member must set RebalanceTimeoutMs.');
+    if (lists.some((list) => list?.length !== 0)) {
+      return invalid('A joining member runs no tasks. Send empty lists in ActiveTasks, StandbyTasks and WarmupTasks.');
+    }
+    return topology === null ? invalid('A joining member must send its Topology.') : checkChangelogTopics(topology);
+  }
+  if (memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH && input.instanceId === null) {
+    return invalid('Only a static member can leave temporarily. Set InstanceId.');
+  }
+  if (memberEpoch < LEAVE_GROUP_STATIC_MEMBER_EPOCH) {
+    return invalid('MemberEpoch is out of range. Send the current epoch, or one that joins or leaves the group.');
+  }
+  if (lists.some((list) => list !== null) && lists.includes(null)) {
+    return invalid('The task lists are incomplete. Send all of ActiveTasks, StandbyTasks and WarmupTasks, or none.');
+  }
+  return topology === null ? null : invalid('Only a joining member sends a Topology. Send null in later heartbeats.');
+}
+
+/** Throws if the member reports a task that the topology does not have, or two offsets for one task. */
+export function checkReportedTasks(input: StreamsHeartbeatInput, { status, subtopologies }: ConfiguredTopology): void {
+  const owned = status === null ? ownedTasksOf(input) : null;
+  for (const { subtopologyId, partitions } of TASK_ROLES.flatMap((role) => owned?.[`${role}Tasks`] ?? [])) {
+    const taskCount = subtopologies?.get(subtopologyId)?.taskCount;
+    const unknown = partitions.find((partition) => partition < 0 || partition >= (taskCount ?? 0));
+    if (taskCount !== undefined && unknown === undefined) continue;
+    const what = taskCount === undefined ? `subtopology ${subtopologyId}` : `task ${taskId(subtopologyId, unknown!)}`;
+    throw new KafkaError('INVALID_REQUEST', `The group's topology has no ${what}. Report only assigned tasks.`);
+  }
+  for (const offsets of [input.taskOffsets, input.taskEndOffsets]) {
+    const seen = new Set<string>();
+    for (const { subtopologyId, partition } of offsets ?? []) {
+      const task = taskId(subtopologyId, partition);
+      if (seen.has(task)) throw new KafkaError('INVALID_REQUEST', `Task ${task} has two offsets. Send only one.`);
+      seen.add(task);
+    }
+  }
+}
+
+function invalid(message: string): Rejection {
+  return { error: 'INVALID_REQUEST', message };
+}
+
+function isBlank(text: string | null): boolean {
+  return text !== null && text.trim() === '';
+}

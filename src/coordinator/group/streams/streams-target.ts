@@ -1,0 +1,104 @@
+/** Resolves the topology of a streams group against the metadata, and computes the group's target assignment. */
+import type { MetadataImage } from '../../../metadata/metadata-image.ts';
+import { KafkaError } from '../../../wire/errors.ts';
+import { groupMetadataHash } from '../consumer/metadata-hash.ts';
+import { assignTasks } from './assignor/sticky-assignor.ts';
+import type { StreamsGroup, TaskOffset } from './streams-group.ts';
+import type { StreamsGroupSettings } from './streams-group-config.ts';
+import type { StreamsEpochValue, StreamsGroupRecord } from './streams-group-records.ts';
+import { newTargetRecord, type StreamsMember } from './streams-member.ts';
+import { sameEntries, type TaskId, type TaskRole, type Tasks, taskId, tasksBySubtopology } from './tasks.ts';
+import { type ConfiguredTopology, configureTopology } from './topology/configured-topology.ts';
+import { requiredTopicsOf, type Topology } from './topology/topology.ts';
+
+export interface ResolvedTopology {
+  readonly metadataHash: bigint;
+  readonly configured: ConfiguredTopology;
+}
+
+/** Caches the resolved topologies, because every heartbeat needs one and the metadata rarely changes. */
+export class TopologyResolver {
+  readonly #known = new WeakMap<Topology, ResolvedTopology & { readonly imageOffset: number }>();
+
+  /** Throws a KafkaError if the topology is invalid. */
+  resolve(topology: Topology, image: MetadataImage): ResolvedTopology {
+    const known = this.#known.get(topology);
+    if (known?.imageOffset === image.highestOffset) return known;
+    const metadataHash = groupMetadataHash(requiredTopicsOf(topology), image);
+    const configured = known?.metadataHash === metadataHash ? known.configured : configureTopology(topology, image);
+    if ('error' in configured) throw new KafkaError(configured.error, configured.message);
+    const resolved = { metadataHash, configured, imageOffset: image.highestOffset };
+    this.#known.set(topology, resolved);
+    return resolved;
+  }
+}
+
+type AssignmentConfigs = NonNullable<StreamsEpochValue['lastAssignmentConfigs']>;
+
+/** The settings whose change causes a rebalance. They are stored in the group's record, under Kafka's names. */
+export function assignmentConfigsOf({ numStandbyReplicas, rackAwareTags }: StreamsGroupSettings): AssignmentConfigs {
+  const configs = [{ key: 'num.standby.replicas', value: String(numStandbyReplicas) }];
+  if (rackAwareTags.length > 0) configs.push({ key: 'rack.aware.assignment.tags', value: rackAwareTags.join(',') });
+  return configs;
+}
+
+export function sameAssignmentConfigs(a: AssignmentConfigs, b: AssignmentConfigs): boolean {
+  return (
+    a.length === b.length && a.every(({ key, value }) => b.some((each) => each.key === key && each.value === value))
+  );
+}
+
+export interface MemberToAssign {
+  readonly member: StreamsMember;
+  /** The id under which the group knows the member. For a returning static member, that is its previous id. */
+  readonly storedId: string;
+  readonly taskOffsets: readonly TaskOffset[];
+}
+
+/** Runs the assignor, and returns every member's target together with the records for the targets that changed. */
+export function computeTargets(input: {
+  readonly group: StreamsGroup;
+  readonly groupEpoch: number;
+  /** The sender of the current heartbeat, with the changes that are not replayed yet. */
+  readonly sender: MemberToAssign | null;
+  readonly topology: ConfiguredTopology;
+  readonly numStandbyReplicas: number;
+  readonly nowMs: number;
+}): { readonly records: StreamsGroupRecord[]; readonly targets: ReadonlyMap<string, Tasks> } {
+  const { group, sender } = input;
+  const { groupId } = group;
+  const members: MemberToAssign[] = sender === null ? [] : [sender];
+  for (const member of group.members()) {
+    const storedId = member.memberId;
+    if (storedId === sender?.storedId) continue;
+    members.push({ member, storedId, taskOffsets: group.reportedOffsets(storedId).taskOffsets });
+  }
+  const assigned = assignTasks({
+    members: members.map(({ member, taskOffsets }) => ({
+      memberId: member.memberId,
+      processId: member.processId,
+      activeTasks: tasksBySubtopology(member.assigned, 'active'),
+      standbyTasks: tasksBySubtopology(member.assigned, 'standby'),
+      taskOffsets,
+    })),
+    topology: input.topology,
+    numStandbyReplicas: input.numStandbyReplicas,
+  });
+  const records: StreamsGroupRecord[] = [];
+  const targets = new Map<string, Tasks>();
+  for (const { member, storedId } of members) {
+    const target = new Map<TaskId, TaskRole>();
+    for (const role of ['active', 'standby'] as const) {
+      for (const [subtopologyId, partitions] of assigned.get(member.memberId)![`${role}Tasks`]) {
+        for (const partition of partitions) target.set(taskId(subtopologyId, partition), role);
+      }
+    }
+    targets.set(member.memberId, target);
+    if (!group.hasTarget(storedId) || !sameEntries(target, group.target(storedId))) {
+      records.push(newTargetRecord(groupId, member.memberId, target));
+    }
+  }
+  const value = { assignmentEpoch: input.groupEpoch, assignmentTimestamp: input.nowMs };
+  records.push({ kind: 'streamsTargetEpoch', groupId, value });
+  return { records, targets };
+}

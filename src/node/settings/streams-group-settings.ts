@@ -1,0 +1,56 @@
+/** Maps the settings and the metadata image to the config of streams groups (KIP-1071). */
+import type { BrokerSettings } from '../../config/broker-settings.ts';
+import { elementsOf } from '../../config/config-value.ts';
+import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
+import { effectiveGroupConfigs, withinBounds } from '../../config/group-config.ts';
+import type { GroupConfigName } from '../../config/group-configs.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { StreamsGroupConfig, StreamsGroupSettings } from '../../coordinator/group/streams/streams-group-config.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
+
+export function streamsGroupConfig(
+  { config, brokerConfig }: { readonly config: NodeConfig; readonly brokerConfig: DynamicBrokerConfig },
+  image: () => MetadataImage,
+): StreamsGroupConfig {
+  const isDeveloper = config.profile === 'developer';
+  let defaults: { readonly broker: BrokerSettings; readonly settings: StreamsGroupSettings } | null = null;
+  return {
+    enabled: () =>
+      config.list('group.coordinator.rebalance.protocols').includes('streams') &&
+      (image().features.get('streams.version') ?? 0) >= 1,
+    groupSizeMax: config.number('group.streams.max.size'),
+    rejoinsLostGroups: isDeveloper,
+    settingsOf: (groupId) => {
+      const broker = brokerConfig.current;
+      const overrides = image().configs.group(groupId);
+      if (overrides.size > 0) return settingsOf(broker, overrides, isDeveloper);
+      // The defaults are cached because every heartbeat reads them and few groups have overrides.
+      if (defaults?.broker !== broker) defaults = { broker, settings: settingsOf(broker, overrides, isDeveloper) };
+      return defaults.settings;
+    },
+    image,
+  };
+}
+
+function settingsOf(
+  broker: BrokerSettings,
+  overrides: ReadonlyMap<string, string>,
+  isDeveloper: boolean,
+): StreamsGroupSettings {
+  const effective = effectiveGroupConfigs(broker, overrides);
+  const number = (name: GroupConfigName) => withinBounds(broker, name, Number(effective.get(name)?.value));
+  return {
+    sessionTimeoutMs: number('streams.session.timeout.ms'),
+    heartbeatIntervalMs: number('streams.heartbeat.interval.ms'),
+    assignmentIntervalMs: number('streams.assignment.interval.ms'),
+    initialRebalanceDelayMs: number('streams.initial.rebalance.delay.ms'),
+    numStandbyReplicas: number('streams.num.standby.replicas'),
+    rackAwareTags: elementsOf(effective.get('streams.rack.aware.assignment.tags')?.text ?? ''),
+    taskOffsetIntervalMs: number('streams.task.offset.interval.ms'),
+    acceptableRecoveryLag: Math.min(number('streams.acceptable.recovery.lag'), Number.MAX_SAFE_INTEGER),
+    hasFastHeartbeats:
+      isDeveloper &&
+      !broker.isSet('group.streams.heartbeat.interval.ms') &&
+      !overrides.has('streams.heartbeat.interval.ms'),
+  };
+}
