@@ -91,8 +91,14 @@ export const securityConfigs = {
     acts: true,
     doc: 'The SASL mechanism with which this broker logs in to other brokers. A change takes effect at the next start.',
   }),
-  'sasl.oauthbearer.allow.unverified.audience': key('BOOLEAN', 'false', 'MEDIUM', 'read-only'),
-  'sasl.oauthbearer.allow.unverified.issuer': key('BOOLEAN', 'false', 'MEDIUM', 'read-only'),
+  'sasl.oauthbearer.allow.unverified.audience': key('BOOLEAN', 'false', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Whether signed tokens of any audience are accepted if no audience is expected.',
+  }),
+  'sasl.oauthbearer.allow.unverified.issuer': key('BOOLEAN', 'false', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Whether signed tokens of any issuer are accepted if no issuer is expected; only an explicit false stops the start.',
+  }),
   'sasl.oauthbearer.assertion.algorithm': key('STRING', 'RS256', 'MEDIUM', 'read-only', {
     valid: '(case insensitive) [ES256, RS256]',
   }),

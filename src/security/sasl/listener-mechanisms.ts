@@ -37,6 +37,11 @@ const SIGNED_TOKEN_SETTINGS = [
   'sasl.oauthbearer.expected.issuer',
   'sasl.oauthbearer.expected.audience',
 ] as const;
+/** Each claim, the setting with its expected value, and the setting that allows it to have none. */
+const VERIFIED_CLAIMS = [
+  ['audience', 'sasl.oauthbearer.expected.audience', 'sasl.oauthbearer.allow.unverified.audience'],
+  ['issuer', 'sasl.oauthbearer.expected.issuer', 'sasl.oauthbearer.allow.unverified.issuer'],
+] as const;
 
 export function listenerMechanisms(
   broker: BrokerSettings,
@@ -134,6 +139,7 @@ function tokenValidator(
         `${settings.nameAsSet(HANDLER)} checks signed tokens, so set ${JWKS_URL} to the file: or https: URL of the keys.`,
       );
     }
+    checkUnverifiedClaims(settings, warn);
     return signedTokenValidator(settings, keysOf(settings, module), clock);
   }
   // Without a handler for signed tokens, Kafka ignores the settings for signed tokens and accepts unsigned tokens from
@@ -148,4 +154,27 @@ function tokenValidator(
   }
   warn(`listener ${settings.listenerName} accepts unsigned OAUTHBEARER tokens, so a client can log in as any user`);
   return unsecuredTokenValidator(module, clock);
+}
+
+/**
+ * Reports the claims of signed tokens that have no expected value. Kafka 4.4 does not start with such a claim unless
+ * `sasl.oauthbearer.allow.unverified.<claim>` is true. Ottla refuses only an explicit `false`, so that a configuration
+ * from before these settings existed still starts.
+ */
+function checkUnverifiedClaims(settings: ListenerSettings, warn: MechanismSources['warn']): void {
+  for (const [claim, expected, allowed] of VERIFIED_CLAIMS) {
+    if (settings.parsed(expected).text) continue;
+    const listener = `listener ${settings.listenerName}`;
+    if (settings.boolean(allowed)) {
+      warn(`${listener} accepts signed tokens of any ${claim}, because ${settings.nameAsSet(allowed)} is true`);
+    } else if (settings.isSet(allowed)) {
+      throw new ConfigError(
+        `${settings.nameAsSet(allowed)} is false, but ${listener} has no ${claim} to verify tokens against. ` +
+          `Set ${expected}, or set ${allowed} to true.`,
+      );
+    } else {
+      const accepted = claim === 'issuer' ? 'signed tokens of any issuer' : 'only signed tokens without an audience';
+      warn(`${listener} accepts ${accepted}; set ${expected}, or ${allowed}=true, as Apache Kafka 4.4 requires`);
+    }
+  }
 }

@@ -10,6 +10,7 @@ const ALGORITHMS = ['RS', 'PS', 'ES'].flatMap((family) => [256, 384, 512].map((b
 export function signedTokenValidator(settings: ListenerSettings, keys: JWTVerifyGetKey, clock: Clock): TokenValidator {
   const issuer = settings.textOrNull('sasl.oauthbearer.expected.issuer');
   const audience = [...settings.list('sasl.oauthbearer.expected.audience')];
+  const allowsAnyAudience = settings.boolean('sasl.oauthbearer.allow.unverified.audience');
   const subjectClaim = settings.text('sasl.oauthbearer.sub.claim.name');
   const scopeClaim = settings.text('sasl.oauthbearer.scope.claim.name');
   const options: JWTVerifyOptions = {
@@ -28,7 +29,7 @@ export function signedTokenValidator(settings: ListenerSettings, keys: JWTVerify
       throw new TokenError(causeOf(error));
     }
     // RFC 7519 requires a recipient to reject a token whose audience does not include it.
-    if (audience.length === 0 && claims.aud !== undefined) {
+    if (audience.length === 0 && !allowsAnyAudience && claims.aud !== undefined) {
       throw new TokenError('it has an "aud" claim, but sasl.oauthbearer.expected.audience is not set');
     }
     scopesOf(claims, scopeClaim);

@@ -159,3 +159,36 @@ test('a broker reads the keys from a file, and limits the size of that file and 
   await expect(startSaslBroker(settings)).rejects.toThrow(/Cannot load the keys.*EFBIG/);
   await expect(startSaslBroker({ ...settings, 'ottla.sasl.jaas.file': path })).rejects.toThrow(/JAAS file.*too large/);
 });
+
+test('a claim without an expected value stops the start only if it is explicitly required to be verified', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-jwks-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const path = join(folder, 'keys.json');
+  writeFileSync(path, JSON.stringify({ keys: [one.jwk] }));
+  const outcome = async (settings: Settings) => {
+    const { broker, lines, connect } = await startSaslBroker({
+      ...moduleSetting('OAUTHBEARER'),
+      'sasl.enabled.mechanisms': 'OAUTHBEARER',
+      'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(path).href,
+      'listener.name.clients.oauthbearer.sasl.server.callback.handler.class':
+        'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler',
+      ...settings,
+    });
+    onTestFinished(() => broker.stop());
+    const client = await connect();
+    await client.bearer(await sign({ exp: Date.now() / 1000 + 600, aud: 'web' }));
+    return [await client.isServed(), lines.filter((line) => line.includes('allow.unverified')).length];
+  };
+  const allowing = (claim: string, value: string) => ({
+    [`listener.name.clients.sasl.oauthbearer.allow.unverified.${claim}`]: value,
+  });
+  expect(await outcome({})).toEqual([false, 2]);
+  expect(await outcome(allowing('audience', 'true'))).toEqual([true, 2]);
+  expect(await outcome({ ...EXPECTED, ...allowing('audience', 'true'), ...allowing('issuer', 'false') })).toEqual([
+    false,
+    0,
+  ]);
+  for (const claim of ['audience', 'issuer']) {
+    await expect(outcome(allowing(claim, 'false'))).rejects.toThrow(`Set sasl.oauthbearer.expected.${claim}`);
+  }
+});
