@@ -3,8 +3,9 @@
  *
  * Version 2 is flexible, and version 3 adds user resources. This node responds only after it has begun to enforce the
  * new ACLs.
- * Errors: An ACL fails with INVALID_REQUEST if it has an unknown enum code, an empty name, a principal without a type,
- * or a cluster name other than `kafka-cluster`. The request fails with POLICY_VIOLATION if it has more than 10,000 new
+ * Errors: An ACL fails with INVALID_REQUEST if it has an unknown enum code, an empty name or host, a principal without
+ * a type, a malformed CIDR range, or a cluster name other than `kafka-cluster`. A CIDR range fails with
+ * UNSUPPORTED_VERSION below metadata.version 32. The request fails with POLICY_VIOLATION if it has more than 10,000 new
  * ACLs, and with UNKNOWN_SERVER_ERROR if an ACL uses the filter value ANY or MATCH. It fails with SECURITY_DISABLED if
  * `authorizer.class.name` is not set.
  */

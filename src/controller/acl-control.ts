@@ -14,6 +14,8 @@ import {
   PATTERN_TYPES,
   unknownCodeOf,
 } from '../metadata/acl-binding.ts';
+import { isHostRange, parseHostRange } from '../metadata/acl-host-range.ts';
+import { allows, CIDR_ACLS_METADATA_VERSION, METADATA_VERSION, needsFeatureLevel } from '../metadata/features.ts';
 import { KafkaError } from '../wire/errors.ts';
 import { type AccessControlEntryRecord, accessControlEntryRecord } from '../wire/schema/access-control-entry-record.ts';
 import { removeAccessControlEntryRecord } from '../wire/schema/remove-access-control-entry-record.ts';
@@ -58,16 +60,20 @@ export class AclControl {
   }
 
   /** Returns one result per ACL, in order. Creating an ACL that already exists succeeds and changes nothing. */
-  *create({ acls, newId }: CreateAclsCommand): Steps<ControlResult<readonly ControlFailure[]>> {
+  *create(
+    { acls, newId }: CreateAclsCommand,
+    metadataVersion: number,
+  ): Steps<ControlResult<readonly ControlFailure[]>> {
     const records: ControlRecord[] = [];
     const response: ControlFailure[] = [];
     const created = new Set<string>();
     for (const acl of acls) {
       if (response.length % CHEAP_ITEMS_PER_STEP === CHEAP_ITEMS_PER_STEP - 1) yield;
       const problem = creationProblem(acl);
-      response.push(problem === null ? succeeded : failure('INVALID_REQUEST', problem));
+      const refusal = problem === null ? hostRefusal(acl.host, metadataVersion) : failure('INVALID_REQUEST', problem);
+      response.push(refusal ?? succeeded);
       const key = bindingKey(acl);
-      if (problem !== null || this.#counts.has(key) || created.has(key)) continue;
+      if (refusal !== null || this.#counts.has(key) || created.has(key)) continue;
       created.add(key);
       addRecords(records, [newControlRecord(accessControlEntryRecord, 0, { ...acl, id: newId() })]);
     }
@@ -124,8 +130,8 @@ export function hasFilterCode({ resourceType, patternType, operation, permission
 export const FILTER_CODE_PROBLEM = 'An ACL cannot use ANY or MATCH, which are valid only in filters.';
 
 /**
- * Returns the reason why the ACL cannot be created, or null. Like Kafka, it does not validate the host, and does not
- * check that the operation applies to the resource type.
+ * Returns the reason why the ACL cannot be created, or null. Like Kafka, it does not check that the operation
+ * applies to the resource type.
  */
 function creationProblem(acl: AclBinding): string | null {
   if (acl.resourceType === CLUSTER_RESOURCE_TYPE && acl.resourceName !== CLUSTER_RESOURCE_NAME) {
@@ -136,6 +142,19 @@ function creationProblem(acl: AclBinding): string | null {
   const unknownCode = unknownCodeOf(acl);
   if (unknownCode !== null || acl.principal.includes(':')) return unknownCode;
   return `The principal \`${acl.principal.slice(0, 200)}\` has no type. Write it as User:name.`;
+}
+
+/** Like Kafka, this validates only CIDR ranges. Any other text is stored, although it may match no client. */
+function hostRefusal(host: string, metadataVersion: number): ControlFailure | null {
+  if (host === '') return failure('INVALID_REQUEST', 'The host is empty. Use * to match every host.');
+  if (!isHostRange(host)) return null;
+  if (!allows.cidrAcls(metadataVersion)) {
+    const subject = 'A CIDR range as the host of an ACL';
+    return failure('UNSUPPORTED_VERSION', needsFeatureLevel(subject, METADATA_VERSION, CIDR_ACLS_METADATA_VERSION));
+  }
+  const range = parseHostRange(host);
+  if (typeof range !== 'string') return null;
+  return failure('INVALID_REQUEST', `The host \`${host.slice(0, 200)}\` is not a valid CIDR range. ${range}`);
 }
 
 function tooManyMatches(): KafkaError {

@@ -194,7 +194,7 @@ export class ControllerMachine {
       case 'ageTokens':
         return this.tokens.age(command);
       case 'createAcls':
-        return yield* this.acls.create(command);
+        return yield* this.acls.create(command, this.features.metadataVersion);
       case 'deleteAcls':
         return yield* this.acls.delete(command.filters);
       case 'allocateProducerIds':

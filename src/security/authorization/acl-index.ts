@@ -1,6 +1,6 @@
 /**
  * The ACLs of a node, indexed for authorization. Adding or removing an ACL takes constant time. The cost of a lookup
- * depends on the number of distinct prefix lengths, and not on the number of ACLs.
+ * depends on the number of distinct prefix lengths of names and of CIDR ranges, and not on the number of ACLs.
  *
  * A set of operations is a bit field in which the bit index is the operation's code.
  */
@@ -13,6 +13,7 @@ import {
   WILDCARD,
 } from '../../metadata/acl-binding.ts';
 import { OPERATION_CODES } from './acl-types.ts';
+import { HostRangeIndex } from './host-range-index.ts';
 
 /** A principal and the host from which it connects. The host has the form that `javaHost` returns. */
 export interface Subject {
@@ -37,6 +38,7 @@ export const EVERY_OPERATION = -1;
 export class AclIndex {
   readonly #byId = new Map<Uuid, AclBinding>();
   readonly #types = new Map<number, TypeIndex>();
+  readonly #hostRanges = new HostRangeIndex();
 
   get size(): number {
     return this.#byId.size;
@@ -73,7 +75,7 @@ export class AclIndex {
     }
     const found = patterns.filter((acls) => acls !== undefined);
     if (found.length === 0) return null;
-    return matchingKeys(subject).flatMap((key) => found.flatMap((acls) => acls.get(key) ?? []));
+    return this.#matchingKeys(subject).flatMap((key) => found.flatMap((acls) => acls.get(key) ?? []));
   }
 
   /** Whether there is an ACL on the wildcard name, which counts as an ACL on every resource of this type. */
@@ -85,7 +87,7 @@ export class AclIndex {
   allowsOnAny(subject: Subject, resourceType: number, operation: number): boolean {
     const index = this.#types.get(resourceType);
     if (index === undefined) return false;
-    const acls = matchingKeys(subject)
+    const acls = this.#matchingKeys(subject)
       .flatMap((key) => [...(index.bySubject.get(key) ?? [])])
       .filter((acl) => includes(operationsOf(acl), operation));
     const denied = { literal: new Set<string>(), prefixed: new Set<string>() };
@@ -101,7 +103,15 @@ export class AclIndex {
     });
   }
 
+  #matchingKeys({ principal, host }: Subject): string[] {
+    const hosts = [host, WILDCARD, ...this.#hostRanges.containing(host)];
+    return [principal, WILDCARD_PRINCIPAL].flatMap((each) =>
+      hosts.map((host) => subjectKey({ principal: each, host })),
+    );
+  }
+
   #add(acl: AclBinding): void {
+    this.#hostRanges.count(acl.host, 1);
     const index = entryOf(this.#types, acl.resourceType, newTypeIndex);
     const patterns = patternsOf(index, acl);
     if (isPrefixed(acl) && !patterns.has(acl.resourceName)) countPrefix(index, acl.resourceName, 1);
@@ -112,6 +122,7 @@ export class AclIndex {
   }
 
   #remove(acl: AclBinding): void {
+    this.#hostRanges.count(acl.host, -1);
     const index = this.#types.get(acl.resourceType)!;
     const key = subjectKey(acl);
     const ofSubject = index.bySubject.get(key)!;
@@ -184,15 +195,6 @@ function patternsOf<T>({ literal, prefixed }: { readonly literal: T; readonly pr
 
 function subjectKey({ principal, host }: Subject): string {
   return `${host.length} ${host}${principal}`;
-}
-
-function matchingKeys({ principal, host }: Subject): string[] {
-  return [
-    subjectKey({ principal, host }),
-    subjectKey({ principal, host: WILDCARD }),
-    subjectKey({ principal: WILDCARD_PRINCIPAL, host }),
-    subjectKey({ principal: WILDCARD_PRINCIPAL, host: WILDCARD }),
-  ];
 }
 
 function countPrefix({ prefixLengths }: TypeIndex, { length }: string, change: 1 | -1): void {

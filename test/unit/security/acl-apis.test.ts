@@ -37,12 +37,25 @@ const OPEN = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'allow.everyone.if.
 const denyGroup = (resourceName: string) =>
   acl({ resourceType: GROUP, resourceName, principal: ANONYMOUS, operation: ALL, permissionType: DENY });
 
-async function start(settings: Record<string, string> = OPEN, fileSystem = new MemoryFileSystem({ nowMs: Date.now })) {
+async function start(
+  settings: Record<string, string> = OPEN,
+  fileSystem = new MemoryFileSystem({ nowMs: Date.now }),
+  releaseVersion?: string,
+) {
   const warnings: object[] = [];
   const overrides = new Map(Object.entries({ listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dirs': '/data', ...settings }));
   const logger = loggerTo({ warn: (message, fields) => warnings.push({ message, ...fields }) });
   const config = loadNodeConfig({ overrides });
-  const node = await Node.start({ config, ephemeral: true, format: true, clusterId, topics: [], logger, fileSystem });
+  const node = await Node.start({
+    config,
+    ephemeral: true,
+    format: true,
+    clusterId,
+    topics: [],
+    logger,
+    fileSystem,
+    releaseVersion,
+  });
   return { node, ask: await connectTo(node), warnings, fileSystem };
 }
 
@@ -62,6 +75,40 @@ describe('the ACL APIs', () => {
       expect(await deleteAcls(ask, [aclFilter({ patternTypeFilter: LITERAL }), aclFilter()], version)).toEqual([2, 3]);
       expect(await describeAcls(ask, aclFilter(), version)).toEqual([]);
     }
+  });
+
+  test('enforce a CIDR range, which a filter matches only by its text', async () => {
+    const { ask } = await start();
+    const allow = acl({ resourceType: GROUP, resourceName: 'g', principal: ANONYMOUS, operation: ALL });
+    const hosts = ['127.0.0.0/8', '', '127.0.0.1/33', '::ffff:127.0.0.0/104', '1::2::3/8', 'localhost/8', '*/0'];
+    const created = await createAcls(
+      ask,
+      hosts.map((host) => ({ ...allow, host })),
+    );
+    expect(created).toEqual(['NONE', ...hosts.slice(1).map(() => 'INVALID_REQUEST')]);
+    expect(await isGroupDenied(ask, 'g')).toBe(false);
+    await createAcls(ask, [{ ...denyGroup('g'), host: '127.0.0.0/30' }]);
+    expect(await isGroupDenied(ask, 'g')).toBe(true);
+    const filters = ['127.0.0.1', '127.0.0.1/30', '127.0.0.0/30'].map((hostFilter) => aclFilter({ hostFilter }));
+    expect(await deleteAcls(ask, filters)).toEqual([0, 0, 1]);
+    expect(await isGroupDenied(ask, 'g')).toBe(false);
+  });
+
+  test('need metadata.version 32 for a CIDR range, and the level cannot be lowered again', async () => {
+    const { ask } = await start(OPEN, undefined, '4.3');
+    const { patternType, ...entry } = acl({ host: '10.0.0.0/8' });
+    const creations = [{ ...entry, resourcePatternType: patternType }];
+    expect(await ask('CreateAcls', 3, { creations })).toMatchObject({
+      results: [{ errorCode: 35, errorMessage: expect.stringContaining('upgrade --feature metadata.version=32') }],
+    });
+    const update = async (maxVersionLevel: number, upgradeType: number) => {
+      const featureUpdates = [{ feature: 'metadata.version', maxVersionLevel, upgradeType }];
+      return errorName((await ask<{ errorCode: number }>('UpdateFeatures', 2, { featureUpdates })).errorCode);
+    };
+    const [UPGRADE, SAFE_DOWNGRADE] = [1, 2];
+    expect(await update(32, UPGRADE)).toBe('NONE');
+    expect(await ask('CreateAcls', 3, { creations })).toMatchObject({ results: [{ errorCode: 0 }] });
+    expect(await update(31, SAFE_DOWNGRADE)).toBe('INVALID_UPDATE_VERSION');
   });
 
   test('compare names exactly, except with MATCH', async () => {

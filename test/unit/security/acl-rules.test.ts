@@ -34,6 +34,13 @@ interface Question {
   readonly name: string;
 }
 
+/** The ranges that contain each client's host. */
+const RANGES_OF: Record<string, readonly string[]> = {
+  '10.0.0.1': ['10.0.0.0/8', '10.9.9.9/8', '0.0.0.0/0'],
+  '0:0:0:0:0:0:0:1': ['::/0', '::/127'],
+};
+const OTHER_RANGES = ['11.0.0.0/8', '::2/127', 'bad/8'];
+
 function naiveDecision(acls: readonly AclBinding[], question: Question, allowsIfNoAcl: boolean): boolean {
   const { principal, host, operation, name } = question;
   const onResource = acls
@@ -43,7 +50,7 @@ function naiveDecision(acls: readonly AclBinding[], question: Question, allowsIf
     );
   if (onResource.length === 0) return allowsIfNoAcl;
   const own = onResource.filter(
-    (each) => [principal, 'User:*'].includes(each.principal) && [host, '*'].includes(each.host),
+    (each) => [principal, 'User:*'].includes(each.principal) && [host, '*', ...RANGES_OF[host]!].includes(each.host),
   );
   const has = (permissionType: number, operations: number[]) =>
     own.some((each) => each.permissionType === permissionType && operations.includes(each.operation));
@@ -58,7 +65,10 @@ const anyAcl: fc.Arbitrary<AclBinding> = fc.record({
   resourceName: fc.constantFrom(...NAMES),
   patternType: fc.constantFrom(LITERAL, PREFIXED),
   principal: fc.constantFrom('User:alice', 'User:alice', 'User:bob', 'User:*', 'Group:*'),
-  host: fc.constantFrom('*', '*', '10.0.0.1', '0:0:0:0:0:0:0:1'),
+  host: fc.oneof(
+    fc.constantFrom('*', '*', '10.0.0.1', '0:0:0:0:0:0:0:1'),
+    fc.constantFrom(...Object.values(RANGES_OF).flat(), ...OTHER_RANGES),
+  ),
   operation: fc.constantFrom(ALL, READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS),
   permissionType: fc.constantFrom(ALLOW, ALLOW, DENY),
 });
@@ -109,6 +119,29 @@ describe('the authorizer', () => {
       }
     });
     fc.assert(property, { seed: 26, numRuns: 120 });
+  });
+
+  test.each([
+    ['10.1.2.0/24', ['10.1.2.0', '10.1.2.255', '::ffff:10.1.2.3'], ['10.1.1.255', '10.1.3.0', '::10.1.2.3']],
+    ['10.1.2.3/31', ['10.1.2.2', '10.1.2.3'], ['10.1.2.1', '10.1.2.4']],
+    ['200.001.2.3/32', ['200.1.2.3'], ['200.1.2.2']],
+    ['0.0.0.0/0', ['255.255.255.255', '::ffff:7f00:1'], ['::1']],
+    ['::/0', ['::1', 'ffff::'], ['127.0.0.1', '::ffff:127.0.0.1']],
+    ['2001:DB8::/33', ['2001:db8::', '2001:db8:7fff::1'], ['2001:db8:8000::', '2001:db7::']],
+    ['[fe80::%1]/10', ['fe80::1%eth0'], ['fec0::1']],
+    ['64:ff9b::10.0.0.0/104', ['64:ff9b::a01:1'], ['64:ff9b::b00:0', '10.0.0.1']],
+    ['10.0.0.0/33', [], ['10.0.0.0']],
+  ])('matches the range %s', (host, inside, outside) => {
+    const clients = [...inside, ...outside];
+    const allowedBy = (acls: readonly AclBinding[]) => {
+      const { as } = newAuthorizer(acls);
+      const allowed = clients.filter((address) => as('User:alice', address).allows('READ', 'TOPIC', 'orders'));
+      expect(clients.filter((address) => as('User:alice', address).allowsOnAny('READ', 'TOPIC'))).toEqual(allowed);
+      return allowed;
+    };
+    expect(allowedBy([acl({ host })])).toEqual(inside);
+    const exact = clients.map((address) => acl({ host: javaHost(address) }));
+    expect(allowedBy([...exact, acl({ host, permissionType: DENY })])).toEqual(outside);
   });
 
   test('lets a super user past a Deny ACL, and before the ACLs are loaded', () => {
