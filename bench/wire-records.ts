@@ -16,6 +16,7 @@ const options: ValidationOptions = {
   timestampBeforeMaxMs: 2 ** 63,
   timestampAfterMaxMs: 3_600_000,
   maxMessageBytes: 1_048_588,
+  maxDecompressedMessageBytes: 2_147_483_639,
   partitionLeaderEpoch: 3,
   origin: 'client',
 };

@@ -25,6 +25,7 @@ export interface TopicConfig {
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
   readonly maxMessageBytes: number;
+  readonly maxDecompressedMessageBytes: number;
   readonly compressionType: CompressionSetting;
   readonly compressionLevels: { readonly gzip: number; readonly lz4: number; readonly zstd: number };
   readonly messageTimestampType: 'CreateTime' | 'LogAppendTime';
@@ -118,6 +119,7 @@ export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): 
     segmentIndexBytes: get<'INT'>(configs, 'segment.index.bytes'),
     indexIntervalBytes: get<'INT'>(configs, 'index.interval.bytes'),
     maxMessageBytes: get<'INT'>(configs, 'max.message.bytes'),
+    maxDecompressedMessageBytes: get<'INT'>(configs, 'max.decompressed.message.bytes'),
     compressionType: get<'STRING'>(configs, 'compression.type') as CompressionSetting, // validation ensures this type
     compressionLevels: {
       gzip: get<'INT'>(configs, 'compression.gzip.level'),

@@ -17,6 +17,8 @@ export interface LogConfig {
   readonly indexIntervalBytes: number;
   /** `max.message.bytes` */
   readonly maxMessageBytes: number;
+  /** `max.decompressed.message.bytes` */
+  readonly maxDecompressedMessageBytes: number;
   /** `compression.type` */
   readonly compressionType: 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
   /** `compression.gzip.level`, `compression.lz4.level`, `compression.zstd.level` */

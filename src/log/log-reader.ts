@@ -3,7 +3,8 @@
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import * as batch from '../wire/records/record-batch.ts';
-import { readRecords } from '../wire/records/records.ts';
+import { ensureRecordSize, isCompressed } from '../wire/records/record-size-limit.ts';
+import { checkedRecordCount, ensureMagic, openRecords } from '../wire/records/records.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import type { ReadOptions } from './log-types.ts';
 import { scanBatches } from './segment/batch-scanner.ts';
@@ -124,20 +125,23 @@ export interface FoundRecord {
   readonly leaderEpoch: number;
 }
 
+export interface TimestampSearch {
+  readonly timestampMs: Long;
+  readonly startOffset: Offset;
+  /** The search fails if it reaches a compressed record that is larger than this. */
+  readonly maxDecompressedMessageBytes: number;
+}
+
 /** Returns the first record of `segment` at or after `startOffset` whose timestamp is at least `timestampMs`. */
-export function findTimestamp(
-  files: OpenFiles,
-  segment: LogSegment,
-  timestampMs: Long,
-  startOffset: Offset,
-): FoundRecord | null {
+export function findTimestamp(files: OpenFiles, segment: LogSegment, search: TimestampSearch): FoundRecord | null {
+  const { timestampMs, startOffset } = search;
   segment.checkedIndexes();
   const from = segment.offsetIndex.lookup(Math.max(segment.timeIndex.lookup(timestampMs), startOffset));
   return scan(files, segment, from, (buffer, position) => {
     if (batch.maxTimestamp(buffer, position) < timestampMs || batch.lastOffset(buffer, position) < startOffset) {
       return null;
     }
-    return recordOf(buffer, position, (record) => record.timestamp >= timestampMs && record.offset >= startOffset);
+    return findInBatch(buffer, position, search);
   });
 }
 
@@ -160,19 +164,25 @@ function scan(
   return found;
 }
 
-function recordOf(
-  buffer: Buffer,
-  position: number,
-  condition: (record: { offset: number; timestamp: Long }) => boolean,
-): FoundRecord | null {
-  const records = readRecords(buffer.subarray(position, position + batch.sizeInBytes(buffer, position)));
-  for (const record of records) {
-    if (condition(record)) {
-      return {
-        offset: record.offset,
-        timestampMs: record.timestamp,
-        leaderEpoch: batch.partitionLeaderEpoch(buffer, position),
-      };
+/** Throws RecordError. */
+function findInBatch(buffer: Buffer, position: number, search: TimestampSearch): FoundRecord | null {
+  ensureMagic(buffer, position);
+  const count = checkedRecordCount(buffer, position);
+  if (count === 0) return null;
+  const cursor = openRecords(buffer, position);
+  const isLimited = isCompressed(buffer, position);
+  const baseOffset = batch.baseOffset(buffer, position);
+  const baseTimestamp = batch.baseTimestamp(buffer, position);
+  const appendTime = batch.isLogAppendTime(batch.attributes(buffer, position))
+    ? batch.maxTimestamp(buffer, position)
+    : null;
+  for (let i = 0; i < count; i++) {
+    cursor.next();
+    if (isLimited) ensureRecordSize(cursor, search.maxDecompressedMessageBytes);
+    const offset = baseOffset + cursor.offsetDelta;
+    const timestampMs = appendTime ?? batch.timestampAt(baseTimestamp, cursor.timestampDelta);
+    if (timestampMs >= search.timestampMs && offset >= search.startOffset) {
+      return { offset, timestampMs, leaderEpoch: batch.partitionLeaderEpoch(buffer, position) };
     }
   }
   return null;

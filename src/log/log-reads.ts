@@ -78,7 +78,10 @@ export class LogReads {
 
   /** Like `PartitionLog.offsetForTimestamp`, but searches only written records at or after `startOffset`. */
   offsetForTimestamp(timestampMs: Long, startOffset: Offset): TimestampOffset | null {
-    return this.#search(() => this.#log.segments.findTimestamp(timestampMs, startOffset));
+    const { maxDecompressedMessageBytes } = this.#log.config;
+    return this.#search(() =>
+      this.#log.segments.findTimestamp({ timestampMs, startOffset, maxDecompressedMessageBytes }),
+    );
   }
 
   /** Returns the largest timestamp of all appended records, or -1 if none has a timestamp. */

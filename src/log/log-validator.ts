@@ -5,8 +5,9 @@ import type { CompressionType, TimestampType } from '../wire/records/record-batc
 import * as header from '../wire/records/record-batch.ts';
 import { RecordCursor } from '../wire/records/record-cursor.ts';
 import { RecordError } from '../wire/records/record-error.ts';
+import { limitedRecordBytes } from '../wire/records/record-size-limit.ts';
 import { RecordWriter } from '../wire/records/record-writer.ts';
-import { batchSizeAt, checkedRecordCount, ensureNoneRemaining, recordBytes } from '../wire/records/records.ts';
+import { batchSizeAt, checkedRecordCount, ensureNoneRemaining } from '../wire/records/records.ts';
 
 /**
  * Validates a batch of magic 2 before the leader appends it, and assigns its offsets and timestamps. This corresponds
@@ -36,6 +37,8 @@ export interface ValidationOptions {
   readonly timestampAfterMaxMs: Long;
   /** The size limit for one batch, before and after recompression. It does not apply to the raft leader's batches. */
   readonly maxMessageBytes: number;
+  /** The size limit for one record of a compressed batch. */
+  readonly maxDecompressedMessageBytes: number;
   readonly partitionLeaderEpoch: number;
   readonly origin: AppendOrigin;
 }
@@ -154,7 +157,7 @@ function validate(records: Buffer, baseOffset: number, nowMs: number, options: V
 
   // Uncompressed records, the common case, are scanned in place.
   const isPlain = source === 'none';
-  const bytes = isPlain ? batch : recordBytes(batch, 0);
+  const bytes = isPlain ? batch : limitedRecordBytes(batch, 0, options.maxDecompressedMessageBytes);
   const recordsStart = isPlain ? header.recordsPosition(0) : 0;
   const validator = new RecordValidator(batch, nowMs, options, !isPlain || target !== 'none', inPlace);
   const recordErrors = validator.run(bytes, recordsStart);
@@ -482,6 +485,8 @@ function recordErrorResult(error: unknown): InvalidBatch {
     // Apache Kafka returns the uninformative UNKNOWN_SERVER_ERROR here; see docs/deviations.md.
     case 'broken-compression':
       return invalidRecord(error.message);
+    case 'oversized-record':
+      return invalid('INVALID_RECORD', error.message, error.message);
     case 'unknown-compression':
       return invalid('UNSUPPORTED_COMPRESSION_TYPE', error.message, error.message);
     // Java producers react to this error by splitting the batch. Apache Kafka has no such limit; see

@@ -310,6 +310,7 @@ export class PartitionLog {
       timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
       timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
       maxMessageBytes: config.maxMessageBytes,
+      maxDecompressedMessageBytes: config.maxDecompressedMessageBytes,
       partitionLeaderEpoch: leaderEpoch,
       origin,
     };

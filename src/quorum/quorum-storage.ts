@@ -45,6 +45,7 @@ export function metadataLogConfig(
     segmentIndexBytes: 10 * 1024 * 1024,
     indexIntervalBytes: 4096,
     maxMessageBytes: 8 * 1024 * 1024,
+    maxDecompressedMessageBytes: Number.MAX_SAFE_INTEGER,
     compressionType: 'producer',
     compressionLevels: { gzip: -1, lz4: 9, zstd: 3 },
     messageTimestampType: 'CreateTime',

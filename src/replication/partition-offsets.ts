@@ -5,6 +5,7 @@ import type { Long } from '../base/long.ts';
 import type { SliceBudget } from '../base/steps.ts';
 import { StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
+import { RecordError } from '../wire/records/record-error.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionLookup } from './partition-lookup.ts';
 import type { TimestampOffset } from './replica-log.ts';
@@ -111,8 +112,9 @@ async function findRecord(
   } catch (error) {
     // If the log was moved to another directory during the search, repeat the search on the new log.
     if (log !== partition.log) return findRecord(partition, timestamp, timeBudget);
-    if (error instanceof StorageError) return 'KAFKA_STORAGE_ERROR';
-    throw error;
+    if (!(error instanceof StorageError)) throw error;
+    const isOversized = error.cause instanceof RecordError && error.cause.kind === 'oversized-record';
+    return isOversized ? 'INVALID_RECORD' : 'KAFKA_STORAGE_ERROR';
   }
 }
 

@@ -20,6 +20,7 @@ export const defaultLogConfig: LogConfig = {
   segmentIndexBytes: 10_485_760,
   indexIntervalBytes: 4096,
   maxMessageBytes: 1_048_588,
+  maxDecompressedMessageBytes: 2_147_483_639,
   compressionType: 'producer',
   compressionLevels: { gzip: -1, lz4: 9, zstd: 3 },
   messageTimestampType: 'CreateTime',

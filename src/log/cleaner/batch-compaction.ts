@@ -9,8 +9,9 @@
 import { addLongs, type Long, subtractLongs } from '../../base/long.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import { RecordCursor } from '../../wire/records/record-cursor.ts';
+import { limitedRecordBytes } from '../../wire/records/record-size-limit.ts';
 import { RecordWriter } from '../../wire/records/record-writer.ts';
-import { checkedRecordCount, ensureNoneRemaining, ensureValidBatch, recordBytes } from '../../wire/records/records.ts';
+import { checkedRecordCount, ensureNoneRemaining, ensureValidBatch } from '../../wire/records/records.ts';
 
 export interface BatchRule {
   /** Whether all records of the batch are removed. */
@@ -24,6 +25,7 @@ export interface BatchRule {
 export interface RecordRule {
   readonly nowMs: number;
   readonly deleteRetentionMs: Long;
+  readonly maxDecompressedMessageBytes: number;
   /** Returns whether a record of a data batch is the latest for its key. `compactBatch` handles tombstone expiry. */
   readonly isLatest: (records: Buffer, cursor: RecordCursor, offset: number) => 'latest' | 'superseded' | 'unmapped';
 }
@@ -40,7 +42,7 @@ export function compactBatch(buffer: Buffer, position: number, batchRule: BatchR
   const recordCount = batchRule.discardRecords ? 0 : checkedRecordCount(buffer, position);
   if (recordCount === 0) return batchRule.keepEmpty ? emptied(buffer, position) : EMPTY;
 
-  const records = recordBytes(buffer, position);
+  const records = limitedRecordBytes(buffer, position, rule.maxDecompressedMessageBytes);
   const cursor = new RecordCursor(records, 0, records.length);
   const baseOffset = batch.baseOffset(buffer, position);
   const isControl = batch.isControl(attributes);

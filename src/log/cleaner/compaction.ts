@@ -17,7 +17,7 @@ import type { Long } from '../../base/long.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import { RecordCursor } from '../../wire/records/record-cursor.ts';
-import { recordBytes } from '../../wire/records/records.ts';
+import { limitedRecordBytes } from '../../wire/records/record-size-limit.ts';
 import { COMPACTION_RESERVE_FRACTION, DiskSpaceGuard } from '../directory/reserved-space.ts';
 import { CLEANED_SUFFIX, LOG_SUFFIX, segmentFileName } from '../log-files.ts';
 import { scanBatches } from '../segment/batch-scanner.ts';
@@ -59,6 +59,7 @@ export interface CompactionJob {
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
   readonly deleteRetentionMs: Long;
+  readonly maxDecompressedMessageBytes: number;
   readonly nowMs: number;
   /** `log.cleaner.dedupe.buffer.size` */
   readonly dedupeBufferSize: number;
@@ -206,7 +207,7 @@ class CompactionRun {
     const count = batch.recordCount(buffer, position);
     if (count === 0) return true;
     const baseOffset = batch.baseOffset(buffer, position);
-    const records = recordBytes(buffer, position);
+    const records = limitedRecordBytes(buffer, position, this.#job.maxDecompressedMessageBytes);
     const cursor = new RecordCursor(records, 0, records.length);
     for (let i = 0; i < count; i++) {
       cursor.next();
@@ -225,10 +226,11 @@ class CompactionRun {
     segment: CompactionSegment,
     transactions: CleanedTransactions,
   ): Generator<CompactionStep, void, void> {
-    const { indexIntervalBytes, nowMs, deleteRetentionMs } = this.#job;
+    const { indexIntervalBytes, nowMs, deleteRetentionMs, maxDecompressedMessageBytes } = this.#job;
     const rule: RecordRule = {
       nowMs,
       deleteRetentionMs,
+      maxDecompressedMessageBytes,
       isLatest: (records, cursor, offset) => {
         if (offset > this.#latestOffset) return 'unmapped';
         if (cursor.keySize < 0) return 'superseded';

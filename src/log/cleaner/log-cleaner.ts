@@ -383,6 +383,7 @@ function compactionJob(due: DueLog, settings: CleanerSettings, nowMs: number, ha
     segmentIndexBytes: config.segmentIndexBytes,
     indexIntervalBytes: config.indexIntervalBytes,
     deleteRetentionMs: config.deleteRetentionMs,
+    maxDecompressedMessageBytes: config.maxDecompressedMessageBytes,
     nowMs,
     dedupeBufferSize: settings.dedupeBufferSize,
     dedupeBufferLoadFactor: settings.dedupeBufferLoadFactor,

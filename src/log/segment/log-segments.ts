@@ -3,7 +3,13 @@
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Long } from '../../base/long.ts';
-import { type FileRead, findTimestamp, type ReadEnvironment, readSegment } from '../log-reader.ts';
+import {
+  type FileRead,
+  findTimestamp,
+  type ReadEnvironment,
+  readSegment,
+  type TimestampSearch,
+} from '../log-reader.ts';
 import type { InactiveSegment, ReadOptions, TimestampOffset } from '../log-types.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
@@ -131,10 +137,10 @@ export class LogSegments {
   }
 
   /** Returns the first record at or after `startOffset` whose timestamp is at least `timestampMs`. */
-  findTimestamp(timestampMs: Long, startOffset: Offset): TimestampOffset | null {
+  findTimestamp(search: TimestampSearch): TimestampOffset | null {
     for (const segment of this.#segments) {
-      if (segment.maxTimestampMs < timestampMs) continue;
-      const found = findTimestamp(this.#environment.files, segment, timestampMs, startOffset);
+      if (segment.maxTimestampMs < search.timestampMs) continue;
+      const found = findTimestamp(this.#environment.files, segment, search);
       if (found !== null) return found;
     }
     return null;

@@ -98,6 +98,12 @@ export class RecordCursor {
     return this.valueSize < 0 ? null : this.#buffer.subarray(this.valuePosition, this.valuePosition + this.valueSize);
   }
 
+  /** Returns the size of the current record without its length prefix. */
+  bodySize(): number {
+    this.#at = this.start;
+    return this.#varint(this.end);
+  }
+
   /** Returns the headers of the current record. Their values are views, not copies. */
   headers(): { key: string; value: Buffer | null }[] {
     const headers: { key: string; value: Buffer | null }[] = [];

@@ -8,6 +8,8 @@ export type RecordErrorKind =
   | 'broken-compression'
   /** The compression id is 5, 6 or 7 (Kafka returns UNKNOWN_SERVER_ERROR). */
   | 'unknown-compression'
+  /** A compressed record exceeds `max.decompressed.message.bytes` (Kafka's InvalidRecordException). */
+  | 'oversized-record'
   /** The decompressed batch exceeds the size limit. */
   | 'too-large';
 

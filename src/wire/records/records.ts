@@ -89,7 +89,7 @@ export function ensureValidBatch(buffer: Buffer, position: number): void {
   }
 }
 
-function ensureMagic(buffer: Buffer, position: number): void {
+export function ensureMagic(buffer: Buffer, position: number): void {
   const size = batchSizeAt(buffer, position);
   if (size === 0) throw new RecordError('corrupt-batch', 'The batch is truncated');
   const magic = header.magic(buffer, position);

@@ -32,6 +32,7 @@ function options(overrides: Partial<ValidationOptions> = {}): ValidationOptions 
     timestampBeforeMaxMs: LONG_MAX,
     timestampAfterMaxMs: HOUR_MS,
     maxMessageBytes: 1_048_588,
+    maxDecompressedMessageBytes: 2_147_483_639,
     partitionLeaderEpoch: 0,
     origin: 'client',
     ...overrides,

@@ -88,6 +88,7 @@ describe('damaged batches', () => {
             timestampBeforeMaxMs: 2 ** 63,
             timestampAfterMaxMs: 3_600_000,
             maxMessageBytes: 1_048_588,
+            maxDecompressedMessageBytes: 2_147_483_639,
             partitionLeaderEpoch: 0,
             origin: 'client',
           });
