@@ -4,6 +4,7 @@ import type { BrokerSettings } from './broker-settings.ts';
 import { findKey } from './config-key.ts';
 import { DIRECTORY_SETTINGS } from './directory-settings.ts';
 import { type ConfigFindings, type GivenSettings, spelledLike } from './given-settings.ts';
+import { withinBounds } from './group-config.ts';
 import { formatListener, isLoopback, type Listener } from './listeners.ts';
 import { securityCorrection } from './security-names.ts';
 import { syntaxAdvice } from './setting-checks.ts';
@@ -45,6 +46,20 @@ export function adviseOnValues(given: GivenSettings, findings: ConfigFindings): 
     const advice = syntaxAdvice(text);
     if (advice === null || DIRECTORY_SETTINGS.includes(name) || findKey(brokerConfigs, name)?.acts !== true) continue;
     findings.warn(`${typed} is taken literally. ${advice}`);
+  }
+}
+
+/**
+ * Warns about a default of share groups that is outside the broker's bounds for it. Kafka does not start with such a
+ * value. Ottla has always accepted it, so it starts and uses the nearest bound.
+ */
+export function adviseOnShareBounds(config: BrokerSettings, findings: ConfigFindings): void {
+  for (const what of ['delivery.count.limit', 'partition.max.record.locks', 'record.lock.duration.ms'] as const) {
+    const value = config.number(`group.share.${what}`);
+    const nearest = withinBounds(config, `share.${what}`, value);
+    if (nearest === value) continue;
+    const bound = `group.share.${value < nearest ? 'min' : 'max'}.${what}`;
+    findings.warn(`group.share.${what} is ${value}, but ${bound} limits it to ${nearest}; set ${bound}=${value} too`);
   }
 }
 

@@ -73,7 +73,9 @@ export function topicEntries(config: DynamicBrokerConfig, overrides: Configs): C
 
 export function groupEntries(config: DynamicBrokerConfig, overrides: Configs): ConfigEntry[] {
   const effective = effectiveGroupConfigs(config.current, overrides);
-  return shownNames(groupConfigs, overrides).map((name) => {
+  // An internal group config is also shown if the broker setting that supplies its default is set.
+  const inherited = Object.entries(groupConfigSynonyms).filter(([, brokerName]) => config.current.isSet(brokerName));
+  return shownNames(groupConfigs, new Map([...inherited, ...overrides])).map((name) => {
     const brokerName = groupConfigSynonyms[name as GroupConfigName];
     const defaultText = findKey(groupConfigs, name)?.defaultText ?? null;
     const below =

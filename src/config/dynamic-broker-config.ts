@@ -8,9 +8,10 @@
  * wrote it. Such a value is ignored, because the broker has to start before the value can be corrected.
  */
 import { brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
-import { BrokerSettings, withOverrides } from './broker-settings.ts';
+import { BrokerSettings, logRetentionMs, withOverrides } from './broker-settings.ts';
 import { ConfigError, type ConfigKey, findKey } from './config-key.ts';
 import { listText, parseConfig } from './config-value.ts';
+import { withinBounds } from './group-config.ts';
 import { assertLowerCasePrefix } from './listener-prefixes.ts';
 import type { NodeConfig } from './node-config.ts';
 import { assertSettingsConsistent } from './node-consistency.ts';
@@ -76,8 +77,10 @@ export class DynamicBrokerConfig {
   update(configs: DynamicConfigs): ChangedConfigs {
     const ignored: { name: string; reason: string }[] = [];
     const resolve = this.#resolverOfStored(configs);
-    const accept = (scope: Scope): ResolvedConfigs =>
-      acceptable(this.#references[scope].resolveStored(configs[scope], resolve, ignored), scope === 'broker', ignored);
+    const accept = (scope: Scope): ResolvedConfigs => {
+      const stored = this.#references[scope].resolveStored(configs[scope], resolve, ignored);
+      return withinStaticBounds(this.node, acceptable(stored, scope === 'broker', ignored));
+    };
     const resolved = { broker: accept('broker'), clusterDefault: accept('clusterDefault') };
     const before = this.#current.settings;
     try {
@@ -269,6 +272,22 @@ function acceptable(
 }
 
 /**
+ * Clamps the stored assignment intervals, whose static bounds may have changed since they were stored. An interval
+ * outside its bounds would otherwise make the broker ignore every dynamic value.
+ */
+function withinStaticBounds(node: BrokerSettings, { configs, provided }: ResolvedConfigs): ResolvedConfigs {
+  const clamped = new Map(configs);
+  for (const kind of ['consumer', 'share', 'streams'] as const) {
+    const name = `${kind}.assignment.interval.ms` as const;
+    const text = configs.get(`group.${name}`);
+    if (text === undefined) continue;
+    const nearest = withinBounds(node, name, Number(text));
+    if (nearest !== Number(text)) clamped.set(`group.${name}`, String(nearest));
+  }
+  return { configs: clamped, provided };
+}
+
+/**
  * The settings that size Kafka's thread pools. Ottla has no such pools, but it enforces Kafka's rule that one update
  * can at most halve or double each value.
  */
@@ -297,6 +316,7 @@ function assertReconfigurable(current: BrokerSettings, next: BrokerSettings): vo
       throw threadCountError('log.cleaner.threads', threadsBefore, threads);
     }
   }
+  assertRemoteCopyLag(current, next);
   for (const name of ['listeners', 'listener.security.protocol.map'] as const) {
     if (current.parsed(name).text !== next.parsed(name).text) {
       throw new ConfigError(
@@ -305,6 +325,24 @@ function assertReconfigurable(current: BrokerSettings, next: BrokerSettings): vo
     }
   }
 }
+
+/** Kafka checks the copy lag of tiered storage only in dynamic changes, and even if tiered storage is off. */
+function assertRemoteCopyLag(current: BrokerSettings, next: BrokerSettings): void {
+  for (const unit of ['ms', 'bytes'] as const) {
+    const [lagName, localName] = [`log.remote.copy.lag.${unit}`, `log.local.retention.${unit}`] as const;
+    const localRetention = (settings: BrokerSettings): number => {
+      const local = settings.number(localName);
+      if (local !== SAME_AS_RETENTION) return local;
+      return unit === 'ms' ? logRetentionMs(settings) : settings.number('log.retention.bytes');
+    };
+    const [lag, limit] = [next.number(lagName), localRetention(next)];
+    const isUnchanged = lag === current.number(lagName) && limit === localRetention(current);
+    if (isUnchanged || limit < 0 || lag <= limit) continue;
+    throw ConfigError.invalid(lagName, next.parsed(lagName).text, `Use at most ${limit}, the effective ${localName}.`);
+  }
+}
+
+const SAME_AS_RETENTION = -2;
 
 function threadCountError(name: string, before: number, after: number): ConfigError {
   const limit = after < before ? 'halve' : 'double';

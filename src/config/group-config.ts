@@ -2,21 +2,32 @@
 import type { BrokerConfigName } from './broker-configs.ts';
 import type { BrokerSettings } from './broker-settings.ts';
 import { ConfigError, findKey } from './config-key.ts';
-import { defaultValue, type ParsedValue, parseConfig } from './config-value.ts';
+import { defaultValue, elementsOf, type ParsedValue, parseConfig } from './config-value.ts';
 import { type GroupConfigName, groupConfigSynonyms, groupConfigs } from './group-configs.ts';
 
 type Configs = ReadonlyMap<string, string>;
+
+/** The only task assignor. `group.streams.assignors` can name nothing else, because Ottla loads no Java classes. */
+const STREAMS_ASSIGNOR = 'sticky';
 
 function groupDefaults(broker: BrokerSettings): Map<string, ParsedValue> {
   const defaults = new Map(
     Object.entries(groupConfigs).map(([name, configKey]) => {
       const synonym = groupConfigSynonyms[name as GroupConfigName];
-      return [name, synonym === undefined ? defaultValue(name, configKey) : broker.parsed(synonym)];
+      return [
+        name,
+        synonym === undefined ? defaultValue(name, configKey) : inherited(broker, name as GroupConfigName, synonym),
+      ];
     }),
   );
-  // The broker setting lists the available assignors, and the first one is the default.
-  const assignor = broker.list('group.streams.assignors')[0] ?? null;
-  return defaults.set('streams.assignor.name', { value: assignor, text: assignor });
+  return defaults.set('streams.assignor.name', { value: STREAMS_ASSIGNOR, text: STREAMS_ASSIGNOR });
+}
+
+/** A few broker settings may be outside their own bounds; see `adviseOnShareBounds`. */
+function inherited(broker: BrokerSettings, name: GroupConfigName, synonym: BrokerConfigName): ParsedValue {
+  const parsed = broker.parsed(synonym);
+  const value = typeof parsed.value === 'number' ? withinBounds(broker, name, parsed.value) : parsed.value;
+  return value === parsed.value ? parsed : { value, text: String(value) };
 }
 
 /** Returns the effective value of every group config. An invalid stored value is ignored. */
@@ -56,8 +67,10 @@ export function validateGroupConfigs(
       const configKey = findKey(groupConfigs, name);
       if (configKey === undefined) return `${name} is not a group config. Check its spelling.`;
       configs.set(name, parseConfig(name, configKey, text));
+      const problem = valueProblem(broker, name as GroupConfigName, configs.get(name)!, text ?? '');
+      if (problem !== null) return problem;
     }
-    return validateTogether(broker, configs);
+    return sessionProblem(configs);
   } catch (error) {
     if (error instanceof ConfigError) return error.message;
     throw error;
@@ -100,16 +113,49 @@ const bounds: readonly Bounds[] = [
   { name: 'streams.task.offset.interval.ms', lowest: 'group.streams.min.task.offset.interval.ms' },
 ];
 
-function validateTogether(broker: BrokerSettings, configs: ReadonlyMap<string, ParsedValue>): string | null {
-  const number = (name: GroupConfigName) => Number(configs.get(name)?.value);
-  for (const { name, lowest, highest } of bounds) {
-    if (lowest !== undefined && number(name) < broker.number(lowest)) {
-      return `${name} is below the broker's ${lowest}. Use a higher value.`;
-    }
-    if (highest !== undefined && number(name) > broker.number(highest)) {
-      return `${name} is above the broker's ${highest}. Use a lower value.`;
-    }
+/** Checks the rules for one value that its row in the table cannot express. */
+function valueProblem(
+  broker: BrokerSettings,
+  name: GroupConfigName,
+  { value }: ParsedValue,
+  text: string,
+): string | null {
+  switch (name) {
+    case 'errors.deadletterqueue.topic.name':
+      return String(value).startsWith('__')
+        ? `${name} cannot start with '__', which is reserved for internal topics. Choose another name.`
+        : null;
+    case 'streams.assignor.name':
+      return value === STREAMS_ASSIGNOR
+        ? null
+        : `${name} is '${value}', which is not in group.streams.assignors. Use one of: ${STREAMS_ASSIGNOR}.`;
+    case 'streams.rack.aware.assignment.tags':
+      return repeatedTagProblem(name, text);
+    default:
+      return boundsProblem(broker, name, Number(value));
   }
+}
+
+/** Other lists drop their duplicates (KIP-1161), but Kafka rejects a list of client tags that has any. */
+export function repeatedTagProblem(name: string, text: string): string | null {
+  const tags = elementsOf(text);
+  return new Set(tags).size === tags.length ? null : `${name} has a duplicate tag. List each tag once.`;
+}
+
+function boundsProblem(broker: BrokerSettings, name: GroupConfigName, value: number): string | null {
+  const nearest = withinBounds(broker, name, value);
+  const known = bounds.find((each) => each.name === name);
+  if (known === undefined || nearest === value) return null;
+  const { lowest, highest } = known;
+  const allowed =
+    lowest !== undefined && highest !== undefined
+      ? `a value from ${broker.number(lowest)} to ${broker.number(highest)}`
+      : `${nearest} or ${value < nearest ? 'more' : 'less'}`;
+  return `${name} is ${value < nearest ? `below the broker's ${lowest}` : `above the broker's ${highest}`}. Use ${allowed}.`;
+}
+
+function sessionProblem(configs: ReadonlyMap<string, ParsedValue>): string | null {
+  const number = (name: GroupConfigName) => Number(configs.get(name)?.value);
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const [session, heartbeat] = [`${kind}.session.timeout.ms`, `${kind}.heartbeat.interval.ms`] as const;
     if (number(session) <= number(heartbeat)) return `Set ${session} higher than ${heartbeat}.`;

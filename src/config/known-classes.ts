@@ -52,6 +52,11 @@ const knownClasses: Readonly<Record<string, readonly string[]>> = {
     'org.apache.kafka.coordinator.group.assignor.RangeAssignor',
   ],
   'group.share.assignors': ['simple', 'org.apache.kafka.coordinator.group.assignor.SimpleAssignor'],
+  'group.share.dlq.manager.class.name': [
+    'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager',
+    'org.apache.kafka.server.share.dlq.NoOpShareGroupDLQManager',
+  ],
+  'group.streams.assignors': ['sticky', 'org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor'],
 };
 
 /** The settings whose class names are checked at startup, whatever their type. */

@@ -2,7 +2,14 @@
 import { brokerConfigs } from './broker-configs.ts';
 import { BrokerSettings } from './broker-settings.ts';
 import { type ComposedSettings, composeSettings, type NodeConfigSources } from './compose-settings.ts';
-import { adviseOnExposure, adviseOnNames, adviseOnReplicas, adviseOnValues, suggestionFor } from './config-advice.ts';
+import {
+  adviseOnExposure,
+  adviseOnNames,
+  adviseOnReplicas,
+  adviseOnShareBounds,
+  adviseOnValues,
+  suggestionFor,
+} from './config-advice.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { type ParsedValue, parseConfig, resolve } from './config-value.ts';
 import type { Profile } from './developer-profile.ts';
@@ -194,6 +201,7 @@ export class NodeConfig extends BrokerSettings {
     checkTopology(this, findings);
     checkSecurityNames(this, given, findings);
     adviseOnValues(given, findings);
+    adviseOnShareBounds(this, findings);
     adviseOnExposure(this, findings);
     if (this.isBroker && (clusterSize > 1 || isWholeCluster)) adviseOnReplicas(this, given, clusterSize, findings);
   }

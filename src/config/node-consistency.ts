@@ -4,6 +4,7 @@ import { type BrokerSettings, logRetentionMs, logRollJitterMs, logRollMs } from 
 import { ConfigError } from './config-key.ts';
 import { elementsOf } from './config-value.ts';
 import type { ConfigFindings } from './given-settings.ts';
+import { repeatedTagProblem } from './group-config.ts';
 import type { Endpoint, Listener, QuorumVoter } from './listeners.ts';
 
 /** The part of `NodeConfig` that these checks read. */
@@ -107,10 +108,7 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
   );
   for (const kind of ['consumer', 'share', 'streams'] as const) apply(() => assertGroupBounds(config, kind));
   apply(() => atLeast(config, 'group.share.max.share.sessions', 'group.share.max.size'));
-  check(
-    config.number('group.streams.num.standby.replicas') <= config.number('group.streams.max.standby.replicas'),
-    'group.streams.num.standby.replicas cannot exceed group.streams.max.standby.replicas.',
-  );
+  apply(() => assertStreamsSettings(config));
   for (const name of ['offsets.topic.compression.codec', 'share.coordinator.state.topic.compression.codec'] as const) {
     const codec = config.number(name);
     check(codec >= 0 && codec < CODEC_COUNT, `${name} is ${codec}, which is not the ID of a compression codec.`);
@@ -148,6 +146,17 @@ function assertGroupBounds(config: BrokerSettings, kind: 'consumer' | 'share' | 
   }
   const [session, heartbeat] = [`group.${kind}.session.timeout.ms`, `group.${kind}.heartbeat.interval.ms`] as const;
   ensure(config.number(heartbeat) < config.number(session), `Set ${heartbeat} lower than ${session}.`);
+}
+
+function assertStreamsSettings(config: BrokerSettings): void {
+  for (const kind of ['standby', 'warmup'] as const) {
+    const [count, highest] = [`group.streams.num.${kind}.replicas`, `group.streams.max.${kind}.replicas`] as const;
+    ensure(config.number(count) <= config.number(highest), `${count} cannot exceed ${highest}.`);
+  }
+  atLeast(config, 'group.streams.task.offset.interval.ms', 'group.streams.min.task.offset.interval.ms');
+  const tags = 'group.streams.rack.aware.assignment.tags';
+  const problem = repeatedTagProblem(tags, config.settings.get(tags) ?? '');
+  if (problem !== null) throw new ConfigError(problem);
 }
 
 function atLeast(

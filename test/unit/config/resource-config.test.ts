@@ -22,6 +22,7 @@ describe('a topic obeys its own configs and below them those of the broker', () 
       flushMessages: Number.MAX_SAFE_INTEGER,
       segmentBytes: 1_073_741_824,
       maxMessageBytes: 1_048_588,
+      maxDecompressedMessageBytes: 2_147_483_639,
       compressionType: 'producer',
       cleanupPolicy: { compact: false, delete: true },
       minInsyncReplicas: 1,
@@ -63,6 +64,7 @@ describe('a topic obeys its own configs and below them those of the broker', () 
       segmentBytes: 2_097_152,
       // A stored value that is not valid counts as absent.
       maxMessageBytes: 1_048_588,
+      maxDecompressedMessageBytes: 2_147_483_639,
     });
   });
 
@@ -141,7 +143,7 @@ describe('validation of configs that the controller is told to store', () => {
       { 'consumer.session.timeout.ms': '1000' },
       [
         'INVALID_CONFIG',
-        "consumer.session.timeout.ms is below the broker's group.consumer.min.session.timeout.ms. Use a higher value.",
+        "consumer.session.timeout.ms is below the broker's group.consumer.min.session.timeout.ms. Use a value from 45000 to 60000.",
       ],
     ],
     ['group', 'g', { x: '1' }, ['INVALID_CONFIG', 'x is not a group config. Check its spelling.']],
