@@ -20,6 +20,21 @@ const INVALID_REQUEST = 42;
 
 export const deviations: readonly Deviation[] = [
   {
+    script: /^share-fetch/,
+    step: /./,
+    path: /rrorMessage$/,
+    apache: null,
+    documented: 'ShareFetch and ShareAcknowledge explain an error in its message',
+  },
+  {
+    script: /^share-fetch-sessions$/,
+    step: /unknown acquire mode/,
+    path: /^errorCode$/,
+    apache: UNKNOWN_SERVER_ERROR,
+    ottla: INVALID_REQUEST,
+    documented: 'ShareFetch with an unknown acquire mode',
+  },
+  {
     script: /^metadata$/,
     step: /neither name nor id/,
     path: /errorCode$/,

@@ -14,6 +14,7 @@ import { quotaScripts } from './quotas.ts';
 import { recordScripts } from './records.ts';
 import { releaseScripts } from './release-4-4.ts';
 import { securityScripts } from './security.ts';
+import { shareFetchScripts } from './share-fetch.ts';
 import { shareStateScripts } from './share-state.ts';
 import { storageScripts } from './storage.ts';
 import { strangerScripts } from './strangers.ts';
@@ -33,6 +34,7 @@ export const scripts: readonly Script[] = [
   ...consumerGroupScripts,
   ...transactionScripts,
   ...shareStateScripts,
+  ...shareFetchScripts,
   ...strangerScripts,
   ...zombieScripts,
   ...clusterScripts,

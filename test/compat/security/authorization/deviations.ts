@@ -5,6 +5,13 @@ import type { Deviation } from '../../differential/deviations.ts';
 export const deviations: readonly Deviation[] = [
   {
     script: /./,
+    step: /ShareFetch|ShareAcknowledge/,
+    path: /rrorMessage$/,
+    apache: null,
+    documented: 'ShareFetch and ShareAcknowledge explain an error in its message',
+  },
+  {
+    script: /./,
     step: /DescribeClientQuotas|DescribeUserScramCredentials|ConsumerGroupHeartbeat|transaction.* Produce|logger .*AlterConfigs/,
     path: /errorMessage$/,
     apache: null,

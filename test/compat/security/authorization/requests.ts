@@ -18,6 +18,7 @@ import {
   producer,
   tokenOwner,
 } from './fixture.ts';
+import { shareFetchCases } from './share-fetch-requests.ts';
 import { shareStateCases } from './share-state-requests.ts';
 
 /** Its `version` is the newest one in which it makes sense. */
@@ -259,6 +260,7 @@ export const cases: readonly Case[] = [
   ...[...configReads, describingTokens, describingCredentials].map(onController),
   ...groups,
   ...shareStateCases,
+  ...shareFetchCases,
   ...writes,
   ...administration(''),
   ...[...administration('-too'), ...betweenNodes].map(onController),
