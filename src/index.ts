@@ -43,6 +43,7 @@ import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { LocalCluster } from './local/local-cluster.ts';
 import { LocalSecurity, placeOfNode, type SecurityOptions, securityOptionsProblem } from './local/local-security.ts';
 import { refuseCopyInto, snapshotOption } from './local/snapshot-option.ts';
+import { metadataVersionLevel, releaseChoices } from './metadata/features.ts';
 import { rejectSeeds } from './node/startup-seeds.ts';
 import { Node } from './node.ts';
 import type { AuthorizerFunction } from './security/authorization/authorization-request.ts';
@@ -122,6 +123,12 @@ export interface BrokerOptions {
    */
   readonly dataDir?: string;
   /**
+   * The Apache Kafka release whose feature levels new data gets, such as `'4.4'`. An ephemeral broker defaults to the
+   * newest release. A `dataDir` defaults to `'4.3'`, so that Apache Kafka 4.3 can take it over. `Broker.start` rejects
+   * if `dataDir` already has the levels of another release; `kafka-features.sh upgrade` raises those.
+   */
+  readonly releaseVersion?: string;
+  /**
    * Broker settings under their Kafka names, such as `{ 'num.partitions': 3 }`. An unknown name or an invalid value
    * makes `Broker.start` reject with a `ConfigError`.
    */
@@ -148,7 +155,8 @@ export interface BrokerOptions {
   readonly topics?: readonly BrokerTopic[];
   /**
    * Starts as a copy of a snapshot, with the same topics, configs, records, offsets and committed group offsets.
-   * `reset()` returns to it. Its topics replace those of the same name in `topics`. A `dataDir` must be new.
+   * `reset()` returns to it. Its topics replace those of the same name in `topics`. A `dataDir` must be new. A
+   * snapshot has no feature levels, so the copy gets those of `releaseVersion`.
    */
   readonly from?: Snapshot | ExportedSnapshot;
   /**
@@ -191,6 +199,7 @@ const OPTION_TYPES = {
   host: 'string',
   ephemeral: 'boolean',
   dataDir: 'string',
+  releaseVersion: 'string',
   config: 'object',
   tls: 'boolean',
   users: 'object',
@@ -275,6 +284,11 @@ export class Broker extends Testkit implements AsyncDisposable {
     if (options.ephemeral === true && options.dataDir !== undefined) {
       throw invalidOption('ephemeral and dataDir cannot be combined, because an ephemeral broker writes no files');
     }
+    if (options.releaseVersion !== undefined && metadataVersionLevel(options.releaseVersion) === null) {
+      throw invalidOption(
+        `'releaseVersion' must be ${releaseChoices()}, not ${JSON.stringify(options.releaseVersion)}`,
+      );
+    }
     if (options.acl === true && options.authorizer !== undefined) {
       throw invalidOption('acl and authorizer cannot be combined, because the authorizer function replaces ACLs');
     }
@@ -311,6 +325,7 @@ export class Broker extends Testkit implements AsyncDisposable {
       config,
       ephemeral,
       format: true,
+      releaseVersion: options.releaseVersion,
       topics: startup.topics,
       seeds: startup.seeds,
       startup,
@@ -396,6 +411,7 @@ export class Cluster extends Testkit implements AsyncDisposable {
         port,
         host,
         dataDir: directory,
+        releaseVersion: options.releaseVersion,
         security: await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] })),
         settings: settingsOf(options),
         ...startup,

@@ -111,6 +111,7 @@ async function startBroker(command: StartCommand): Promise<void> {
     config,
     ephemeral,
     format,
+    releaseVersion: command.releaseVersion,
     clusterId: config.clusterId,
     topics: withSeedTopics(startTopics(command, config), seeds),
     seeds,

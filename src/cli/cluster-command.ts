@@ -39,7 +39,7 @@ const ORPHAN_POLL_MS = 50;
  * ClusterError or WantedTopicError.
  */
 export async function startCluster(command: StartCommand): Promise<void> {
-  const { brokers, port, host, metricsPort, overrides, ephemeral, advertise } = command;
+  const { brokers, port, host, metricsPort, overrides, ephemeral, advertise, releaseVersion } = command;
   refuseOptions(command);
   const { config, security } = await loadStartConfig(command);
   const seeds = readSeeds(command.seeds);
@@ -60,6 +60,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     brokers,
     topics,
     clusterId: config.clusterId,
+    releaseVersion,
     // The ports stay reserved for as long as this process runs.
     freePorts: (count, except) => new FreePorts(systemRandom).take(count, [...ports, ...except]),
     random: systemRandom,
@@ -88,6 +89,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     startup: { topics, seeds },
     holdsClients,
     ephemeral,
+    releaseVersion,
     pretty,
     script: process.argv[1]!,
     onChange: (members) =>

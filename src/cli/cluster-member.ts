@@ -46,6 +46,7 @@ export interface MemberStart {
   /** Holds the requests of clients until `admit`, so that neither they nor `ottla wait` see a part of the seeds. */
   readonly holdsClients: boolean;
   readonly ephemeral: boolean;
+  readonly releaseVersion?: string | undefined;
   /** True for human-readable log lines, false for JSON lines that include the node ID. */
   readonly pretty: boolean;
 }
@@ -147,6 +148,7 @@ async function start(member: MemberStart): Promise<Node> {
     }),
     ephemeral,
     format: true,
+    releaseVersion: member.releaseVersion,
     clusterId,
     quorum,
     topics: [],

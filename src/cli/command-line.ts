@@ -2,10 +2,12 @@
 
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { errorMessage } from '../base/error-text.ts';
+import { KAFKA_RELEASE } from '../base/version.ts';
 import { type Endpoint, isWildcardAddress, parseEndpoint } from '../config/listeners.ts';
 import { parseTopicSpec, type TopicSpec } from '../config/topic-spec.ts';
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
 import type { SecurityOptions } from '../local/local-security.ts';
+import { DEFAULT_METADATA_VERSION, metadataVersionLevel, releaseChoices, releaseOf } from '../metadata/features.ts';
 import type { ClientCommand } from './client/client-command.ts';
 import { isClientCommand } from './client/command-names.ts';
 import { addClientCommand } from './client/commands.ts';
@@ -41,6 +43,8 @@ export interface StartCommand {
   readonly ephemeral: boolean;
   /** False with `--no-format`, which makes an unformatted directory an error. */
   readonly format: boolean;
+  /** The release whose feature levels a new directory gets. */
+  readonly releaseVersion?: string | undefined;
   readonly topics: readonly TopicSpec[];
   readonly seeds: readonly SeedArgument[];
   /** With 1, a single broker runs in this process, without a supervisor. */
@@ -81,6 +85,7 @@ interface StartFlags extends SecurityArguments {
   ephemeral?: boolean;
   http?: boolean;
   format: boolean;
+  releaseVersion?: string;
   topic?: TopicSpec[];
   seed?: SeedArgument[];
   brokers: number;
@@ -106,6 +111,7 @@ interface FormatFlags {
 }
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
+const DEFAULT_RELEASE = releaseOf(DEFAULT_METADATA_VERSION);
 const USAGE_EXIT_CODE = 2;
 /** The exit code of `format` for any error, including a usage error, as in `kafka-storage.sh format`. */
 const FORMAT_EXIT_CODE = 1;
@@ -146,6 +152,11 @@ export function parseCommandLine(
     .addOption(new Option('--ephemeral', 'keep all data in memory and write no files').conflicts('dataDir'))
     .option('--no-format', 'fail instead of formatting an unformatted data directory')
     .option(
+      '--release-version <version>',
+      `Kafka feature levels of new data (default ${DEFAULT_RELEASE}; ${KAFKA_RELEASE} if ephemeral)`,
+      parseReleaseVersion,
+    )
+    .option(
       '--topic <name:partitions[:rf[:k=v,…]]>',
       'create this topic if it does not exist; repeatable',
       collectTopic,
@@ -179,6 +190,7 @@ export function parseCommandLine(
         metricsPort: flags.metricsPort ?? null,
         ephemeral: flags.ephemeral ?? false,
         format: flags.format,
+        releaseVersion: flags.releaseVersion,
         topics: flags.topic ?? [],
         seeds: flags.seed ?? [],
         brokers: flags.brokers,
@@ -231,7 +243,7 @@ export function parseCommandLine(
         'format a broker, or a controller that joins a quorum later',
       ).conflicts('standalone'),
     )
-    .option('-r, --release-version <version>', "use this Kafka release's feature levels (default: the latest)")
+    .option('-r, --release-version <version>', `use this Kafka release's feature levels (default ${DEFAULT_RELEASE})`)
     .option('-f, --feature <name=level>', 'override the level of one feature; repeatable', collectText, [])
     .option(
       '-S, --add-scram <mechanism=[…]>',
@@ -363,6 +375,11 @@ function parseLogLevel(text: string): string {
   if (!LOG_LEVELS.includes(text.toLowerCase()))
     throw new InvalidArgumentError(`It must be one of ${LOG_LEVELS.join(', ')}.`);
   return text.toLowerCase();
+}
+
+function parseReleaseVersion(text: string): string {
+  if (metadataVersionLevel(text) === null) throw new InvalidArgumentError(`It must be ${releaseChoices()}.`);
+  return text;
 }
 
 function parseSeconds(text: string): number {

@@ -8,6 +8,7 @@ import type { FileSystem } from '../io/file-system.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
 import { foreignEntries, NON_EMPTY_WARNING } from '../quorum/directory-contents.ts';
 import { FormatError, type FormatOptions, formatStorage } from '../quorum/format.ts';
+import { refuseNewerRelease, releaseMismatch } from '../quorum/release-check.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type Voter, type VoterEndpoint } from '../raft/voter-set.ts';
 import { parseScramArgument } from './scram-argument.ts';
 
@@ -46,6 +47,7 @@ export function formatNode(
     (path) =>
       !fileSystem.exists(`${path}/${META_PROPERTIES}`) && foreignEntries(fileSystem, path, directories).length > 0,
   );
+  const stored = refuseNewerRelease(fileSystem, [config.metadataLogDir]);
   const formatted = formatStorage({
     fileSystem,
     nodeId: config.nodeId,
@@ -61,6 +63,9 @@ export function formatNode(
     nowMs,
     onFormatting: (line) => lines.push(line),
   });
+  // This is no error, because launch scripts repeat the same command with --ignore-formatted at every start.
+  const mismatch = releaseMismatch(printable(config.metadataLogDir), stored, command.releaseVersion ?? undefined);
+  if (mismatch !== null) options.warn?.(`ottla: ${mismatch}`);
   for (const path of nonEmpty) options.warn?.(`ottla: ${printable(path)}: ${NON_EMPTY_WARNING}`);
   if (lines.length === 0 && formatted.directoryIds.size > 0) {
     // The launch scripts of the apache/kafka and Confluent images search the output for "already formatted".

@@ -38,6 +38,7 @@ export interface SupervisorOptions {
   /** Makes the brokers hold the requests of clients until `admitClients` is called. */
   readonly holdsClients?: boolean;
   readonly ephemeral: boolean;
+  readonly releaseVersion?: string | undefined;
   readonly pretty: boolean;
   /** The script that this process runs. */
   readonly script: string;
@@ -215,6 +216,7 @@ export class Supervisor {
       startup: this.#options.startup,
       holdsClients: this.#holdsClients,
       ephemeral,
+      releaseVersion: this.#options.releaseVersion,
       pretty,
     });
     let reason: string | null = null;

@@ -19,7 +19,8 @@ import { META_PROPERTIES, readMetaProperties } from '../log/directory/directory-
 import { ClusterError } from '../node/public-errors.ts';
 import { CLUSTER_FILE, warnOfForeignEntries } from '../quorum/directory-contents.ts';
 import { FirstStart } from '../quorum/first-start.ts';
-import type { FormatOptions } from '../quorum/format.ts';
+import { FormatError, type FormatOptions } from '../quorum/format.ts';
+import { refuseNewerRelease, releaseMismatch } from '../quorum/release-check.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type Voter } from '../raft/voter-set.ts';
 
 const LOCK_FILE = '.lock';
@@ -166,6 +167,8 @@ export interface ClusterDirectoryOptions {
   readonly brokers: number;
   /** The ID for a new cluster, which is random if omitted. An existing cluster must have this ID. */
   readonly clusterId?: string | undefined;
+  /** The release that a new cluster is formatted for. An existing cluster must have its metadata.version. */
+  readonly releaseVersion?: string | undefined;
   /** The topics to create at startup. */
   readonly topics?: readonly { readonly name: string; readonly replicationFactor: number }[];
   /**
@@ -208,6 +211,7 @@ export class ClusterDirectory {
       throw new ClusterError(notAClusterMessage(fileSystem, path));
     }
     const memberPaths = nodeIdsOf(options).map((nodeId) => memberPathOf(path, nodeId));
+    checkRelease(options, memberPaths);
     const firstStart = FirstStart.begin(fileSystem, [path, ...memberPaths]);
     const lock = lockDirectory(fileSystem, path);
     if (isRefusal(lock)) {
@@ -323,6 +327,20 @@ function notAClusterMessage(fileSystem: FileSystem, path: string): string {
     if (error instanceof Error) return error.message;
   }
   return `${path} holds the data of a single broker. Start it without --brokers, or choose another directory for the cluster.`;
+}
+
+function checkRelease(
+  { fileSystem, path, releaseVersion }: ClusterDirectoryOptions,
+  memberPaths: readonly string[],
+): void {
+  let stored: number | null;
+  try {
+    stored = refuseNewerRelease(fileSystem, memberPaths);
+  } catch (error) {
+    throw error instanceof FormatError ? new ClusterError(error.message, { cause: error }) : error;
+  }
+  const mismatch = releaseMismatch(path, stored, releaseVersion);
+  if (mismatch !== null) throw new ClusterError(mismatch, { code: 'OTTLA_INVALID_OPTION' });
 }
 
 function memberPathOf(path: string, nodeId: number): string {

@@ -53,6 +53,7 @@ export interface LocalClusterOptions {
   readonly host: string;
   /** Null keeps all data in memory. */
   readonly dataDir: string | null;
+  readonly releaseVersion?: string | undefined;
   readonly settings: ReadonlyMap<string, string>;
   readonly security: LocalSecurity;
   readonly topics: readonly TopicSpec[];
@@ -126,6 +127,7 @@ export class LocalCluster {
       fileSystem: dataDir === null ? new MemoryFileSystem() : new NodeFileSystem(),
       path: dataDir ?? 'cluster',
       brokers,
+      releaseVersion: options.releaseVersion,
       topics,
       freePorts: (count, except) => freePorts.take(count, [...ports, ...except]),
       random: systemRandom,
@@ -308,6 +310,7 @@ export class LocalCluster {
       config: this.#configOf(member),
       ephemeral: dataDir === null,
       format: true,
+      releaseVersion: this.#options.releaseVersion,
       clusterId: layout.clusterId,
       quorum: memberQuorum(layout, nodeId, this.#directory.isFormed),
       topics: [],

@@ -43,8 +43,12 @@ export const LATEST_METADATA_VERSION = FIRST_LEVEL + metadataVersionNames.length
  */
 export const DEFAULT_METADATA_VERSION = 30;
 
-/** Parses a name such as '4.3-IV0', or '4.3' for the last level of that release. Returns null for an unknown name. */
-export function metadataVersionLevel(text: string): number | null {
+/**
+ * Parses a name such as '4.3-IV0', or '4.3' or '4.3.1' for the last level of that release. Returns null for an unknown
+ * name.
+ */
+export function metadataVersionLevel(given: string): number | null {
+  const text = given.replace(/^(\d+\.\d+)\.\d+$/, '$1');
   for (let i = metadataVersionNames.length - 1; i >= 0; i--) {
     const name = metadataVersionNames[i]!;
     if (name === text || name.startsWith(`${text}-IV`)) return FIRST_LEVEL + i;
@@ -59,6 +63,11 @@ export function metadataVersionName(level: number): string {
 /** Returns the release that a level belongs to, such as '4.3' for 4.3-IV0. */
 export function releaseOf(metadataVersion: number): string {
   return metadataVersionName(metadataVersion).replace(/-IV\d+$/, '');
+}
+
+/** The values that a release version may have, for error messages. */
+export function releaseChoices(): string {
+  return `a release from ${releaseOf(METADATA_VERSION_MIN)} to ${releaseOf(LATEST_METADATA_VERSION)}, or a metadata.version such as ${metadataVersionName(LATEST_METADATA_VERSION)}`;
 }
 
 /**

@@ -40,7 +40,7 @@ export interface NodeOptions {
   readonly clusterId?: string | undefined;
   /**
    * The release whose feature levels a new directory gets, such as '4.4'. An ephemeral node defaults to the newest, and
-   * any other node to DEFAULT_METADATA_VERSION.
+   * any other node to DEFAULT_METADATA_VERSION. A formatted directory must already have this release's metadata.version.
    */
   readonly releaseVersion?: string | undefined;
   /** The initial quorum for formatting a new directory. By default it is derived from the config. */

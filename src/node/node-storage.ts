@@ -16,6 +16,7 @@ import {
   identifyDirectories,
   rejectClusterDirectories,
 } from '../quorum/node-directories.ts';
+import { refuseNewerRelease, releaseMismatch } from '../quorum/release-check.ts';
 import { recoveryThreads } from '../workers/recovery-thread.ts';
 import type { NodeContext } from './node-context.ts';
 import type { NodeOptions } from './node-options.ts';
@@ -89,6 +90,7 @@ export class NodeStorage {
   open(): LogDirectories {
     const { fileSystem, paths } = this;
     rejectClusterDirectories(fileSystem, paths);
+    this.#checkRelease();
     if (this.#options.quorum === undefined)
       this.#firstStart = FirstStart.begin(fileSystem, [...paths, this.#metadataPath]);
     const logDirectories = LogDirectories.open({
@@ -150,6 +152,15 @@ export class NodeStorage {
   undoFirstStart({ isKnownToOthers }: { readonly isKnownToOthers: boolean }): void {
     if (this.#logDirectories === null) this.#firstStart?.removeEmptyDirectories();
     else if (!isKnownToOthers) this.#firstStart?.undo();
+  }
+
+  /** This runs before the directories are locked, because taking a lock creates a file. */
+  #checkRelease(): void {
+    const { quorum, releaseVersion } = this.#options;
+    const stored = refuseNewerRelease(this.fileSystem, [this.#metadataPath]);
+    // A local cluster compares the release once, when it starts. Its brokers must be able to restart after an upgrade.
+    const mismatch = quorum === undefined ? releaseMismatch(this.#metadataPath, stored, releaseVersion) : null;
+    if (mismatch !== null) throw new StartError(mismatch, { code: 'OTTLA_INVALID_OPTION' });
   }
 
   #closeOnStop(name: string, directory: LogDirectories | LogDirectory): void {

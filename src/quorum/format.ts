@@ -259,10 +259,13 @@ function featureLevelRecords(levels: ReadonlyMap<string, number>): Buffer[] {
 }
 
 /**
- * Returns the records that the first controller writes to the empty metadata log. If there is no bootstrap file,
- * returns records that set the default feature levels.
+ * Returns the records that the first controller writes to the empty metadata log. Apache Kafka 4.3 and later store
+ * them in the snapshot at offset 0, and Ottla in `bootstrap.checkpoint`. If there are none, returns records that set
+ * the default feature levels.
  */
 export function readBootstrapRecords(fileSystem: FileSystem, directory: string): readonly Buffer[] {
+  const records = firstSnapshotRecords(fileSystem, directory);
+  if (records.length > 0) return records;
   const path = `${directory}/${BOOTSTRAP_CHECKPOINT}`;
   if (fileSystem.exists(path)) return readSnapshotFile(fileSystem.readFile(path)).records;
   const levels = new Map<string, number>([[METADATA_VERSION, DEFAULT_METADATA_VERSION]]);
@@ -270,6 +273,18 @@ export function readBootstrapRecords(fileSystem: FileSystem, directory: string):
     if (name !== KRAFT_VERSION) levels.set(name, level);
   }
   return featureLevelRecords(levels);
+}
+
+function firstSnapshotRecords(fileSystem: FileSystem, directory: string): readonly Buffer[] {
+  const path = `${directory}/${METADATA_DIRECTORY}/${snapshotFileName({ endOffset: 0, epoch: 0 })}`;
+  if (!fileSystem.exists(path)) return [];
+  const data = fileSystem.readFile(path);
+  try {
+    return readSnapshotFile(data).records;
+  } catch {
+    // The quorum skips a damaged snapshot too, and logs a warning.
+    return [];
+  }
 }
 
 export interface FormattedDirectory {

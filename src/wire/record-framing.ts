@@ -10,7 +10,7 @@ import { decode, encodeInto, type InputOf, type ValueOf } from './codec.ts';
 import { metadataRecordSchemas } from './metadata-records.ts';
 import { Reader } from './reader.ts';
 import type { MessageSchema } from './schema.ts';
-import { parseVersions } from './versions.ts';
+import { includesVersion } from './versions.ts';
 import { WireError } from './wire-error.ts';
 import { Writer } from './writer.ts';
 
@@ -52,6 +52,25 @@ export function encodeMetadataRecord<S extends MessageSchema>(schema: S, version
   return writer.toBuffer();
 }
 
+/** Reads only the type and version of a metadata record. Returns null if its frame is unknown or truncated. */
+export function readMetadataFrame(bytes: Buffer): { readonly apiKey: number; readonly version: number } | null {
+  const reader = new Reader(bytes);
+  try {
+    return reader.uvarint() === FRAME_VERSION ? { apiKey: reader.uvarint(), version: reader.uvarint() } : null;
+  } catch (error) {
+    if (error instanceof WireError) return null;
+    throw error;
+  }
+}
+
+/** Returns the name of a metadata record's type, or null if this release cannot decode the record. */
+export function metadataRecordName(bytes: Buffer): string | null {
+  const frame = readMetadataFrame(bytes);
+  if (frame === null) return null;
+  const schema = metadataSchemaByKey.get(frame.apiKey);
+  return schema !== undefined && includesVersion(schema.versions, frame.version) ? schema.name : null;
+}
+
 /** Throws WireError if the frame is invalid or the body of a known record cannot be decoded. */
 export function decodeMetadataRecord(bytes: Buffer): MetadataRecord {
   const reader = new Reader(bytes);
@@ -60,8 +79,7 @@ export function decodeMetadataRecord(bytes: Buffer): MetadataRecord {
   const apiKey = reader.uvarint();
   const version = reader.uvarint();
   const schema = metadataSchemaByKey.get(apiKey);
-  const range = schema === undefined ? undefined : parseVersions(schema.versions);
-  if (schema === undefined || range === undefined || version < range.min || version > range.max) {
+  if (schema === undefined || !includesVersion(schema.versions, version)) {
     return { type: 'unknown', apiKey, version, bytes };
   }
   const value = decode(schema, version, bytes, reader.position);

@@ -162,6 +162,9 @@ describe('ApiVersions', () => {
   it('keeps the client software with the connection', async () => {
     const context = contextOf(3);
     await handler.handle(software, context);
-    expect(context.connection).toMatchObject(software);
+    expect(context.connection).toMatchObject({
+      clientSoftwareName: 'apache-kafka-java',
+      clientSoftwareVersion: '4.4.0',
+    });
   });
 });

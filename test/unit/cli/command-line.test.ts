@@ -25,6 +25,10 @@ describe('the command line', () => {
     });
   });
 
+  test('takes a release version', () => {
+    expect(parse('--release-version', '4.4')).toMatchObject({ kind: 'start', releaseVersion: '4.4' });
+  });
+
   test('takes a number of brokers, from 1 to 1000', () => {
     expect(parse('--brokers', '3')).toMatchObject({ kind: 'start', brokers: 3 });
     for (const wrong of ['0', '-1', '1001', 'x', '2.5', '']) {

@@ -24,6 +24,7 @@ const file = `
 const configuredFile = file.replace('bootstrap.servers=h1:9093', 'voters=2@h2:9093');
 
 function format(change: Partial<FormatArguments>, fileSystem = new MemoryFileSystem(), settings = file) {
+  const warnings: string[] = [];
   const lines = formatNode(
     {
       clusterId,
@@ -36,9 +37,15 @@ function format(change: Partial<FormatArguments>, fileSystem = new MemoryFileSys
       scram: [],
       ...change,
     },
-    { config: loadNodeConfig({ file: settings }), fileSystem, random: seededRandom(3), nowMs: 1 },
+    {
+      config: loadNodeConfig({ file: settings }),
+      fileSystem,
+      random: seededRandom(3),
+      nowMs: 1,
+      warn: (line) => warnings.push(line),
+    },
   );
-  return { lines, fileSystem };
+  return { lines, warnings, fileSystem };
 }
 
 const checkpoint = '/b/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint';
@@ -206,4 +213,12 @@ test.each([
   [`1@h:1:${first},2@h:1:${second}`, 'lists the address h:1 twice.'],
 ])('the list of controllers %j is refused', (text, message) => {
   expect(() => parseInitialControllers(text, 'CTRL')).toThrow(message);
+});
+
+test('--release-version with --ignore-formatted warns if the directory has another release', () => {
+  const { fileSystem } = format({ standalone: true });
+  const again = (releaseVersion: string) =>
+    format({ standalone: true, ignoreFormatted: true, releaseVersion }, fileSystem).warnings;
+  expect(again('4.3')).toEqual([]);
+  expect(again('4.4')).toEqual([expect.stringContaining('/b already has metadata.version 4.3-IV0')]);
 });

@@ -80,7 +80,7 @@ test('a broker whose directories are all cordoned gets no new replicas', () => {
   expect(place('one', 0)).toMatchObject([{ errorCode: 0 }]);
   heartbeat({ cordonedLogDirs: [here, there] });
   expect(place('two', 1)).toMatchObject([{ errorCode: 38 }]);
-  expect(controller.machine.topics.assignmentProblem([1], null)?.message).toContain('are all cordoned');
+  expect(controller.machine.topics.assignmentProblem([2], null)?.message).toContain('are all cordoned');
   heartbeat({ cordonedLogDirs: [] });
   expect(place('three', 2)).toMatchObject([{ errorCode: 0 }]);
 });

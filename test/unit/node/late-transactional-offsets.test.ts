@@ -4,9 +4,9 @@ import { txnOffsetCommitHandler } from '../../../src/apis/txn-offset-commit.ts';
 import { GROUP_METADATA_TOPIC } from '../../../src/coordinator/group/group-coordinator.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { broker, contextOf, topic, topicIdA, view } from '../apis/api-fakes.ts';
+import { broker, contextOf, topic, view } from '../apis/api-fakes.ts';
 import { FakeTime } from '../replication/fakes.ts';
-import { settle, World } from './transaction-world.ts';
+import { settle, topicIds, World } from './transaction-world.ts';
 
 test.each([
   { comes: 'in time', error: 'NONE', committed: 5 },
@@ -34,7 +34,7 @@ test.each([
       },
     },
     transactionSettings: { verificationEnabled: () => true },
-    metadata: view([broker(1)], [topic('t', topicIdA)]),
+    metadata: view([broker(1)], [topic('t', topicIds.t)]),
   });
   const offset = { partitionIndex: 0, committedOffset: 5, committedLeaderEpoch: -1, committedMetadata: '' };
   const consumer = { groupId: 'g', generationIdOrMemberEpoch: -1, memberId: '', groupInstanceId: null };

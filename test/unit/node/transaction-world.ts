@@ -22,7 +22,11 @@ import { countingRandom } from '../coordinator/support.ts';
 import { testConfig as transactionConfig } from '../coordinator/transaction/service-fixture.ts';
 import { aloneReplica, type FakeTime, logConfig } from '../replication/fakes.ts';
 
-const topicIds = { t: 'TtTtTtTtTtTtTtTtTtTtTg', groups: 'GgGgGgGgGgGgGgGgGgGgGg', state: 'SsSsSsSsSsSsSsSsSsSsSg' };
+export const topicIds = {
+  t: 'TtTtTtTtTtTtTtTtTtTtTg',
+  groups: 'GgGgGgGgGgGgGgGgGgGgGg',
+  state: 'SsSsSsSsSsSsSsSsSsSsSg',
+};
 
 export interface Producer {
   readonly transactionalId: string;

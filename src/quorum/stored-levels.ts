@@ -1,0 +1,115 @@
+/**
+ * Finds the feature levels of a metadata directory without locking it or writing to it, so that data from a newer
+ * release is refused untouched. It reads what startup would replay: the newest snapshot and the log after it, or the
+ * bootstrap records if those have no metadata.version yet. Only FeatureLevelRecords are decoded.
+ *
+ * Damaged or unreadable files are skipped, because startup repairs or reports them.
+ */
+import type { FilePosition, Offset } from '../base/flavor.ts';
+import type { FileSystem } from '../io/file-system.ts';
+import { isSegmentFile, LOG_SUFFIX, offsetOfFileName, SegmentPlace } from '../log/log-files.ts';
+import { scanBatches } from '../log/segment/batch-scanner.ts';
+import { OffsetIndex } from '../log/segment/offset-index.ts';
+import { KRAFT_VERSION, METADATA_VERSION } from '../metadata/features.ts';
+import { readQuorumChange } from '../raft/control-records.ts';
+import { readSnapshotFile } from '../raft/snapshot-file.ts';
+import { decodeMetadataRecord, metadataRecordName } from '../wire/record-framing.ts';
+import * as header from '../wire/records/record-batch.ts';
+import { checkedRecordCount, openRecords, readRecords } from '../wire/records/records.ts';
+import { readBootstrapRecords } from './format.ts';
+import { METADATA_DIRECTORY } from './quorum-storage.ts';
+
+export class StoredLevels {
+  /** The last level of each feature. An earlier, higher level does not matter after a downgrade. */
+  readonly levels = new Map<string, number>();
+  /** The first record whose type or version this release does not know. */
+  unknownRecord: Buffer | null = null;
+  readonly #fileSystem: FileSystem;
+  readonly #logDirectory: string;
+
+  /** `directory` is a formatted metadata directory. */
+  constructor(fileSystem: FileSystem, directory: string) {
+    this.#fileSystem = fileSystem;
+    this.#logDirectory = `${directory}/${METADATA_DIRECTORY}`;
+    // File names begin with a zero-padded offset, so their order is the order of the log.
+    const names = ifReadable(() => fileSystem.list(this.#logDirectory).sort()) ?? [];
+    const from = this.#readNewestSnapshot(names);
+    const baseOffsets = names.filter((name) => isSegmentFile(name, LOG_SUFFIX)).map((name) => offsetOfFileName(name)!);
+    for (const [index, baseOffset] of baseOffsets.entries()) {
+      if ((baseOffsets[index + 1] ?? Infinity) > from) ifReadable(() => this.#readSegment(baseOffset, from));
+    }
+    if (this.levels.has(METADATA_VERSION)) return;
+    for (const record of ifReadable(() => readBootstrapRecords(fileSystem, directory)) ?? []) this.#add(record);
+  }
+
+  /** Returns the offset at which the log continues. */
+  #readNewestSnapshot(names: readonly string[]): Offset {
+    for (const name of names.toReversed()) {
+      const id = name.endsWith('.checkpoint') ? { endOffset: Number.parseInt(name, 10) } : null;
+      if (id === null) continue;
+      const snapshot = ifReadable(() => readSnapshotFile(this.#fileSystem.readFile(`${this.#logDirectory}/${name}`)));
+      if (snapshot === null) continue;
+      this.#addKraftVersion(snapshot.quorum.kraftVersion);
+      // The records of the snapshot at offset 0 are bootstrap records.
+      if (id.endOffset > 0) for (const record of snapshot.records) this.#add(record);
+      return id.endOffset;
+    }
+    return 0;
+  }
+
+  #readSegment(baseOffset: Offset, from: Offset): void {
+    const place = new SegmentPlace(this.#logDirectory, baseOffset);
+    const handle = this.#fileSystem.open(place.path(LOG_SUFFIX), 'read');
+    try {
+      const size = handle.size();
+      const scanFrom = (start: FilePosition): FilePosition =>
+        scanBatches(handle, start, size, (buffer, position, at) => {
+          // After a crash the index may be stale, and point past the wanted batch.
+          if (at === start && start > 0 && header.baseOffset(buffer, position) > from) return false;
+          return header.nextOffset(buffer, position) <= from || this.#addBatch(buffer, position);
+        });
+      const indexed =
+        from > baseOffset ? ifReadable(() => new OffsetIndex(this.#fileSystem, place, true).lookup(from)) : 0;
+      const start = indexed ?? 0;
+      if (scanFrom(start) === start && start > 0) scanFrom(0);
+    } finally {
+      handle.close();
+    }
+  }
+
+  /** Returns false for a damaged batch, at which recovery truncates the log. */
+  #addBatch(buffer: Buffer, position: number): boolean {
+    if (header.crc(buffer, position) !== header.computeCrc(buffer, position)) return false;
+    if (header.isControl(header.attributes(buffer, position))) {
+      this.#addKraftVersion(ifReadable(() => readQuorumChange(readRecords(buffer.subarray(position))))?.kraftVersion);
+      return true;
+    }
+    const cursor = openRecords(buffer, position);
+    for (let left = checkedRecordCount(buffer, position); left > 0; left--) {
+      cursor.next();
+      const { value } = cursor;
+      if (value !== null) this.#add(value);
+    }
+    return true;
+  }
+
+  #add(bytes: Buffer): void {
+    const name = metadataRecordName(bytes);
+    if (name === null) this.unknownRecord ??= bytes;
+    if (name !== 'FeatureLevelRecord') return;
+    const record = decodeMetadataRecord(bytes);
+    if (record.type === 'FeatureLevelRecord') this.levels.set(record.value.name, record.value.featureLevel);
+  }
+
+  #addKraftVersion(level: number | undefined): void {
+    if (level !== undefined) this.levels.set(KRAFT_VERSION, level);
+  }
+}
+
+function ifReadable<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}
