@@ -33,12 +33,12 @@ export function statesSameFacts(apache: string, ottla: string): boolean {
 }
 
 /**
- * Returns a copy of `ottla` in which each field named `message` or `...Message` has Kafka's text if it states the same facts.
- * Comparing the result with `apache` for equality then shows every other difference.
+ * Returns a copy of `ottla` in which each field named `message`, `...Message` or `statusDetail` has Kafka's text if it states the
+ * same facts. Comparing the result with `apache` for equality then shows every other difference.
  */
 export function withKafkasMessages<T>(ottla: T, apache: unknown, key = ''): T {
   if (typeof ottla === 'string' && typeof apache === 'string') {
-    return /^message$|Message$/.test(key) && statesSameFacts(apache, ottla) ? (apache as T) : ottla;
+    return /^message$|^statusDetail$|Message$/.test(key) && statesSameFacts(apache, ottla) ? (apache as T) : ottla;
   }
   if (!isTree(ottla) || !isTree(apache)) return ottla;
   if (Array.isArray(ottla)) return ottla.map((item, index) => withKafkasMessages(item, apache[index])) as T;

@@ -18,6 +18,7 @@ import { shareFetchScripts } from './share-fetch.ts';
 import { shareStateScripts } from './share-state.ts';
 import { storageScripts } from './storage.ts';
 import { strangerScripts } from './strangers.ts';
+import { streamsGroupScripts } from './streams-groups.ts';
 import { topicScripts } from './topics.ts';
 import { transactionScripts } from './transactions.ts';
 import { zombieScripts } from './zombies.ts';
@@ -32,6 +33,7 @@ export const scripts: readonly Script[] = [
   ...offsetScripts,
   ...groupScripts,
   ...consumerGroupScripts,
+  ...streamsGroupScripts,
   ...transactionScripts,
   ...shareStateScripts,
   ...shareFetchScripts,

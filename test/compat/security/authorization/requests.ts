@@ -20,6 +20,7 @@ import {
 } from './fixture.ts';
 import { shareFetchCases } from './share-fetch-requests.ts';
 import { shareStateCases } from './share-state-requests.ts';
+import { streamsHeartbeatCases } from './streams-requests.ts';
 
 /** Its `version` is the newest one in which it makes sense. */
 export interface Case extends RequestStep {
@@ -260,6 +261,7 @@ export const cases: readonly Case[] = [
   ...[...configReads, describingTokens, describingCredentials].map(onController),
   ...groups,
   ...shareStateCases,
+  ...streamsHeartbeatCases,
   ...shareFetchCases,
   ...writes,
   ...administration(''),
