@@ -26,6 +26,7 @@ const KINDS = {
   'offset-out-of-range': ['apis', 'info'],
   'lock-expired': ['apis', 'warn'],
   'record-archived': ['apis', 'warn'],
+  'dead-letter-failed': ['apis', 'warn'],
   'transaction-aborted': ['coordinator', 'info'],
   'producer-fenced': ['coordinator', 'warn'],
   'leader-changed': ['controller', 'info'],

@@ -69,6 +69,22 @@ export const metricTable = {
     ['acktype'],
     'Offsets that share consumers acknowledged, by type: accept, release, reject, renew or gap.',
   ),
+  kafka_server_sharegroupmetrics_deadletterqueuerecordcount_total: counter(
+    [],
+    'Records written to dead-letter queues (KIP-1191).',
+  ),
+  kafka_server_sharegroupmetrics_deadletterqueuetotalproducerequests_total: counter(
+    [],
+    'Attempts to write a batch to a dead-letter queue.',
+  ),
+  kafka_server_sharegroupmetrics_deadletterqueuefailedproducerequests_total: counter(
+    [],
+    'Failed attempts to write a batch to a dead-letter queue, including those that were retried.',
+  ),
+  ottla_share_lost_dead_letters_total: counter(
+    [],
+    'Records that were archived although they could not be written to the dead-letter queue.',
+  ),
   kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total: counter(
     [],
     'Acquired records whose lock expired before they were acknowledged.',

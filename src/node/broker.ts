@@ -31,7 +31,7 @@ import { IsrChanges } from '../replication/isr-changes.ts';
 import { reportLeaderChanges } from '../replication/leader-events.ts';
 import { ReplicaFetchers } from '../replication/replica-fetchers.ts';
 import { ReplicaMoves } from '../replication/replica-moves.ts';
-import { NO_DEAD_LETTERS } from '../share/dead-letters.ts';
+import type { DeadLetterWriter } from '../share/dead-letter/dead-letter-writer.ts';
 import { ShareDelivery } from '../share/share-delivery.ts';
 import { LINK_API_KEY } from '../testkit/link/peer-protocol.ts';
 import { KafkaError } from '../wire/errors.ts';
@@ -39,6 +39,7 @@ import type { NodeClients } from '../wire/node-client.ts';
 import { newBrokerApis } from './broker-apis.ts';
 import { BrokerCoordinators, type BrokerCoordinatorsOptions } from './broker-coordinators.ts';
 import { BrokerTestkit, type BrokerTestkitOptions } from './broker-testkit.ts';
+import { newDeadLetterWriter } from './dead-letter-parts.ts';
 import { cleanerSettings } from './settings/cleaner-settings.ts';
 import { ReplicationThrottles } from './settings/replication-throttles.ts';
 import { shareDeliverySettings } from './settings/share-delivery-settings.ts';
@@ -81,6 +82,7 @@ export class BrokerParts {
   readonly #moves: ReplicaMoves;
   readonly #fetchSessions: FetchSessionCache;
   readonly #coordinators: BrokerCoordinators;
+  readonly #deadLetters: DeadLetterWriter;
   readonly #shares: ShareDelivery;
   readonly #newTestkit: () => BrokerTestkit;
   #testkit: BrokerTestkit | null = null;
@@ -114,6 +116,8 @@ export class BrokerParts {
     this.changes = changes;
     this.#coordinators = new BrokerCoordinators(options, { partitions, peers, image, changes });
     const coordinators = this.#coordinators;
+    const topicSettings = this.#topicSettings;
+    this.#deadLetters = newDeadLetterWriter(options, { image, partitions, peers, changes, topicSettings });
     const shares = this.#newShares();
     this.#shares = shares;
     const unlistedApi = (apiKey: number) => (apiKey === LINK_API_KEY ? this.testkit.linkApi : undefined);
@@ -154,6 +158,7 @@ export class BrokerParts {
       partitionMetrics(this.#partitions, this.#fetchSessions),
       ...this.#coordinators.metricSources,
       (samples) => this.#shares.collectMetrics(samples),
+      (samples) => this.#deadLetters.collectMetrics(samples),
     ];
   }
 
@@ -234,6 +239,7 @@ export class BrokerParts {
     this.#testkit?.close();
     const movesEnded = this.#moves.close();
     this.#shares.close();
+    this.#deadLetters.close();
     this.#coordinators.close();
     this.#fetchers.close();
     this.#isrChanges.close();
@@ -331,7 +337,7 @@ export class BrokerParts {
     return new ShareDelivery({
       partitions: this.#partitions,
       store: this.#coordinators.shareState,
-      deadLetters: NO_DEAD_LETTERS,
+      deadLetters: this.#deadLetters,
       settingsOf: shareDeliverySettings(brokerConfig, () => this.#image),
       sessionsMax: config.number('group.share.max.share.sessions'),
       clock,

@@ -28,8 +28,3 @@ export interface DeadLetters {
    */
   write(range: DeadLetterRange): Promise<void>;
 }
-
-export const NO_DEAD_LETTERS: DeadLetters = {
-  isEnabled: () => false,
-  write: () => Promise.resolve(),
-};

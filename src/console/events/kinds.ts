@@ -15,6 +15,7 @@ export const KINDS: Readonly<Record<EventKind, readonly [label: string, severity
   'address-unreachable': ['Address unreachable', 'bad'],
   'internal-topic-unavailable': ['Topic unavailable', 'bad'],
   'streams-group-blocked': ['Streams group blocked', 'bad'],
+  'dead-letter-failed': ['Dead letter failed', 'bad'],
   'client-throttled': ['Client throttled', 'warn'],
   'member-timed-out': ['Member timed out', 'warn'],
   'offset-out-of-range': ['Offset out of range', 'warn'],

@@ -25,6 +25,7 @@ const CLIENT_SETTINGS = [
 
 const TOPIC_SETTINGS = [
   'cleanup.policy',
+  'errors.deadletterqueue.group.enable',
   'max.message.bytes',
   'message.timestamp.after.max.ms',
   'message.timestamp.before.max.ms',
@@ -70,6 +71,8 @@ function adviceOf({ kind, error }: KafkaEvent): string | undefined {
   switch (kind) {
     case 'access-denied':
       return 'Allow this operation for the principal in the ACLs or in the authorizer function.';
+    case 'dead-letter-failed':
+      return 'Remove the cause that the message names. Records that are already archived are not written later.';
     case 'login-denied':
       return "Check the client's credentials, and that its TLS and SASL settings match the listener.";
     case 'streams-group-blocked':

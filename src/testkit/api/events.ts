@@ -10,6 +10,7 @@ export type EventKind =
   | 'offset-out-of-range'
   | 'lock-expired'
   | 'record-archived'
+  | 'dead-letter-failed'
   | 'transaction-aborted'
   | 'producer-fenced'
   | 'leader-changed'
