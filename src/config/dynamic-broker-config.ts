@@ -10,7 +10,7 @@
 import { brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
 import { BrokerSettings, logRetentionMs, withOverrides } from './broker-settings.ts';
 import { ConfigError, type ConfigKey, findKey } from './config-key.ts';
-import { listText, parseConfig } from './config-value.ts';
+import { elementsOf, listText, parseConfig } from './config-value.ts';
 import { withinBounds } from './group-config.ts';
 import { assertLowerCasePrefix } from './listener-prefixes.ts';
 import type { NodeConfig } from './node-config.ts';
@@ -108,6 +108,9 @@ export class DynamicBrokerConfig {
     }
     const requested = resolveRequested(configs, this.#resolver({ ...this.#written, [scope]: configs }));
     concealing(requested.provided, () => assertDynamic(requested.configs, scope === 'broker'));
+    for (const [name, text] of requested.configs) {
+      if (this.#written[scope].get(name) !== configs.get(name)) assertNoDuplicates(name, text);
+    }
     return this.#checked({ ...this.#resolved, [scope]: requested }, (next) => {
       assertSettingsConsistent(next);
       assertReconfigurable(this.#current, next);
@@ -247,6 +250,18 @@ function assertType(name: string, text: string): void {
   const base = baseName(name);
   const configKey = findDynamicKey(base);
   if (configKey !== undefined) parseConfig(base, configKey, text);
+}
+
+/**
+ * Kafka drops duplicates from a static list, but refuses them in a dynamic one and ignores a stored list that has any.
+ * Only new values are checked, so that a list which is already stored stays in effect.
+ */
+function assertNoDuplicates(name: string, text: string): void {
+  const base = baseName(name);
+  if (findDynamicKey(base)?.type !== 'LIST') return;
+  const elements = elementsOf(text);
+  if (new Set(elements).size === elements.length) return;
+  throw new ConfigError(`${base} has a duplicate element. List each element once.`);
 }
 
 /** Returns the stored values that are valid, and adds the others to `ignored`. */

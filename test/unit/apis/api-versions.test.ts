@@ -88,7 +88,7 @@ describe('ApiVersions', () => {
   it('tells of each API of a controller exactly what the official controller tells', () => {
     const services = new Proxy({} as ControllerApiServices, { get: () => new Proxy({}, {}) });
     const apis = [...createControllerApiTable(services).values()];
-    expect(apis.length).toBeGreaterThanOrEqual(3);
+    expect(apis.length).toBe(facts.apis.filter(({ controller }) => controller).length);
     for (const { apiKey, advertised } of apis) {
       const fact = facts.apis.find((api) => api.apiKey === apiKey)!;
       expect([fact.name, advertised]).toEqual([fact.name, fact.controller]);

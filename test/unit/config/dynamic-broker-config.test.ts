@@ -52,6 +52,17 @@ test('a stored value that cannot take effect is left out and told', () => {
   expect([...config.dynamic.clusterDefault.keys()]).toEqual(['log.segment.bytes']);
 });
 
+test('a new list with duplicates is refused, and a stored one stays in effect', () => {
+  const config = testBrokerConfig();
+  const repeated = { 'log.cleanup.policy': 'compact, compact' };
+  expect(refusal(config, repeated, 'broker')).toBe(
+    'log.cleanup.policy has a duplicate element. List each element once.',
+  );
+  config.update({ broker: map(repeated), clusterDefault: none });
+  expect(config.current.parsed('log.cleanup.policy').text).toBe('compact');
+  expect(refusal(config, { ...repeated, 'message.max.bytes': '2' }, 'broker')).toBe('accepted');
+});
+
 describe('changes are refused by the rules of Kafka', () => {
   const config = testBrokerConfig();
 
