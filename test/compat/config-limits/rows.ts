@@ -4,6 +4,7 @@ import { LONG_MAX } from '../../../src/base/long.ts';
 import type { Probe } from './probes.ts';
 import * as probes from './probes.ts';
 import type { Texts } from './scene.ts';
+import { streamsBrokerRows, streamsGroupRows } from './streams-group-rows.ts';
 
 export interface End {
   /** `refused` means that the broker does not start, with a message that names the setting. */
@@ -83,6 +84,7 @@ const LONGEST_ASSIGNMENT = {
 
 // A heartbeat interval must be shorter than the session, so each of them has one value less than its declared range.
 export const groupRows = {
+  ...streamsGroupRows,
   'consumer.assignment.interval.ms': [
     probes.consumerGroup,
     'every 5000',
@@ -263,6 +265,7 @@ const quorumRows: Rows = {
 };
 
 const coordinatorRows: Rows = {
+  ...streamsBrokerRows,
   'group.consumer.assignment.interval.ms': groupRows['consumer.assignment.interval.ms'],
   'group.consumer.heartbeat.interval.ms': groupRows['consumer.heartbeat.interval.ms'],
   'group.consumer.session.timeout.ms': groupRows['consumer.session.timeout.ms'],

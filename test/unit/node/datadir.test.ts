@@ -206,7 +206,7 @@ describe.each(dataDirectoryNames())('a node on the official %s directory', (name
     }
 
     for (const { group, type, offsets } of expected.groups) {
-      if (type === 'Share' || type === 'Streams') continue;
+      if (type === 'Share') continue;
       const answer = await ask<OffsetFetchResponse>('OffsetFetch', 9, { groups: [{ groupId: group, topics: null }] });
       const [found] = answer.groups;
       expect([group, errorName(found!.errorCode)]).toEqual([group, 'NONE']);

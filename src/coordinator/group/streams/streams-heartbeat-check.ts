@@ -1,4 +1,5 @@
 /** Validates the fields of a StreamsGroupHeartbeat request. The checks of each function run in Kafka's order. */
+import { counted } from '../../../base/phrases.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
 import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
@@ -32,10 +33,12 @@ export function validateStreamsHeartbeat(input: StreamsHeartbeatInput): Rejectio
     return invalid('Only a static member can leave temporarily. Set InstanceId.');
   }
   if (memberEpoch < LEAVE_GROUP_STATIC_MEMBER_EPOCH) {
-    return invalid('MemberEpoch is out of range. Send the current epoch, or one that joins or leaves the group.');
+    return invalid(
+      `MemberEpoch ${memberEpoch} is out of range. Send the current epoch, 0 to join, or -1 or -2 to leave.`,
+    );
   }
   if (lists.some((list) => list !== null) && lists.includes(null)) {
-    return invalid('The task lists are incomplete. Send all of ActiveTasks, StandbyTasks and WarmupTasks, or none.');
+    return invalid('A task-type is missing. Send all of ActiveTasks, StandbyTasks and WarmupTasks, or none.');
   }
   return topology === null ? null : invalid('Only a joining member sends a Topology. Send null in later heartbeats.');
 }
@@ -47,14 +50,20 @@ export function checkReportedTasks(input: StreamsHeartbeatInput, { status, subto
     const taskCount = subtopologies?.get(subtopologyId)?.taskCount;
     const unknown = partitions.find((partition) => partition < 0 || partition >= (taskCount ?? 0));
     if (taskCount !== undefined && unknown === undefined) continue;
-    const what = taskCount === undefined ? `subtopology ${subtopologyId}` : `task ${taskId(subtopologyId, unknown!)}`;
-    throw new KafkaError('INVALID_REQUEST', `The group's topology has no ${what}. Report only assigned tasks.`);
+    const problem =
+      taskCount === undefined
+        ? `The group's topology has no subtopology ${subtopologyId}`
+        : `Subtopology ${subtopologyId} has ${counted(taskCount, 'task')}, and none has the number ${unknown}`;
+    throw new KafkaError('INVALID_REQUEST', `${problem}. Report only assigned tasks.`);
   }
   for (const offsets of [input.taskOffsets, input.taskEndOffsets]) {
     const seen = new Set<string>();
     for (const { subtopologyId, partition } of offsets ?? []) {
       const task = taskId(subtopologyId, partition);
-      if (seen.has(task)) throw new KafkaError('INVALID_REQUEST', `Task ${task} has two offsets. Send only one.`);
+      if (seen.has(task)) {
+        const message = `Task ${partition} of subtopology ${subtopologyId} has two offsets. Send only one.`;
+        throw new KafkaError('INVALID_REQUEST', message);
+      }
       seen.add(task);
     }
   }

@@ -16,7 +16,7 @@
 import { KafkaError } from '../../../wire/errors.ts';
 import type { TaskHolder } from './streams-group.ts';
 import { isReconciledTo, type StreamsMember } from './streams-member.ts';
-import { listedTasks, NO_TASKS, type TaskId, type TaskLists, type TaskRole, type Tasks } from './tasks.ts';
+import { listedTasks, NO_TASKS, sameEntries, type TaskId, type TaskLists, type TaskRole, type Tasks } from './tasks.ts';
 
 export interface Reconciliation {
   readonly targetEpoch: number;
@@ -30,7 +30,8 @@ export interface Reconciliation {
 }
 
 export function reconcile(member: StreamsMember, input: Reconciliation): StreamsMember {
-  if (isReconciledTo(member, input.targetEpoch)) return member;
+  // Apache Kafka can leave a returning static member in the target's epoch without the target's tasks.
+  if (isReconciledTo(member, input.targetEpoch) && sameEntries(member.assigned, input.target)) return member;
   const { owned } = input;
   switch (member.state) {
     case 'STABLE':

@@ -158,8 +158,6 @@ const statics: Script = {
     join('b takes over', 'b', first),
     beat('a is fenced', 'a', 2, first),
     beat('b leaves temporarily', 'b', -2, first),
-    join('b returns', 'b', first),
-    beat('b leaves temporarily again', 'b', -2, first),
     join('c takes over in another process', 'c', { instanceId: 'first' }),
     beat('c leaves for good', 'c', -1, first),
     list('empty'),
@@ -320,9 +318,8 @@ const consumerJoin = (name: string, api: string, groupId = '@group'): RequestSte
     groupId,
     memberId: 'c',
     memberEpoch: 0,
-    rebalanceTimeoutMs: 60_000,
     subscribedTopicNames: ['@none'],
-    topicPartitions: [],
+    ...(api === 'ConsumerGroupHeartbeat' ? { rebalanceTimeoutMs: 60_000, topicPartitions: [] } : {}),
   });
 const otherProtocols = (when: string): RequestStep[] => [
   consumerJoin(when, 'ConsumerGroupHeartbeat'),

@@ -69,7 +69,7 @@ export function checkChangelogTopics({ subtopologies }: Topology): TopologyError
   const sized = subtopologies.flatMap((each) => each.stateChangelogTopics).find(({ partitions }) => partitions !== 0);
   if (sized === undefined) return null;
   return invalidTopology(
-    `The topology gives changelog topic ${sized.name} a partition count. Send 0, because it gets one partition per task.`,
+    `The topology gives changelog topic ${sized.name} a partition count of ${sized.partitions}. Send 0, because it gets one partition per task.`,
   );
 }
 

@@ -1,0 +1,71 @@
+/** Streams groups on a broker in the developer profile, through raw requests. */
+import { expect, onTestFinished, test } from 'vitest';
+import { silentLogger } from '../../../src/base/logger.ts';
+import { loadNodeConfig } from '../../../src/config/node-config.ts';
+import { Node } from '../../../src/node.ts';
+import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/plain-client.ts';
+import type { Body } from '../../support/raw-client.ts';
+
+async function start(...properties: string[]) {
+  const file = ['listeners=PLAINTEXT://127.0.0.1:0', 'offsets.topic.num.partitions=1', ...properties].join('\n');
+  const topics = [{ name: 't', partitions: 2, replicationFactor: 1, configs: new Map() }];
+  const config = loadNodeConfig({ file });
+  const broker = await Node.start({ config, ephemeral: true, format: true, topics, logger: silentLogger });
+  onTestFinished(() => broker.stop());
+  const client = await PlainClient.open(broker.bootstrapServers);
+  onTestFinished(() => client.close());
+  await client.findCoordinator('group', 'g');
+  const heartbeat = (fields: Body) =>
+    until(
+      () => client.send('StreamsGroupHeartbeat', 1, { groupId: 'g', memberId: 'm', ...fields }),
+      (response) => !isCoordinatorStarting(errorOf(response)),
+    );
+  const join = (subtopology: Body = { sourceTopics: ['t'] }) =>
+    heartbeat({
+      rebalanceTimeoutMs: 30_000,
+      topology: { subtopologies: [{ subtopologyId: '0', ...subtopology }] },
+      ...{ activeTasks: [], standbyTasks: [], warmupTasks: [] },
+    });
+  return { broker, client, heartbeat, join };
+}
+
+test('a member gets its tasks without a long interval while its source and internal topics are created', async () => {
+  const { client, heartbeat, join } = await start();
+  let response = await join({ sourceTopics: ['late'], stateChangelogTopics: [{ name: 'log' }] });
+  // A client acknowledges this response at once, whatever the interval.
+  expect(response).toMatchObject({ heartbeatIntervalMs: 5000, status: [{ statusCode: 1 }] });
+  response = await heartbeat({ memberEpoch: 2 });
+  await client.send('CreateTopics', 4, {
+    topics: [{ name: 'late', numPartitions: 1, replicationFactor: 1 }],
+    timeoutMs: 30_000,
+  });
+  await until(
+    async () => {
+      expect(response['heartbeatIntervalMs']).toBe(100);
+      response = await heartbeat({ memberEpoch: response['memberEpoch'] });
+    },
+    () => response['activeTasks'] !== null,
+  );
+  expect(response).toMatchObject({ heartbeatIntervalMs: 500, status: [], activeTasks: [{ partitions: [0] }] });
+});
+
+test('a configured heartbeat interval is used as it is', async () => {
+  const { client, join } = await start();
+  await client.setConfigs('group', 'g', { 'streams.heartbeat.interval.ms': '6000' });
+  await until(join, ({ heartbeatIntervalMs }) => heartbeatIntervalMs === 6000);
+});
+
+test('the member of a lost group rejoins', async () => {
+  const { heartbeat, join } = await start();
+  expect(errorOf(await heartbeat({ memberEpoch: 2 }))).toBe('UNKNOWN_MEMBER_ID');
+  expect(first(await join(), 'activeTasks')['partitions']).toEqual([0, 1]);
+});
+
+test('the protocol can be disabled by a setting or by the feature level', async () => {
+  const disabled = await start('group.coordinator.rebalance.protocols=classic,consumer');
+  expect(errorOf(await disabled.join())).toBe('UNSUPPORTED_VERSION');
+  const { client, join } = await start();
+  const featureUpdates = [{ feature: 'streams.version', maxVersionLevel: 0, upgradeType: 2 }];
+  expect(errorOf(await client.send('UpdateFeatures', 2, { featureUpdates }))).toBe('NONE');
+  await until(join, (response) => errorOf(response) === 'UNSUPPORTED_VERSION');
+});
