@@ -82,11 +82,11 @@ export class ConfigValidator {
   }
 
   /**
-   * Whether the config is a list, so that APPEND and SUBTRACT apply to it. This is false for all client metrics
-   * configs, because Kafka's controller does not know their types.
+   * Whether the config is a list, so that APPEND and SUBTRACT apply to it. This is false for all group configs and
+   * client metrics configs, because Kafka's controller does not know their types.
    */
   isList(kind: ConfigResourceKind, name: string): boolean {
-    return kind !== 'client-metrics' && findKey(configTables[kind], name)?.type === 'LIST';
+    return kind !== 'client-metrics' && kind !== 'group' && findKey(configTables[kind], name)?.type === 'LIST';
   }
 
   /** Returns the value that APPEND and SUBTRACT start from when the key is not set. */

@@ -7,6 +7,7 @@
  */
 import { ConfigError, type ConfigKey, type ConfigTable, type ConfigType, findKey } from './config-key.ts';
 import { assertKnownClass } from './known-classes.ts';
+import { resetDurationMs } from './reset-duration.ts';
 
 export interface ValueByType {
   readonly BOOLEAN: boolean;
@@ -232,7 +233,7 @@ function validateString(name: string, valid: string, { text }: ParsedValue): voi
       throw ConfigError.invalid(name, text, `Use one of these, in upper or lower case: ${allowed.join(', ')}.`);
     }
   } else if (valid === shareAutoOffsetReset) {
-    if (text !== 'latest' && text !== 'earliest' && (text === null || !isDurationReset(text))) {
+    if (text !== 'latest' && text !== 'earliest' && (text === null || resetDurationMs(text) === null)) {
       throw ConfigError.invalid(
         name,
         text,
@@ -245,11 +246,6 @@ function validateString(name: string, valid: string, { text }: ParsedValue): voi
 }
 
 const shareAutoOffsetReset = '[latest, earliest, by_duration:PnDTnHnMn.nS]';
-
-/** Matches `by_duration:` followed by a non-negative ISO 8601 duration. */
-function isDurationReset(text: string): boolean {
-  return /^by_duration:P(?=.)([0-9]+D)?(T(?=.)([0-9]+H)?([0-9]+M)?([0-9]+(\.[0-9]{0,9})?S)?)?$/i.test(text);
-}
 
 function valuesOf(valid: string): string[] {
   return valid.slice(1, -1).split(', ');

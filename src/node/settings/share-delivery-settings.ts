@@ -3,6 +3,7 @@ import type { BrokerSettings } from '../../config/broker-settings.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { effectiveGroupConfigs, withinBounds } from '../../config/group-config.ts';
 import type { GroupConfigName } from '../../config/group-configs.ts';
+import { resetDurationMs } from '../../config/reset-duration.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { ShareSettings } from '../../share/share-settings.ts';
 
@@ -37,12 +38,6 @@ function settingsOf(broker: BrokerSettings, overrides: Overrides): ShareSettings
     inFlightLimit: number('share.partition.max.record.locks'),
     allowsRenewal: value('share.renew.acknowledge.enable') === true,
     readsCommitted: value('share.isolation.level') === 'read_committed',
-    offsetReset: offsetReset === 'earliest' || offsetReset === 'latest' ? offsetReset : durationMs(offsetReset),
+    offsetReset: offsetReset === 'earliest' ? offsetReset : (resetDurationMs(offsetReset) ?? 'latest'),
   };
-}
-
-/** Converts a validated `by_duration:PnDTnHnMn.nS`. It cannot have months, so M always means minutes. */
-function durationMs(text: string): number {
-  const amount = (unit: string) => Number(new RegExp(`([0-9.]+)${unit}`, 'i').exec(text)?.[1] ?? 0);
-  return Math.round((((amount('D') * 24 + amount('H')) * 60 + amount('M')) * 60 + amount('S')) * 1000);
 }

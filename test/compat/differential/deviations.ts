@@ -20,6 +20,13 @@ const INVALID_REQUEST = 42;
 
 export const deviations: readonly Deviation[] = [
   {
+    script: /^config-rules-record-size$/,
+    step: /Produce/,
+    path: /errorMessage$/,
+    apache: null,
+    documented: 'a compressed record above `max.decompressed.message.bytes`',
+  },
+  {
     script: /^share-fetch/,
     step: /./,
     path: /rrorMessage$/,

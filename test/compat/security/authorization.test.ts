@@ -18,11 +18,12 @@ import { isListed } from '../differential/deviations.ts';
 import { runAll, type Transcripts } from '../differential/run-all.ts';
 import { deviations } from './authorization/deviations.ts';
 import { ADMIN, settingsFor } from './authorization/fixture.ts';
+import { hostRangeScripts } from './authorization/host-ranges.ts';
 import { mixedScripts } from './authorization/mixed.ts';
 import { userScripts } from './authorization/users.ts';
 
 const toolchain = await prepareJava();
-const scripts = [...userScripts, ...mixedScripts];
+const scripts = [...userScripts, ...mixedScripts, ...hostRangeScripts];
 const properties = settingsFor(scripts);
 
 async function transcriptsOf(starting: Promise<RunningBroker>): Promise<Transcripts> {

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { groupEntries } from '../../../src/config/config-entries.ts';
 import { effectiveGroupConfigs, validateGroupConfigs } from '../../../src/config/group-config.ts';
+import { resetDurationMs } from '../../../src/config/reset-duration.ts';
 import { testBrokerConfig } from './fixture.ts';
 
 const map = (configs: Record<string, string>) => new Map(Object.entries(configs));
@@ -53,4 +54,18 @@ test('an internal group config is described only if the group or the broker sets
   const described = (name: string) => entries.find((entry) => entry.name === `streams.${name}`)?.value;
   const names = ['num.warmup.replicas', 'acceptable.recovery.lag', 'task.offset.interval.ms', 'assignor.name'];
   expect(names.map(described)).toEqual(['3', '7', undefined, 'sticky']);
+});
+
+test.each([
+  ['P1DT2H3M4.5S', 93_784_500],
+  ['pt1h-1m', 3_540_000],
+  ['-PT-0,5S', 500],
+  ['-PT0S', 0],
+  ['P99999999999999D', Number.MAX_SAFE_INTEGER],
+  ['P9999999999999999D', null],
+  ['-PT1S', null],
+  ['P1M', null],
+  ['P1DT', null],
+])('by_duration:%s is %s ms', (duration, expected) => {
+  expect(resetDurationMs(`by_duration:${duration}`)).toBe(expected);
 });

@@ -2,20 +2,20 @@
 
 import { ask, createTopic, eachVersion, type RequestStep, type Script } from '../script.ts';
 
-const TOPIC = 2;
-const BROKER = 4;
+export const TOPIC = 2;
+export const BROKER = 4;
 const BROKER_LOGGER = 8;
 const CLIENT_METRICS = 16;
-const GROUP = 32;
-const SET = 0;
+export const GROUP = 32;
+export const SET = 0;
 const DELETE = 1;
-const APPEND = 2;
+export const APPEND = 2;
 const SUBTRACT = 3;
 
 /** Described settings come in the order of a hash table. */
-const UNORDERED = ['results.*.configs'];
+export const UNORDERED = ['results.*.configs'];
 
-const resource = (resourceType: number, resourceName: string, configurationKeys: string[] | null = null) => ({
+export const resource = (resourceType: number, resourceName: string, configurationKeys: string[] | null = null) => ({
   resourceType,
   resourceName,
   configurationKeys,
@@ -127,16 +127,16 @@ const describeConfigs: Script = {
 
 type Change = readonly [operation: number, name: string, value: string | null];
 
-const change = (resourceType: number, resourceName: string, ...changes: readonly Change[]) => ({
+export const change = (resourceType: number, resourceName: string, ...changes: readonly Change[]) => ({
   resourceType,
   resourceName,
   configs: changes.map(([configOperation, name, value]) => ({ configOperation, name, value })),
 });
 
-const alter = (name: string, ...resources: object[]): RequestStep =>
+export const alter = (name: string, ...resources: object[]): RequestStep =>
   ask(name, 'IncrementalAlterConfigs', { resources }, { unordered: ['responses'] });
 
-const check = (name: string, ...resources: object[]): RequestStep =>
+export const check = (name: string, ...resources: object[]): RequestStep =>
   ask(
     `${name} (checked only)`,
     'IncrementalAlterConfigs',

@@ -1,6 +1,7 @@
 import type { Script } from '../script.ts';
 import { administrationScripts } from './administration.ts';
 import { clusterScripts } from './cluster.ts';
+import { configRuleScripts } from './config-rules.ts';
 import { configScripts } from './configs.ts';
 import { consumerGroupScripts } from './consumer-groups.ts';
 import { controllerListenerScripts } from './controller-listener.ts';
@@ -28,6 +29,7 @@ export const scripts: readonly Script[] = [
   ...topicScripts,
   ...storageScripts,
   ...configScripts,
+  ...configRuleScripts,
   ...quotaScripts,
   ...recordScripts,
   ...offsetScripts,
