@@ -27,9 +27,11 @@ export function isHostRange(host: string): boolean {
 export function parseHostRange(text: string): HostRange | string {
   const slash = text.indexOf('/');
   const address = slash < 0 ? null : parseIpAddress(text.slice(0, slash));
-  if (address === null) return 'Write an IP address and a prefix length, such as 10.0.0.0/8 or 2001:db8::/32.';
+  if (address === null) {
+    return 'Write an IP address and a prefix length, such as 2001:db8::/32, or 10.0.0.0/8 with four numbers up to 255.';
+  }
   if (address.bitCount === 128 && address.bits >> 32n === IPV4_MAPPED_PREFIX) {
-    return 'Clients with IPv4-mapped addresses count as IPv4 clients, so write an IPv4 range such as 10.0.0.0/8.';
+    return 'Clients with IPv4-mapped IPv6 addresses count as IPv4 clients, so write an IPv4 range such as 10.0.0.0/8.';
   }
   const digits = text.slice(slash + 1);
   const prefixLength = (address.bitCount === 32 ? /^\d{1,2}$/ : /^[+-]?\d+$/).test(digits) ? Number(digits) : -1;
