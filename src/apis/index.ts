@@ -79,7 +79,9 @@ import { shareGroupHeartbeatHandler } from './share-group-heartbeat.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
 import type { ShareStateServices } from './shared/share-state-requests.ts';
 import { forwardedTokenRequest, type TokenServices } from './shared/token-requests.ts';
+import { streamsGroupDescribeHandler } from './streams-group-describe.ts';
 import { streamsGroupHeartbeatHandler } from './streams-group-heartbeat.ts';
+import { streamsGroupTopologyDescriptionUpdateHandler } from './streams-group-topology-description-update.ts';
 import { syncGroupHandler } from './sync-group.ts';
 import { txnOffsetCommitHandler } from './txn-offset-commit.ts';
 import { unregisterBrokerHandler } from './unregister-broker.ts';
@@ -145,6 +147,8 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   ServicesOf<typeof consumerGroupHeartbeatHandler> &
   ServicesOf<typeof consumerGroupDescribeHandler> &
   ServicesOf<typeof streamsGroupHeartbeatHandler> &
+  ServicesOf<typeof streamsGroupDescribeHandler> &
+  ServicesOf<typeof streamsGroupTopologyDescriptionUpdateHandler> &
   ServicesOf<typeof shareGroupHeartbeatHandler> &
   ServicesOf<typeof shareGroupDescribeHandler> &
   ServicesOf<typeof describeShareGroupOffsetsHandler> &
@@ -230,6 +234,8 @@ export function createApiTable(services: ApiServices): ApiTable {
     apiOf(consumerGroupHeartbeatHandler(services)),
     apiOf(consumerGroupDescribeHandler(services)),
     apiOf(streamsGroupHeartbeatHandler(services)),
+    apiOf(streamsGroupDescribeHandler(services)),
+    apiOf(streamsGroupTopologyDescriptionUpdateHandler(services)),
     apiOf(shareGroupHeartbeatHandler(services)),
     apiOf(shareGroupDescribeHandler(services)),
     apiOf(describeShareGroupOffsetsHandler(services)),

@@ -1,13 +1,14 @@
 /**
  * StreamsGroupHeartbeat, key 88, versions 0-1 (KIP-1071).
  *
- * Version 1 adds the acceptable recovery lag and the status MISSING_CLIENT_TAGS. The group's missing internal topics are
- * created in the background, with the permissions of the client.
+ * Version 1 adds the acceptable recovery lag, the status MISSING_CLIENT_TAGS and the request for a topology
+ * description. The group's missing internal topics are created in the background, with the permissions of the client.
  * Errors: The request can fail with INVALID_REQUEST, UNSUPPORTED_VERSION (if the streams protocol is disabled),
  * STREAMS_INVALID_TOPOLOGY, GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED, UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH,
  * FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or
  * NOT_COORDINATOR.
  */
+import type { StreamsDescriptions } from '../coordinator/group/streams/description/streams-descriptions.ts';
 import type { StreamsHeartbeatService } from '../coordinator/group/streams/streams-heartbeat-service.ts';
 import { checkTopicNames, namedTopicsOf } from '../coordinator/group/streams/topology/topology.ts';
 import { STREAMS_STATUS } from '../coordinator/group/streams/topology/topology-status.ts';
@@ -20,10 +21,12 @@ import { groupClientOf } from './shared/group-client.ts';
 
 export interface StreamsGroupHeartbeatServices {
   readonly streamsHeartbeats: Pick<StreamsHeartbeatService, 'config' | 'heartbeat'>;
+  readonly streamsDescriptions: Pick<StreamsDescriptions, 'shouldRequestFrom'>;
   readonly streamsTopics: Pick<StreamsTopicCreation, 'create'>;
 }
 
 const FIRST_VERSION_WITH_TAG_STATUS = 1;
+const FIRST_VERSION_WITH_DESCRIPTIONS = 1;
 
 export function streamsGroupHeartbeatHandler(
   services: StreamsGroupHeartbeatServices,
@@ -72,6 +75,11 @@ export function streamsGroupHeartbeatHandler(
             ? status
             : status.filter(({ statusCode }) => statusCode !== STREAMS_STATUS.MISSING_CLIENT_TAGS),
         ...result.tasks,
+        topologyDescriptionRequired:
+          context.apiVersion >= FIRST_VERSION_WITH_DESCRIPTIONS &&
+          result.error === 'NONE' &&
+          request.memberEpoch >= 0 &&
+          services.streamsDescriptions.shouldRequestFrom(groupId, result.memberId),
         endpointInformationEpoch: result.endpointInformationEpoch,
         partitionsByUserEndpoint: result.partitionsByUserEndpoint,
       };

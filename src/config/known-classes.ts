@@ -57,6 +57,9 @@ const knownClasses: Readonly<Record<string, readonly string[]>> = {
     'org.apache.kafka.server.share.dlq.NoOpShareGroupDLQManager',
   ],
   'group.streams.assignors': ['sticky', 'org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor'],
+  'group.streams.topology.description.plugin.class': [
+    'org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin',
+  ],
 };
 
 /** The settings whose class names are checked at startup, whatever their type. */

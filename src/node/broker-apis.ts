@@ -215,6 +215,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     groups,
     shareGroups: coordinators.shareGroups,
     streamsHeartbeats: coordinators.streamsHeartbeats,
+    streamsDescriptions: coordinators.streamsDescriptions,
     streamsTopics: new StreamsTopicCreation({ changes, quotas: options.quotas, clock, events }),
     tokens: newDelegationTokens(config),
     hosts: { addressOf },

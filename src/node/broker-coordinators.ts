@@ -19,6 +19,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { GroupCoordinatorService } from '../coordinator/group/group-coordinator-service.ts';
 import { ShareGroupService } from '../coordinator/group/share/share-group-service.ts';
+import { StreamsDescriptions } from '../coordinator/group/streams/description/streams-descriptions.ts';
 import type { StreamsGroupConfig } from '../coordinator/group/streams/streams-group-config.ts';
 import { StreamsHeartbeatService } from '../coordinator/group/streams/streams-heartbeat-service.ts';
 import { reportUnderMinIsr } from '../coordinator/internal-topic-warning.ts';
@@ -70,6 +71,7 @@ export class BrokerCoordinators {
   readonly groups: GroupCoordinatorService;
   readonly shareGroups: ShareGroupService;
   readonly streamsHeartbeats: StreamsHeartbeatService;
+  readonly streamsDescriptions: StreamsDescriptions;
   readonly transactions: TransactionCoordinatorService;
   readonly markers: TransactionMarkers;
   readonly shareCoordinator: ShareCoordinatorService;
@@ -99,6 +101,12 @@ export class BrokerCoordinators {
     const streams = streamsGroupConfig(options, image);
     this.groups = this.#newGroups(streams);
     this.streamsHeartbeats = new StreamsHeartbeatService(streams, this.groups.shards, options.timer);
+    this.streamsDescriptions = new StreamsDescriptions({
+      shards: this.groups.shards,
+      config: streams,
+      clock: options.clock,
+      keepsDescriptions: options.config.textOrNull('group.streams.topology.description.plugin.class') !== null,
+    });
     const endOffsets = new EndOffsets({ brokerId: options.config.nodeId, partitions, peers, image });
     this.shareGroups = new ShareGroupService({
       shards: this.groups.shards,

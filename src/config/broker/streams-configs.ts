@@ -107,6 +107,7 @@ export const streamsConfigs = {
     doc: "Time between two reports of a member's task offsets; a group config can override it.",
   }),
   'group.streams.topology.description.plugin.class': key('CLASS', null, 'MEDIUM', 'read-only', {
-    doc: 'Java class that stores topology descriptions; Ottla cannot load it.',
+    acts: true,
+    doc: 'Set it to org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin to keep the topology descriptions of streams groups.',
   }),
 } satisfies ConfigTable;

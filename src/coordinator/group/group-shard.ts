@@ -83,6 +83,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     if (isShareCommand(command)) return decision.build(this.share.handle(command, decision));
     switch (command.kind) {
       case 'streamsHeartbeat':
+      case 'streamsDescriptionStored':
       case 'streamsSessionExpired':
       case 'streamsRebalanceExpired':
       case 'streamsInitialDelayPassed':

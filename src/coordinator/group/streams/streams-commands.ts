@@ -23,6 +23,7 @@ export interface StreamsHeartbeatCommand {
 
 export type StreamsCommand =
   | StreamsHeartbeatCommand
+  | { readonly kind: 'streamsDescriptionStored'; readonly groupId: string; readonly topologyEpoch: number }
   // Timers.
   | { readonly kind: 'streamsSessionExpired'; readonly groupId: string; readonly memberId: string }
   | {
@@ -35,6 +36,7 @@ export type StreamsCommand =
 
 export interface StreamsResponses {
   streamsHeartbeat: StreamsHeartbeatResult;
+  streamsDescriptionStored: null;
   streamsSessionExpired: null;
   streamsRebalanceExpired: null;
   streamsInitialDelayPassed: null;

@@ -77,6 +77,14 @@ export class StreamsGroups {
           decision.discard();
           return streamsHeartbeatFailure(error.error, error.message);
         }
+      case 'streamsDescriptionStored': {
+        const { groupId, topologyEpoch } = command;
+        const metadata = this.get(groupId)?.metadata();
+        if (metadata === undefined || metadata.storedDescriptionTopologyEpoch === topologyEpoch) return null;
+        const value = { ...metadata, storedDescriptionTopologyEpoch: topologyEpoch };
+        decision.records.push({ kind: 'streamsEpoch', groupId, value });
+        return null;
+      }
       case 'streamsSessionExpired':
         this.sessionExpired(command.groupId, command.memberId, decision);
         return null;

@@ -7,7 +7,7 @@ import type { StreamsGroup, TaskOffset } from './streams-group.ts';
 import type { StreamsGroupSettings } from './streams-group-config.ts';
 import type { StreamsEpochValue, StreamsGroupRecord } from './streams-group-records.ts';
 import { newTargetRecord, type StreamsMember } from './streams-member.ts';
-import { sameEntries, type TaskId, type TaskRole, type Tasks, taskId, tasksBySubtopology } from './tasks.ts';
+import { sameEntries, type Tasks } from './tasks.ts';
 import { type ConfiguredTopology, configureTopology } from './topology/configured-topology.ts';
 import { requiredTopicsOf, type Topology } from './topology/topology.ts';
 
@@ -73,27 +73,19 @@ export function computeTargets(input: {
     if (storedId === sender?.storedId) continue;
     members.push({ member, storedId, taskOffsets: group.reportedOffsets(storedId).taskOffsets });
   }
-  const assigned = assignTasks({
+  const targets = assignTasks({
     members: members.map(({ member, taskOffsets }) => ({
       memberId: member.memberId,
       processId: member.processId,
-      activeTasks: tasksBySubtopology(member.assigned, 'active'),
-      standbyTasks: tasksBySubtopology(member.assigned, 'standby'),
+      assigned: member.assigned,
       taskOffsets,
     })),
     topology: input.topology,
     numStandbyReplicas: input.numStandbyReplicas,
   });
   const records: StreamsGroupRecord[] = [];
-  const targets = new Map<string, Tasks>();
   for (const { member, storedId } of members) {
-    const target = new Map<TaskId, TaskRole>();
-    for (const role of ['active', 'standby'] as const) {
-      for (const [subtopologyId, partitions] of assigned.get(member.memberId)![`${role}Tasks`]) {
-        for (const partition of partitions) target.set(taskId(subtopologyId, partition), role);
-      }
-    }
-    targets.set(member.memberId, target);
+    const target = targets.get(member.memberId)!;
     if (!group.hasTarget(storedId) || !sameEntries(target, group.target(storedId))) {
       records.push(newTargetRecord(groupId, member.memberId, target));
     }

@@ -23,6 +23,7 @@ import {
   revoke,
 } from './fixture.ts';
 import { CONFIG_TYPES, transactionalBatch, withOperations } from './requests.ts';
+import { streamsTopologies } from './streams-descriptions.ts';
 
 const timeoutMs = 30_000;
 const as = (user: string, ...steps: readonly RequestStep[]): RequestStep[] => steps.map((step) => ({ ...step, user }));
@@ -328,4 +329,11 @@ const transactions: Script = {
   ],
 };
 
-export const mixedScripts: readonly Script[] = [records, sessions, administration, groups, transactions];
+export const mixedScripts: readonly Script[] = [
+  records,
+  sessions,
+  administration,
+  groups,
+  transactions,
+  streamsTopologies,
+];

@@ -20,6 +20,7 @@ import {
 } from './fixture.ts';
 import { shareFetchCases } from './share-fetch-requests.ts';
 import { shareStateCases } from './share-state-requests.ts';
+import { streamsDescriptionCases } from './streams-descriptions.ts';
 import { streamsHeartbeatCases } from './streams-requests.ts';
 
 /** Its `version` is the newest one in which it makes sense. */
@@ -262,6 +263,7 @@ export const cases: readonly Case[] = [
   ...groups,
   ...shareStateCases,
   ...streamsHeartbeatCases,
+  ...streamsDescriptionCases,
   ...shareFetchCases,
   ...writes,
   ...administration(''),

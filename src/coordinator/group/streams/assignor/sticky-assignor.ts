@@ -7,15 +7,34 @@
  * - A task with a changelog gets `numStandbyReplicas` standbys, as far as there are processes. No process holds a task
  *   twice. Standbys also prefer existing state, and otherwise go to the members with the fewest tasks.
  *
- * As in Apache Kafka 4.4, racks and client tags have no influence.
+ * As in Apache Kafka 4.4, racks and client tags have no influence, and there are no warm-up tasks.
  */
 import { MinHeap } from '../../../../base/min-heap.ts';
-import type { AssignedTasks, HeldTasks, StreamsMemberToAssign, TaskAssignmentInput } from './task-assignor.ts';
+import type { TaskOffset } from '../streams-group.ts';
+import { type TaskId, type TaskRole, type Tasks, taskId } from '../tasks.ts';
+import type { ConfiguredTopology } from '../topology/configured-topology.ts';
 
 export const STICKY_ASSIGNOR = 'sticky';
 
+export interface StreamsMemberToAssign {
+  readonly memberId: string;
+  /** The members of one process are threads that share a state directory. */
+  readonly processId: string;
+  /** The member's current assignment. As in Kafka, this is not its previous target assignment. */
+  readonly assigned: Tasks;
+  /** The local state that the member last reported, which may include tasks that it is not assigned. */
+  readonly taskOffsets: readonly TaskOffset[];
+}
+
+export interface TaskAssignmentInput {
+  readonly members: readonly StreamsMemberToAssign[];
+  /** If the topology is not ready, no member gets a task. */
+  readonly topology: ConfiguredTopology;
+  readonly numStandbyReplicas: number;
+}
+
 interface Task {
-  readonly subtopologyId: string;
+  readonly id: TaskId;
   readonly partition: number;
   readonly isStateful: boolean;
   /** The member on which the task was active. */
@@ -28,9 +47,7 @@ interface Task {
 
 interface Member {
   readonly process: Process;
-  readonly activeTasks: Map<string, Set<number>>;
-  readonly standbyTasks: Map<string, Set<number>>;
-  taskCount: number;
+  readonly tasks: Map<TaskId, TaskRole>;
 }
 
 interface Process {
@@ -41,13 +58,11 @@ interface Process {
   idlest: number;
 }
 
-type Role = keyof AssignedTasks;
-
 /** Returns an assignment for every member. */
-export function assignTasks(input: TaskAssignmentInput): ReadonlyMap<string, AssignedTasks> {
+export function assignTasks(input: TaskAssignmentInput): ReadonlyMap<string, Tasks> {
   const tasksById = newTasks(input);
   const processesById = new Map<string, Process>();
-  const assignment = new Map<string, AssignedTasks>();
+  const assignment = new Map<string, Tasks>();
   for (const each of input.members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))) {
     const process = processesById.get(each.processId) ?? {
       index: processesById.size,
@@ -56,66 +71,58 @@ export function assignTasks(input: TaskAssignmentInput): ReadonlyMap<string, Ass
       idlest: 0,
     };
     processesById.set(each.processId, process);
-    const member: Member = { process, activeTasks: new Map(), standbyTasks: new Map(), taskCount: 0 };
+    const member: Member = { process, tasks: new Map() };
     process.members.push(member);
-    assignment.set(each.memberId, { activeTasks: member.activeTasks, standbyTasks: member.standbyTasks });
+    assignment.set(each.memberId, member.tasks);
     noteState(member, each, tasksById);
   }
   if (assignment.size === 0) return assignment;
 
   const processes = [...processesById.values()];
-  const tasks = [...tasksById.values()].flat();
+  const tasks = [...tasksById.values()];
   for (const { replicas } of tasks) {
     replicas.sort((a, b) => Number(b.isStandby) - Number(a.isStandby) || b.offset - a.offset);
   }
-  placeCopies({ role: 'activeTasks', tasks, copies: 1, processes });
+  placeCopies({ role: 'active', tasks, copies: 1, processes });
   const standbys = Math.min(input.numStandbyReplicas, processes.length - 1);
   if (standbys > 0) {
-    placeCopies({
-      role: 'standbyTasks',
-      tasks: tasks.filter((task) => task.isStateful),
-      copies: 1 + standbys,
-      processes,
-    });
+    const stateful = tasks.filter(({ isStateful }) => isStateful);
+    levelStandbys(placeCopies({ role: 'standby', tasks: stateful, copies: 1 + standbys, processes }), processes);
   }
   return assignment;
 }
 
-function newTasks({ topology }: TaskAssignmentInput): Map<string, Task[]> {
-  const tasks = new Map<string, Task[]>();
+function newTasks({ topology }: TaskAssignmentInput): Map<TaskId, Task> {
+  const tasks = new Map<TaskId, Task>();
   if (topology.status !== null) return tasks;
   for (const [subtopologyId, { taskCount, stateChangelogTopics }] of topology.subtopologies ?? []) {
     const isStateful = stateChangelogTopics.length > 0;
-    const newTask = (_: unknown, partition: number): Task => ({
-      subtopologyId,
-      partition,
-      isStateful,
-      owner: null,
-      replicas: [],
-      placedOn: new Set(),
-    });
-    tasks.set(subtopologyId, Array.from({ length: taskCount }, newTask));
+    for (let partition = 0; partition < taskCount; partition++) {
+      const id = taskId(subtopologyId, partition);
+      tasks.set(id, { id, partition, isStateful, owner: null, replicas: [], placedOn: new Set() });
+    }
   }
   return tasks;
 }
 
 /** Records which tasks the member has state for. Tasks that the topology lacks are ignored. */
-function noteState(member: Member, held: StreamsMemberToAssign, tasks: ReadonlyMap<string, readonly Task[]>): void {
-  const known = (ids: HeldTasks): Task[] =>
-    [...ids].flatMap(([id, numbers]) => [...numbers.keys()].flatMap((number) => tasks.get(id)?.[number] ?? []));
-  for (const task of known(held.activeTasks)) task.owner ??= member;
-
-  const standbys = new Set(known(held.standbyTasks));
-  const offsets = new Map([...standbys].map((task) => [task, 0]));
-  for (const { subtopologyId, partition, offset } of held.taskOffsets) {
-    const task = tasks.get(subtopologyId)?.[partition];
-    if (task !== undefined) offsets.set(task, offset);
+function noteState(
+  member: Member,
+  { assigned, taskOffsets }: StreamsMemberToAssign,
+  tasks: ReadonlyMap<TaskId, Task>,
+): void {
+  const offsets = new Map(taskOffsets.map((each) => [taskId(each.subtopologyId, each.partition), each.offset]));
+  for (const id of new Set([...assigned.keys(), ...offsets.keys()])) {
+    const task = tasks.get(id);
+    const role = assigned.get(id);
+    if (task === undefined) continue;
+    if (role === 'active') task.owner ??= member;
+    else task.replicas.push({ member, isStandby: role === 'standby', offset: offsets.get(id) ?? 0 });
   }
-  for (const [task, offset] of offsets) task.replicas.push({ member, isStandby: standbys.has(task), offset });
 }
 
 interface Round {
-  readonly role: Role;
+  readonly role: TaskRole;
   /** Sorted by subtopology. */
   readonly tasks: readonly Task[];
   /** On how many processes each task is after this round. */
@@ -123,12 +130,19 @@ interface Round {
   readonly processes: readonly Process[];
 }
 
-function placeCopies(round: Round): void {
+interface Placement {
+  readonly task: Task;
+  readonly member: Member;
+}
+
+/** Returns the placements in the order in which they were made, so those that reuse state are first. */
+function placeCopies(round: Round): Placement[] {
   const { role, tasks, copies } = round;
+  const placements: Placement[] = [];
   const claimCapacity = evenShares(round);
   const offer = (task: Task, member: Member): void => {
     if (task.placedOn.size < copies && !task.placedOn.has(member.process) && claimCapacity(member)) {
-      place(task, member, role);
+      placements.push(place(task, member, role));
     }
   };
   const holdersOf = ({ owner, replicas }: Task): Member[] => [
@@ -139,7 +153,7 @@ function placeCopies(round: Round): void {
   // The subtopologies are interleaved, so that a member that must give up tasks keeps some of each subtopology.
   const interleaved = tasks.toSorted((a, b) => a.partition - b.partition);
   for (const task of interleaved) {
-    if (role === 'standbyTasks') {
+    if (role === 'standby') {
       for (const { member, isStandby } of task.replicas) if (isStandby) offer(task, member);
     } else if (task.owner !== null) offer(task, task.owner);
   }
@@ -150,7 +164,7 @@ function placeCopies(round: Round): void {
       offer(task, idlestOf(member.process));
     }
   }
-  placeOnIdlest(round);
+  return placements.concat(placeOnIdlest(round));
 }
 
 /**
@@ -163,15 +177,16 @@ function evenShares({ tasks, copies, processes }: Round): (member: Member) => bo
   for (const { taskCount } of processes) total += taskCount;
   for (const { placedOn } of tasks) total += copies - placedOn.size;
   const share = Math.floor(total / members.length);
-  let remainder = (total % members.length) - members.filter(({ taskCount }) => taskCount > share).length;
-  return ({ taskCount }) => taskCount < share || (taskCount === share && remainder-- > 0);
+  let remainder = (total % members.length) - members.filter((member) => loadOf(member) > share).length;
+  return (member) => loadOf(member) < share || (loadOf(member) === share && remainder-- > 0);
 }
 
 /** Consecutive tasks go to different members, which spreads each subtopology over the group. */
-function placeOnIdlest({ role, tasks, copies, processes }: Round): void {
+function placeOnIdlest({ role, tasks, copies, processes }: Round): Placement[] {
+  const placements: Placement[] = [];
   const byLoad = new MinHeap<Process>(
     (a, b) =>
-      idlestOf(a).taskCount - idlestOf(b).taskCount ||
+      loadOf(idlestOf(a)) - loadOf(idlestOf(b)) ||
       a.taskCount / a.members.length - b.taskCount / b.members.length ||
       a.index - b.index,
     processes,
@@ -181,9 +196,30 @@ function placeOnIdlest({ role, tasks, copies, processes }: Round): void {
     while (task.placedOn.size < copies) {
       const process = byLoad.pop()!;
       taken.push(process);
-      if (!task.placedOn.has(process)) place(task, idlestOf(process), role);
+      if (!task.placedOn.has(process)) placements.push(place(task, idlestOf(process), role));
     }
     for (const process of taken) byLoad.push(process);
+  }
+  return placements;
+}
+
+/**
+ * The last standbys may have gone to busy members, because the idle members' processes already held those tasks. This
+ * pass moves other standbys from the busy members to the idle ones. It is the last step, so it does not update the processes.
+ */
+function levelStandbys(placements: readonly Placement[], processes: readonly Process[]): void {
+  const members = processes.flatMap((process) => process.members).sort((a, b) => loadOf(a) - loadOf(b));
+  const fewest = loadOf(members[0]!);
+  for (const { task, member: busy } of placements.toReversed()) {
+    if (loadOf(busy) < fewest + 2) continue;
+    const idle = members.find(
+      (each) => loadOf(each) < loadOf(busy) - 1 && (each.process === busy.process || !task.placedOn.has(each.process)),
+    );
+    if (idle === undefined) continue;
+    busy.tasks.delete(task.id);
+    task.placedOn.delete(busy.process);
+    idle.tasks.set(task.id, 'standby');
+    task.placedOn.add(idle.process);
   }
 }
 
@@ -191,18 +227,27 @@ function idlestOf({ members, idlest }: Process): Member {
   return members[idlest]!;
 }
 
-function place(task: Task, member: Member, role: Role): void {
+function place(task: Task, member: Member, role: TaskRole): Placement {
   const { process } = member;
-  const numbers = member[role].get(task.subtopologyId) ?? new Set();
-  member[role].set(task.subtopologyId, numbers.add(task.partition));
+  member.tasks.set(task.id, role);
   task.placedOn.add(process);
-  member.taskCount++;
   process.taskCount++;
-  if (member !== idlestOf(process)) return;
-  // Earlier members have more tasks than this one had, so the next member with its former count is the idlest. If
-  // there is none, the minimum has risen by one and the search starts over.
+  if (member === idlestOf(process)) advanceIdlest(process);
+  return { task, member };
+}
+
+/**
+ * Called after the idlest member has been given a task. The members before it were already busier, so the search
+ * continues after it. If no member has its former load, the minimum has risen by one and the search starts over.
+ */
+function advanceIdlest(process: Process): void {
   const { members } = process;
+  const load = loadOf(idlestOf(process));
   let next = process.idlest + 1;
-  while (next < members.length && members[next]!.taskCount >= member.taskCount) next++;
-  process.idlest = next < members.length ? next : members.findIndex(({ taskCount }) => taskCount === member.taskCount);
+  while (next < members.length && loadOf(members[next]!) >= load) next++;
+  process.idlest = next < members.length ? next : members.findIndex((member) => loadOf(member) === load);
+}
+
+function loadOf({ tasks }: Member): number {
+  return tasks.size;
 }

@@ -1,6 +1,5 @@
 /** Translates tasks into the partitions that they consume, which interactive queries use to find a key's host. */
 import type { MetadataImage } from '../../../../metadata/metadata-image.ts';
-import type { HeldTasks } from '../assignor/task-assignor.ts';
 import type { ConfiguredTopology } from './configured-topology.ts';
 import { inputTopicsOf } from './topology.ts';
 
@@ -14,7 +13,7 @@ export interface TopicPartitions {
  * warm-up tasks, so `held` is a list. Tasks and topics that no longer exist are skipped.
  */
 export function partitionsOfTasks(
-  held: readonly HeldTasks[],
+  held: readonly ReadonlyMap<string, ReadonlySet<number>>[],
   { subtopologies }: ConfiguredTopology,
   image: Pick<MetadataImage, 'topicsByName'>,
 ): TopicPartitions[] {
@@ -22,7 +21,7 @@ export function partitionsOfTasks(
   for (const subtopologyId of new Set(held.flatMap((tasks) => [...tasks.keys()]))) {
     const subtopology = subtopologies?.get(subtopologyId);
     if (subtopology === undefined) continue;
-    const numbers = held.flatMap((tasks) => [...(tasks.get(subtopologyId)?.keys() ?? [])]).sort((a, b) => a - b);
+    const numbers = held.flatMap((tasks) => [...(tasks.get(subtopologyId) ?? [])]).sort((a, b) => a - b);
     for (const topic of new Set(inputTopicsOf(subtopology))) {
       // An input topic may have fewer partitions than the subtopology has tasks.
       const count = image.topicsByName.get(topic)?.partitions.size ?? 0;
