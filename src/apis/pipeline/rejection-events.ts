@@ -18,6 +18,10 @@ import {
 import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-group.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../../wire/schema/offset-commit.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
+import {
+  streamsGroupHeartbeatRequest,
+  streamsGroupHeartbeatResponse,
+} from '../../wire/schema/streams-group-heartbeat.ts';
 import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../wire/schema/txn-offset-commit.ts';
 import type { InputOf } from '../../wire/schema.ts';
 import { type ProducerEventServices, reportIfFenced } from './producer-events.ts';
@@ -33,6 +37,7 @@ type LimitSetting =
   | 'group.max.session.timeout.ms'
   | 'group.max.size'
   | 'group.consumer.max.size'
+  | 'group.streams.max.size'
   | 'offset.metadata.max.bytes';
 
 type Explanation = readonly [why: string, details?: Details];
@@ -116,6 +121,27 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
           case 'UNSUPPORTED_ASSIGNOR':
             return ['its assignor is not available', { reason, setting: 'group.consumer.assignors' }];
           case 'INVALID_REGULAR_EXPRESSION':
+          case 'INVALID_REQUEST':
+          case 'UNSUPPORTED_VERSION':
+            return ['its heartbeat is invalid', { reason }];
+          case 'GROUP_ID_NOT_FOUND':
+            return request.memberEpoch === 0 ? ['the group uses another protocol', { reason }] : null;
+          default:
+            return explainMembership(error, request.instanceId);
+        }
+      };
+      joinRejected(request.groupId, error, explain(), client);
+    }),
+    observerOf(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, (request, response, client) => {
+      const error = errorName(response.errorCode ?? 0);
+      if (error === 'NONE') return;
+      const reason = response.errorMessage;
+      const explain = (): Explanation | null => {
+        switch (error) {
+          case 'GROUP_MAX_SIZE_REACHED':
+            return ['the group is full', limit('group.streams.max.size')];
+          case 'STREAMS_INVALID_TOPOLOGY':
+            return ['its topology is invalid', { reason }];
           case 'INVALID_REQUEST':
           case 'UNSUPPORTED_VERSION':
             return ['its heartbeat is invalid', { reason }];
