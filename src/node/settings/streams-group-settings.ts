@@ -13,7 +13,8 @@ export function streamsGroupConfig(
   image: () => MetadataImage,
 ): StreamsGroupConfig {
   const isDeveloper = config.profile === 'developer';
-  let defaults: { readonly broker: BrokerSettings; readonly settings: StreamsGroupSettings } | null = null;
+  // Every heartbeat reads the settings. The overrides in an image are immutable, so their identity is a valid key.
+  const known = new WeakMap<object, { readonly broker: BrokerSettings; readonly settings: StreamsGroupSettings }>();
   return {
     enabled: () =>
       config.list('group.coordinator.rebalance.protocols').includes('streams') &&
@@ -23,10 +24,11 @@ export function streamsGroupConfig(
     settingsOf: (groupId) => {
       const broker = brokerConfig.current;
       const overrides = image().configs.group(groupId);
-      if (overrides.size > 0) return settingsOf(broker, overrides, isDeveloper);
-      // The defaults are cached because every heartbeat reads them and few groups have overrides.
-      if (defaults?.broker !== broker) defaults = { broker, settings: settingsOf(broker, overrides, isDeveloper) };
-      return defaults.settings;
+      const cached = known.get(overrides);
+      if (cached?.broker === broker) return cached.settings;
+      const settings = settingsOf(broker, overrides, isDeveloper);
+      known.set(overrides, { broker, settings });
+      return settings;
     },
     image,
   };

@@ -60,6 +60,8 @@ export interface StreamsHeartbeatResult {
   readonly partitionsByUserEndpoint: readonly EndpointPartitions[] | null;
   /** The internal topics that the caller must create on behalf of the client. */
   readonly missingTopics: readonly InternalTopic[];
+  /** Whether the heartbeat bumped the group epoch. */
+  readonly isRebalance: boolean;
   /** How long the response is withheld. See heartbeat-pace.ts. */
   readonly holdMs: number;
 }
@@ -78,6 +80,7 @@ export const EMPTY_HEARTBEAT_RESULT: StreamsHeartbeatResult = {
   endpointInformationEpoch: 0,
   partitionsByUserEndpoint: null,
   missingTopics: [],
+  isRebalance: false,
   holdMs: 0,
 };
 

@@ -58,6 +58,8 @@ export interface StreamsSoftState {
   /** Increases whenever a member's endpoint, or the tasks behind an endpoint, change. */
   endpointInformationEpoch: number;
   readonly reportedOffsets: Map<string, ReportedOffsets>;
+  /** Since when each member has reported other tasks than those that are assigned to it. */
+  readonly disagreesSinceMs: Map<string, number>;
 }
 
 const FIRST_EPOCH = 1;
@@ -79,6 +81,7 @@ export class StreamsGroup {
     shutdownRequestedBy: null,
     endpointInformationEpoch: 0,
     reportedOffsets: new Map(),
+    disagreesSinceMs: new Map(),
   };
   readonly #metadata: TimelineMap<'value', StreamsEpochValue>;
   readonly #targetEpoch: TimelineMap<'value', TargetEpoch>;
@@ -145,6 +148,11 @@ export class StreamsGroup {
 
   reportedOffsets(memberId: string): ReportedOffsets {
     return this.soft.reportedOffsets.get(memberId) ?? NO_OFFSETS;
+  }
+
+  forgetSoftStateOf(memberId: string): void {
+    this.soft.reportedOffsets.delete(memberId);
+    this.soft.disagreesSinceMs.delete(memberId);
   }
 
   state(atOffset?: Offset): StreamsGroupState {
@@ -215,7 +223,7 @@ export class StreamsGroup {
     if (member === undefined) return;
     this.#freeTasks(member);
     this.#freeInstance(member);
-    this.soft.reportedOffsets.delete(memberId);
+    this.forgetSoftStateOf(memberId);
     if (this.memberCount === 0) this.soft.shutdownRequestedBy = null;
   }
 

@@ -32,7 +32,7 @@ import {
   type StreamsMember,
   sameEndpoint,
 } from './streams-member.ts';
-import { endpointsOf, statusesOf } from './streams-response.ts';
+import { endpointsOf, statusesOf, tasksToSend } from './streams-response.ts';
 import { computeTargets, type ResolvedTopology, TopologyResolver } from './streams-target.ts';
 import {
   cancelRebalanceEnd,
@@ -41,7 +41,7 @@ import {
   scheduleRebalanceEnd,
   scheduleSession,
 } from './streams-timers.ts';
-import { NO_TASKS, sameEntries, taskLists } from './tasks.ts';
+import { NO_TASKS, sameEntries } from './tasks.ts';
 import { STREAMS_STATUS } from './topology/topology-status.ts';
 
 /** The number of task offsets that are kept for one member. They only make assignments stickier. */
@@ -106,8 +106,8 @@ export class StreamsGroups {
   sessionExpired(groupId: string, memberId: string, decision: DecisionBuilder): void {
     this.#pace.forget(memberKey(groupId, memberId));
     const group = this.get(groupId);
-    // The member's join may have been rolled back after its offsets were noted.
-    group?.soft.reportedOffsets.delete(memberId);
+    // The member's join may have been rolled back after its soft state was noted.
+    group?.forgetSoftStateOf(memberId);
     const member = group?.member(memberId);
     if (group === undefined || member === undefined) return;
     const timeoutMs = this.#config.settingsOf(groupId).sessionTimeoutMs;
@@ -177,10 +177,11 @@ export class StreamsGroups {
       taskOffsetIntervalMs: settings.taskOffsetIntervalMs,
       acceptableRecoveryLag: settings.acceptableRecoveryLag,
       status: statusesOf(beat, outcome),
-      tasks: hasNewTasks || input.memberEpoch === JOIN_GROUP_MEMBER_EPOCH ? taskLists(after.assigned) : null,
+      tasks: tasksToSend(beat, outcome, nowMs),
       endpointInformationEpoch: isStored ? soft.endpointInformationEpoch : 0,
       partitionsByUserEndpoint: knowsEndpoints ? null : endpointsOf(beat, outcome),
       missingTopics: outcome.configured.missingTopics,
+      isRebalance: outcome.groupEpoch > group.metadata().epoch,
     };
   }
 

@@ -13,6 +13,8 @@ import { validateStreamsHeartbeat } from './streams-heartbeat-check.ts';
 
 export class StreamsHeartbeatService {
   readonly config: StreamsGroupConfig;
+  /** The number of heartbeats that have bumped a group epoch. */
+  rebalanceCount = 0;
   readonly #shards: GroupShards;
   readonly #timer: Timer;
   /** Releases each withheld response. A connection has at most one. */
@@ -30,8 +32,18 @@ export class StreamsHeartbeatService {
     if (invalid !== null) return streamsHeartbeatFailure(invalid.error, invalid.message);
     const outcome = await this.#shards.submit(input.groupId, { kind: 'streamsHeartbeat', input, client });
     if (outcome.kind === 'failed') return streamsHeartbeatFailure(toGroupError(outcome.error), null);
+    if (outcome.value.isRebalance) this.rebalanceCount++;
     if (outcome.value.holdMs > 0) await this.#hold(outcome.value.holdMs);
     return outcome.value;
+  }
+
+  /** Returns null if this broker has no such streams group. */
+  memberCountOf(groupId: string): number | null {
+    const outcome = this.#shards.read(groupId, (shard, committedOffset) => {
+      const group = shard.streamsGroup(groupId, committedOffset);
+      return typeof group === 'string' ? null : [...group.members(committedOffset)].length;
+    });
+    return outcome.kind === 'done' ? outcome.value : null;
   }
 
   /** Releases the withheld responses. */

@@ -1,8 +1,9 @@
-/** Builds the parts of a heartbeat's response that describe the group: the statuses and the members' endpoints. */
+/** Builds the parts of a heartbeat's response: the member's tasks, the statuses and the members' endpoints. */
 import { abbreviatedList } from '../../../base/phrases.ts';
-import type { EndpointPartitions } from './streams-commands.ts';
+import { JOIN_GROUP_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
+import { type EndpointPartitions, ownedTasksOf } from './streams-commands.ts';
 import type { Heartbeat, HeartbeatOutcome } from './streams-heartbeat.ts';
-import { tasksBySubtopology } from './tasks.ts';
+import { sameEntries, type TaskLists, taskLists, tasksBySubtopology, tasksFromLists } from './tasks.ts';
 import { partitionsOfTasks } from './topology/task-partitions.ts';
 import { type StreamsStatus, streamsStatus } from './topology/topology-status.ts';
 
@@ -10,6 +11,28 @@ const DELAYS = {
   'initial-delay': 'The group is waiting for more members, for up to group.streams.initial.rebalance.delay.ms.',
   'assignment-interval': 'The next assignment is due group.streams.assignment.interval.ms after the previous one.',
 } as const;
+
+/** This is less than the default heartbeat interval, so the next regular heartbeat gets the tasks. */
+const RESEND_AFTER_MS = 4000;
+
+/**
+ * Returns the member's tasks if it needs them. Apache Kafka sends them only when they change, so a member that loses
+ * that response never gets them. A client reports its tasks after every failed heartbeat. If that report differs from
+ * the assignment and is not corrected in time, the tasks are sent again.
+ */
+export function tasksToSend(beat: Heartbeat, { after }: HeartbeatOutcome, nowMs: number): TaskLists | null {
+  const { input, before } = beat;
+  const { disagreesSinceMs } = beat.group.soft;
+  const owned = ownedTasksOf(input);
+  if (owned !== null && sameEntries(tasksFromLists(owned), after.assigned)) disagreesSinceMs.delete(after.memberId);
+  else if (owned !== null && !disagreesSinceMs.has(after.memberId)) disagreesSinceMs.set(after.memberId, nowMs);
+  const isOverdue = nowMs - (disagreesSinceMs.get(after.memberId) ?? nowMs) >= RESEND_AFTER_MS;
+  if (!isOverdue && input.memberEpoch !== JOIN_GROUP_MEMBER_EPOCH && sameEntries(before.assigned, after.assigned)) {
+    return null;
+  }
+  disagreesSinceMs.delete(after.memberId);
+  return taskLists(after.assigned);
+}
 
 /** Returns the statuses in Kafka's order. */
 export function statusesOf({ group, settings }: Heartbeat, outcome: HeartbeatOutcome): StreamsStatus[] {
@@ -28,8 +51,8 @@ export function statusesOf({ group, settings }: Heartbeat, outcome: HeartbeatOut
   }
   const missingTags = settings.rackAwareTags.filter((tag) => !after.clientTags.has(tag));
   if (missingTags.length > 0) {
-    const names = abbreviatedList(missingTags.map((tag) => `client.tag.${tag}`));
-    statuses.push(streamsStatus('MISSING_CLIENT_TAGS', `The group expects tags that the member lacks. Set ${names}.`));
+    const detail = `The member lacks the rack-aware tags ${abbreviatedList(missingTags)}. Set client.tag.<tagKey> for each.`;
+    statuses.push(streamsStatus('MISSING_CLIENT_TAGS', detail));
   }
   return statuses;
 }

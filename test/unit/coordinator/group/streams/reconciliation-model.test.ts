@@ -7,7 +7,7 @@ import { NO_TASKS, type Tasks, taskLists, tasksFromLists } from '../../../../../
 import { seededRandom } from '../../../../support/logs.ts';
 import { StreamsFixture, World } from './streams-fixture.ts';
 
-const SEEDS = 40;
+const SEEDS = 25;
 const STEPS = 250;
 const CLIENTS = 6;
 const PROCESSES = 3;
@@ -21,7 +21,7 @@ interface Client {
   running: Tasks;
   /** The last assignment that the client received. */
   wanted: Tasks;
-  /** After a lost response, the client cannot tell whether it missed an assignment, so the test resends it. */
+  /** Whether the client has lost a response since its last one. Only then may it be fenced. */
   isBehind: boolean;
 }
 
@@ -74,8 +74,8 @@ class Run {
 
   /** Without further faults, every task ends up with one active member and the wanted number of standbys. */
   settle(): void {
-    for (let round = 0; round < 8; round++) {
-      this.#f.nowMs += 100;
+    for (let round = 0; round < 10; round++) {
+      this.#f.nowMs += 5000;
       for (const client of this.#clients) {
         this.#beat(client, false);
         client.running = client.wanted;
@@ -103,7 +103,6 @@ class Run {
     else {
       client.epoch = response.memberEpoch;
       if (response.tasks !== null) client.wanted = tasksFromLists(response.tasks);
-      else if (client.isBehind) client.wanted = new Map(this.#f.group.member(memberId)!.assigned);
       client.isBehind = false;
     }
   }

@@ -11,7 +11,6 @@ import type {
   StreamsGroupConfig,
   StreamsGroupSettings,
 } from '../../../../../src/coordinator/group/streams/streams-group-config.ts';
-import { type TaskLists, taskLists, tasksFromLists } from '../../../../../src/coordinator/group/streams/tasks.ts';
 import type { MetadataImage } from '../../../../../src/metadata/metadata-image.ts';
 import { imageOf } from '../consumer-group-fixture.ts';
 import { ShardFixture, testConfig } from '../shard-fixture.ts';
@@ -94,9 +93,4 @@ export class StreamsFixture extends ShardFixture {
     const encoded = records.map((record) => groupRecordCodec.encode(record));
     return again.load(...encoded.map(({ key, value }) => groupRecordCodec.decode(key, value)));
   }
-}
-
-/** Converts the tasks of a response to the fields of a request. */
-export function reported(tasks: TaskLists) {
-  return taskLists(tasksFromLists(tasks));
 }

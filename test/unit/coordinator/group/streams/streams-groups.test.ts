@@ -146,6 +146,16 @@ describe('membership', () => {
     expect(f.joins('b', { instanceId: 'i' }).error).toBe('INVALID_REQUEST');
   });
 
+  test('a member that lost a response gets its tasks again, also from a new coordinator', () => {
+    const f = revoking().restarted();
+    expect(f.beat('a', 2, running([0, 1])).tasks).toBeNull();
+    f.nowMs += 5000;
+    expect(f.beat('a', 2).tasks).toEqual(running([0]));
+    f.beat('a', 2, running([0]));
+    f.nowMs += 5000;
+    expect(f.beat('a', 3).tasks).toBeNull();
+  });
+
   test('the control API expires a member by its member id or instance id', () => {
     const f = fixture(2);
     f.joins('a', { instanceId: 'i' });
