@@ -307,7 +307,7 @@ const classicJoin = (name: string): RequestStep => {
   const body = {
     groupId: '@group',
     sessionTimeoutMs: 60_000,
-    rebalanceTimeoutMs: 100,
+    rebalanceTimeoutMs: 60_000,
     protocolType: 'other',
     protocols,
   };
