@@ -41,7 +41,8 @@ async function failureOf(group: string, broker = shared) {
 
 async function untilArchived({ plain, topicId }: ShareClient, groupId: string, count: number): Promise<void> {
   const topics = [{ topicId, partitions: [{ partition: 0 }] }];
-  const read = async () => first(await plain.send('ReadShareGroupStateSummary', 1, { groupId, topics }), 'results', 'partitions');
+  const read = async () =>
+    first(await plain.send('ReadShareGroupStateSummary', 1, { groupId, topics }), 'results', 'partitions');
   await until(read, (state) => Number(state['startOffset']) + Number(state['deliveryCompleteCount']) === count);
 }
 
