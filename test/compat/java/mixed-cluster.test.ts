@@ -1,6 +1,7 @@
 // One cluster of Apache Kafka and Ottla: brokers of both under a controller of either, with official tools and clients. What is
-// acknowledged with acks=all is kept, and read once, whoever leads; so are transactions and the offsets of groups. Each controller
-// has its own default feature levels: Ottla's admit a 4.3.1 broker, and an Ottla broker must support those of 4.4.0.
+// acknowledged with acks=all is kept, and read once, whoever leads; so are transactions, the offsets of groups and the state of
+// share groups. Each controller has its own default feature levels: Ottla's admit a 4.3.1 broker, and an Ottla broker must support
+// those of 4.4.0.
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,12 +22,13 @@ import {
   untilDirectoriesAreKnown,
   untilGroupsHaveCoordinator,
 } from './mixed-cluster.ts';
+import { preferGroupCoordinator, ShareProgress } from './share-progress.ts';
 import { ToolHost, type ToolName } from './tool-host.ts';
 
 const toolchain = await prepareJava();
 /** Two partitions each: either broker prefers to lead one of them. */
 const TOPICS = ['loaded', 'transacted', 'cut'];
-const EVERYTHING = [...TOPICS, '__consumer_offsets', '__transaction_state'];
+const EVERYTHING = [...TOPICS, '__consumer_offsets', '__transaction_state', '__share_group_state', 'shared'];
 const OF_CONTROLLERS = {
   'broker.session.timeout.ms': '9000',
   // What the log says is soon in a snapshot alone: a broker that joins, or comes back, must fetch it.
@@ -39,12 +41,27 @@ const OF_BROKERS = {
   'offsets.topic.num.partitions': '1',
   'transaction.state.log.replication.factor': '2',
   'transaction.state.log.num.partitions': '1',
+  'share.coordinator.state.topic.replication.factor': '2',
+  'share.coordinator.state.topic.num.partitions': '2',
   'replica.fetch.backoff.ms': '200',
   'replica.fetch.wait.max.ms': '100',
 };
 const TWO_DIRECTORIES = { 'log.dirs': '<data>/a,<data>/b' };
 /** By Java clients, in transactions of transaction.version 2, which kafkajs does not know. */
 const COPIED = 20;
+
+/**
+ * Each broker leads two consecutive partitions, whose keys belong to different partitions of `__share_group_state`. Each broker is
+ * therefore the share coordinator of one of its own partitions, and of one of the other's.
+ */
+function sharedBy(name: string, one: number, other: number): ShareProgress {
+  return new ShareProgress(name, [
+    [one, other],
+    [one, other],
+    [other, one],
+    [other, one],
+  ]);
+}
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache Kafka', toolchain), () => {
   const closing: (() => Promise<void>)[] = [];
@@ -130,6 +147,8 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     expect(snapshotsIn(join(apache.dataPath, 'a'))).not.toEqual([]);
     const clients = await connect(ottla, apache);
     for (const topic of TOPICS) await clients.createTopic(topic, [OTTLA, APACHE], [APACHE, OTTLA]);
+    const shares = sharedBy('shared', OTTLA, APACHE);
+    await shares.advance(ottla, apache);
     await clients.createTopic('copied', [APACHE, OTTLA]);
     await clients.createTopic('copied-from', [OTTLA]);
     const copied = await clients.write('copied-from', 2 * COPIED);
@@ -164,12 +183,14 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     await clients.killAhead(apache, ottla, { topic: 'cut', partition: 1 });
     await clients.untilLeadersAre('loaded', OTTLA, OTTLA);
     await work(clients, load);
+    await shares.advance(ottla);
     await apache.restart();
 
     await clients.untilInSync(...EVERYTHING);
     await electPreferredLeaders(tools, ottla);
     await clients.untilLeadersAre('loaded', OTTLA, APACHE);
     await work(clients, load);
+    await shares.advance(ottla, apache);
     await copy(tools, apache);
     await load.stop();
     for (const topic of [...TOPICS, 'copied']) await expectSameBytes(ottla, apache, topic);
@@ -200,6 +221,21 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     const clients = await connect(ottla);
     for (const topic of TOPICS) await clients.createTopic(topic, [OTTLA, APACHE], [APACHE, OTTLA]);
     expect(await describeQuorum(ottla.bootstrap)).toMatchObject({ leaderId: APACHE });
+    // Each broker in turn coordinates a share group, and so initializes, describes and deletes state on the other one.
+    for (const [nodeId, other] of [
+      [APACHE, OTTLA],
+      [OTTLA, APACHE],
+    ] as const) {
+      await preferGroupCoordinator(apache, [nodeId, other]);
+      await clients.untilInSync('__consumer_offsets');
+      await clients.electPreferredLeaders(apache);
+      await clients.untilLeadersAre('__consumer_offsets', nodeId);
+      const passing = sharedBy(`shared-under-${nodeId}`, OTTLA, APACHE);
+      await passing.advance(ottla, apache);
+      await passing.delete(ottla, apache);
+    }
+    const shares = sharedBy('shared', OTTLA, APACHE);
+    await shares.advance(ottla, apache);
     const load = await clients.load('loaded', 2);
     const reader = await clients.reader('loaded');
     await load.advance();
@@ -210,12 +246,14 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     await clients.killAhead(ottla, apache, { topic: 'cut', partition: 0 });
     await clients.untilLeadersAre('loaded', APACHE, APACHE);
     await work(clients, load);
+    await shares.advance(apache);
     await ottla.restart();
 
     await clients.untilInSync(...EVERYTHING);
     await clients.electPreferredLeaders(ottla);
     await clients.untilLeadersAre('loaded', OTTLA, APACHE);
     await work(clients, load);
+    await shares.advance(ottla, apache);
     await ottla.stop();
     expect(existsSync(join(ottla.dataPath, 'a', '.kafka_cleanshutdown'))).toBe(true);
     for (const topic of TOPICS) await clients.untilLeadersAre(topic, APACHE, APACHE);
