@@ -5,7 +5,8 @@
  * A marker is retried until it is written, its partition is deleted, or this broker stops being the coordinator. The
  * next coordinator then finds the decision in the log and continues. Writing a marker twice is harmless.
  */
-import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
+import { Backoffs } from '../../base/backoffs.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
 import type { EventSink } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
 import { runTimeSliced } from '../../base/steps.ts';
@@ -95,11 +96,12 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
    * same markers again, and this set prevents them from being sent twice.
    */
   readonly #markersInFlight = new Set<string>();
-  readonly #backoffs = new Map<TimerHandle, () => void>();
+  readonly #backoffs: Backoffs;
   #active = true;
 
   constructor(options: TransactionCoordinatorOptions) {
     this.#options = options;
+    this.#backoffs = new Backoffs(options.timer);
     this.#runtime = new CoordinatorRuntime({
       topic: TRANSACTION_STATE_TOPIC,
       newShard: (partition, registry) => new TransactionShard(options.config, partition, registry),
@@ -150,11 +152,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     this.#active = false;
     this.#coordinatorEpochs.clear();
     this.#runtime.close();
-    for (const [timer, resume] of this.#backoffs) {
-      timer.cancel();
-      resume();
-    }
-    this.#backoffs.clear();
+    this.#backoffs.close();
   }
 
   partitionFor(transactionalId: string): number {
@@ -334,7 +332,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
           });
         }
         if (result !== 'retry') return;
-        await this.#backOff();
+        await this.#backoffs.wait(MARKER_RETRY_BACKOFF_MS);
       }
     };
     await Promise.all(
@@ -345,19 +343,8 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     for (;;) {
       const outcome = await this.#submitTo(statePartition, { kind: 'markersWritten', producer, decidedAtMs });
       if (outcome.kind === 'done' || !isStillCoordinator()) return;
-      await this.#backOff();
+      await this.#backoffs.wait(MARKER_RETRY_BACKOFF_MS);
     }
-  }
-
-  #backOff(): Promise<void> {
-    return new Promise((resolve) => {
-      if (!this.#active) return resolve();
-      const timer = this.#options.timer.schedule(MARKER_RETRY_BACKOFF_MS, () => {
-        this.#backoffs.delete(timer);
-        resolve();
-      });
-      this.#backoffs.set(timer, resolve);
-    });
   }
 }
 

@@ -26,6 +26,7 @@ beforeAll(async () => {
       'offsets.topic.num.partitions': 1,
       'share.coordinator.state.topic.num.partitions': 1,
       'share.coordinator.snapshot.update.records.per.snapshot': 2,
+      'share.coordinator.cold.partition.snapshot.interval.ms': 20,
       'share.coordinator.state.topic.prune.interval.ms': 20,
     },
   });
@@ -56,11 +57,11 @@ async function subscribe(topic: string, leader: number, replicas = [leader]): Pr
   const records = Array.from({ length: 10 }, (_, i) => ({ key: null, value: Buffer.from(`value ${i}`) }));
   await append(client, topic, 0, buildBatch({ records, nowMs: Date.now() }));
   await configureGroup(clients, 'g', queueConfigs('dlq.g'));
-  await cluster.topic(topic);
   await (await memberAt(cluster.leaderOf('__consumer_offsets')!, topic)).join();
 }
 
 test('state and letters cross brokers, and survive pruning and the loss of their leaders', async () => {
+  // The first subscription creates the internal topic.
   await subscribe('first', cluster.nodeIds[0]!);
   const coordinator = cluster.leaderOf(STATE_TOPIC)!;
   const [leader, third] = cluster.nodeIds.filter((nodeId) => nodeId !== coordinator) as [number, number];
@@ -72,13 +73,7 @@ test('state and letters cross brokers, and survive pruning and the loss of their
   expect(await member.acknowledge([[6, 6, 'reject']])).toBe('NONE');
   expect(await lettersIn(await connect(coordinator), 'dlq.g', 1)).toMatchObject([{ value: 'value 6' }]);
 
-  // The state of `first` never changes, so it would keep the log from being pruned until it is cold.
-  await cluster.deleteTopic('first');
-  const coordinatorClient = await connect(coordinator);
-  await until(
-    () => coordinatorClient.listOffset(STATE_TOPIC, -2),
-    ({ offset }) => offset >= 4,
-  );
+  const { offset: endOffset } = await (await connect(coordinator)).listOffset(STATE_TOPIC, -1);
 
   // The acknowledgement and its letter both wait for a new leader.
   await cluster.kill(coordinator);
@@ -86,7 +81,19 @@ test('state and letters cross brokers, and survive pruning and the loss of their
   expect((await lettersIn(await connect(third), 'dlq.g', 2)).map(({ value }) => value)).toEqual(['value 6', 'value 7']);
   expect(await member.acknowledge([[8, 8, 'release']])).toBe('NONE');
 
+  // The first coordinator returns when all that it had is pruned, and takes its partition back.
+  const substitute = await connect(cluster.leaderOf(STATE_TOPIC)!);
+  await until(
+    () => substitute.listOffset(STATE_TOPIC, -2),
+    ({ offset }) => offset > endOffset,
+  );
   await cluster.restart(coordinator);
+  const topicPartitions = [{ topic: STATE_TOPIC, partitions: [0] }];
+  await until(
+    () => substitute.send('ElectLeaders', 2, { electionType: 0, topicPartitions, timeoutMs: 10_000 }),
+    () => cluster.leaderOf(STATE_TOPIC) === coordinator,
+  );
+
   await cluster.kill(leader);
   const successor = await until(
     async () => cluster.leaderOf('orders'),
