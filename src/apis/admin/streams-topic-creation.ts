@@ -63,7 +63,7 @@ export class StreamsTopicCreation {
     if (!holdsOnCluster(permissions, 'CREATE')) {
       const { denied } = splitByAccess(permissions, 'CREATE', 'TOPIC', names, (name) => name);
       if (denied.length > 0) {
-        const reason = `The client needs the Create permission on ${abbreviatedList(denied)}.`;
+        const reason = `The client needs an ACL that allows CREATE on ${abbreviatedList(denied)}.`;
         this.#report({ groupId: missing.groupId, topic: denied[0]!, error: 'TOPIC_AUTHORIZATION_FAILED', reason });
         return reason;
       }
