@@ -54,7 +54,7 @@ export class RawStreamsMember {
       { subtopologyId: '1', repartitionSourceTopics: [{ name: repartition }], stateChangelogTopics: [changelog] },
     ];
     await askBroker(port, 'FindCoordinator', { key: groupId }, 0);
-    await this.heartbeat(port, {
+    let response = await this.heartbeat(port, {
       rebalanceTimeoutMs: 60_000,
       processId: 'process',
       userEndpoint: { host: '127.0.0.1', port: 1 },
@@ -63,7 +63,11 @@ export class RawStreamsMember {
       standbyTasks: [],
       warmupTasks: [],
     });
-    await vi.waitFor(async () => expect((await this.heartbeat(port))['activeTasks']).toHaveLength(2), PATIENCE);
+    await vi.waitFor(async () => {
+      const hasTasks = (): boolean => (response['activeTasks'] as unknown[] | null)?.length === 2;
+      if (!hasTasks()) response = await this.heartbeat(port);
+      expect(hasTasks(), JSON.stringify(response)).toBe(true);
+    }, PATIENCE);
   }
 
   /** Repeats the heartbeat until it succeeds, because the coordinator may still be loading. Apache Kafka 4.3 has only version 0. */

@@ -17,7 +17,8 @@ const [NOT_STORED, AVAILABLE] = [1, 3];
 const topologyDescription = { subtopologies: [{ subtopologyId: '0', nodes: [{ name: 'source', nodeType: 1 }] }] };
 
 async function start(config: Readonly<Record<string, string>>, dataDir?: string) {
-  const broker = await Broker.start({ config: { ...PATIENT_STREAMS_GROUPS, ...config }, ...(dataDir && { dataDir }) });
+  const storage = dataDir === undefined ? { ephemeral: true } : { dataDir };
+  const broker = await Broker.start({ port: 0, ...storage, config: { ...PATIENT_STREAMS_GROUPS, ...config } });
   onTestFinished(() => broker.stop());
   const port = Number(broker.bootstrapServers.split(':').at(-1));
   await askBroker(port, 'Metadata', { topics: [{ name: 'app-input' }], allowAutoTopicCreation: true });
@@ -92,5 +93,7 @@ test('a request that no member follows is repeated with a growing delay, and nev
 
 test('any other plugin class stops the start', async () => {
   const config = { 'group.streams.topology.description.plugin.class': 'com.example.Plugin' };
-  await expect(Broker.start({ config })).rejects.toThrow(/runs no Java classes.*InMemoryTopologyDescriptionPlugin/);
+  await expect(Broker.start({ port: 0, ephemeral: true, config })).rejects.toThrow(
+    /runs no Java classes.*InMemoryTopologyDescriptionPlugin/,
+  );
 });
