@@ -61,7 +61,7 @@ test("the topics are created once, with the topology's settings and the client's
 
 test('nothing is created unless the client may create every topic', () => {
   const denied = world(['words']);
-  expect(denied.heartbeat()).toEqual(['Delayed.', 'Missing. The client needs the Create permission on counts.']);
+  expect(denied.heartbeat()).toEqual(['Delayed.', 'Missing. The client needs an ACL that allows CREATE on counts.']);
   expect(denied.calls).toEqual([]);
   expect(denied.events).toMatchObject([
     { fields: { groupId: 'g', topic: 'counts', error: 'TOPIC_AUTHORIZATION_FAILED' } },
