@@ -61,10 +61,12 @@ export async function acquireRecords(
     let read: LogReadResult;
     if (pending instanceof Promise) {
       share.beginRead();
+      let isEmpty = false;
       try {
         read = await pending;
+        isEmpty = minOneBatch && read.kind === 'records' && read.records.length === 0;
       } finally {
-        share.endRead();
+        share.endRead(isEmpty ? { fetchOffset, endOffset } : null);
       }
     } else {
       read = pending;

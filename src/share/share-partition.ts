@@ -38,6 +38,12 @@ export interface SharePartitionView {
   })[];
 }
 
+/** A range in which the log has no whole batch, for example because compaction has removed its last records. */
+interface EmptyRead {
+  readonly fetchOffset: Offset;
+  readonly endOffset: Offset;
+}
+
 export interface Waiter {
   wake(): void;
 }
@@ -68,6 +74,7 @@ export class SharePartition {
   #isClosed = false;
   #isVerifying = false;
   #isReading = false;
+  #emptyRead: EmptyRead | null = null;
   /** The acknowledgements that wait for the next write, and those in the write that is in flight. */
   #queued: ((failure: ShareFailure | null) => void)[] = [];
   #sent: ((failure: ShareFailure | null) => void)[] | null = null;
@@ -128,7 +135,7 @@ export class SharePartition {
     const isReplaced = await this.#stored.isReplaced(() => records.startOffset);
     this.#isVerifying = false;
     if (isReplaced) this.close();
-    else this.#wakeIfReadable();
+    else this.#wakeAll();
   }
 
   /** Returns the offset at which a fetch should read, or null if nothing can be acquired at the moment. */
@@ -149,7 +156,9 @@ export class SharePartition {
     this.#isReading = true;
   }
 
-  endRead(): void {
+  /** Without `emptyRead`, the waiting fetches would wake each other to repeat a read that finds nothing. */
+  endRead(emptyRead: EmptyRead | null): void {
+    this.#emptyRead = emptyRead;
     this.#isReading = false;
     this.#wakeIfReadable();
   }
@@ -204,7 +213,7 @@ export class SharePartition {
     this.#stopListening();
     this.#owner.closed(this);
     for (const resolve of [...(this.#sent ?? []), ...this.#queued]) resolve(failure);
-    for (const waiter of this.waiters) waiter.wake();
+    this.#wakeAll();
   }
 
   async #load(): Promise<void> {
@@ -224,6 +233,7 @@ export class SharePartition {
       void this.#deadLetter({ ...run, cause: run.deliveryCount >= deliveryCountLimit ? 'delivery-limit' : 'rejected' });
     }
     this.#changed();
+    this.#wakeAll();
   }
 
   #rules(): DeliveryRules {
@@ -252,7 +262,12 @@ export class SharePartition {
   #wakeIfReadable(): void {
     if (this.waiters.size === 0) return;
     const offset = this.nextFetchOffset();
-    if (offset === null || offset >= this.readableEndOffset) return;
+    const endOffset = this.readableEndOffset;
+    if (offset === null || offset >= endOffset) return;
+    if (offset !== this.#emptyRead?.fetchOffset || endOffset !== this.#emptyRead.endOffset) this.#wakeAll();
+  }
+
+  #wakeAll(): void {
     for (const waiter of this.waiters) waiter.wake();
   }
 

@@ -34,6 +34,12 @@ export const deviations: readonly Deviation[] = [
     documented: 'ShareFetch and ShareAcknowledge explain an error in its message',
   },
   {
+    script: /^share-fetch-v/,
+    step: /released and new records/,
+    path: /records$/,
+    documented: 'ShareFetch sends only the batches that contain acquired records',
+  },
+  {
     script: /^share-fetch-sessions$/,
     step: /unknown acquire mode/,
     path: /^errorCode$/,

@@ -399,6 +399,7 @@ func main() {
 	scenarios := map[string]func(context.Context){
 		"consume": consume, "produce": produce, "group": group, "list": list, "create": create, "transactions": transactions, "load": load,
 		"copy": copyRecords, "read": read, "drain": drain, "logins": logins, "follow": follow, "version": version,
+		"share": share,
 	}
 	scenario, known := scenarios[os.Args[1]]
 	if !known {
