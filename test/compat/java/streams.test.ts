@@ -1,220 +1,60 @@
 // Kafka Streams with `exactly_once_v2`: the official word count on 4.3.1 (the examples are not published for 4.4.0), and a program of ours
-// with joins, windows and a state store on 4.4.0 (programs/StreamsProgram.java). Instances are killed with `kill -9` in the middle of
-// their work and started again.
-//
-// Nothing is cached (`statestore.cache.max.bytes=0`), so each input record gives one output record that counts on from the one before it
-// for its key: under read_committed a record that was lost, processed twice or aborted shows as a gap or a repetition.
+// with joins, windows and a state store on 4.4.0 (programs/StreamsProgram.java), in a classic group and in a streams group (KIP-1071).
+// Instances and brokers are killed with `kill -9` in the middle of their work and started again.
 
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import kafkajs, { type Consumer, type Kafka as KafkaClient, type Producer } from 'kafkajs';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { startOttlaCluster } from '../../support/broker-cluster.ts';
 import { type RunningBroker, startTested } from '../../support/brokers.ts';
-import { type RunningProcess, startProcess, temporaryFolder } from '../../support/processes.ts';
-import {
-  type JavaToolchain,
-  prepareJava,
-  previousRelease,
-  programArguments,
-  suiteTitle,
-  toolsOf,
-} from '../../support/toolchain.ts';
-
-const { Kafka, Partitioners, logLevel } = kafkajs;
+import { askBroker, IN_MEMORY_DESCRIPTIONS } from '../../support/streams-member.ts';
+import { prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { StreamsApplication } from './streams-application.ts';
+import { CUSTOMERS, Shop } from './streams-shop.ts';
 
 const toolchain = await prepareJava();
+const isFullRun = process.env['OTTLA_JAVA_TESTS'] === 'full';
+const PATIENCE = { timeout: 240_000, interval: 200 };
+const PROPERTIES = {
+  'group.min.session.timeout.ms': '500',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
+  'group.streams.min.session.timeout.ms': '3000',
+  'group.streams.session.timeout.ms': '3000',
+  'group.streams.min.heartbeat.interval.ms': '300',
+  'group.streams.heartbeat.interval.ms': '300',
+  'group.streams.initial.rebalance.delay.ms': '0',
+};
 
-interface Input {
-  readonly key: string | null;
-  readonly value: string;
-  readonly timestamp?: number;
-}
-
-interface Output {
-  readonly key: string;
-  readonly value: Buffer;
-}
-
-/** One instance of a Streams application with a state directory of its own, which survives its kills. */
-class Instance {
-  readonly #java: JavaToolchain;
-  readonly #main: string;
-  readonly #propertiesPath: string;
-  #process: RunningProcess;
-
-  constructor(java: JavaToolchain, main: string, folder: string, properties: Readonly<Record<string, string>>) {
-    this.#java = java;
-    this.#main = main;
-    this.#propertiesPath = join(folder, `${properties['client.id']}.properties`);
-    writeFileSync(
-      this.#propertiesPath,
-      Object.entries(properties)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(''),
-    );
-    this.#process = this.#start();
-  }
-
-  #start(): RunningProcess {
-    const args = programArguments(this.#java, '160m', this.#main, [this.#propertiesPath]);
-    return startProcess('java', args);
-  }
-
-  async kill(): Promise<void> {
-    await this.#process.stop('SIGKILL');
-  }
-
-  async restart(): Promise<void> {
-    await this.kill();
-    this.#process = this.#start();
-  }
-
-  /** As a user does it: SIGTERM; the application closes what it has open. */
-  async stop(): Promise<void> {
-    await this.#process.stop('SIGTERM', 30_000);
-  }
-
-  output(): string {
-    return this.#process.output();
-  }
+async function onOneBroker(id: string): Promise<{ broker: RunningBroker; application: StreamsApplication }> {
+  const broker = await startTested({ properties: PROPERTIES });
+  onTestFinished(() => broker.remove());
+  const application = new StreamsApplication(id, broker.bootstrap, () => broker.output());
+  onTestFinished(() => application.remove(), PATIENCE.timeout);
+  return { broker, application };
 }
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Streams', toolchain), () => {
-  const folder = temporaryFolder('streams');
-  let broker: RunningBroker;
-  let kafka: KafkaClient;
-  let producer: Producer;
-  let consumer: Consumer | null = null;
-  const instances: Instance[] = [];
-  /** What the consumer has read so far, by topic. */
-  let read: Map<string, Output[]>;
-
-  beforeAll(async () => {
-    toolsOf(toolchain);
-    broker = await startTested({
-      properties: {
-        'group.min.session.timeout.ms': '500',
-        'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
-      },
-    });
-    kafka = new Kafka({ brokers: [broker.bootstrap], logLevel: logLevel.NOTHING });
-    producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner, idempotent: true });
-    await producer.connect();
-  });
-
-  afterEach(async () => {
-    await Promise.all(instances.splice(0).map((instance) => instance.kill()));
-    await consumer?.disconnect();
-    consumer = null;
-  });
-
-  afterAll(async () => {
-    await producer?.disconnect();
-    await broker?.remove();
-    folder.remove();
-  });
-
-  async function createTopics(names: readonly string[]): Promise<void> {
-    const admin = kafka.admin();
-    await admin.connect();
-    await admin.createTopics({ topics: names.map((topic) => ({ topic, numPartitions: 2 })) });
-    await admin.disconnect();
-  }
-
-  async function write(topic: string, records: readonly Input[]): Promise<void> {
-    const messages = records.map(({ key, value, timestamp }) => ({
-      key,
-      value,
-      ...(timestamp === undefined ? {} : { timestamp: String(timestamp) }),
-    }));
-    await producer.send({ topic, acks: -1, messages });
-  }
-
-  function start(java: JavaToolchain, main: string, applicationId: string, count: number): void {
-    for (let index = 0; index < count; index++) {
-      const clientId = `${applicationId}-${index}`;
-      const properties = {
-        'application.id': applicationId,
-        'client.id': clientId,
-        'bootstrap.servers': broker.bootstrap,
-        'state.dir': join(folder.path, clientId),
-        'processing.guarantee': 'exactly_once_v2',
-        'statestore.cache.max.bytes': '0',
-        'auto.offset.reset': 'earliest',
-        'commit.interval.ms': '50',
-        'session.timeout.ms': '3000',
-        'heartbeat.interval.ms': '300',
-        'producer.transaction.timeout.ms': '5000',
-        // What a killed instance left open is waited for, not given up on.
-        'default.api.timeout.ms': '60000',
-      };
-      instances.push(new Instance(java, main, folder.path, properties));
-    }
-  }
-
-  /** Reads the committed records of the topics from now on; `read` fills as they come. */
-  async function follow(topics: readonly string[]): Promise<void> {
-    read = new Map(topics.map((topic) => [topic, []]));
-    consumer = kafka.consumer({ groupId: `reader-of-${topics[0]}`, readUncommitted: false, maxWaitTimeInMs: 100 });
-    await consumer.connect();
-    await consumer.subscribe({ topics: [...topics], fromBeginning: true });
-    await consumer.run({
-      autoCommit: false,
-      eachMessage: async ({ topic, message }) => {
-        read.get(topic)!.push({ key: String(message.key), value: message.value! });
-      },
-    });
-  }
-
-  const count = (topic: string): number => read.get(topic)!.length;
-
-  async function until(topic: string, records: number): Promise<void> {
-    const deadline = performance.now() + 240_000;
-    while (count(topic) < records) {
-      if (performance.now() > deadline) {
-        const outputs = instances.map((instance) => instance.output().slice(-3000)).join('\n----\n');
-        throw new Error(
-          `${count(topic)} of ${records} records in ${topic}\n${outputs}\n---- broker\n${broker.output()}`,
-        );
-      }
-      await sleep(20);
-    }
-  }
-
-  /** Each key's records, as text, in the order in which they stand in the topic (a key has one partition). */
-  function byKey(topic: string, text: (value: Buffer) => string): Map<string, string[]> {
-    const keys = new Map<string, string[]>();
-    for (const { key, value } of read.get(topic)!) {
-      const values = keys.get(key) ?? [];
-      keys.set(key, values);
-      values.push(text(value));
-    }
-    return keys;
-  }
-
   test('word count: every word is counted once, though the only instance is killed three times', async () => {
-    await createTopics(['streams-plaintext-input', 'streams-wordcount-output']);
-    await follow(['streams-wordcount-output']);
+    const { application } = await onOneBroker('word-count');
+    await application.prepare(['streams-plaintext-input'], ['streams-wordcount-output']);
     const java = await previousRelease(toolsOf(toolchain));
-    start(java, 'org.apache.kafka.streams.examples.wordcount.WordCountDemo', 'word-count', 1);
+    const instance = application.start(java, 'org.apache.kafka.streams.examples.wordcount.WordCountDemo');
     const rounds = 4;
     const linesPerRound = 150;
     const wordsPerLine = 4;
     let line = 0;
     for (let round = 0; round < rounds; round++) {
-      const before = count('streams-wordcount-output');
+      const before = application.count('streams-wordcount-output');
       const lines = Array.from({ length: linesPerRound }, () => {
         line++;
         return { key: null, value: `all w${line % 7} Streams w${line % 11}` };
       });
-      for (let at = 0; at < lines.length; at += 10) await write('streams-plaintext-input', lines.slice(at, at + 10));
+      for (let at = 0; at < lines.length; at += 10)
+        await application.write('streams-plaintext-input', lines.slice(at, at + 10));
       if (round === rounds - 1) break;
-      await until('streams-wordcount-output', before + (linesPerRound * wordsPerLine) / 3);
-      await instances[0]!.restart();
+      await application.until('streams-wordcount-output', before + (linesPerRound * wordsPerLine) / 3);
+      await instance.restart();
     }
-    await until('streams-wordcount-output', line * wordsPerLine);
-    await instances[0]!.stop();
+    await application.until('streams-wordcount-output', line * wordsPerLine);
+    await instance.stop();
 
     const expected = new Map<string, number>();
     for (let at = 1; at <= line; at++) {
@@ -222,78 +62,106 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Streams', toolch
         expected.set(word, (expected.get(word) ?? 0) + 1);
       }
     }
-    const counts = byKey('streams-wordcount-output', (value) => String(value.readBigInt64BE()));
+    const counts = application.byKey('streams-wordcount-output', (value) => String(value.readBigInt64BE()));
     expect([...counts.keys()].sort()).toEqual([...expected.keys()].sort());
     for (const [word, total] of expected) {
       expect(counts.get(word), word).toEqual(Array.from({ length: total }, (_, index) => String(index + 1)));
     }
   }, 1_200_000);
 
-  test('joins, windows and a state store: two instances, killed in turn', async () => {
-    await createTopics(['customers', 'orders', 'payments', 'named', 'paid', 'per-minute', 'totals']);
-    await follow(['named', 'paid', 'per-minute', 'totals']);
-    const customers = 8;
-    const startMs = Date.now() - 3_600_000;
-    const orders: { customer: string; id: string; amount: number; timestamp: number }[] = [];
-    await write(
-      'customers',
-      Array.from({ length: customers }, (_, at) => ({ key: `c${at}`, value: `name-${at}`, timestamp: startMs })),
-    );
-    start(toolsOf(toolchain), 'StreamsProgram', 'shop', 2);
-    const rounds = 5;
-    const ordersPerRound = 200;
-    for (let round = 0; round < rounds; round++) {
-      for (let chunk = 0; chunk < ordersPerRound; chunk += 20) {
-        const added = Array.from({ length: 20 }, () => {
-          const at = orders.length;
-          // Each order half a second after the one before it: about eight windows over the whole run.
-          const order = {
-            customer: `c${(at * 5) % customers}`,
-            id: `o${at}`,
-            amount: at % 13,
-            timestamp: startMs + at * 500,
-          };
-          orders.push(order);
-          return order;
-        });
-        await write(
-          'orders',
-          added.map((o) => ({ key: o.customer, value: `${o.id}:${o.amount}`, timestamp: o.timestamp })),
-        );
-        await write(
-          'payments',
-          added.map((o) => ({ key: o.id, value: `p${o.amount}`, timestamp: o.timestamp + 100 })),
-        );
-      }
-      if (round === rounds - 1) break;
-      await until('totals', round * ordersPerRound + 60);
+  test('joins, windows and a state store: two instances, killed in turn, then migrated to a streams group', async () => {
+    const { broker, application } = await onOneBroker('shop');
+    const shop = new Shop(application);
+    await shop.open();
+    const instances = [0, 1].map(() => application.start(toolsOf(toolchain), 'StreamsProgram'));
+    for (let round = 0; round < 4; round++) {
+      await shop.writeRound();
+      await shop.untilBusy();
       await instances[round % 2]!.restart();
     }
-    for (const topic of ['named', 'paid', 'per-minute', 'totals']) await until(topic, orders.length);
+    await shop.writeRound();
+    await shop.untilProcessed();
     await Promise.all(instances.map((instance) => instance.stop()));
+    shop.expectExactResults();
 
-    const named = new Map<string, string[]>();
-    const totals = new Map<string, string[]>();
-    const perMinute = new Map<string, string[]>();
-    const paid = new Map<string, string[]>();
-    const add = (map: Map<string, string[]>, key: string, value: string): void => {
-      map.set(key, [...(map.get(key) ?? []), value]);
+    // The migration is offline, so the classic group must be empty. The new instance restores its state from the changelogs, and
+    // would repeat every result if the group lost its offsets.
+    const listed = async () => (await askBroker(broker.port, 'ListGroups', {}))['groups'];
+    const group = (groupType: string, groupState: string) =>
+      expect.objectContaining({ groupId: 'shop', groupType, groupState });
+    await expect.poll(listed, PATIENCE).toContainEqual(group('classic', 'Empty'));
+    application.start(toolsOf(toolchain), 'StreamsProgram', { 'group.protocol': 'streams' });
+    await shop.writeRound();
+    await shop.untilProcessed();
+    await expect.poll(listed, PATIENCE).toContainEqual(group('streams', 'Stable'));
+    shop.expectExactResults();
+  }, 1_200_000);
+
+  test('a streams group with standbys and interactive queries: instances and coordinators are killed', async () => {
+    const cluster = await startOttlaCluster({
+      ...PROPERTIES,
+      ...IN_MEMORY_DESCRIPTIONS,
+      'group.streams.num.standby.replicas': '1',
+      'default.replication.factor': '3',
+      'min.insync.replicas': '2',
+      'offsets.topic.num.partitions': '3',
+      'transaction.state.log.num.partitions': '3',
+      'group.initial.rebalance.delay.ms': '0',
+    });
+    onTestFinished(() => cluster.remove());
+    const application = new StreamsApplication('shop', cluster.bootstrap);
+    onTestFinished(() => application.remove(), PATIENCE.timeout);
+    const shop = new Shop(application);
+    await shop.open();
+    // Nothing listens on the endpoints. Their ports only identify the instances.
+    const ports = [1, 2];
+    const instances = ports.map((port) =>
+      application.start(toolsOf(toolchain), 'StreamsProgram', {
+        'group.protocol': 'streams',
+        'application.server': `127.0.0.1:${port}`,
+        'queried.keys': CUSTOMERS.join(),
+      }),
+    );
+    const coordinator = async (): Promise<number> => {
+      const find = async () => (await askBroker(cluster.portOf(1), 'FindCoordinator', { key: 'shop' }, 0))['nodeId'];
+      return Number(await vi.waitUntil(async () => Math.max(0, Number(await find())), PATIENCE));
     };
-    const addSum = (map: Map<string, string[]>, key: string, amount: number): void => {
-      const [counted = 0, sum = 0] = (map.get(key)?.at(-1) ?? '0:0').split(':').map(Number);
-      add(map, key, `${counted + 1}:${sum + amount}`);
-    };
-    for (const { customer, id, amount, timestamp } of orders) {
-      const withName = `${id}:${amount}:name-${customer.slice(1)}`;
-      add(named, customer, withName);
-      add(paid, id, `${withName}:p${amount}`);
-      addSum(totals, customer, amount);
-      addSum(perMinute, `${customer}@${timestamp - (timestamp % 60_000)}`, amount);
+
+    for (let round = 0; round < (isFullRun ? 12 : 2); round++) {
+      await shop.writeRound();
+      await shop.untilBusy();
+      if (round % 2 === 0) await instances[(round / 2) % 2]!.restart();
+      else {
+        const nodeId = await coordinator();
+        await cluster.stopNode(nodeId, 'SIGKILL');
+        await cluster.startNode(nodeId);
+      }
     }
-    const sorted = (map: Map<string, string[]>): [string, string[]][] => [...map].sort(([a], [b]) => (a < b ? -1 : 1));
-    expect(sorted(byKey('named', String))).toEqual(sorted(named));
-    expect(sorted(byKey('totals', String))).toEqual(sorted(totals));
-    expect(sorted(byKey('per-minute', String))).toEqual(sorted(perMinute));
-    expect(sorted(byKey('paid', String))).toEqual(sorted(paid));
+    await shop.writeRound();
+    await shop.untilProcessed();
+
+    // Both instances know where each key is active and where its standby is, and both have its final total.
+    const totals = application.byKey('totals', String);
+    const entries = CUSTOMERS.map((key) => `${key}/(1/\\[2]|2/\\[1])/${totals.get(key)!.at(-1)}`);
+    const queried = () => [
+      ...new Set(
+        instances.map((instance) =>
+          instance
+            .output()
+            .match(/^query .*/gm)
+            ?.at(-1),
+        ),
+      ),
+    ];
+    await expect.poll(queried, PATIENCE).toEqual([expect.stringMatching(`^query ${entries.join(' ')}$`)]);
+
+    // The application has described its topology again to the new coordinator.
+    const described = async () => {
+      const request = { groupIds: ['shop'], includeTopologyDescription: true };
+      return JSON.stringify(await askBroker(cluster.portOf(await coordinator()), 'StreamsGroupDescribe', request));
+    };
+    await expect.poll(described, PATIENCE).toContain('"stores":["totals-store"]');
+    await Promise.all(instances.map((instance) => instance.stop()));
+    shop.expectExactResults();
   }, 1_200_000);
 });

@@ -3,6 +3,7 @@ import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.StoreQueryParameters;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.Consumed;
@@ -19,7 +20,9 @@ import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.processor.api.ContextualProcessor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.state.HostInfo;
 import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.QueryableStoreTypes;
 import org.apache.kafka.streams.state.Stores;
 
 /**
@@ -27,7 +30,7 @@ import org.apache.kafka.streams.state.Stores;
  * behind a repartition topic, a windowed aggregate, and a state store of its own. Every output record tells how many came before it
  * for its key, so a record that is processed twice, or not at all, shows.
  *
- * <p>Arguments: the properties file. It runs until it is killed.
+ * <p>Arguments: the properties file. It runs until it is killed. With the property `queried.keys` it also makes interactive queries.
  */
 public final class StreamsProgram {
   /** Counts and sums a customer's orders in a persistent store; answers `count:sum`. */
@@ -98,5 +101,28 @@ public final class StreamsProgram {
     streams.setStateListener((now, before) -> System.out.println(now));
     Runtime.getRuntime().addShutdownHook(new Thread(streams::close));
     streams.start();
+    String keys = properties.getProperty("queried.keys");
+    if (keys != null) queryForever(streams, keys.split(","));
+  }
+
+  /** Prints a line whenever the result changes: for each key the ports of its active and standby hosts, and its total in this instance. */
+  private static void queryForever(KafkaStreams streams, String[] keys) throws InterruptedException {
+    var parameters =
+        StoreQueryParameters.fromNameAndType("totals-store", QueryableStoreTypes.<String, String>keyValueStore()).enableStaleStores();
+    String printed = "";
+    for (; ; Thread.sleep(200)) {
+      StringBuilder line = new StringBuilder("query");
+      try {
+        for (String key : keys) {
+          var hosts = streams.queryMetadataForKey("totals-store", key, Serdes.String().serializer());
+          var standbys = hosts.standbyHosts().stream().map(HostInfo::port).toList();
+          String total = streams.store(parameters.withPartition(hosts.partition())).get(key);
+          line.append(" " + key + "/" + hosts.activeHost().port() + "/" + standbys + "/" + total);
+        }
+      } catch (RuntimeException rebalancing) {
+        line.append(" " + rebalancing.getClass().getSimpleName());
+      }
+      if (!printed.contentEquals(line)) System.out.println(printed = line.toString());
+    }
   }
 }
