@@ -76,6 +76,13 @@ export const deviations: readonly Deviation[] = [
     documented: 'DescribeTopicPartitions, an empty topic name',
   },
   {
+    script: /^streams-unusable-topologies$/,
+    step: /@malformed-/,
+    path: /^errorMessage$/,
+    apache: null,
+    documented: 'a malformed streams topology',
+  },
+  {
     script: /^fake-follower$/,
     step: /follower: has /,
     path: /(highWatermark|lastStableOffset)$/,

@@ -6,6 +6,7 @@
 
 import { afterAll, beforeAll, describe } from 'vitest';
 import { REFERENCE_RELEASE, startApacheKafka, startTested } from '../../support/brokers.ts';
+import { IN_MEMORY_DESCRIPTIONS, PATIENT_STREAMS_GROUPS } from '../../support/streams-member.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side, type Sides } from './comparison.ts';
 import { configSuite } from './configs.ts';
@@ -16,12 +17,14 @@ import { groupSuite } from './groups.ts';
 import { loadSuite } from './load.ts';
 import { offsetSuite } from './offsets.ts';
 import { quotaSuite } from './quotas.ts';
+import { streamsGroupSuite } from './streams-groups.ts';
 import { ToolHost } from './tool-host.ts';
 import { topicSuite } from './topics.ts';
 import { transactionSuite } from './transactions.ts';
 import { wrapperSuite } from './wrappers.ts';
 
 const toolchain = await prepareJava();
+const properties = { ...PATIENT_STREAMS_GROUPS, ...IN_MEMORY_DESCRIPTIONS };
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.4.0 tools', toolchain), () => {
   let sides: Sides | null = null;
@@ -33,8 +36,8 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.4.0 too
   beforeAll(async () => {
     const java = toolsOf(toolchain);
     const [ottla, apache] = await Promise.all([
-      startTested({ releaseVersion: REFERENCE_RELEASE }),
-      startApacheKafka(java),
+      startTested({ properties, releaseVersion: REFERENCE_RELEASE }),
+      startApacheKafka(java, { properties }),
     ]);
     sides = { ottla: new Side(ottla, new ToolHost(java)), apache: new Side(apache, new ToolHost(java)) };
   });
@@ -50,6 +53,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.4.0 too
   configSuite(get);
   consoleSuite(get);
   groupSuite(get);
+  streamsGroupSuite(get);
   offsetSuite(get);
   loadSuite(get);
   quotaSuite(get);

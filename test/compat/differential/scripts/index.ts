@@ -20,6 +20,7 @@ import { shareStateScripts } from './share-state.ts';
 import { storageScripts } from './storage.ts';
 import { strangerScripts } from './strangers.ts';
 import { streamsGroupScripts } from './streams-groups.ts';
+import { streamsTopologyScripts } from './streams-topologies.ts';
 import { topicScripts } from './topics.ts';
 import { transactionScripts } from './transactions.ts';
 import { zombieScripts } from './zombies.ts';
@@ -36,6 +37,7 @@ export const scripts: readonly Script[] = [
   ...groupScripts,
   ...consumerGroupScripts,
   ...streamsGroupScripts,
+  ...streamsTopologyScripts,
   ...transactionScripts,
   ...shareStateScripts,
   ...shareFetchScripts,
