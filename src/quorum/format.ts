@@ -259,9 +259,9 @@ function featureLevelRecords(levels: ReadonlyMap<string, number>): Buffer[] {
 }
 
 /**
- * Returns the records that the first controller writes to the empty metadata log. Apache Kafka 4.3 and later store
- * them in the snapshot at offset 0, and Ottla in `bootstrap.checkpoint`. If there are none, returns records that set
- * the default feature levels.
+ * Returns the records that the first controller writes to the empty metadata log. Apache Kafka 4.4 stores them in the
+ * snapshot at offset 0, while earlier releases and Ottla use `bootstrap.checkpoint`. If there are none, returns records
+ * that set the default feature levels.
  */
 export function readBootstrapRecords(fileSystem: FileSystem, directory: string): readonly Buffer[] {
   const records = firstSnapshotRecords(fileSystem, directory);

@@ -26,7 +26,7 @@ export function snapshotFileName({ endOffset, epoch }: SnapshotId): string {
   return `${String(endOffset).padStart(20, '0')}-${String(epoch).padStart(10, '0')}${CHECKPOINT}`;
 }
 
-function parseSnapshotFileName(name: string): SnapshotId | null {
+export function parseSnapshotFileName(name: string): SnapshotId | null {
   const match = /^(\d{20})-(\d{10})\.checkpoint$/.exec(name);
   return match === null ? null : { endOffset: Number(match[1]), epoch: Number(match[2]) };
 }

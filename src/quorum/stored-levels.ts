@@ -17,7 +17,7 @@ import { decodeMetadataRecord, metadataRecordName } from '../wire/record-framing
 import * as header from '../wire/records/record-batch.ts';
 import { checkedRecordCount, openRecords, readRecords } from '../wire/records/records.ts';
 import { readBootstrapRecords } from './format.ts';
-import { METADATA_DIRECTORY } from './quorum-storage.ts';
+import { METADATA_DIRECTORY, parseSnapshotFileName } from './quorum-storage.ts';
 
 export class StoredLevels {
   /** The last level of each feature. An earlier, higher level does not matter after a downgrade. */
@@ -26,6 +26,7 @@ export class StoredLevels {
   unknownRecord: Buffer | null = null;
   readonly #fileSystem: FileSystem;
   readonly #logDirectory: string;
+  readonly #irrelevantFrames = new Set<number>();
 
   /** `directory` is a formatted metadata directory. */
   constructor(fileSystem: FileSystem, directory: string) {
@@ -45,7 +46,7 @@ export class StoredLevels {
   /** Returns the offset at which the log continues. */
   #readNewestSnapshot(names: readonly string[]): Offset {
     for (const name of names.toReversed()) {
-      const id = name.endsWith('.checkpoint') ? { endOffset: Number.parseInt(name, 10) } : null;
+      const id = parseSnapshotFileName(name);
       if (id === null) continue;
       const snapshot = ifReadable(() => readSnapshotFile(this.#fileSystem.readFile(`${this.#logDirectory}/${name}`)));
       if (snapshot === null) continue;
@@ -79,26 +80,41 @@ export class StoredLevels {
 
   /** Returns false for a damaged batch, at which recovery truncates the log. */
   #addBatch(buffer: Buffer, position: number): boolean {
+    const isControl = header.isControl(header.attributes(buffer, position));
+    if (!isControl && !this.#hasRelevantRecord(buffer, position)) return true;
     if (header.crc(buffer, position) !== header.computeCrc(buffer, position)) return false;
-    if (header.isControl(header.attributes(buffer, position))) {
-      this.#addKraftVersion(ifReadable(() => readQuorumChange(readRecords(buffer.subarray(position))))?.kraftVersion);
-      return true;
-    }
+    const records = readRecords(buffer.subarray(position));
+    if (isControl) this.#addKraftVersion(ifReadable(() => readQuorumChange(records))?.kraftVersion);
+    else for (const { value } of records) if (value !== null) this.#add(value);
+    return true;
+  }
+
+  #hasRelevantRecord(buffer: Buffer, position: number): boolean {
     const cursor = openRecords(buffer, position);
     for (let left = checkedRecordCount(buffer, position); left > 0; left--) {
       cursor.next();
       const { value } = cursor;
-      if (value !== null) this.#add(value);
+      if (value !== null && this.#isRelevant(value)) return true;
     }
-    return true;
+    return false;
+  }
+
+  /** Whether a record is unknown or sets a feature level. */
+  #isRelevant(bytes: Buffer): boolean {
+    // The frame version, type and version of every known record take one byte each.
+    const frame = bytes.length < 3 ? -1 : (bytes[0]! << 16) | (bytes[1]! << 8) | bytes[2]!;
+    if (this.#irrelevantFrames.has(frame)) return false;
+    const name = metadataRecordName(bytes);
+    if (name === null || name === 'FeatureLevelRecord') return true;
+    this.#irrelevantFrames.add(frame);
+    return false;
   }
 
   #add(bytes: Buffer): void {
-    const name = metadataRecordName(bytes);
-    if (name === null) this.unknownRecord ??= bytes;
-    if (name !== 'FeatureLevelRecord') return;
-    const record = decodeMetadataRecord(bytes);
-    if (record.type === 'FeatureLevelRecord') this.levels.set(record.value.name, record.value.featureLevel);
+    if (!this.#isRelevant(bytes)) return;
+    const record = metadataRecordName(bytes) === null ? null : decodeMetadataRecord(bytes);
+    if (record?.type === 'FeatureLevelRecord') this.levels.set(record.value.name, record.value.featureLevel);
+    else this.unknownRecord ??= bytes;
   }
 
   #addKraftVersion(level: number | undefined): void {

@@ -50,10 +50,13 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the feature levels of 
       await load.stop();
     }
     await expectAllOnce(kafkajsClient(bootstrap), load);
-    expect(await cli.stop()).toBe(0);
+  });
 
-    await using restarted = new CliProcess([...start, '--release-version', '4.4']);
-    expect(await finalizedLevels(await restarted.bootstrapServers(3))).toMatchObject(Array(3).fill(LEVELS_OF['4.4']));
+  test.each([1, 2])('--release-version formats a new directory for %i broker(s)', async (brokers) => {
+    const place = ['--host', '127.0.0.1', '--port', '0', '--brokers', String(brokers), '--data-dir', newFolder()];
+    await using cli = new CliProcess([...place, '--release-version', '4.4']);
+    const levels = await finalizedLevels(await cli.bootstrapServers(brokers));
+    expect(levels).toMatchObject(Array(brokers).fill(LEVELS_OF['4.4']));
   });
 
   test('a directory that kafka-storage has formatted opens with its levels and its users', async () => {

@@ -437,7 +437,14 @@ const badInput: Script = {
         ['two', ['@id', '@nobody']],
         ['one twice', ['@id', '@id']],
       ] as const
-    ).map(([name, transactionalIds]) => ask(name, 'DescribeTransactions', { transactionalIds })),
+    ).map(([name, transactionalIds]) =>
+      ask(
+        name,
+        'DescribeTransactions',
+        { transactionalIds },
+        { unordered: ['transactionStates.*.topics.*.partitions'] },
+      ),
+    ),
     // Afterwards it does not matter how fast the transaction's markers are.
     { name: 'ends', api: 'EndTxn', version: 3, body: { transactionalId: '@id', ...owner, committed: false } },
     describe('describes the end', '@id', settled(state, 'CompleteAbort')),
