@@ -215,7 +215,7 @@ test('a user without ACLs gets an authorization error wherever the response has 
 
 test('a user without ACLs gets the same responses whether or not the resources exist', () => {
   // As in Kafka, a client that presents a topic id learns whether the id exists, but not the topic's name.
-  const firstVersionsById: Record<string, number> = { Produce: 13, Fetch: 13, OffsetCommit: 10 };
+  const firstVersionsById: Record<string, number> = { Produce: 13, Fetch: 13, OffsetCommit: 10, TxnOffsetCommit: 6 };
   const isById = ({ step }: Attempts[number]): boolean =>
     step.name === 'by id' || step.version >= (firstVersionsById[step.api] ?? Number.POSITIVE_INFINITY);
   const byName = (attempts: Attempts) =>
