@@ -86,7 +86,8 @@ export function streamsGroupHeartbeatHandler(
     },
 
     failed(_request, error, message) {
-      return { errorCode: errorCode(error), errorMessage: message };
+      // Like Kafka, send no message with an authorization error. Kafka Streams words that error itself.
+      return { errorCode: errorCode(error), errorMessage: error === 'GROUP_AUTHORIZATION_FAILED' ? null : message };
     },
   };
 }

@@ -76,8 +76,8 @@ export const deviations: readonly Deviation[] = [
     documented: 'DescribeTopicPartitions, an empty topic name',
   },
   {
-    script: /^streams-unusable-topologies$/,
-    step: /@malformed-/,
+    script: /^streams-(unusable-topologies|group-input)$/,
+    step: /@malformed-|a negative topology epoch|a tag twice/,
     path: /^errorMessage$/,
     apache: null,
     documented: 'a malformed streams topology',
