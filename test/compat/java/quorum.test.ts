@@ -153,7 +153,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     await expect.poll(found, { timeout: 120_000 }).toContain('/image/cluster/controllers/1');
   });
 
-  test('what format writes is what the official tool writes', async () => {
+  test('format writes the records that the official tool writes', async () => {
     const folder = temporaryFolder('format');
     const config = `${folder.path}/controller.properties`;
     const arguments_ = {
@@ -190,24 +190,26 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
           nowMs: systemClock.nowMs(),
         },
       );
-      const dumpOf = async (dataPath: string): Promise<string> => {
+      const recordsIn = async (dataPath: string, files: readonly string[]): Promise<string> => {
         const directoryId = directoryIdIn(dataPath);
-        const files = ['bootstrap.checkpoint', '__cluster_metadata-0/00000000000000000000-0000000000.checkpoint'];
         const dumps = files.map(async (file) => {
           const { stdout, stderr } = await tools.run('kafka-dump-log', [
             ...['--cluster-metadata-decoder', '--files', `${dataPath}/${file}`],
           ]);
-          return stdout + stderr;
+          expect(stderr).toBe('');
+          return stdout.match(/(?<=^\| offset: \d+ ).*(payload:|KRaftVersion|KRaftVoters) .*$/gm) ?? [];
         });
         return (await Promise.all(dumps))
-          .join('')
-          .replaceAll(dataPath, '<data>')
+          .flat()
+          .join('\n')
           .replaceAll(directoryId, '<directory>')
-          .replaceAll(/(Timestamp"?|CreateTime|crc): ?\d+/g, '$1: <n>');
+          .replaceAll(/CreateTime: \d+/g, 'CreateTime: <n>');
       };
-      const official = await dumpOf(theirs);
-      expect(official).toMatch(/USER_SCRAM_CREDENTIAL_RECORD[\s\S]*KRaftVoters/);
-      expect(await dumpOf(ours)).toBe(official);
+      // Apache Kafka 4.4 puts the bootstrap records in the first snapshot. Ottla keeps the layout of 4.3, which 4.4 also reads.
+      const snapshot = '__cluster_metadata-0/00000000000000000000-0000000000.checkpoint';
+      const official = await recordsIn(theirs, [snapshot]);
+      expect(official).toMatch(/KRaftVoters[\s\S]*FEATURE_LEVEL_RECORD[\s\S]*USER_SCRAM_CREDENTIAL_RECORD/);
+      expect(await recordsIn(ours, [snapshot, 'bootstrap.checkpoint'])).toBe(official);
     } finally {
       folder.remove();
     }
