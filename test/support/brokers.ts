@@ -20,6 +20,12 @@ const START_TIMEOUT_MS = 180_000;
 /** The `--release-version` that gives the default feature levels of the reference broker. */
 export const REFERENCE_RELEASE = '4.4';
 
+/** The file in which each formatter stores the bootstrap records. */
+const BOOTSTRAP_FILES = {
+  ottla: 'bootstrap.checkpoint',
+  apache: '__cluster_metadata-0/00000000000000000000-0000000000.checkpoint',
+};
+
 export interface RunningBroker {
   readonly kind: 'ottla' | 'apache';
   /** host:port */
@@ -153,6 +159,7 @@ async function startBroker(
       ['broker', bootstrap],
       ['port', String(port)],
       ['data', dataPath],
+      ['bootstrap-file', join(dataPath, BOOTSTRAP_FILES[kind])],
     ]),
     get pid() {
       return broker.pid;

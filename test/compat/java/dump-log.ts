@@ -156,7 +156,8 @@ export function dumpLogSuite(sides: () => Sides): void {
     test('the metadata log decodes and says the same', async () => {
       const { ottla, apache } = await onBoth(sides(), async (side) => {
         const folder = '__cluster_metadata-0';
-        const files = [...filesOf(side, folder, '.log'), ...filesOf(side, folder, '.checkpoint')];
+        const snapshots = new Set([...filesOf(side, folder, '.checkpoint'), side.broker.places.get('bootstrap-file')!]);
+        const files = [...filesOf(side, folder, '.log'), ...snapshots];
         const text = await rawDump(side, files, '--cluster-metadata-decoder', '--skip-record-metadata');
         expect(text.match(new RegExp(`^.*(${complaints.source}).*$`, 'im'))?.[0]).toBeUndefined();
         const indexes = [...filesOf(side, folder, '.index'), ...filesOf(side, folder, '.timeindex')];
@@ -166,13 +167,17 @@ export function dumpLogSuite(sides: () => Sides): void {
       expect(metadataRecords(ottla)).toEqual(metadataRecords(apache));
     });
 
-    test('bootstrap.checkpoint decodes and says the same', async () => {
+    test('the bootstrap records decode and are the same', async () => {
       const { ottla, apache } = await onBoth(sides(), async (side) => {
-        const path = join(side.broker.dataPath, 'bootstrap.checkpoint');
+        const path = side.broker.places.get('bootstrap-file')!;
         expect(existsSync(path), side.broker.kind).toBe(true);
-        return withoutTimes(await dump(side, [path], '--cluster-metadata-decoder')).replace(/\d{13}/g, '<time>');
+        const text = await dump(side, [path], '--cluster-metadata-decoder');
+        expect(text).not.toMatch(complaints);
+        // Apache Kafka's file is also the first snapshot, so it has the quorum's control records too.
+        return text.match(/keySize: .* payload: .*/g) ?? [];
       });
-      expect(ottla).toBe(apache);
+      expect(apache.join()).toContain('metadata.version');
+      expect(ottla).toEqual(apache);
     });
   });
 }

@@ -181,6 +181,8 @@ function normalised(text: string, how: Normaliser): string {
       return text.replace(/(?<=^Proposed partition reassignment configuration\n)[^\n]*/m, '<some assignment>');
     case 'lags':
       return [...new Set(text.replace(/^.*(max lag is \d+) for .* (among \d+ .*)$/gm, '$1 $2').split('\n'))].join('\n');
+    case 'payloads':
+      return text.match(/^exit .*|payload: .*/gm)!.join('\n');
     case 'ids':
       return text.replace(/(?<![\w-])[\w-]{22}(?![\w-])/g, '<id>');
     case 'summary':

@@ -59,12 +59,14 @@ export interface ToolStep {
 /**
  * `lines`: in any order; `words`: columns are as wide as they like; `sets`: what stands between commas in any order; `numbers`: any number; `ids`: 22 letters of an id; `summary`: nothing but the
  * exit code and what kind of exception there was; `exit`: nothing but the exit code; `quorum`: who leads, since when and
- * how far; `proposal`: without the assignment that is proposed by chance; `lags`: the same lag once, wherever it is.
+ * how far; `proposal`: without the assignment that is proposed by chance; `lags`: the same lag once, wherever it is;
+ * `payloads`: only the exit code and the decoded metadata records.
  */
 export type Normaliser =
   | 'quorum'
   | 'proposal'
   | 'lags'
+  | 'payloads'
   | 'lines'
   | 'words'
   | 'sets'

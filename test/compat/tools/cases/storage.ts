@@ -15,7 +15,7 @@ const properties = (folder: string): string =>
 
 /** The shell sometimes misses that it has read everything, and waits for ever: it is run again. */
 const inShell = (command: string): ToolStep =>
-  step(`--snapshot {data}/bootstrap.checkpoint ${command}`, {
+  step(`--snapshot {bootstrap-file} ${command}`, {
     server: 'none',
     timeoutMs: 3000,
     until: /\S/,
@@ -59,9 +59,9 @@ export const storageScripts: readonly ToolScript[] = [
     tool: 'kafka-dump-log',
     stopped: true,
     steps: [
-      step('--files {data}/bootstrap.checkpoint --cluster-metadata-decoder --skip-record-metadata', {
+      step('--files {bootstrap-file} --cluster-metadata-decoder --skip-record-metadata', {
         server: 'none',
-        normalise: ['numbers'],
+        normalise: ['payloads'],
       }),
       step('--files {data}/meta.properties', { server: 'none', normalise: ['summary'] }),
       step('--files {data}/no-such-file.log', { server: 'none', normalise: ['summary'] }),
