@@ -25,6 +25,8 @@ const properties = {
   // What one script registers as brokers is not heard of again.
   'broker.session.timeout.ms': '600000',
   'replica.lag.time.max.ms': '600000',
+  // On a busy machine, a periodic election could come before the one that a script requests.
+  'auto.leader.rebalance.enable': 'false',
   'group.min.session.timeout.ms': '100',
   'group.consumer.max.session.timeout.ms': '600000',
   'group.consumer.session.timeout.ms': '600000',

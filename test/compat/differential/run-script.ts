@@ -21,6 +21,7 @@ const SILENCE_MS = 8_000;
 const UNORDERED: Readonly<Record<string, readonly string[]>> = {
   ApiVersions: ['supportedFeatures', 'finalizedFeatures'],
   JoinGroup: ['members'],
+  DescribeTransactions: ['transactionStates.*.topics.*.partitions'],
   DescribeGroups: ['groups', 'groups.*.members'],
   ListOffsets: ['topics', 'topics.*.partitions'],
   Produce: ['responses', 'responses.*.partitionResponses'],
