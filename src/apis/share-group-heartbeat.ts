@@ -7,7 +7,7 @@
  */
 
 import type { ShareGroupService } from '../coordinator/group/share/share-group-service.ts';
-import { errorCode, KafkaError } from '../wire/errors.ts';
+import { errorCode } from '../wire/errors.ts';
 import { shareGroupHeartbeatRequest, shareGroupHeartbeatResponse } from '../wire/schema/share-group-heartbeat.ts';
 import type { Handler } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
@@ -18,7 +18,7 @@ export interface ShareGroupHeartbeatServices {
   readonly shareGroups: Pick<ShareGroupService, 'isEnabled' | 'heartbeat'>;
 }
 
-/** The length of a UUID with hyphens. */
+/** The length of a UUID with hyphens. Kafka rejects a longer member id, and sends no message. */
 const MEMBER_ID_LENGTH_MAX = 36;
 
 export function shareGroupHeartbeatHandler(
@@ -32,8 +32,7 @@ export function shareGroupHeartbeatHandler(
     async handle(request, context) {
       requireShareGroups(services.shareGroups);
       if (request.memberId === '' || request.memberId.length > MEMBER_ID_LENGTH_MAX) {
-        const message = `MemberId must have 1 to ${MEMBER_ID_LENGTH_MAX} characters. Send a UUID.`;
-        throw new KafkaError('INVALID_REQUEST', message);
+        return { errorCode: errorCode('INVALID_REQUEST') };
       }
       if (request.subscribedTopicNames?.some((topic) => !context.permissions.allows('DESCRIBE', 'TOPIC', topic))) {
         return { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };

@@ -8,6 +8,7 @@ import type { CoordinatorCounters } from '../coordinator/counters.ts';
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import type { MetricCollection, MetricSource } from '../metrics/metric-family.ts';
 import type { PartitionLookup } from '../replication/partition-lookup.ts';
+import { type ShareGroupMetricsOptions, ShareGroupScrape } from './share-group-metrics.ts';
 
 type GroupsView = Pick<GroupCoordinator, 'listGroups' | 'fetchOffsets' | 'describeGroups' | 'describeConsumerGroups'>;
 
@@ -33,6 +34,7 @@ export function groupMetrics(
   partitions: PartitionLookup,
   timeBudget: SliceBudget,
   limits: GroupMetricsLimits,
+  shareOptions?: ShareGroupMetricsOptions,
 ): MetricSource {
   return async (samples) => {
     const { groups: listed } = await groups.listGroups([], []);
@@ -45,6 +47,7 @@ export function groupMetrics(
       const [protocol, state] = kind.split(' ');
       samples.add('kafka_server_group_coordinator_metrics_group_count', count, { protocol: protocol!, state: state! });
     }
+    const share = shareOptions === undefined ? null : new ShareGroupScrape(shareOptions, samples);
     let remaining = limits.offsets;
     let incompleteGroups = 0;
     for (const { groupId, groupType } of listed.slice(0, limits.groups)) {
@@ -59,10 +62,19 @@ export function groupMetrics(
       if (described[0]?.error === 'NONE') {
         samples.add('kafka_consumergroup_members', described[0].members.length, { consumergroup: groupId });
       }
+      const isShare = groupType === 'share' && share !== null;
+      if (isShare) share.addMembers(groupId);
       // Stop fetching offsets once the limit is exceeded, so that the limit bounds the work as well as the output.
-      if (remaining >= 0) remaining -= await addOffsets(samples, groups, partitions, groupId, remaining);
-      if (remaining < 0) incompleteGroups++;
+      let added: number | null = null;
+      if (remaining >= 0) {
+        added = await (isShare
+          ? share.addOffsets(groupId, remaining)
+          : addOffsets(samples, groups, partitions, groupId, remaining));
+      }
+      remaining -= added ?? 0;
+      if (added === null || remaining < 0) incompleteGroups++;
     }
+    share?.end();
     samples.add('ottla_metrics_omitted_groups', Math.max(0, listed.length - limits.groups), { limit: 'groups' });
     samples.add('ottla_metrics_omitted_groups', incompleteGroups, { limit: 'offsets' });
   };

@@ -269,9 +269,22 @@ export const metricTable = {
     'Records between the committed offset and the high watermark, for partitions that this broker leads.',
   ),
   kafka_consumergroup_members: gauge(['consumergroup'], 'Members of a group.'),
+  kafka_server_group_coordinator_metrics_share_group_rebalance_total: counter(
+    [],
+    'Heartbeats that started a rebalance of a share group.',
+  ),
+  kafka_sharegroup_start_offset: gauge(
+    ['sharegroup', 'topic', 'partition'],
+    'Offset before which a share group has completed the delivery of every record.',
+  ),
+  kafka_sharegroup_lag: gauge(
+    ['sharegroup', 'topic', 'partition'],
+    'Offsets below the high watermark whose delivery to a share group is not complete.',
+  ),
+  kafka_sharegroup_members: gauge(['sharegroup'], 'Members of a share group.'),
   ottla_metrics_omitted_groups: gauge(
     ['limit'],
-    'Groups that this scrape leaves out because of ottla.metrics.max.groups (limit "groups"), and groups whose offsets it leaves out, in whole or in part, because of ottla.metrics.max.group.offsets (limit "offsets").',
+    'Groups that this scrape leaves out because of ottla.metrics.max.groups (limit "groups"), and groups whose offsets it leaves out, in whole or in part, because of ottla.metrics.max.group.offsets or a slow share coordinator (limit "offsets").',
   ),
 
   // Client telemetry (KIP-714).

@@ -113,6 +113,7 @@ export class BrokerCoordinators {
       store,
       image,
       endOffsetOf: (partition) => endOffsets.find(partition),
+      retryIntervalMs: options.config.number('group.share.initialize.retry.interval.ms'),
       timer: options.timer,
       timeBudget: options.timeBudget,
       logger: options.events.limitedLogger('coordinator'),
@@ -135,7 +136,10 @@ export class BrokerCoordinators {
 
   get metricSources(): readonly MetricSource[] {
     return [
-      groupMetrics(this.groups, this.#partitions, this.#options.timeBudget, this.#options.config.groupMetricsLimits),
+      groupMetrics(this.groups, this.#partitions, this.#options.timeBudget, this.#options.config.groupMetricsLimits, {
+        shareGroups: this.shareGroups,
+        timer: this.#options.timer,
+      }),
       coordinatorMetrics({
         group: this.groups.counters,
         transaction: this.transactions.counters,

@@ -40,11 +40,10 @@ export class EndOffsets {
     const { image, brokerId } = this.#options;
     const leader = image().topicsByName.get(partition.topic)?.partitions.get(partition.partition)?.leader ?? NO_LEADER;
     if (leader === NO_LEADER) return Promise.resolve(outcomeOf('LEADER_NOT_AVAILABLE'));
-    return leader === brokerId ? this.findLocal(partition) : this.#requests.send(leader, partition);
+    return leader === brokerId ? this.#findLocal(partition) : this.#requests.send(leader, partition);
   }
 
-  /** Fails unless this broker leads the partition. */
-  async findLocal(partition: TopicPartition): Promise<Outcome<Offset>> {
+  async #findLocal(partition: TopicPartition): Promise<Outcome<Offset>> {
     const { error, offset } = await this.#options.partitions.listOffset({
       ...partition,
       timestamp: latestTimestamp,

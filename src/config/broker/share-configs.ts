@@ -41,7 +41,7 @@ export const shareConfigs = {
     valid: '[1,...]',
     internal: true,
     acts: true,
-    doc: 'Time after which an unfinished initialization of share partitions is retried.',
+    doc: 'Time after which a failed initialization of share partitions is retried; Ottla waits at most 500 ms.',
   }),
   'group.share.max.assignment.interval.ms': key('INT', '15000', 'MEDIUM', 'read-only', {
     valid: '[0,...]',

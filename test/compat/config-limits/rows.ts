@@ -4,6 +4,7 @@ import { LONG_MAX } from '../../../src/base/long.ts';
 import type { Probe } from './probes.ts';
 import * as probes from './probes.ts';
 import type { Texts } from './scene.ts';
+import { shareGroupBrokerRows, shareGroupRows } from './share-group-rows.ts';
 import { streamsBrokerRows, streamsGroupRows } from './streams-group-rows.ts';
 
 export interface End {
@@ -84,6 +85,7 @@ const LONGEST_ASSIGNMENT = {
 
 // A heartbeat interval must be shorter than the session, so each of them has one value less than its declared range.
 export const groupRows = {
+  ...shareGroupRows,
   ...streamsGroupRows,
   'consumer.assignment.interval.ms': [
     probes.consumerGroup,
@@ -265,6 +267,7 @@ const quorumRows: Rows = {
 };
 
 const coordinatorRows: Rows = {
+  ...shareGroupBrokerRows,
   ...streamsBrokerRows,
   'group.consumer.assignment.interval.ms': groupRows['consumer.assignment.interval.ms'],
   'group.consumer.heartbeat.interval.ms': groupRows['consumer.heartbeat.interval.ms'],

@@ -17,6 +17,7 @@ import { groupSuite } from './groups.ts';
 import { loadSuite } from './load.ts';
 import { offsetSuite } from './offsets.ts';
 import { quotaSuite } from './quotas.ts';
+import { shareGroupSuite } from './share-groups.ts';
 import { streamsGroupSuite } from './streams-groups.ts';
 import { ToolHost } from './tool-host.ts';
 import { topicSuite } from './topics.ts';
@@ -60,6 +61,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.4.0 too
   transactionSuite(get);
   formatterSuite(get);
   wrapperSuite(get, () => toolsOf(toolchain));
+  shareGroupSuite(get);
   // From here on both brokers are stopped.
   dumpLogSuite(get);
 });

@@ -20,6 +20,7 @@ import {
   settingsFor,
 } from '../../compat/security/authorization/fixture.ts';
 import { CONFIG_TYPES, cases } from '../../compat/security/authorization/requests.ts';
+import { assignedShareGroup } from '../../compat/security/authorization/share-group-requests.ts';
 import { allowed, denied, deniedRequests, withoutCluster } from '../../compat/security/authorization/users.ts';
 import { freePort } from '../../support/processes.ts';
 import type { Body } from '../../support/raw-client.ts';
@@ -161,6 +162,7 @@ beforeAll(async () => {
   onFilledNode = await sendDeniedRequests();
   states = [empty, stillEmpty, filled, await stateOfNode()];
   for (const script of [allowed, withoutCluster]) await run(script);
+  await run(assignedShareGroup(allowed.name));
 });
 
 afterAll(async () => {

@@ -70,11 +70,8 @@ export class ShareGroupOffsets {
   }
 
   /** Any broker can serve this. As in Kafka, an unknown group, topic or partition has no position, and no error. */
-  async describe(
-    groupId: string,
-    topics: readonly NamedPartitions[],
-    endOffsetOf = this.#options.endOffsetOf,
-  ): Promise<TopicResults<SharePosition>[]> {
+  async describe(groupId: string, topics: readonly NamedPartitions[]): Promise<TopicResults<SharePosition>[]> {
+    const { endOffsetOf } = this.#options;
     const image = this.#options.image();
     const results = await this.#driver.forEachPartition(groupId, existing(topics, image), (key, { topicName }) =>
       this.#positionOf(key, () => endOffsetOf({ topic: topicName, partition: key.partition })),

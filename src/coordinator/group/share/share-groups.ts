@@ -170,7 +170,7 @@ export class ShareGroups {
     if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH || memberEpoch === member.memberEpoch || isPrevious) return null;
     return shareFailure(
       'FENCED_MEMBER_EPOCH',
-      `The member sent epoch ${memberEpoch}, but its current epoch is ${member.memberEpoch}. Rejoin the group with epoch 0.`,
+      `The member sent epoch ${memberEpoch}, but its current epoch is ${member.memberEpoch} and its previous one was ${member.previousMemberEpoch}. Rejoin the group with epoch 0.`,
     );
   }
 

@@ -28,6 +28,8 @@ export interface ShareStateDriverOptions {
   readonly timer: Timer;
   readonly timeBudget: SliceBudget;
   readonly logger: Logger;
+  /** `group.share.initialize.retry.interval.ms`. */
+  readonly retryIntervalMs: number;
 }
 
 export interface TopicStartOffsets extends SharedTopic {
@@ -41,7 +43,10 @@ export type PartitionResults<T> = ReadonlyMap<Uuid, ReadonlyMap<number, ShareRes
 const CALLS_IN_FLIGHT_MAX = 256;
 /** The limit on the changes that are running or waiting for one group. */
 const CHANGES_PER_GROUP_MAX = 64;
-/** After a failed initialization, heartbeats start no new attempt for this long. */
+/**
+ * After a failed initialization, heartbeats start no new attempt for this long, unless `retryIntervalMs` is shorter.
+ * Kafka's default of 30 s lets a request in flight finish. Here a retry fences that request, so it need not wait.
+ */
 const INITIALIZATION_BACKOFF_MS = 500;
 
 export class ShareStateDriver {
@@ -68,7 +73,7 @@ export class ShareStateDriver {
     const result = await this.#exclusively(groupId, () => this.#initialize(groupId));
     const finish = () => void this.#initializations.delete(groupId);
     if (result.kind === 'done' || this.#closed) return finish();
-    const { logger, timer } = this.#options;
+    const { logger, timer, retryIntervalMs } = this.#options;
     // A new coordinator takes over by itself, and a deleted topic needs no state.
     const level =
       result.error === 'NOT_COORDINATOR' || result.error === 'UNKNOWN_TOPIC_OR_PARTITION' ? 'debug' : 'warn';
@@ -77,7 +82,7 @@ export class ShareStateDriver {
       error: result.error,
       reason: result.message,
     });
-    this.#initializations.set(groupId, timer.schedule(INITIALIZATION_BACKOFF_MS, finish));
+    this.#initializations.set(groupId, timer.schedule(Math.min(retryIntervalMs, INITIALIZATION_BACKOFF_MS), finish));
   }
 
   async #initialize(groupId: string): Promise<ShareResult<null>> {

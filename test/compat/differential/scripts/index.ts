@@ -16,6 +16,7 @@ import { recordScripts } from './records.ts';
 import { releaseScripts } from './release-4-4.ts';
 import { securityScripts } from './security.ts';
 import { shareFetchScripts } from './share-fetch.ts';
+import { shareGroupScripts } from './share-groups.ts';
 import { shareStateScripts } from './share-state.ts';
 import { storageScripts } from './storage.ts';
 import { strangerScripts } from './strangers.ts';
@@ -41,6 +42,7 @@ export const scripts: readonly Script[] = [
   ...transactionScripts,
   ...shareStateScripts,
   ...shareFetchScripts,
+  ...shareGroupScripts,
   ...strangerScripts,
   ...zombieScripts,
   ...clusterScripts,

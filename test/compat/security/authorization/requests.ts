@@ -19,6 +19,7 @@ import {
   tokenOwner,
 } from './fixture.ts';
 import { shareFetchCases } from './share-fetch-requests.ts';
+import { shareGroupCases } from './share-group-requests.ts';
 import { shareStateCases } from './share-state-requests.ts';
 import { streamsDescriptionCases } from './streams-descriptions.ts';
 import { streamsHeartbeatCases } from './streams-requests.ts';
@@ -265,6 +266,7 @@ export const cases: readonly Case[] = [
   ...streamsHeartbeatCases,
   ...streamsDescriptionCases,
   ...shareFetchCases,
+  ...shareGroupCases,
   ...writes,
   ...administration(''),
   ...[...administration('-too'), ...betweenNodes].map(onController),
