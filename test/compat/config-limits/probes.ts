@@ -1,6 +1,7 @@
 // Each probe uses one feature of a running broker and returns the outcome in a word or two, or the name of the error.
 
 import { LONG_MAX } from '../../../src/base/long.ts';
+import { buildBatch } from '../../../src/wire/records/records.ts';
 import { errorOf, first, isCoordinatorStarting, until } from '../../support/plain-client.ts';
 import type { Body } from '../../support/raw-client.ts';
 import { createToken, describeTokens, TOKEN_SETTINGS } from '../../support/token-clients.ts';
@@ -74,6 +75,14 @@ export const produce: Probe = {
 };
 
 export const recompress = (codec: string): Probe => ({ ...produce, broker: { 'compression.type': codec } });
+
+export const compressedRecord: Probe = {
+  async run(scene) {
+    const records = [{ key: null, value: Buffer.from('v') }];
+    succeeded(await scene.client.produce(TOPIC, buildBatch({ nowMs: 1, compressionType: 'gzip', records })));
+    return (await scene.client.listOffset(TOPIC, 1)).offset === 0 ? 'stored' : 'lost';
+  },
+};
 
 export const fetch: Probe = {
   async run(scene) {
