@@ -5,6 +5,7 @@ import type { Probe } from './probes.ts';
 import * as probes from './probes.ts';
 import type { Texts } from './scene.ts';
 import { shareGroupBrokerRows, shareGroupRows } from './share-group-rows.ts';
+import { shareStateRows } from './share-state-rows.ts';
 import { streamsBrokerRows, streamsGroupRows } from './streams-group-rows.ts';
 
 export interface End {
@@ -49,6 +50,7 @@ export const topicRows = {
   'index.interval.bytes': always(probes.produce, 'stored'),
   'internal.segment.bytes': [probes.roll, 'RECORD_LIST_TOO_LARGE', 'not rolled'],
   'max.compaction.lag.ms': [probes.overdueCompaction, 'compacted', 'not compacted'],
+  'max.decompressed.message.bytes': [probes.compressedRecord, 'INVALID_RECORD', 'stored'],
   'max.message.bytes': [probes.produce, 'MESSAGE_TOO_LARGE', 'stored'],
   'message.timestamp.after.max.ms': [probes.produceAt(LONG_MAX), 'INVALID_TIMESTAMP', 'stored'],
   'message.timestamp.before.max.ms': [probes.produceAt(0n), 'INVALID_TIMESTAMP', 'stored'],
@@ -147,6 +149,7 @@ const logRows: Rows = {
   'log.roll.ms': [probes.roll, from('1', 'rolled'), 'not rolled'],
   'log.segment.bytes': topicRows['segment.bytes'],
   'log.segment.delete.delay.ms': topicRows['file.delete.delay.ms'],
+  'max.decompressed.message.bytes': topicRows['max.decompressed.message.bytes'],
   'message.max.bytes': topicRows['max.message.bytes'],
   'min.insync.replicas': topicRows['min.insync.replicas'],
   'num.recovery.threads.per.data.dir': recovers,
@@ -268,6 +271,7 @@ const quorumRows: Rows = {
 
 const coordinatorRows: Rows = {
   ...shareGroupBrokerRows,
+  ...shareStateRows,
   ...streamsBrokerRows,
   'group.consumer.assignment.interval.ms': groupRows['consumer.assignment.interval.ms'],
   'group.consumer.heartbeat.interval.ms': groupRows['consumer.heartbeat.interval.ms'],
