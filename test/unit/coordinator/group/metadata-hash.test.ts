@@ -23,3 +23,22 @@ test('no topic: 0', () => {
 test('XXH3 of empty input is the published value', () => {
   expect(xxh3(Buffer.alloc(0))).toBe(BigInt.asIntN(64, 0x2d06800538d394c2n));
 });
+
+// The expected values come from hash4j, the library that Apache Kafka uses. Each range of lengths has its own algorithm.
+test.each([
+  [0, 3244421341483603138n],
+  [3, 4220845925148102843n],
+  [8, 6661810886802254788n],
+  [16, 6365366148718706068n],
+  [17, -4585305426674624306n],
+  [64, -8634965352430037279n],
+  [65, -4597767244634605016n],
+  [97, -5475827101496197206n],
+  [128, -1206499567921566397n],
+  [129, -4613695335673765059n],
+  [240, -4980374677954545181n],
+  [241, 2346435474965860673n],
+  [599, -8226578570106665380n],
+])('XXH3 of %i bytes', (length, expected) => {
+  expect(xxh3(Buffer.from(Array.from({ length }, (_, index) => index * 37 + 200)))).toBe(expected);
+});
