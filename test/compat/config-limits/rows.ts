@@ -4,6 +4,7 @@ import { LONG_MAX } from '../../../src/base/long.ts';
 import type { Probe } from './probes.ts';
 import * as probes from './probes.ts';
 import type { Texts } from './scene.ts';
+import { shareDeliveryBrokerRows, shareDeliveryGroupRows } from './share-delivery-rows.ts';
 import { shareGroupBrokerRows, shareGroupRows } from './share-group-rows.ts';
 import { shareStateRows } from './share-state-rows.ts';
 import { streamsBrokerRows, streamsGroupRows } from './streams-group-rows.ts';
@@ -89,6 +90,7 @@ const LONGEST_ASSIGNMENT = {
 export const groupRows = {
   ...shareGroupRows,
   ...streamsGroupRows,
+  ...shareDeliveryGroupRows,
   'consumer.assignment.interval.ms': [
     probes.consumerGroup,
     'every 5000',
@@ -273,6 +275,7 @@ const coordinatorRows: Rows = {
   ...shareGroupBrokerRows,
   ...shareStateRows,
   ...streamsBrokerRows,
+  ...shareDeliveryBrokerRows,
   'group.consumer.assignment.interval.ms': groupRows['consumer.assignment.interval.ms'],
   'group.consumer.heartbeat.interval.ms': groupRows['consumer.heartbeat.interval.ms'],
   'group.consumer.session.timeout.ms': groupRows['consumer.session.timeout.ms'],
