@@ -1,6 +1,7 @@
 // A data directory changes hands twice: one broker fills it and stops or is killed, the other one serves what is there and adds to it, the first
-// one comes back. All codecs, a compacted topic, one whose front was deleted, transactions, a group's offset, a topic's config. After Ottla,
-// kafka-dump-log has nothing to complain about. The first broker formats the directory with its own default feature levels.
+// one comes back. All codecs, a compacted topic, one whose front was deleted, transactions, a group's offset, a streams group with a member,
+// a topic's config. After Ottla, kafka-dump-log has nothing to complain about.
+// The first broker formats the directory with its own default feature levels.
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -8,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { type BrokerOptions, type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
 import { temporaryFolder } from '../../support/processes.ts';
+import { askBroker, PATIENT_STREAMS_GROUPS, RawStreamsMember } from '../../support/streams-member.ts';
 import { type JavaToolchain, prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side } from './comparison.ts';
 import { ToolHost } from './tool-host.ts';
@@ -18,6 +20,7 @@ const PER_CODEC = 3;
 const COPIED = 60;
 const KEYS = 4;
 const PROPERTIES = {
+  ...PATIENT_STREAMS_GROUPS,
   'log.cleaner.backoff.ms': '200',
   // Apache Kafka writes down once a minute, and first half a minute after its start, what DeleteRecords did.
   'log.flush.start.offset.checkpoint.interval.ms': '200',
@@ -143,6 +146,16 @@ async function view(side: Side, count: number): Promise<View> {
   };
 }
 
+/** A heartbeat comes first, so the epochs show whether the broker that took over found a reason to rebalance. */
+async function streamsView({ broker: { port } }: Side, member: RawStreamsMember, offset: number): Promise<unknown[]> {
+  const { groupId } = member;
+  await member.heartbeat(port);
+  const offsets = await askBroker(port, 'OffsetFetch', { groupId, topics: null }, 7);
+  // After a restart, Apache Kafka describes the partition counts of the internal topics only once it has written another record.
+  await member.commit(port, offset);
+  return [await askBroker(port, 'StreamsGroupDescribe', { groupIds: [groupId] }, 0), offsets];
+}
+
 async function expectNoComplaint(host: ToolHost, dataPath: string, activeIndexes = true): Promise<void> {
   const dump = async (files: readonly string[], ...options: string[]) => {
     if (files.length === 0) return '';
@@ -199,11 +212,22 @@ async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.
     expect(before.records).toHaveLength(count);
     expect(before.compacted).toEqual(Array.from({ length: KEYS }, (_, key) => `${key}=round 3`));
     expect([before.group, before.configs]).toEqual(['readers handed-none 0 2', 'retention.ms=123456789']);
+    const member = new RawStreamsMember('counting');
+    await filled.output('kafka-topics', ['--create', '--topic', 'counting-input', '--partitions', '2']);
+    await member.join(broker.port);
+    await member.commit(broker.port, 1);
+    const streamsBefore = await streamsView(filled, member, 1);
+    expect(streamsBefore[0]).toMatchObject({ groups: [{ groupState: 'Stable' }] });
     await (end === 'clean stop' ? broker.stop() : broker.kill());
     if (first === 'ottla') await expectNoComplaint(host, dataPath);
 
     const other = await adopt(second);
     expect(await view(other, count)).toEqual(before);
+    expect(await streamsView(other, member, 1)).toEqual(streamsBefore);
+    // A changed rack makes this broker write the streams group's records, too.
+    await member.heartbeat(other.broker.port, { rackId: 'moved' });
+    await member.commit(other.broker.port, 2);
+    const streamsAfter = await streamsView(other, member, 2);
     // It goes on: the same transactional id, records behind the others, a commit of the group.
     await copy(other, ['more 1', 'more 2']);
     await other.produce('handed-zstd', ['key\tadded'], ['--reader-property', 'parse.key=true']);
@@ -220,6 +244,7 @@ async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.
 
     const back = await adopt(first);
     expect(await view(back, count)).toEqual(after);
+    expect(await streamsView(back, member, 2)).toEqual(streamsAfter);
   } finally {
     await host.stop();
     for (const each of adopted) await each.remove();

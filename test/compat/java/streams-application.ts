@@ -6,11 +6,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import kafkajs, { type Consumer, type Kafka as KafkaClient, type Producer } from 'kafkajs';
+import kafkajs, { type Consumer, type Kafka as KafkaClient, type PartitionMetadata, type Producer } from 'kafkajs';
 import { type RunningProcess, startProcess, temporaryFolder } from '../../support/processes.ts';
 import { type JavaToolchain, programArguments } from '../../support/toolchain.ts';
 
 const { Kafka, Partitioners, logLevel } = kafkajs;
+
+const PARTITIONS = [0, 1];
 
 type Properties = Readonly<Record<string, string>>;
 
@@ -77,6 +79,7 @@ export class StreamsApplication {
   readonly #folder = temporaryFolder('streams');
   readonly #kafka: KafkaClient;
   readonly #producer: Producer;
+  readonly #partitioner = Partitioners.DefaultPartitioner();
   readonly #consumer: Consumer;
   /** What the consumer has read so far, by topic. */
   readonly #read = new Map<string, Output[]>();
@@ -94,7 +97,9 @@ export class StreamsApplication {
   async prepare(inputs: readonly string[], outputs: readonly string[]): Promise<void> {
     const admin = this.#kafka.admin();
     await admin.connect();
-    await admin.createTopics({ topics: [...inputs, ...outputs].map((topic) => ({ topic, numPartitions: 2 })) });
+    await admin.createTopics({
+      topics: [...inputs, ...outputs].map((topic) => ({ topic, numPartitions: PARTITIONS.length })),
+    });
     await admin.disconnect();
     await this.#producer.connect();
 
@@ -114,12 +119,19 @@ export class StreamsApplication {
   }
 
   async write(topic: string, records: readonly Input[]): Promise<void> {
-    const messages = records.map(({ key, value, timestamp }) => ({
+    const partitionMetadata = PARTITIONS.map((partitionId) => ({ partitionId, leader: 1 }) as PartitionMetadata);
+    const all = records.map(({ key, value, timestamp }) => ({
       key,
       value,
+      partition: this.#partitioner({ topic, partitionMetadata, message: { key, value } }),
       ...(timestamp === undefined ? {} : { timestamp: String(timestamp) }),
     }));
-    await this.#producer.send({ topic, acks: -1, messages });
+    // Each send has one partition. If a partition's leader moves to a broker that has already responded to the same send, kafkajs
+    // drops that partition's records without an error.
+    for (const partition of PARTITIONS) {
+      const messages = all.filter((message) => message.partition === partition);
+      if (messages.length > 0) await this.#producer.send({ topic, acks: -1, messages });
+    }
   }
 
   /** Adds an instance with an empty state directory. */
