@@ -12,7 +12,7 @@ export const deviations: readonly Deviation[] = [
   },
   {
     script: /./,
-    step: /DescribeClientQuotas|DescribeUserScramCredentials|ConsumerGroupHeartbeat|ShareGroupHeartbeat|transaction.* Produce|logger .*AlterConfigs/,
+    step: /DescribeClientQuotas|DescribeUserScramCredentials|ConsumerGroupHeartbeat|ShareGroupHeartbeat|StreamsGroupTopologyDescriptionUpdate|transaction.* Produce|logger .*AlterConfigs/,
     path: /errorMessage$/,
     apache: null,
     documented: 'The message of an authorization error names the missing permission',

@@ -34,7 +34,8 @@ export const streamsTopologies: Script = {
     { settled: true },
     ...emptyGroup('@open', { sourceTopics: ['@open'] }),
     ...emptyGroup('@open-on-hidden', { sourceTopics: ['@open'], repartitionSinkTopics: ['@hidden'] }),
-    ask('', 'StreamsGroupDescribe', { groupIds: ['@open-on-hidden', '@hidden', '@open'] }, { user: 'sam' }),
+    ask('', 'StreamsGroupDescribe', { groupIds: ['@open-on-hidden', '@hidden'] }, { user: 'sam' }),
+    ask('', 'StreamsGroupDescribe', { groupIds: ['@open', '@hidden'] }, { user: 'sam' }),
     // No topic is created unless the client may create all of them.
     join(
       '@open-partly',
