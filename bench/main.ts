@@ -50,6 +50,11 @@ const benches: Record<string, Bench> = {
     title: 'consume: kafka-consumer-perf-test',
     run: async (options) => (await import('./consume.ts')).benchConsume(options),
   },
+  share: {
+    title: 'share: kafka-share-consumer-perf-test (run separately)',
+    run: async (options) => (await import('./share.ts')).benchShare(options),
+    isLong: true,
+  },
   latency: {
     title: 'latency: from send to receipt',
     run: async (options) => (await import('./latency.ts')).benchLatency(options),

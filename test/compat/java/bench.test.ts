@@ -35,6 +35,7 @@ const goalsOf = (name: string) => goals.filter(({ bench }) => bench === name);
 const allComparisons: [string, number][] = [
   ['produce', 4],
   ['consume', 4],
+  ['share', 4],
   ['latency', 7],
   ['small-producers', 2],
   ['idle', 3],
