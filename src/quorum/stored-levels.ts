@@ -19,6 +19,12 @@ import { checkedRecordCount, openRecords, readRecords } from '../wire/records/re
 import { readBootstrapRecords } from './format.ts';
 import { METADATA_DIRECTORY, parseSnapshotFileName } from './quorum-storage.ts';
 
+/** A NoOpRecord is four bytes: frame version 1, type 20, version 0 and no tagged fields. */
+const NO_OP_VALUE = 0x01_14_00_00;
+/** In a batch of its own, six one-byte fields precede that value, and the header count follows it. */
+const NO_OP_VALUE_POSITION = header.RECORD_BATCH_OVERHEAD + 6;
+const NO_OP_BATCH_SIZE = NO_OP_VALUE_POSITION + 4 + 1;
+
 export class StoredLevels {
   /** The last level of each feature. An earlier, higher level does not matter after a downgrade. */
   readonly levels = new Map<string, number>();
@@ -67,6 +73,7 @@ export class StoredLevels {
         scanBatches(handle, start, size, (buffer, position, at) => {
           // After a crash the index may be stale, and point past the wanted batch.
           if (at === start && start > 0 && header.baseOffset(buffer, position) > from) return false;
+          if (isNoOpBatch(buffer, position)) return true;
           return header.nextOffset(buffer, position) <= from || this.#addBatch(buffer, position);
         });
       const indexed =
@@ -120,6 +127,14 @@ export class StoredLevels {
   #addKraftVersion(level: number | undefined): void {
     if (level !== undefined) this.levels.set(KRAFT_VERSION, level);
   }
+}
+
+/** An idle controller writes two such batches each second, so they are recognised without being parsed. */
+function isNoOpBatch(buffer: Buffer, position: number): boolean {
+  return (
+    header.sizeInBytes(buffer, position) === NO_OP_BATCH_SIZE &&
+    buffer.readUInt32BE(position + NO_OP_VALUE_POSITION) === NO_OP_VALUE
+  );
 }
 
 function ifReadable<T>(read: () => T): T | null {

@@ -11,6 +11,7 @@ import { encodeMetadataRecord } from '../../../src/wire/record-framing.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { batches, buildBatch } from '../../../src/wire/records/records.ts';
 import { featureLevelRecord } from '../../../src/wire/schema/feature-level-record.ts';
+import { noOpRecord } from '../../../src/wire/schema/no-op-record.ts';
 import { finalizedLevels, LEVELS_OF } from '../../support/feature-levels.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 
@@ -93,6 +94,7 @@ test.each([
   ],
   ['a snapshot', inSnapshot(tooNew), TOO_NEW],
   ['the log', inLog(tooNew), TOO_NEW],
+  ['a batch that begins with a NoOpRecord', inLog(encodeMetadataRecord(noOpRecord, 0, {}), tooNew), TOO_NEW],
   ['another feature', inLog(level('share.version', 3)), 'its share.version is 3, and the highest supported level is 2'],
   ['kraft.version', withNewKraftVersion, 'its kraft.version is 2, and the highest supported level is 1'],
   ['an unknown feature', inLog(level('queue.version', 1)), 'it uses the unknown feature queue.version'],
