@@ -4,7 +4,7 @@
  * following heartbeats until the creation is retried.
  */
 import type { Clock } from '../../base/clock.ts';
-import type { EventSink } from '../../base/event-log.ts';
+import { type EventSink, fieldText } from '../../base/event-log.ts';
 import { abbreviatedList } from '../../base/phrases.ts';
 import type { InternalTopic } from '../../coordinator/group/streams/topology/topology.ts';
 import { STREAMS_STATUS, type StreamsStatus } from '../../coordinator/group/streams/topology/topology-status.ts';
@@ -64,7 +64,7 @@ export class StreamsTopicCreation {
       const { denied } = splitByAccess(permissions, 'CREATE', 'TOPIC', names, (name) => name);
       if (denied.length > 0) {
         const reason = `The client needs an ACL that allows CREATE on ${abbreviatedList(denied)}.`;
-        this.#report({ groupId: missing.groupId, topic: denied[0]!, error: 'TOPIC_AUTHORIZATION_FAILED', reason });
+        this.#report({ group: missing.groupId, topic: denied[0]!, error: 'TOPIC_AUTHORIZATION_FAILED', reason });
         return reason;
       }
     }
@@ -111,21 +111,22 @@ export class StreamsTopicCreation {
   }
 
   #fail(missing: MissingStreamsTopics, topic: string, error: ErrorName, message: string | null | undefined): void {
-    const reason = message || error;
+    // The message may quote a config value, and three reasons must fit into one status.
+    const reason = fieldText(message || error);
     const retryAtMs = this.#options.clock.monotonicMs() + 2 * missing.heartbeatIntervalMs;
     this.#failures.set(topic, { reason, retryAtMs });
     if (this.#failures.size > FAILURES_MAX) this.#failures.delete(this.#failures.keys().next().value!);
-    this.#report({ groupId: missing.groupId, topic, error, reason });
+    this.#report({ group: missing.groupId, topic, error, reason });
   }
 
-  #report(fields: { groupId: string; topic: string; error: ErrorName; reason: string }): void {
-    const { groupId, topic, reason } = fields;
+  #report(fields: { group: string; topic: string; error: ErrorName; reason: string }): void {
+    const { group, topic, reason } = fields;
     this.#options.events.report({
       kind: 'internal-topic-unavailable',
       message: 'an internal topic of a streams group cannot be created',
-      explanation: `streams group ${groupId} gets no tasks, because its topic ${topic} cannot be created: ${reason}`,
+      explanation: `streams group ${group} gets no tasks, because its topic ${topic} cannot be created: ${reason}`,
       fields,
-      repeatKey: `${groupId} ${topic}`,
+      repeatKey: `${group} ${topic}`,
     });
   }
 }

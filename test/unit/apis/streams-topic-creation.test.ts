@@ -64,7 +64,7 @@ test('nothing is created unless the client may create every topic', () => {
   expect(denied.heartbeat()).toEqual(['Delayed.', 'Missing. The client needs an ACL that allows CREATE on counts.']);
   expect(denied.calls).toEqual([]);
   expect(denied.events).toMatchObject([
-    { fields: { groupId: 'g', topic: 'counts', error: 'TOPIC_AUTHORIZATION_FAILED' } },
+    { fields: { group: 'g', topic: 'counts', error: 'TOPIC_AUTHORIZATION_FAILED' } },
   ]);
   const allowed = world(['words', 'counts']);
   allowed.heartbeat();
@@ -87,6 +87,14 @@ test('a rejection is reported for two heartbeat intervals, and the creation is t
   time.nowMs = 200;
   expect(heartbeat()).toEqual(['Delayed.', 'Missing.']);
   expect(requested()).toEqual(['counts']);
+});
+
+test('a reason that quotes a long config value still fits into the status', async () => {
+  const { calls, heartbeat } = world();
+  heartbeat();
+  calls[0]!.reject(new KafkaError('INVALID_CONFIG', 'v'.repeat(20_000)));
+  await settled();
+  expect(heartbeat()[1]!.length).toBeLessThan(2000);
 });
 
 test('a request that no controller responds to fails every topic', async () => {
