@@ -9,7 +9,8 @@
 
 import type { SliceBudget } from '../base/steps.ts';
 import type { StreamsDescriptions } from '../coordinator/group/streams/description/streams-descriptions.ts';
-import { namedTopicsOf } from '../coordinator/group/streams/topology/topology.ts';
+import { nodesOf } from '../coordinator/group/streams/description/topology-description.ts';
+import { namedTopicsOf, topologySize } from '../coordinator/group/streams/topology/topology.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import {
@@ -74,9 +75,9 @@ function responseGroup(
     return { groupId, errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED'), errorMessage: hiddenTopicMessage };
   }
 
-  usage.addResponseEntries(1 + topics.length);
-  for (const { assignment, targetAssignment, taskOffsets, taskEndOffsets } of group.members) {
-    usage.addResponseEntries(1 + taskOffsets.length + taskEndOffsets.length);
+  usage.addResponseEntries(1 + (group.topology === null ? 0 : topologySize(group.topology)));
+  for (const { assignment, targetAssignment, clientTags, taskOffsets, taskEndOffsets } of group.members) {
+    usage.addResponseEntries(1 + clientTags.length + taskOffsets.length + taskEndOffsets.length);
     for (const { activeTasks, standbyTasks } of [assignment, targetAssignment]) {
       for (const { partitions } of [...activeTasks, ...standbyTasks]) usage.addResponseEntries(partitions.length);
     }
@@ -87,7 +88,9 @@ function responseGroup(
   const entry = { ...group, groupId, authorizedOperations: operations };
   if (!includeTopologyDescription) return entry;
   if (description === null) return { ...entry, topologyDescriptionStatus: descriptionStatus.notStored };
-  usage.addResponseEntries(description.globalStores.length);
-  for (const { nodes } of description.subtopologies) usage.addResponseEntries(1 + nodes.length);
+  usage.addResponseEntries(description.subtopologies.length);
+  for (const { sourceTopics, stores, successors } of nodesOf(description)) {
+    usage.addResponseEntries(1 + sourceTopics.length + stores.length + successors.length);
+  }
   return { ...entry, topologyDescription: description, topologyDescriptionStatus: descriptionStatus.available };
 }

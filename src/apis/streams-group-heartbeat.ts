@@ -10,6 +10,7 @@
  */
 import type { StreamsDescriptions } from '../coordinator/group/streams/description/streams-descriptions.ts';
 import type { StreamsHeartbeatService } from '../coordinator/group/streams/streams-heartbeat-service.ts';
+import { checkTopologySize } from '../coordinator/group/streams/streams-limits.ts';
 import { checkTopicNames, namedTopicsOf } from '../coordinator/group/streams/topology/topology.ts';
 import { STREAMS_STATUS } from '../coordinator/group/streams/topology/topology-status.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
@@ -51,6 +52,8 @@ export function streamsGroupHeartbeatHandler(
         );
       }
       if (topology !== null) {
+        const tooLarge = checkTopologySize(topology);
+        if (tooLarge !== null) throw new KafkaError(tooLarge.error, tooLarge.message);
         const topics = namedTopicsOf(topology);
         const invalid = checkTopicNames(topics);
         if (invalid !== null) throw new KafkaError(invalid.error, invalid.message);

@@ -69,3 +69,34 @@ test('the protocol can be disabled by a setting or by the feature level', async 
   expect(errorOf(await client.send('UpdateFeatures', 2, { featureUpdates }))).toBe('NONE');
   await until(join, (response) => errorOf(response) === 'UNSUPPORTED_VERSION');
 });
+
+test('a topology or a report of tasks that exceeds a size limit is rejected', async () => {
+  const { heartbeat, join } = await start();
+  const longId = 'x'.repeat(256);
+  expect(errorOf(await join({ subtopologyId: longId, sourceTopics: ['t'] }))).toBe('STREAMS_INVALID_TOPOLOGY');
+  expect(errorOf(await join({ sourceTopics: Array(100_000).fill('t') }))).toBe('STREAMS_INVALID_TOPOLOGY');
+  // While the topology is not ready, reported tasks are not compared with it.
+  const { memberEpoch } = await join({ sourceTopics: ['missing'] });
+  const report = async (subtopologyId: string, length: number) => {
+    const activeTasks = [{ subtopologyId, partitions: Array.from({ length }, (_, partition) => partition) }];
+    return errorOf(await heartbeat({ memberEpoch, activeTasks, standbyTasks: [], warmupTasks: [] }));
+  };
+  expect([await report(longId, 1), await report('0', 100_001)]).toEqual(['INVALID_REQUEST', 'INVALID_REQUEST']);
+  expect(await report(longId.slice(1), 1)).toBe('NONE');
+});
+
+test("every entry of a topology counts towards the limit of a description's response", async () => {
+  const { client, join } = await start();
+  const topicConfigs = Array.from({ length: 5000 }, (_, index) => ({ key: `${index}`, value: '' }));
+  await join({ sourceTopics: ['missing'], stateChangelogTopics: [{ name: 'log', topicConfigs }] });
+  const described = async (count: number) =>
+    errorOf(first(await client.send('StreamsGroupDescribe', 0, { groupIds: Array(count).fill('g') }), 'groups'));
+  expect([await described(1), await described(200)]).toEqual(['NONE', 'INVALID_REQUEST']);
+});
+
+test('a shutdown request with the longest member id reaches the other members', async () => {
+  const { heartbeat, join } = await start();
+  const { memberEpoch } = await join();
+  await heartbeat({ memberId: 'x'.repeat(32_700), memberEpoch: -1, shutdownApplication: true });
+  expect(await heartbeat({ memberEpoch })).toMatchObject({ errorCode: 0, status: [{ statusCode: 4 }] });
+});

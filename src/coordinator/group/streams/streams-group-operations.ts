@@ -12,6 +12,7 @@ import type { GroupRecord } from '../group-records.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
 import { taskId } from './tasks.ts';
+import { inputTopicsOf, type Topology } from './topology/topology.ts';
 
 /** The first OffsetCommit version whose clients understand STALE_MEMBER_EPOCH. */
 const FIRST_VERSION_WITH_MEMBER_EPOCH = 9;
@@ -96,11 +97,23 @@ export class StreamsGroupOperations implements GroupOperations {
   }
 
   #subtopologyReading(topic: string): string | undefined {
-    return this.#group
-      .topology()
-      ?.subtopologies.find(
-        ({ sourceTopics, repartitionSourceTopics }) =>
-          sourceTopics.includes(topic) || repartitionSourceTopics.some(({ name }) => name === topic),
-      )?.subtopologyId;
+    const topology = this.#group.topology();
+    return topology && readersOf(topology).get(topic);
   }
+}
+
+const knownReaders = new WeakMap<Topology, ReadonlyMap<string, string>>();
+
+/** Returns, for each input topic, the id of the first subtopology that reads it. */
+function readersOf(topology: Topology): ReadonlyMap<string, string> {
+  let readers = knownReaders.get(topology);
+  if (readers === undefined) {
+    readers = new Map(
+      topology.subtopologies
+        .toReversed()
+        .flatMap((each) => inputTopicsOf(each).map((topic) => [topic, each.subtopologyId] as const)),
+    );
+    knownReaders.set(topology, readers);
+  }
+  return readers;
 }

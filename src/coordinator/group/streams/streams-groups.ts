@@ -74,7 +74,8 @@ export class StreamsGroups {
           return command.input.memberEpoch < 0 ? this.#leave(command, decision) : this.#heartbeat(command, decision);
         } catch (error) {
           if (!(error instanceof KafkaError)) throw error;
-          decision.discard();
+          // A leave fails before it writes a record, and the event for its shutdown request must be kept.
+          if (command.input.memberEpoch >= 0) decision.discard();
           return streamsHeartbeatFailure(error.error, error.message);
         }
       case 'streamsDescriptionStored': {

@@ -3,6 +3,7 @@ import { counted } from '../../../base/phrases.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
 import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
+import { reportSizeProblem } from './streams-limits.ts';
 import { TASK_ROLES, taskId } from './tasks.ts';
 import type { ConfiguredTopology } from './topology/configured-topology.ts';
 import { checkChangelogTopics, checkNoSourcePatterns } from './topology/topology.ts';
@@ -21,6 +22,8 @@ export function validateStreamsHeartbeat(input: StreamsHeartbeatInput): Rejectio
   if (isBlank(input.groupId)) return invalid('GroupId is blank. Set application.id.');
   if (isBlank(input.instanceId)) return invalid('InstanceId is blank. Send an id, or null for a dynamic member.');
   if (isBlank(input.rackId)) return invalid('RackId is blank. Send the name of a rack, or null.');
+  const tooLarge = reportSizeProblem(input);
+  if (tooLarge !== null) return invalid(tooLarge);
   const lists = [input.activeTasks, input.standbyTasks, input.warmupTasks];
   if (memberEpoch === JOIN_GROUP_MEMBER_EPOCH) {
     if (input.rebalanceTimeoutMs === -1) return invalid('A joining member must set RebalanceTimeoutMs.');

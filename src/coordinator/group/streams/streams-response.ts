@@ -1,4 +1,5 @@
 /** Builds the parts of a heartbeat's response: the member's tasks, the statuses and the members' endpoints. */
+import { fieldText } from '../../../base/event-log.ts';
 import { abbreviatedList } from '../../../base/phrases.ts';
 import { JOIN_GROUP_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
 import { type EndpointPartitions, ownedTasksOf } from './streams-commands.ts';
@@ -46,7 +47,8 @@ export function statusesOf({ group, settings }: Heartbeat, outcome: HeartbeatOut
   if (configured.status !== null) statuses.push(configured.status);
   const { shutdownRequestedBy } = group.soft;
   if (shutdownRequestedBy !== null) {
-    const detail = `Member ${shutdownRequestedBy} asked every instance of the application to shut down. See its log for the cause.`;
+    // The id is shortened, because a status that is too long to encode would fail the heartbeats of every member.
+    const detail = `Member ${fieldText(shutdownRequestedBy)} asked every instance of the application to shut down. See its log for the cause.`;
     statuses.push(streamsStatus('SHUTDOWN_APPLICATION', detail));
   }
   const missingTags = settings.rackAwareTags.filter((tag) => !after.clientTags.has(tag));

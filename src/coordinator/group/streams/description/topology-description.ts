@@ -8,13 +8,17 @@ const SOURCE = 1;
 const PROCESSOR = 2;
 const SINK = 3;
 
-/** Returns the message for INVALID_REQUEST, or null if the description is valid. */
-export function descriptionProblem({ subtopologies, globalStores }: TopologyDescription): string | null {
-  const nodes = [
+export function nodesOf({ subtopologies, globalStores }: TopologyDescription): Node[] {
+  return [
     ...subtopologies.flatMap((each) => each.nodes),
     ...globalStores.flatMap((each) => [each.source, each.processor]),
   ];
-  const unknown = nodes.find(({ nodeType }) => nodeType < SOURCE || nodeType > SINK);
+}
+
+/** Returns the message for INVALID_REQUEST, or null if the description is valid. */
+export function descriptionProblem(description: TopologyDescription): string | null {
+  const { globalStores } = description;
+  const unknown = nodesOf(description).find(({ nodeType }) => nodeType < SOURCE || nodeType > SINK);
   if (unknown !== undefined) {
     return `Node ${unknown.name} has the type ${unknown.nodeType}. Use 1 for a source, 2 for a processor or 3 for a sink.`;
   }

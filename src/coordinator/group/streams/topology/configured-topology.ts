@@ -8,6 +8,7 @@ import { type ExistingCount, largest, repartitionCounts } from './partition-coun
 import {
   type InternalTopic,
   inputTopicsOf,
+  internalTopicsOf,
   invalidTopology,
   type Subtopology,
   sortedSubtopologies,
@@ -31,6 +32,12 @@ export interface ConfiguredTopology {
   readonly missingTopics: readonly InternalTopic[];
 }
 
+/**
+ * The limit for the partitions that a group reads, where a partition counts once for each subtopology that reads it. It
+ * bounds the number of tasks, which one heartbeat assigns in a single step.
+ */
+const INPUT_PARTITIONS_MAX = 100_000;
+
 /** Test the result with `'error' in result`. An error fails the heartbeat, which must then write no records. */
 export function configureTopology(
   topology: Topology,
@@ -46,6 +53,14 @@ export function configureTopology(
   if (missingSources.length > 0) {
     const detail = `Create the source topics that do not exist: ${abbreviatedList(missingSources)}.`;
     return unresolved(streamsStatus('MISSING_SOURCE_TOPICS', detail));
+  }
+
+  const inputs = topology.subtopologies.flatMap((each) => [...new Set(inputTopicsOf(each))]);
+  const inputCount = inputs.reduce((sum, topic) => sum + (existing(topic) ?? 0), 0);
+  if (inputCount > INPUT_PARTITIONS_MAX) {
+    return invalidTopology(
+      `The subtopologies read ${inputCount} partitions in total, and the limit is ${INPUT_PARTITIONS_MAX}. Split the application.`,
+    );
   }
 
   const counts = repartitionCounts(topology, existing);
@@ -94,10 +109,6 @@ function withInternalTopicsChecked(
   if (missingTopics.length === 0) return { status: null, subtopologies, missingTopics };
   const detail = `The group is waiting for its internal topics: ${abbreviatedList(missingTopics.map(({ name }) => name))}.`;
   return { status: streamsStatus('MISSING_INTERNAL_TOPICS', detail), subtopologies, missingTopics };
-}
-
-function internalTopicsOf({ repartitionSourceTopics, stateChangelogTopics }: Subtopology): InternalTopic[] {
-  return [...repartitionSourceTopics, ...stateChangelogTopics];
 }
 
 function structuralDefect({ epoch, subtopologies }: Topology): string | null {

@@ -25,7 +25,8 @@ export function partitionsOfTasks(
     for (const topic of new Set(inputTopicsOf(subtopology))) {
       // An input topic may have fewer partitions than the subtopology has tasks.
       const count = image.topicsByName.get(topic)?.partitions.size ?? 0;
-      const partitions = numbers.filter((partition) => partition < count);
+      const end = numbers.findIndex((partition) => partition >= count);
+      const partitions = end < 0 ? numbers : numbers.slice(0, end);
       if (partitions.length > 0) result.push({ topic, partitions });
     }
   }

@@ -27,6 +27,10 @@ export function inputTopicsOf({ sourceTopics, repartitionSourceTopics }: Subtopo
   return [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)];
 }
 
+export function internalTopicsOf({ repartitionSourceTopics, stateChangelogTopics }: Subtopology): InternalTopic[] {
+  return [...repartitionSourceTopics, ...stateChangelogTopics];
+}
+
 /** The topics that must exist before tasks are assigned. The group's metadata hash covers exactly these. */
 export function requiredTopicsOf({ subtopologies }: Topology): Set<string> {
   return new Set(
@@ -41,6 +45,19 @@ export function namedTopicsOf(topology: Topology): Set<string> {
     for (const topic of repartitionSinkTopics) topics.add(topic);
   }
   return topics;
+}
+
+/** Counts the elements of all lists in the topology. A topic counts once for each list that names it. */
+export function topologySize({ subtopologies }: Topology): number {
+  let size = subtopologies.length;
+  for (const each of subtopologies) {
+    size += each.sourceTopics.length + each.sourceTopicRegex.length + each.repartitionSinkTopics.length;
+    for (const { topicConfigs } of internalTopicsOf(each)) size += 1 + topicConfigs.length;
+    for (const group of each.copartitionGroups) {
+      size += 1 + group.sourceTopics.length + group.sourceTopicRegex.length + group.repartitionSourceTopics.length;
+    }
+  }
+  return size;
 }
 
 /** Checks the result of `namedTopicsOf`. Kafka does so before it authorizes the topics. */

@@ -1,9 +1,12 @@
 // What the comparison with Apache Kafka cannot show: records, timers, events, and the behaviour of the developer profile.
 import { describe, expect, test } from 'vitest';
+import type { OffsetCommitInput } from '../../../../../src/coordinator/group/group-coordinator.ts';
 import { groupRecordCodec } from '../../../../../src/coordinator/group/group-records.ts';
+import { StreamsGroupOperations } from '../../../../../src/coordinator/group/streams/streams-group-operations.ts';
 import { newCurrentRecord, newTargetRecord } from '../../../../../src/coordinator/group/streams/streams-member.ts';
 import { STREAMS_STATUS } from '../../../../../src/coordinator/group/streams/topology/topology-status.ts';
 import { running, StreamsFixture, World } from './streams-fixture.ts';
+import { subtopology, topologyOf } from './topologies.ts';
 
 const fixture = (...world: ConstructorParameters<typeof World>) => new StreamsFixture(new World(...world));
 const kinds = (f: StreamsFixture) => f.written.map(({ kind, value }) => (value === null ? `-${kind}` : kind));
@@ -169,6 +172,26 @@ describe('membership', () => {
   test('the member of a lost group is asked to rejoin only in the developer profile', () => {
     expect(fixture(1).beat('a', 2).error).toBe('GROUP_ID_NOT_FOUND');
     expect(new StreamsFixture(new World(1), { rejoinsLostGroups: true }).beat('a', 2).error).toBe('UNKNOWN_MEMBER_ID');
+  });
+
+  test('the shutdown request of a member that was already removed is reported', () => {
+    const f = fixture(1);
+    f.joins('a');
+    expect(f.beat('gone', -1, { shutdownApplication: true }).error).toBe('UNKNOWN_MEMBER_ID');
+    expect(codes(f.beat('a', 2))).toEqual([STREAMS_STATUS.SHUTDOWN_APPLICATION]);
+    expect(f.events.at(-1)).toMatchObject({ fields: { cause: 'shutdown-requested', member: 'gone' } });
+  });
+
+  test('a stale commit is checked in time that does not grow with the topology', () => {
+    const f = fixture(1);
+    const sourceTopics = [...Array<string>(50_000).fill('log'), 't'];
+    f.joins('a', { topology: topologyOf(subtopology('0', { sourceTopics })) });
+    f.beat('a', 2, { rackId: 'changed' });
+    const topics = Array(100_000).fill({ name: 't', partitions: [{ partition: 0 }] });
+    const commit = { memberId: 'a', generationIdOrMemberEpoch: 2, apiVersion: 9, topics } as OffsetCommitInput;
+    expect(f.group.member('a')!.memberEpoch).toBe(3);
+    // A search of the topology for each topic would exceed the test's time limit.
+    expect(new StreamsGroupOperations(f.group).checkOffsetCommit(commit)).toBe('NONE');
   });
 
   test('events name the cause of each rebalance, and why a group is blocked', () => {

@@ -180,6 +180,15 @@ describe('an unusable topology', () => {
     });
   });
 
+  test('is invalid if its subtopologies read more than 100,000 partitions together', () => {
+    const readers = (length: number) => topologyOf(...Array.from({ length }, (_, id) => subtopology(`${id}`, source)));
+    expect(configured(readers(100), { in: 1000 }).status).toBeNull();
+    expect(configureTopology(readers(20_000), imageOf({ in: 1000 }))).toEqual({
+      error: 'STREAMS_INVALID_TOPOLOGY',
+      message: expect.stringContaining('read 20000000 partitions'),
+    });
+  });
+
   test('is recognised without metadata by its names, patterns or changelog counts', () => {
     expect(checkTopicNames(namedTopicsOf(wordCount))).toBeNull();
     for (const name of ['__consumer_offsets', 'a b', '']) {
