@@ -43,6 +43,8 @@ export class BrokerTestkit implements TestkitNode {
   readonly logDirectories: TestkitNode['logDirectories'];
   readonly partitions: TestkitNode['partitions'];
   readonly groups: TestkitNode['groups'];
+  readonly shareGroups: TestkitNode['shareGroups'];
+  readonly shares: TestkitNode['shares'];
   readonly transactions: TestkitNode['transactions'];
   readonly image: TestkitNode['image'];
   readonly startup: TestkitNode['startup'];
@@ -81,6 +83,8 @@ export class BrokerTestkit implements TestkitNode {
     this.logDirectories = options.logDirectories;
     this.partitions = parts.partitions;
     this.groups = parts.coordinators.groups;
+    this.shareGroups = parts.coordinators.shareGroups;
+    this.shares = parts.shares;
     this.transactions = parts.coordinators.transactions;
     this.image = parts.image;
     this.startup = options.startup;

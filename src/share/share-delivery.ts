@@ -17,6 +17,11 @@ import { ShareFetch, type ShareFetchRequest, type ShareFetchResult } from './sha
 import { SharePartition, type SharePartitionOwner, type SharePartitionView } from './share-partition.ts';
 import { keyOf, type PartitionId, type SessionPartition, type ShareSession, ShareSessions } from './share-sessions.ts';
 
+const NO_LOCKS: ShareFailure = {
+  error: 'UNKNOWN_TOPIC_OR_PARTITION',
+  message: 'This broker holds no locks of the group on this partition, perhaps because its leader has changed.',
+};
+
 export class ShareDelivery {
   readonly sessions: ShareSessions;
   readonly #dependencies: ShareDependencies;
@@ -34,6 +39,7 @@ export class ShareDelivery {
     },
   };
   #mayWait = true;
+  #isPaused = false;
   #isClosed = false;
 
   constructor(dependencies: ShareDependencies) {
@@ -49,7 +55,8 @@ export class ShareDelivery {
 
   fetch(request: ShareFetchRequest): Promise<ShareFetchResult[]> {
     const open = (partition: SessionPartition) => this.#open(request.session.groupId, partition);
-    return this.#waiting(request.maxWaitMs, (wait) => new ShareFetch(this.#dependencies, request, wait, open).run());
+    const source = { open, isPaused: () => this.#isPaused };
+    return this.#waiting(request.maxWaitMs, (wait) => new ShareFetch(this.#dependencies, request, wait, source).run());
   }
 
   /** Resolves after `delayMs`, or earlier if the broker is stopping. */
@@ -59,16 +66,19 @@ export class ShareDelivery {
 
   /** Resolves with null once the acknowledgements are committed. Never rejects. */
   async acknowledge(
-    { groupId, memberId }: ShareSession,
+    session: ShareSession,
     partition: PartitionId,
     acknowledgements: readonly Acknowledgement[],
   ): Promise<ShareFailure | null> {
-    const share = this.#groups.get(groupId)?.get(keyOf(partition));
-    if (share !== undefined) return share.acknowledge(memberId, acknowledgements);
-    return {
-      error: 'UNKNOWN_TOPIC_OR_PARTITION',
-      message: 'This broker holds no locks of the group on this partition, perhaps because its leader has changed.',
-    };
+    const key = keyOf(partition);
+    const share = this.#groups.get(session.groupId)?.get(key);
+    const failure = share === undefined ? NO_LOCKS : await share.acknowledge(session.memberId, acknowledgements);
+    if (failure === null) return null;
+    // The control API's reset removes records together with their locks, which must not fail their consumer.
+    const topic = session.partitions.get(key)?.topic ?? null;
+    const log = topic === null ? null : this.#dependencies.partitions.find(topic, partition.partition);
+    const resetOffset = log === null || typeof log === 'string' ? 0 : log.resetOffset;
+    return resetOffset > 0 && acknowledgements.every(({ lastOffset }) => lastOffset < resetOffset) ? null : failure;
   }
 
   /** Returns the in-flight records of a partition, or null if this broker has not loaded it. */
@@ -79,6 +89,22 @@ export class ShareDelivery {
   /** Drops all cached partitions with their locks. Sessions stay open, and their fetches load the state again. */
   dropPartitions(): void {
     for (const partition of this.#partitions()) partition.close();
+  }
+
+  /** Until `resume`, fetches acquire nothing and load no state. They still end when their wait is over. */
+  pause(): void {
+    this.#isPaused = true;
+  }
+
+  resume(): void {
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    for (const wait of this.#waits) wait.wake();
+  }
+
+  /** Makes all acquisition locks older. Resolves when the records of the expired ones have been released. */
+  async ageLocks(durationMs: number): Promise<void> {
+    await Promise.all(this.#partitions().map((partition) => partition.ageLocks(durationMs)));
   }
 
   /** Completes the waiting requests and prevents new waits. Called when the broker is about to stop. */

@@ -35,6 +35,12 @@ export function emptyResult(partition: SessionPartition, error: ErrorName): Shar
   return { partition, error, records: noRecords, ranges: [] };
 }
 
+export interface ShareSource {
+  open(partition: SessionPartition): SharePartition | ErrorName;
+  /** While this is true, a fetch neither opens partitions nor acquires records. */
+  isPaused(): boolean;
+}
+
 interface Target {
   readonly partition: SessionPartition;
   share: SharePartition | null;
@@ -47,19 +53,14 @@ export class ShareFetch {
   readonly #dependencies: ShareDependencies;
   readonly #request: ShareFetchRequest;
   readonly #wait: FetchWait;
-  readonly #open: (partition: SessionPartition) => SharePartition | ErrorName;
+  readonly #source: ShareSource;
   readonly #targets: Target[];
 
-  constructor(
-    dependencies: ShareDependencies,
-    request: ShareFetchRequest,
-    wait: FetchWait,
-    open: (partition: SessionPartition) => SharePartition | ErrorName,
-  ) {
+  constructor(dependencies: ShareDependencies, request: ShareFetchRequest, wait: FetchWait, source: ShareSource) {
     this.#dependencies = dependencies;
     this.#request = request;
     this.#wait = wait;
-    this.#open = open;
+    this.#source = source;
     this.#targets = request.partitions.map((partition) => ({ partition, share: null, error: 'NONE', measured: null }));
   }
 
@@ -68,6 +69,11 @@ export class ShareFetch {
     const { timeBudget } = this.#dependencies;
     try {
       while (this.#isWanted()) {
+        if (this.#source.isPaused()) {
+          if (this.#wait.isOver) break;
+          await this.#wait.next();
+          continue;
+        }
         let index = 0;
         for (const target of this.#targets) {
           if (++index % PARTITIONS_PER_BUDGET_CHECK === 0 && timeBudget.isSpent()) await timeBudget.nextIteration();
@@ -102,7 +108,7 @@ export class ShareFetch {
       if (failure.error !== 'COORDINATOR_NOT_AVAILABLE') target.error = failure.error;
       return;
     }
-    const share = this.#open(target.partition);
+    const share = this.#source.open(target.partition);
     if (typeof share === 'string') {
       target.error = share;
       return;
@@ -144,7 +150,7 @@ export class ShareFetch {
         maxRecords,
         maxBytes,
         minOneBatch: maxBytes === this.#request.maxBytes,
-        isWanted: this.#isWanted,
+        isWanted: () => this.#isWanted() && !this.#source.isPaused(),
       });
       if (typeof acquired === 'string') {
         share.log.metrics.fetchFailed();

@@ -50,6 +50,8 @@ export interface Waiter {
 
 /** A partition that no fetch has asked for during this time is dropped from memory. */
 const IDLE_MS_MAX = 300_000;
+/** The setting is an int32. */
+const LOCK_DURATION_MS_MAX = 2 ** 31;
 
 const DROPPED: ShareFailure = {
   error: 'NOT_LEADER_OR_FOLLOWER',
@@ -80,6 +82,8 @@ export class SharePartition {
   #sent: ((failure: ShareFailure | null) => void)[] | null = null;
   #timer: { readonly handle: TimerHandle; readonly atMs: number } | null = null;
   #lastUsedMs: number;
+  /** How far `ageLocks` has moved this partition's clock ahead. */
+  #agedMs = 0;
 
   constructor(dependencies: ShareDependencies, owner: SharePartitionOwner, groupId: string, log: Partition) {
     this.name = { groupId, topic: log.topic, partition: log.partition };
@@ -164,12 +168,12 @@ export class SharePartition {
   }
 
   touch(): void {
-    this.#lastUsedMs = this.#dependencies.clock.monotonicMs();
+    this.#lastUsedMs = this.#nowMs();
   }
 
   acquire(excerpt: LogExcerpt, request: AcquireRequest): Choice {
     if (this.#records === null) return { ranges: [], isThrottled: false };
-    const choice = this.#records.acquire(excerpt, request, this.#rules(), this.#dependencies.clock.monotonicMs());
+    const choice = this.#records.acquire(excerpt, request, this.#rules(), this.#nowMs());
     this.#writeChanges();
     this.#scheduleTimer();
     return choice;
@@ -180,8 +184,7 @@ export class SharePartition {
     if (this.#records === null) {
       return { error: 'INVALID_RECORD_STATE', message: 'The locks on this partition were lost. Fetch it again.' };
     }
-    const { clock } = this.#dependencies;
-    const result = this.#records.acknowledge(memberId, acknowledgements, this.#rules(), clock.monotonicMs());
+    const result = this.#records.acknowledge(memberId, acknowledgements, this.#rules(), this.#nowMs());
     if (typeof result !== 'string') return result;
     this.#scheduleTimer();
     if (result === 'queued') {
@@ -199,6 +202,20 @@ export class SharePartition {
   releaseMember(memberId: string): void {
     this.#records?.release((lock) => lock.memberId === memberId, this.#rules());
     this.#changed();
+  }
+
+  /** Resolves when the release of the locks that have expired is stored. */
+  async ageLocks(durationMs: number): Promise<void> {
+    if (this.#records === null) return;
+    // No lock outlasts the cap, which keeps the clock precise however far the caller advances.
+    const stepMs = Math.min(durationMs, LOCK_DURATION_MS_MAX);
+    this.#agedMs += stepMs;
+    this.#lastUsedMs += stepMs;
+    this.#timer?.handle.cancel();
+    this.#onTimer();
+    // The release is in the write that is in flight, or else in the next one.
+    await this.#writeInFlight();
+    await this.#writeInFlight();
   }
 
   /**
@@ -234,6 +251,15 @@ export class SharePartition {
     }
     this.#changed();
     this.#wakeAll();
+  }
+
+  #nowMs(): number {
+    return this.#dependencies.clock.monotonicMs() + this.#agedMs;
+  }
+
+  #writeInFlight(): Promise<unknown> | null {
+    const sent = this.#sent;
+    return sent === null || this.#isClosed ? null : new Promise((resolve) => sent.push(resolve));
   }
 
   #rules(): DeliveryRules {
@@ -307,18 +333,18 @@ export class SharePartition {
   /** A timer that fires too early is kept, so a busy partition does not replace its timer for every request. */
   #scheduleTimer(): void {
     if (this.#records === null) return;
-    const { clock, timer } = this.#dependencies;
+    const { timer } = this.#dependencies;
     const atMs = Math.min(this.#records.nextDeadlineMs, this.#lastUsedMs + IDLE_MS_MAX);
     if (this.#timer !== null && this.#timer.atMs <= atMs) return;
     this.#timer?.handle.cancel();
-    const delayMs = Math.max(0, Math.ceil(atMs - clock.monotonicMs()));
+    const delayMs = Math.max(0, Math.ceil(atMs - this.#nowMs()));
     this.#timer = { atMs, handle: timer.schedule(delayMs, () => this.#onTimer()) };
   }
 
   #onTimer(): void {
     this.#timer = null;
-    const { clock, events } = this.#dependencies;
-    const nowMs = clock.monotonicMs();
+    const { events } = this.#dependencies;
+    const nowMs = this.#nowMs();
     const rules = this.#rules();
     const expired = this.#records?.release(({ deadlineMs }) => deadlineMs <= nowMs, rules) ?? [];
     for (const run of expired) this.#owner.counters.lockTimeouts += sizeOf(run);

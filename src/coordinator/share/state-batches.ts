@@ -3,9 +3,22 @@
  * may have several writes in flight, and may repeat a write whose outcome it does not know.
  */
 import type { Offset } from '../../base/flavor.ts';
-import type { ShareStateSummary, StateBatch } from './share-state.ts';
+import type { ShareState, ShareStateSummary, StateBatch } from './share-state.ts';
 
 type Progress = Pick<ShareStateSummary, 'startOffset' | 'deliveryCompleteCount'>;
+
+const ACKNOWLEDGED = 2;
+const ARCHIVED = 4;
+
+/** Returns the offset after the complete records at the start of a stored state. */
+export function firstIncompleteOffset({ startOffset, stateBatches }: ShareState): Offset {
+  let offset = startOffset;
+  for (const { firstOffset, lastOffset, deliveryState } of stateBatches) {
+    if (firstOffset > offset || (deliveryState !== ACKNOWLEDGED && deliveryState !== ARCHIVED)) break;
+    offset = lastOffset + 1;
+  }
+  return offset;
+}
 
 /** The start offset never moves back, and a count is meaningful only with the start offset that it was counted from. */
 export function furthestProgress(a: Progress, b: Progress): Progress {

@@ -1,21 +1,27 @@
 /**
  * Turns a new broker or cluster into a copy of a snapshot, for `Broker.start({ from })`. Startup has created the
- * topics; this adds the other configs, the records and the committed offsets. All brokers are in this process.
+ * topics; this adds the other configs, the records and the groups' offsets. All brokers are in this process.
  */
 import { errorMessage } from '../../base/error-text.ts';
+import { groupedBy } from '../../base/grouped-by.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import type { TopicSpec } from '../../config/topic-spec.ts';
 import type { Partition } from '../../replication/partition.ts';
+import {
+  alterShareGroupOffsetsRequest,
+  alterShareGroupOffsetsResponse,
+} from '../../wire/schema/alter-share-group-offsets.ts';
 import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
 } from '../../wire/schema/incremental-alter-configs.ts';
 import { commitOffsets } from '../admin/committed-offsets.ts';
+import type { GroupAddress } from '../admin/group-type.ts';
 import { quoted } from '../checked-input.ts';
 import { assertSuccess, requestError } from '../client/request-errors.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import { type ClusterLinks, callAll, type TestkitNode } from '../link/cluster-links.ts';
-import type { StoredConfigs, StoredGroup, StoredPartition, StoredSnapshot } from '../reset/stored-snapshot.ts';
+import type { StoredConfigs, StoredPartition, StoredSnapshot, StoredStartOffset } from '../reset/stored-snapshot.ts';
 import { inSession, type Session } from '../session.ts';
 import { copyLog } from './copy-log.ts';
 
@@ -64,7 +70,11 @@ export async function copySnapshot(cluster: ClusterLinks, from: StoredSnapshot):
       const logs = from.topics.flatMap(({ name, partitions }) =>
         partitions.map((stored, partition) => copyPartition(session, nodes, { topic: name, partition, stored })),
       );
-      await Promise.all([...logs, copyGroups(session, from.groups)]);
+      await Promise.all([
+        ...logs,
+        copyGroups(session, from.groups, commitOffsets),
+        copyGroups(session, from.shareGroups ?? [], setStartOffsets),
+      ]);
     });
   } catch (cause) {
     const advice = nodes[0]!.ephemeral
@@ -113,12 +123,29 @@ async function copyPartition(
   await copyLog(node, leader, stored);
 }
 
-async function copyGroups({ client }: Session, groups: readonly StoredGroup[]): Promise<void> {
-  const copyGroup = ({ groupId: id, offsets }: StoredGroup) =>
-    client.retrying(async () =>
-      commitOffsets({ client, id, coordinator: await client.coordinator('group', id) }, offsets),
-    );
+async function copyGroups<Offsets>(
+  { client }: Session,
+  groups: readonly { readonly groupId: string; readonly offsets: Offsets }[],
+  store: (group: GroupAddress, offsets: Offsets) => Promise<void>,
+): Promise<void> {
+  const copyGroup = ({ groupId: id, offsets }: (typeof groups)[number]) =>
+    client.retrying(async () => store({ client, id, coordinator: await client.coordinator('group', id) }, offsets));
   for (let start = 0; start < groups.length; start += GROUPS_IN_FLIGHT_MAX) {
     await Promise.all(groups.slice(start, start + GROUPS_IN_FLIGHT_MAX).map(copyGroup));
+  }
+}
+
+async function setStartOffsets(
+  { client, id, coordinator }: GroupAddress,
+  offsets: readonly StoredStartOffset[],
+): Promise<void> {
+  const topics = [...groupedBy(offsets, ({ topic }) => topic)].map(([topicName, ofTopic]) => ({
+    topicName,
+    partitions: ofTopic.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),
+  }));
+  const exchange = { request: alterShareGroupOffsetsRequest, response: alterShareGroupOffsetsResponse };
+  const { body } = await client.send(coordinator, exchange, { body: { groupId: id, topics } });
+  for (const result of [body, ...body.responses.flatMap(({ partitions }) => partitions)]) {
+    assertSuccess(`set the start offsets of share group ${quoted(id)}`, result);
   }
 }

@@ -59,11 +59,13 @@ function contentSchema() {
     offset: integer(0),
     metadata: v.string(),
   });
+  const startOffset = v.strictObject({ topic: v.string(), partition: integer(0, INT32_MAX), offset: integer(-1) });
   return v.strictObject({
     topics: v.array(
       v.strictObject({ name: v.string(), replicationFactor: integer(1), configs, partitions: v.array(partition) }),
     ),
     groups: v.array(v.strictObject({ groupId: v.string(), offsets: v.array(offset) })),
+    shareGroups: v.optional(v.array(v.strictObject({ groupId: v.string(), offsets: v.array(startOffset) }))),
     configs: v.array(v.strictObject({ resourceType: integer(0, 127), resourceName: v.string(), configs })),
   });
 }

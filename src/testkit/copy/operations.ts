@@ -24,12 +24,12 @@ export const copyOperations: OperationTable<'exportSnapshot'> = {
   },
 };
 
-function mayRead(permissions: Permissions, { topics, groups }: StoredSnapshot): boolean {
+function mayRead(permissions: Permissions, { topics, groups, shareGroups = [] }: StoredSnapshot): boolean {
   return (
     permissions.allows('DESCRIBE_CONFIGS', 'CLUSTER', CLUSTER_RESOURCE_NAME) &&
     topics.every(
       ({ name }) => permissions.allows('READ', 'TOPIC', name) && permissions.allows('DESCRIBE_CONFIGS', 'TOPIC', name),
     ) &&
-    groups.every(({ groupId }) => permissions.allows('DESCRIBE', 'GROUP', groupId))
+    [...groups, ...shareGroups].every(({ groupId }) => permissions.allows('DESCRIBE', 'GROUP', groupId))
   );
 }

@@ -15,6 +15,7 @@ import type { TimerHandle } from '../../base/clock.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 import { fetchRequest } from '../../wire/schema/fetch.ts';
 import { joinGroupRequest } from '../../wire/schema/join-group.ts';
+import { shareFetchRequest } from '../../wire/schema/share-fetch.ts';
 import { syncGroupRequest } from '../../wire/schema/sync-group.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import { pause } from '../client/waiting.ts';
@@ -92,7 +93,7 @@ export class ClientGate implements Interceptor {
 
   /**
    * Waits until the requests that have reached their handlers are complete, and returns false if `timeoutMs` passes
-   * first. It does not wait for Fetch, JoinGroup and SyncGroup, which may be waiting for requests that are held.
+   * first. It does not wait for Fetch, ShareFetch, JoinGroup and SyncGroup, which may be waiting for held requests.
    */
   async drain(timeoutMs: number): Promise<boolean> {
     const { clock, timer, stopped } = this.#node;
@@ -186,7 +187,7 @@ export class ClientGate implements Interceptor {
   #hasRequestsInHandlers(): boolean {
     const counts = this.#node.interception.pendingCounts.slice();
     for (const { handler } of this.#waiting.keys()) counts[handler.request.apiKey!]!--;
-    for (const { apiKey } of [fetchRequest, joinGroupRequest, syncGroupRequest]) counts[apiKey!] = 0;
+    for (const { apiKey } of [fetchRequest, shareFetchRequest, joinGroupRequest, syncGroupRequest]) counts[apiKey!] = 0;
     return counts.some((count) => count > 0);
   }
 }

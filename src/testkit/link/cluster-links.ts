@@ -13,6 +13,7 @@ import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts'
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Controller } from '../../controller/controller.ts';
 import type { GroupCoordinatorService } from '../../coordinator/group/group-coordinator-service.ts';
+import type { ShareGroupService } from '../../coordinator/group/share/share-group-service.ts';
 import type { TransactionCoordinatorService } from '../../coordinator/transaction/transaction-coordinator-service.ts';
 import type { LogDirectories } from '../../log/directory/log-directories.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
@@ -20,6 +21,7 @@ import type { OpenConnection } from '../../net/socket-server.ts';
 import type { FetchSessionCache } from '../../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../../replication/hosted-partitions.ts';
 import type { Permissions } from '../../security/authorization/permissions.ts';
+import type { ShareDelivery } from '../../share/share-delivery.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
 import type { VersionRange } from '../../wire/versions.ts';
 import type { Brokers } from '../client/cluster-client.ts';
@@ -96,6 +98,8 @@ export interface TestkitNode {
   readonly logDirectories: LogDirectories;
   readonly partitions: HostedPartitions;
   readonly groups: GroupCoordinatorService;
+  readonly shareGroups: ShareGroupService;
+  readonly shares: ShareDelivery;
   readonly transactions: TransactionCoordinatorService;
   readonly fetchSessions: FetchSessionCache;
   readonly apis: ApiTable;

@@ -26,6 +26,8 @@ export class ClientHold {
   lock(key: string, hidesRecords: boolean): void {
     if (this.#lease !== null) throw notReady('Another reset or snapshot is in progress. Try again when it is done.');
     this.#extend(key, false);
+    // A share consumer must not acquire a restored record either, until its group's state has been replaced.
+    if (hidesRecords) this.#node.shares.pause();
     for (const partition of hidesRecords ? userPartitions(this.#node) : []) {
       this.#hidden.set(partition, partition.resetOffset);
       partition.resetOffset = partition.highWatermark;
@@ -54,6 +56,7 @@ export class ClientHold {
       if (partition.resetOffset > partition.log.logStartOffset) partition.resetOffset = resetOffset;
     }
     this.#hidden.clear();
+    this.#node.shares.resume();
     this.#node.service(ClientGate).resume(key);
   }
 

@@ -6,8 +6,9 @@ import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { ClientHold } from './client-hold.ts';
 import { coordinatedPartitions } from './held-cluster.ts';
 import { logOf, type RestoredLog, storedIn } from './restore-logs.ts';
+import { deleteEmptyShareGroups, restoreShareGroups } from './share-groups.ts';
 import { allFinished, assertDone, notReady } from './step-waits.ts';
-import { batchPositions, type StoredSnapshot } from './stored-snapshot.ts';
+import { batchPositions, type StoredSnapshot, type StoredStartOffset } from './stored-snapshot.ts';
 
 export interface RestoredTopic {
   readonly name: string;
@@ -23,7 +24,7 @@ export const finishReset: NodeOperation<{ key: string; snapshotId: string; topic
     node.service(ClientHold).assertHeld(key);
     const coordinated = coordinatedPartitions(node);
     const snapshot = storedIn(node, snapshotId);
-    await allFinished([saveStartOffsets(node, topics), resetGroups(node, coordinated, groupReset(snapshot, topics))]);
+    await allFinished([saveStartOffsets(node, topics), resetGroups(node, coordinated, { snapshot, topics })]);
     node.service(ClientHold).assertHeld(key);
     node.events.recent.clear();
     return coordinated;
@@ -56,30 +57,40 @@ async function saveStartOffsets(node: TestkitNode, topics: readonly RestoredTopi
   );
 }
 
-async function resetGroups(node: TestkitNode, partitions: readonly number[], reset: GroupReset): Promise<void> {
-  const error = await node.groups.resetGroups(partitions, reset);
-  if (error !== 'NONE') throw notReady(`The group coordinator of broker ${node.nodeId} failed with ${error}.`);
-}
-
-function groupReset(snapshot: StoredSnapshot, topics: readonly RestoredTopic[]): GroupReset {
-  const saved = new Map(snapshot.topics.map(({ name, partitions }) => [name, partitions]));
-  const restored = new Map(topics.map(({ name, logs }) => [name, logs]));
-  return {
+/** Groups are deleted before others are restored, because an id may have belonged to another type in the snapshot. */
+async function resetGroups(
+  node: TestkitNode,
+  partitions: readonly number[],
+  { snapshot, topics }: { readonly snapshot: StoredSnapshot; readonly topics: readonly RestoredTopic[] },
+): Promise<void> {
+  const translated = offsetTranslation(snapshot, topics);
+  const reset: GroupReset = {
     topics: new Map(
       topics.map(({ name, topicId, logs }) => [name, { topicId, startOffsets: logs.map((log) => log.startOffset) }]),
     ),
-    offsets: new Map(
-      snapshot.groups.map(({ groupId, offsets }) => [
-        groupId,
-        offsets.flatMap((stored) => {
-          const log = restored.get(stored.topic)?.[stored.partition];
-          const batches = saved.get(stored.topic)?.[stored.partition]?.batches;
-          if (log === undefined || batches === undefined) return [];
-          return [{ ...stored, offset: log.restoredOffset + offsetsBefore(batches, stored.offset) }];
-        }),
-      ]),
-    ),
+    offsets: new Map(snapshot.groups.map(({ groupId, offsets }) => [groupId, translated(offsets)])),
   };
+  const kept = await deleteEmptyShareGroups(node);
+  const error = await node.groups.resetGroups(partitions, reset);
+  if (error !== 'NONE') throw notReady(`The group coordinator of broker ${node.nodeId} failed with ${error}.`);
+  const restored = (snapshot.shareGroups ?? [])
+    .filter(({ groupId }) => partitions.includes(node.groups.partitionFor(groupId)))
+    .map(({ groupId, offsets }) => ({ groupId, offsets: translated(offsets) }));
+  await restoreShareGroups(node, kept, { restored, topics: reset.topics });
+}
+
+/** Returns a function that moves a snapshot's offsets to the restored records. It leaves the offset -1 as it is. */
+function offsetTranslation(snapshot: StoredSnapshot, topics: readonly RestoredTopic[]) {
+  const saved = new Map(snapshot.topics.map(({ name, partitions }) => [name, partitions]));
+  const restored = new Map(topics.map(({ name, logs }) => [name, logs]));
+  return <Stored extends StoredStartOffset>(offsets: readonly Stored[]): Stored[] =>
+    offsets.flatMap((stored) => {
+      const log = restored.get(stored.topic)?.[stored.partition];
+      const batches = saved.get(stored.topic)?.[stored.partition]?.batches;
+      if (log === undefined || batches === undefined) return [];
+      if (stored.offset < 0) return [stored];
+      return [{ ...stored, offset: log.restoredOffset + offsetsBefore(batches, stored.offset) }];
+    });
 }
 
 /** Counts the offsets below `offset` that the batches cover. A reset closes the gaps between the batches. */

@@ -34,6 +34,7 @@ export const restoreLogs: NodeOperation<RestoreLogs, RestoredLog[]> = {
     const offsetsMin = new Map(deletedEndOffsets);
     const restoring: Promise<RestoredLog>[] = [];
     node.service(ClientHold).assertHeld(key);
+    node.shares.dropPartitions();
     await abortPendingOffsets(node);
     for (const partition of userPartitions(node)) {
       if (node.timeBudget.isSpent()) await node.timeBudget.nextIteration();

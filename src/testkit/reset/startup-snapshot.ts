@@ -58,6 +58,7 @@ export async function startupSnapshot(cluster: HeldCluster): Promise<StoredSnaps
   return {
     topics: [...byName.values()],
     groups: from?.groups ?? [],
+    shareGroups: from?.shareGroups,
     configs: [...oldest!.configs, ...(from?.configs ?? [])],
   };
 }

@@ -9,6 +9,8 @@ export interface StoredSnapshot<Bytes = Buffer> {
   readonly topics: readonly StoredTopic<Bytes>[];
   /** The groups that have committed offsets. */
   readonly groups: readonly StoredGroup[];
+  /** The share groups that have state. The field is omitted if there are none, so that earlier releases can import it. */
+  readonly shareGroups?: readonly StoredShareGroup[] | undefined;
   /** The dynamic configs of brokers, groups and client metrics. Listener, TLS and SASL settings are left out. */
   readonly configs: readonly StoredConfigs[];
 }
@@ -44,6 +46,18 @@ export interface StoredOffset {
   readonly partition: number;
   readonly offset: number;
   readonly metadata: string;
+}
+
+export interface StoredShareGroup {
+  readonly groupId: string;
+  readonly offsets: readonly StoredStartOffset[];
+}
+
+export interface StoredStartOffset {
+  readonly topic: string;
+  readonly partition: number;
+  /** The first offset whose delivery is not complete, or -1 if `share.auto.offset.reset` has yet to choose it. */
+  readonly offset: number;
 }
 
 export interface StoredConfigs {

@@ -2,6 +2,7 @@
 
 import { groupedBy } from '../../base/grouped-by.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import { committedBatches } from '../../replication/committed-batches.ts';
 import { untilCommitted } from '../../replication/partition-reset.ts';
 import { TestkitError } from '../api/errors.ts';
@@ -11,11 +12,13 @@ import type { Session } from '../session.ts';
 import { ClientHold } from './client-hold.ts';
 import { assertAllCoordinated, coordinatedPartitions, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
 import { storedConfigs, topicSettings } from './restorable-configs.ts';
+import { readShareGroups } from './share-groups.ts';
 import { putSnapshot, SNAPSHOT_BYTES_MAX, SnapshotInTransit, SnapshotStore } from './snapshot-store.ts';
 import { assertDone, notReady, STEP_TIMEOUT_MS, untilCurrent, userPartitions } from './step-waits.ts';
 import {
   type StoredGroup,
   type StoredPartition,
+  type StoredShareGroup,
   type StoredSnapshot,
   sizeOf,
   snapshotHandle,
@@ -27,6 +30,7 @@ type Bytes = { readonly buffer: Buffer; toJSON(): string } | string;
 interface BrokerContent {
   readonly partitions: readonly (StoredPartition<Bytes> & { readonly topic: string; readonly partition: number })[];
   readonly groups: readonly StoredGroup[];
+  readonly shareGroups: readonly StoredShareGroup[];
   readonly coordinated: readonly number[];
 }
 
@@ -63,14 +67,16 @@ async function readCluster(cluster: HeldCluster): Promise<StoredSnapshot> {
       })),
     }));
   const counts = new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
-  const groups = contents
-    .flatMap((content) => content.groups)
-    .map(({ groupId, offsets }) => ({
-      groupId,
-      offsets: offsets.filter(({ topic, partition }) => partition < (counts.get(topic) ?? 0)),
-    }))
-    .filter(({ offsets }) => offsets.length > 0);
-  return { topics, groups, configs: storedConfigs(image.configs) };
+  const inTopics = <Offset extends TopicPartition>(all: readonly { groupId: string; offsets: readonly Offset[] }[]) =>
+    all
+      .map(({ groupId, offsets }) => ({
+        groupId,
+        offsets: offsets.filter(({ topic, partition }) => partition < (counts.get(topic) ?? 0)),
+      }))
+      .filter(({ offsets }) => offsets.length > 0);
+  const groups = inTopics(contents.flatMap((content) => content.groups));
+  const shareGroups = inTopics(contents.flatMap((content) => content.shareGroups));
+  return { topics, groups, ...(shareGroups.length > 0 && { shareGroups }), configs: storedConfigs(image.configs) };
 }
 
 /** Reads the partitions that the broker leads and the groups that it coordinates. */
@@ -91,8 +97,9 @@ export const readBroker: NodeOperation<{ key: string; metadataOffset: number }, 
       else partitions.push({ ...read, topic: led.topic, partition: led.partition, batches: bytesOf(read.batches) });
     }
     const groups = await readGroups(node);
+    const shareGroups = await readShareGroups(node);
     node.service(ClientHold).assertHeld(key);
-    return { partitions, groups, coordinated: coordinatedPartitions(node) };
+    return { partitions, groups, shareGroups, coordinated: coordinatedPartitions(node) };
   },
 };
 

@@ -51,6 +51,16 @@ export const updateAges: NodeOperation<AgeTable, null> = {
   },
 };
 
+/** Releases the records of share consumers whose acquisition locks expire. */
+export const ageLocks: NodeOperation<{ durationMs: number }, null> = {
+  name: 'time.ageLocks',
+  async run(node, { durationMs }) {
+    assertEphemeral(node);
+    await node.shares.ageLocks(durationMs);
+    return null;
+  },
+};
+
 /** Returns false if the broker is not the active controller. */
 export const ageTokens: NodeOperation<{ durationMs: number }, boolean> = {
   name: 'time.ageTokens',

@@ -1,7 +1,7 @@
 /**
  * Ages a cluster's data (base/ages.ts), and performs the work that becomes due:
  *
- *     mark the end of every log → give all brokers the new ages → tokens → transactions → offsets → logs
+ *     mark the end of every log → give all brokers the new ages → acquisition locks → tokens → transactions → offsets → logs
  *
  * Transactions come first, because an open transaction keeps offsets from expiring and blocks compaction. Every advance
  * sends the whole table of ages, so a broker that has lost it or missed an advance catches up.
@@ -15,6 +15,7 @@ import { unlessUnreachable } from '../client/request-errors.ts';
 import { pause } from '../client/waiting.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import {
+  ageLocks,
   ageTokens,
   assertEphemeral,
   awaitMetadata,
@@ -80,6 +81,7 @@ class Advances {
     const table = advanced(newest, { durationMs, nowMs: this.#node.clock.nowMs(), ranges });
     await this.#pause(CLOCK_TICK_MS);
     await this.#callRunning(updateAges, table);
+    await this.#callRunning(ageLocks, { durationMs });
     await this.#ageTokens(durationMs);
     await this.#expireIn(TRANSACTION_STATE_TOPIC);
     await this.#expireIn(GROUP_METADATA_TOPIC);

@@ -2,7 +2,15 @@ import * as v from 'valibot';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
 import { advance, leadAdvance } from './advance.ts';
-import { ageTokens, awaitMetadata, cleanLogs, expireInCoordinator, markLogs, updateAges } from './advance-steps.ts';
+import {
+  ageLocks,
+  ageTokens,
+  awaitMetadata,
+  cleanLogs,
+  expireInCoordinator,
+  markLogs,
+  updateAges,
+} from './advance-steps.ts';
 import { parseDuration } from './duration.ts';
 import { expireInGroup, expireMember } from './expire-member.ts';
 
@@ -43,6 +51,7 @@ export const timeNodeOperations: NodeOperations = [
   leadAdvance,
   markLogs,
   updateAges,
+  ageLocks,
   ageTokens,
   awaitMetadata,
   expireInCoordinator,

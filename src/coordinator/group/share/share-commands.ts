@@ -59,8 +59,11 @@ export type ShareCommand =
   | { readonly kind: 'shareMemberExpired'; readonly groupId: string; readonly memberId: string }
   | ShareStateCommand;
 
-/** Each change of share state has a command that precedes the calls to the share coordinator, and one that follows. */
-export type ShareStateCommand = { readonly groupId: string } & (
+/**
+ * Each change of share state has a command that precedes the calls to the share coordinator, and one that follows.
+ * `allowsMembers` permits an alteration or deletion in a group that is not empty.
+ */
+export type ShareStateCommand = { readonly groupId: string; readonly allowsMembers?: boolean } & (
   | { readonly kind: 'shareBeginInitialization' }
   | { readonly kind: 'shareBeginAlteration'; readonly topics: readonly SharedTopic[] }
   | { readonly kind: 'shareInitialized'; readonly topics: readonly SharedTopic[] }

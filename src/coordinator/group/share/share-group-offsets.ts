@@ -5,11 +5,12 @@ import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { Outcome } from '../../shard.ts';
 import type { SharePartitionKey, ShareStateStore } from '../../share/share-state.ts';
+import { firstIncompleteOffset } from '../../share/state-batches.ts';
 import { toGroupError } from '../group-coordinator-service.ts';
 import type { GroupShards } from '../group-shards.ts';
 import { type ShareFailure, type ShareResult, shareFailure } from './share-commands.ts';
 import { NO_START_OFFSET } from './share-state-changes.ts';
-import { firstFailure, type ShareStateDriver } from './share-state-driver.ts';
+import { firstFailure, type ShareStateDriver, type TopicStartOffsets } from './share-state-driver.ts';
 import type { SharedTopic } from './share-topics.ts';
 
 /** Returns the high watermark of a partition. Never rejects. */
@@ -94,6 +95,54 @@ export class ShareGroupOffsets {
       return shareFailure(end.error, "The partition's leader did not return its end offset. Retry the request.");
     }
     return { kind: 'done', value: { startOffset, leaderEpoch, lag: end.value - startOffset - deliveryCompleteCount } };
+  }
+
+  /**
+   * Returns, for each partition with state, the first offset whose delivery is not complete, or NO_START_OFFSET. The
+   * stored start offset may be lower, because it trails the latest acknowledgement.
+   */
+  async firstIncomplete(groupId: string): Promise<ShareResult<(TopicPartition & { readonly offset: Offset })[]>> {
+    const topics = this.partitionsOf(groupId);
+    if (topics.kind === 'failed') return topics;
+    const results = await this.#driver.forEachPartition(groupId, topics.value, (key) => this.#firstIncomplete(key));
+    const value = [];
+    for (const { topicId, topicName: topic, partitions } of topics.value) {
+      for (const partition of partitions) {
+        const result = results.get(topicId)!.get(partition)!;
+        if (result.kind === 'failed') return result;
+        value.push({ topic, partition, offset: result.value });
+      }
+    }
+    return { kind: 'done', value };
+  }
+
+  async #firstIncomplete(key: SharePartitionKey): Promise<ShareResult<Offset>> {
+    const { store } = this.#options;
+    const summary = await store.readSummary(key);
+    if (summary.kind === 'failed') return summary;
+    const { startOffset, leaderEpoch, deliveryCompleteCount } = summary.value;
+    if (deliveryCompleteCount <= 0) return { kind: 'done', value: startOffset };
+    // A read with the stored leader epoch fences no leader.
+    const state = await store.read(key, leaderEpoch);
+    return state.kind === 'failed' ? state : { kind: 'done', value: firstIncompleteOffset(state.value) };
+  }
+
+  /** Makes `topics` the group's only state, even if it has members. This serves the control API's reset. */
+  async replace(groupId: string, topics: readonly TopicStartOffsets[]): Promise<ShareResult<null>> {
+    const current = this.partitionsOf(groupId);
+    if (current.kind === 'failed') return current;
+    const wanted = new Set(topics.map(({ topicId }) => topicId));
+    const unwanted = current.value.map(({ topicId }) => topicId).filter((topicId) => !wanted.has(topicId));
+    const options = { allowsMembers: true };
+    const results = await Promise.all([
+      ...(unwanted.length > 0 ? [this.#driver.deleteTopics(groupId, unwanted, options)] : []),
+      ...(topics.length > 0 ? [this.#driver.alter(groupId, topics, options)] : []),
+    ]);
+    for (const result of results) {
+      const failure = result.kind === 'failed' ? result : firstFailure(result.value, result.value.keys());
+      if (failure !== undefined) return failure;
+    }
+    return { kind: 'done', value: null };
   }
 
   /** Sets start offsets, and discards the delivery state of these partitions. The group must be empty. */

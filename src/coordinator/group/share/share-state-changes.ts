@@ -46,7 +46,8 @@ export class ShareStateChanges {
     // Offsets can be set before the first member joins, which creates the group.
     const group = (kind === 'shareBeginAlteration' ? findOrNewShareGroup : findShareGroup)(this.#store, groupId);
     if (group.kind === 'failed') return group;
-    if (group.memberCount > 0 && (kind === 'shareBeginAlteration' || kind === 'shareBeginDeletion')) {
+    const mustBeEmpty = (kind === 'shareBeginAlteration' || kind === 'shareBeginDeletion') && !command.allowsMembers;
+    if (mustBeEmpty && group.memberCount > 0) {
       return shareFailure('NON_EMPTY_GROUP', NON_EMPTY_GROUP_MESSAGE);
     }
     const { topics, groupEpoch } = group.header();

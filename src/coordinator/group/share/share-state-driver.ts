@@ -39,6 +39,12 @@ export interface TopicStartOffsets extends SharedTopic {
 /** The result of each partition, by topic id. */
 export type PartitionResults<T> = ReadonlyMap<Uuid, ReadonlyMap<number, ShareResult<T>>>;
 
+/** A caller that allows members must keep them from fetching, and must drop the cached share partitions. */
+export interface ChangeOptions {
+  readonly allowsMembers: boolean;
+}
+
+const EMPTY_GROUP_ONLY: ChangeOptions = { allowsMembers: false };
 /** The limit on one change's concurrent calls to the share coordinator. */
 const CALLS_IN_FLIGHT_MAX = 256;
 /** The limit on the changes that are running or waiting for one group. */
@@ -99,10 +105,14 @@ export class ShareStateDriver {
     return firstFailure(results, results.keys()) ?? ended;
   }
 
-  /** Replaces the state of these partitions. The group must be empty, and is created if it does not exist. */
-  alter(groupId: string, topics: readonly TopicStartOffsets[]): Promise<ShareResult<PartitionResults<null>>> {
+  /** Replaces the state of these partitions. The group is created if it does not exist. */
+  alter(
+    groupId: string,
+    topics: readonly TopicStartOffsets[],
+    options = EMPTY_GROUP_ONLY,
+  ): Promise<ShareResult<PartitionResults<null>>> {
     return this.#exclusively(groupId, async () => {
-      const begun = await this.#submit({ kind: 'shareBeginAlteration', groupId, topics });
+      const begun = await this.#submit({ kind: 'shareBeginAlteration', groupId, topics, ...options });
       if (begun.kind === 'failed') return begun;
       const results = await this.forEachPartition(groupId, topics, (key, { startOffsets }) =>
         this.#options.store.initialize(key, { stateEpoch: begun.value, startOffset: startOffsets.get(key.partition)! }),
@@ -120,14 +130,18 @@ export class ShareStateDriver {
   }
 
   /** Deletes the state of these topics. The result omits the topics for which the group has none. */
-  deleteTopics(groupId: string, topicIds: readonly Uuid[]): Promise<ShareResult<PartitionResults<null>>> {
-    return this.#exclusively(groupId, () => this.#delete(groupId, topicIds));
+  deleteTopics(
+    groupId: string,
+    topicIds: readonly Uuid[],
+    options = EMPTY_GROUP_ONLY,
+  ): Promise<ShareResult<PartitionResults<null>>> {
+    return this.#exclusively(groupId, () => this.#delete(groupId, topicIds, options));
   }
 
   /** Deletes all state of an empty group, and then the group. */
   async deleteGroup(groupId: string): Promise<DeletedGroup> {
     const result = await this.#exclusively(groupId, async (): Promise<ShareResult<DeletedGroup>> => {
-      const deleted = await this.#delete(groupId, null);
+      const deleted = await this.#delete(groupId, null, EMPTY_GROUP_ONLY);
       if (deleted.kind === 'failed') return deleted;
       const failure = firstFailure(deleted.value, deleted.value.keys());
       if (failure !== undefined) {
@@ -142,8 +156,12 @@ export class ShareStateDriver {
     return result.kind === 'done' ? result.value : { groupId, error: result.error };
   }
 
-  async #delete(groupId: string, topicIds: readonly Uuid[] | null): Promise<ShareResult<PartitionResults<null>>> {
-    const begun = await this.#submit({ kind: 'shareBeginDeletion', groupId, topicIds });
+  async #delete(
+    groupId: string,
+    topicIds: readonly Uuid[] | null,
+    options: ChangeOptions,
+  ): Promise<ShareResult<PartitionResults<null>>> {
+    const begun = await this.#submit({ kind: 'shareBeginDeletion', groupId, topicIds, ...options });
     if (begun.kind === 'failed') return begun;
     const results = await this.forEachPartition(groupId, begun.value, (key) => this.#options.store.delete(key));
     const deleted = [...results.keys()].filter((topicId) => firstFailure(results, [topicId]) === undefined);

@@ -12,6 +12,7 @@ it('releases the clients and shows the records again if the broker that began a 
   const node = {
     nodeId: 1,
     partitions: { online: () => [partition] },
+    shares: { pause: () => held.add('shares'), resume: () => held.delete('shares') },
     timer: {
       schedule(delayMs: number, action: () => void) {
         timers.set(action, delayMs);
@@ -25,7 +26,7 @@ it('releases the clients and shows the records again if the broker that began a 
   hold.hold('first');
   hold.renew('first');
   expect(() => hold.lock('second', true)).toThrow('Another reset or snapshot is in progress.');
-  expect([[...held], partition.resetOffset, [...timers.values()]]).toEqual([['first'], 7, [LEASE_MS]]);
+  expect([[...held], partition.resetOffset, [...timers.values()]]).toEqual([['shares', 'first'], 7, [LEASE_MS]]);
 
   for (const expire of timers.keys()) expire();
   hold.renew('first');

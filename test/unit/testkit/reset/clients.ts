@@ -13,6 +13,16 @@ export async function clientOf(bootstrapServers: string): Promise<PlainClient> {
   return client;
 }
 
+/** Returns the address of a group's coordinator. */
+export async function coordinatorOf(bootstrapServers: string, groupId: string): Promise<string> {
+  const client = await clientOf(bootstrapServers);
+  const { host, port } = await until(
+    () => client.send('FindCoordinator', 0, { key: groupId }),
+    (response) => errorOf(response) === 'NONE',
+  );
+  return `${host}:${port}`;
+}
+
 export const write = (kafka: Testkit, topic: string, ...values: string[]) =>
   kafka.produce(
     topic,
