@@ -11,6 +11,8 @@ import { quorumConfigs } from '../src/config/broker/quorum-configs.ts';
 import { remoteLogConfigs } from '../src/config/broker/remote-log-configs.ts';
 import { replicationConfigs } from '../src/config/broker/replication-configs.ts';
 import { securityConfigs } from '../src/config/broker/security-configs.ts';
+import { shareConfigs } from '../src/config/broker/share-configs.ts';
+import { streamsConfigs } from '../src/config/broker/streams-configs.ts';
 import { transactionConfigs } from '../src/config/broker/transaction-configs.ts';
 import { brokerConfigs } from '../src/config/broker-configs.ts';
 import { clientMetricsConfigs } from '../src/config/client-metrics-configs.ts';
@@ -46,6 +48,8 @@ export function renderConfiguration(): string {
     section('Replication', replicationConfigs),
     section('Metadata quorum', quorumConfigs),
     section('Groups', groupCoordinatorConfigs),
+    section('Share groups', shareConfigs),
+    section('Streams groups', streamsConfigs),
     section('Transactions', transactionConfigs),
     section('Security', securityConfigs),
     section('Tiered storage', remoteLogConfigs),
