@@ -4,7 +4,17 @@
  */
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { resolveTopicConfig, type TopicConfig } from '../../config/topic-config.ts';
+import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-state.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
+
+/**
+ * The share coordinator prunes its own log. Retention would delete snapshots that are still current, so the broker's
+ * retention limits do not apply to that topic. Kafka creates it with an override for `retention.ms` only.
+ */
+const SHARE_STATE_DEFAULTS = [
+  ['retention.bytes', '-1'],
+  ['retention.ms', '-1'],
+] as const;
 
 export class TopicSettings {
   readonly #brokerConfig: DynamicBrokerConfig;
@@ -20,13 +30,15 @@ export class TopicSettings {
 
   of(topic: string): TopicConfig {
     const overrides = this.#image().configs.topic(topic);
-    if (overrides.size === 0) {
+    const isShareState = topic === SHARE_STATE_TOPIC;
+    if (overrides.size === 0 && !isShareState) {
       this.#plain ??= resolveTopicConfig(this.#brokerConfig.current, overrides);
       return this.#plain;
     }
     let config = this.#resolved.get(topic);
     if (config === undefined) {
-      config = resolveTopicConfig(this.#brokerConfig.current, overrides);
+      const own = isShareState ? new Map([...SHARE_STATE_DEFAULTS, ...overrides]) : overrides;
+      config = resolveTopicConfig(this.#brokerConfig.current, own);
       this.#resolved.set(topic, config);
     }
     return config;
