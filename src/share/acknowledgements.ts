@@ -20,10 +20,17 @@ export interface ShareFailure {
   readonly message: string;
 }
 
-/** Returns one range for each stretch of equal types, or INVALID_REQUEST if the batches are malformed. */
+/** The limit on the ranges of one request. Without it, each byte of a request could become an object. */
+export const REQUEST_RANGES_MAX = 1_000_000;
+
+/**
+ * Returns one range for each stretch of equal types, or INVALID_REQUEST if the batches are malformed or have more than
+ * `rangesMax` ranges.
+ */
 export function parseAcknowledgements(
   batches: readonly AcknowledgementBatch[],
   isRenewAck: boolean,
+  rangesMax: number,
 ): Acknowledgement[] | ShareFailure {
   const parsed: Acknowledgement[] = [];
   let previousLastOffset = -1;
@@ -44,6 +51,9 @@ export function parseAcknowledgements(
       const type = ACKNOWLEDGE_TYPES[types[index]!];
       if (type === undefined) return invalid(`has the unknown type ${types[index]}.`);
       if (type === 'renew' && !isRenewAck) return invalid('renews a lock, which requires version 2 and IsRenewAck.');
+      if (parsed.length >= rangesMax) {
+        return invalid(`takes the request over ${REQUEST_RANGES_MAX} ranges. Split the request into smaller ones.`);
+      }
       parsed.push({
         firstOffset: firstOffset + stretchStart,
         lastOffset: index === types.length - 1 ? lastOffset : firstOffset + index,

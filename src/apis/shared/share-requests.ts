@@ -1,7 +1,12 @@
 /** What ShareFetch and ShareAcknowledge have in common: the checks of a request, and its acknowledgements. */
 import { groupedBy } from '../../base/grouped-by.ts';
 import type { Uuid } from '../../base/uuid.ts';
-import { type AcknowledgementBatch, parseAcknowledgements, type ShareFailure } from '../../share/acknowledgements.ts';
+import {
+  type AcknowledgementBatch,
+  parseAcknowledgements,
+  REQUEST_RANGES_MAX,
+  type ShareFailure,
+} from '../../share/acknowledgements.ts';
 import type { ShareDelivery } from '../../share/share-delivery.ts';
 import { keyOf, type PartitionId, type ShareSession } from '../../share/share-sessions.ts';
 import { type ErrorName, KafkaError } from '../../wire/errors.ts';
@@ -77,11 +82,13 @@ export async function acknowledgeAll(
   { permissions }: RequestContext,
 ): Promise<AcknowledgeResult[]> {
   const actions = new Map<string, PartitionId & { readonly action: ReturnType<typeof parseAcknowledgements> }>();
+  let rangesLeft = REQUEST_RANGES_MAX;
   for (const { topicId, partitions } of request.topics) {
     const topic = metadata.image.topicsById.get(topicId);
     const isAllowed = topic !== undefined && permissions.allows('READ', 'TOPIC', topic.name);
     for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
-      let action = parseAcknowledgements(acknowledgementBatches, request.isRenewAck);
+      let action = parseAcknowledgements(acknowledgementBatches, request.isRenewAck, rangesLeft);
+      if (Array.isArray(action)) rangesLeft -= action.length;
       if (topic === undefined) action = { error: 'UNKNOWN_TOPIC_ID', message: `No topic has the id ${topicId}.` };
       else if (Array.isArray(action) && !isAllowed) action = denialOf('READ', 'TOPIC');
       else if (Array.isArray(action) && !topic.partitions.has(partition)) {
