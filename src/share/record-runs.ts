@@ -1,4 +1,4 @@
-/** The delivery state of a share partition's in-flight records, as a sorted list of runs of equal offsets. */
+/** The delivery state of a share partition's in-flight records, as sorted runs of offsets with the same state. */
 import type { Offset } from '../base/flavor.ts';
 import type { DeadLetterCause } from './dead-letters.ts';
 
@@ -57,7 +57,7 @@ export function isAcquirable({ state, write }: Run): boolean {
   return state === 'available' && write === null;
 }
 
-export function isComplete({ state }: Run): boolean {
+export function isComplete({ state }: Pick<Run, 'state'>): boolean {
   return state === 'acknowledged' || state === 'archived';
 }
 

@@ -4,7 +4,8 @@
  *
  * Nothing notifies a leader when a group's offsets are altered or deleted, so three things keep the cache current: a
  * group's partitions are dropped when its last session here ends, a cached partition is verified when a session first
- * fetches it, and a write from a stale partition is fenced by the share coordinator.
+ * fetches it, and the share coordinator fences a write with an older state epoch. As in Kafka, that fence does not hold
+ * against a group that was deleted and recreated, because its epochs start again.
  */
 import type { SharePartitionKey } from '../coordinator/share/share-state.ts';
 import type { MetricCollection } from '../metrics/metric-family.ts';
@@ -21,13 +22,14 @@ const NO_LOCKS: ShareFailure = {
   error: 'UNKNOWN_TOPIC_OR_PARTITION',
   message: 'This broker holds no locks of the group on this partition, perhaps because its leader has changed.',
 };
+const DELAY_MS_MAX = 30_000;
 
 export class ShareDelivery {
   readonly sessions: ShareSessions;
   readonly #dependencies: ShareDependencies;
   /** The cached partitions, by group and then by `keyOf`. */
   readonly #groups = new Map<string, Map<string, SharePartition>>();
-  /** A connection handles one share request at a time, so the connection limits bound this set. */
+  /** A connection has one wait at a time. It ends with its session, or after `DELAY_MS_MAX` if it has none. */
   readonly #waits = new Set<FetchWait>();
   readonly #owner: SharePartitionOwner = {
     counters: new ShareCounters(),
@@ -59,9 +61,9 @@ export class ShareDelivery {
     return this.#waiting(request.maxWaitMs, (wait) => new ShareFetch(this.#dependencies, request, wait, source).run());
   }
 
-  /** Resolves after `delayMs`, or earlier if the broker is stopping. */
+  /** Resolves after `delayMs` or `DELAY_MS_MAX`, whichever is shorter, or earlier if the broker is stopping. */
   delay(delayMs: number): Promise<void> {
-    return this.#waiting(delayMs, (wait) => wait.next());
+    return this.#waiting(Math.min(delayMs, DELAY_MS_MAX), (wait) => wait.next());
   }
 
   /** Resolves with null once the acknowledgements are committed. Never rejects. */
@@ -155,7 +157,7 @@ export class ShareDelivery {
     partition.wasFetched = true;
     const cached = this.#groups.get(groupId)?.get(partition.key);
     if (cached !== undefined) {
-      if (isFirstFetch) void cached.verify();
+      if (isFirstFetch || cached.needsVerification) void cached.verify();
       return cached;
     }
     if (this.#isClosed) return 'NOT_LEADER_OR_FOLLOWER';

@@ -67,6 +67,8 @@ export class ShareFetch {
   /** As in Kafka, a partition has no result if it is still loading or if its in-flight limit is reached. */
   async run(): Promise<ShareFetchResult[]> {
     const { timeBudget } = this.#dependencies;
+    const { waits } = this.#request.session;
+    waits.add(this.#wait);
     try {
       while (this.#isWanted()) {
         if (this.#source.isPaused()) {
@@ -90,6 +92,7 @@ export class ShareFetch {
       }
       return [];
     } finally {
+      waits.delete(this.#wait);
       for (const { share } of this.#targets) share?.waiters.delete(this.#wait);
     }
   }

@@ -75,6 +75,7 @@ export class SharePartition {
   #loadFailure: ShareFailure | null = null;
   #isClosed = false;
   #isVerifying = false;
+  #needsVerification = false;
   #isReading = false;
   #emptyRead: EmptyRead | null = null;
   /** The acknowledgements that wait for the next write, and those in the write that is in flight. */
@@ -109,6 +110,11 @@ export class SharePartition {
     return this.#loadFailure;
   }
 
+  /** Whether the last call of `verify` could not reach the coordinator. */
+  get needsVerification(): boolean {
+    return this.#needsVerification;
+  }
+
   /** The exclusive end of the records that the group's isolation level lets it read. */
   get readableEndOffset(): Offset {
     const { readsCommitted } = this.#dependencies.settingsOf(this.name.groupId);
@@ -136,9 +142,10 @@ export class SharePartition {
     const records = this.#records;
     if (records === null || this.#isVerifying) return;
     this.#isVerifying = true;
-    const isReplaced = await this.#stored.isReplaced(() => records.startOffset);
+    const outcome = await this.#stored.check(() => records.startOffset);
     this.#isVerifying = false;
-    if (isReplaced) this.close();
+    this.#needsVerification = outcome === 'unknown';
+    if (outcome === 'replaced') this.close();
     else this.#wakeAll();
   }
 

@@ -7,6 +7,7 @@
 import type { Uuid } from '../base/uuid.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
 import { KafkaError } from '../wire/errors.ts';
+import type { FetchWait } from './fetch-wait.ts';
 
 export const OPEN_EPOCH = 0;
 export const CLOSE_EPOCH = -1;
@@ -39,6 +40,8 @@ export interface ShareSession {
   readonly connection: ConnectionContext;
   /** In the order of the next fetch. */
   readonly partitions: Map<string, SessionPartition>;
+  /** The waits of the session's fetches, which end with the session. */
+  readonly waits: Set<FetchWait>;
   /** The epoch that the next request must have. */
   nextEpoch: number;
   isOpen: boolean;
@@ -71,7 +74,15 @@ export class ShareSessions {
     const replaced = this.#groups.get(groupId)?.get(memberId);
     if (replaced !== undefined) this.#remove(replaced);
     if (this.count >= this.#countMax) return null;
-    const session: ShareSession = { groupId, memberId, connection, partitions: new Map(), nextEpoch: 1, isOpen: true };
+    const session: ShareSession = {
+      groupId,
+      memberId,
+      connection,
+      partitions: new Map(),
+      waits: new Set(),
+      nextEpoch: 1,
+      isOpen: true,
+    };
     this.#groups.set(groupId, (this.#groups.get(groupId) ?? new Map()).set(memberId, session));
     this.#sessionsOf(connection).add(session);
     this.count++;
@@ -131,6 +142,7 @@ export class ShareSessions {
     if (members.size === 0) this.#groups.delete(session.groupId);
     this.#sessionsOf(session.connection).delete(session);
     session.isOpen = false;
+    for (const wait of session.waits) wait.end();
     this.count--;
     this.partitionCount -= session.partitions.size;
   }

@@ -1,11 +1,14 @@
 /** A share partition's access to its durable state. It translates the coordinator's errors into those for a client. */
+import { errorMessage } from '../base/error-text.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { SharePartitionKey, ShareState } from '../coordinator/share/share-state.ts';
+import { isBehind, type Progress } from '../coordinator/share/state-batches.ts';
 import type { Partition } from '../replication/partition.ts';
 import { earliestTimestamp, latestTimestamp, listOffset } from '../replication/partition-offsets.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { ShareFailure } from './acknowledgements.ts';
 import type { StateChange } from './in-flight-records.ts';
+import { isComplete, RECORD_STATES, sizeOf } from './record-runs.ts';
 import type { ShareDependencies } from './share-dependencies.ts';
 
 export interface StoreFailure extends ShareFailure {
@@ -19,8 +22,8 @@ export class StoredState {
   readonly #log: Partition;
   readonly #leaderEpoch: LeaderEpoch;
   #stateEpoch = -1;
-  /** The stored start offset is known to be at least this. */
-  #startOffset: Offset = -1;
+  /** The stored progress is at least this, unless the state has been replaced. */
+  #progress: Progress = { startOffset: -1, deliveryCompleteCount: -1 };
 
   constructor(dependencies: ShareDependencies, groupId: string, log: Partition) {
     this.#dependencies = dependencies;
@@ -31,15 +34,21 @@ export class StoredState {
 
   /**
    * Reads the state. If `share.auto.offset.reset` chooses the start offset, that offset is stored before anything is
-   * delivered. Otherwise a later load would choose again, and `latest` would skip the records in between.
+   * delivered. Otherwise a later load would choose again, and `latest` would skip the records in between. Never rejects.
    */
   async load(): Promise<ShareState | StoreFailure> {
     const read = await this.#dependencies.store.read(this.#key, this.#leaderEpoch);
     if (read.kind === 'failed') return failureOf(read.error);
     this.#stateEpoch = read.value.stateEpoch;
-    this.#startOffset = read.value.startOffset;
+    this.#progress = progressOf(read.value);
     if (read.value.startOffset >= 0) return read.value;
-    const startOffset = await this.#resetOffset();
+    let startOffset: Offset | ErrorName;
+    try {
+      startOffset = await this.#resetOffset();
+    } catch (error) {
+      // A search by time decompresses records, which throws if the codec's package cannot be loaded.
+      return { error: 'UNKNOWN_SERVER_ERROR', message: errorMessage(error), isFenced: false };
+    }
     if (typeof startOffset === 'string') {
       return { error: startOffset, message: 'The start offset cannot be determined yet. Retry.', isFenced: false };
     }
@@ -51,20 +60,25 @@ export class StoredState {
     const update = { ...change, stateEpoch: this.#stateEpoch, leaderEpoch: this.#leaderEpoch };
     const written = await this.#dependencies.store.write(this.#key, update);
     if (written.kind === 'failed') return failureOf(written.error);
-    this.#startOffset = change.startOffset;
+    this.#progress = { startOffset: change.startOffset, deliveryCompleteCount: change.deliveryCompleteCount };
     return null;
   }
 
   /**
-   * Whether the state has been initialized again or deleted since it was loaded. A recreated group may reuse a state
-   * epoch, so the start offset is compared too. An unavailable coordinator counts as no change.
+   * Checks whether the state has been initialized again or deleted since it was loaded. A state epoch is reused if the
+   * group is recreated or its offsets are altered twice in a row, so the stored progress is compared too.
    */
-  async isReplaced(currentStartOffset: () => Offset): Promise<boolean> {
-    const startOffsetMin = this.#startOffset;
+  async check(currentStartOffset: () => Offset): Promise<'current' | 'replaced' | 'unknown'> {
+    const known = this.#progress;
     const summary = await this.#dependencies.store.readSummary(this.#key);
-    if (summary.kind === 'failed') return failureOf(summary.error).isFenced;
-    const { stateEpoch, startOffset } = summary.value;
-    return stateEpoch !== this.#stateEpoch || startOffset < startOffsetMin || startOffset > currentStartOffset();
+    if (summary.kind === 'failed') return failureOf(summary.error).isFenced ? 'replaced' : 'unknown';
+    const { stateEpoch, startOffset, deliveryCompleteCount } = summary.value;
+    // The count -1 is unknown, as in state that an older Kafka release wrote.
+    const hasRegressed =
+      deliveryCompleteCount === -1 ? startOffset < known.startOffset : isBehind(summary.value, known);
+    return stateEpoch !== this.#stateEpoch || hasRegressed || startOffset > currentStartOffset()
+      ? 'replaced'
+      : 'current';
   }
 
   async #resetOffset(): Promise<Offset | ErrorName> {
@@ -88,6 +102,14 @@ export class StoredState {
     );
     return error === 'NONE' ? offset : error;
   }
+}
+
+/** A read does not return the number of complete offsets, so they are counted. */
+function progressOf({ startOffset, stateBatches }: ShareState): Progress {
+  const complete = stateBatches.filter(({ deliveryState }) =>
+    isComplete({ state: RECORD_STATES[deliveryState] ?? 'available' }),
+  );
+  return { startOffset, deliveryCompleteCount: complete.reduce((count, batch) => count + sizeOf(batch), 0) };
 }
 
 function failureOf(cause: ErrorName): StoreFailure {

@@ -1,11 +1,11 @@
 /**
- * Merges the changes of a share partition's state. The result does not depend on the order of the changes, so a leader
- * may have several writes in flight, and may repeat a write whose outcome it does not know.
+ * Merges the changes of a share partition's state. The result does not depend on the order of the changes, so a Kafka
+ * leader may have several writes in flight, and any leader may repeat a write whose outcome it does not know.
  */
 import type { Offset } from '../../base/flavor.ts';
 import type { ShareState, ShareStateSummary, StateBatch } from './share-state.ts';
 
-type Progress = Pick<ShareStateSummary, 'startOffset' | 'deliveryCompleteCount'>;
+export type Progress = Pick<ShareStateSummary, 'startOffset' | 'deliveryCompleteCount'>;
 
 const ACKNOWLEDGED = 2;
 const ARCHIVED = 4;
@@ -21,9 +21,12 @@ export function firstIncompleteOffset({ startOffset, stateBatches }: ShareState)
 }
 
 /** The start offset never moves back, and a count is meaningful only with the start offset that it was counted from. */
+export function isBehind(a: Progress, b: Progress): boolean {
+  return (a.startOffset - b.startOffset || a.deliveryCompleteCount - b.deliveryCompleteCount) < 0;
+}
+
 export function furthestProgress(a: Progress, b: Progress): Progress {
-  const order = a.startOffset - b.startOffset || a.deliveryCompleteCount - b.deliveryCompleteCount;
-  const { startOffset, deliveryCompleteCount } = order >= 0 ? a : b;
+  const { startOffset, deliveryCompleteCount } = isBehind(a, b) ? b : a;
   return { startOffset, deliveryCompleteCount };
 }
 

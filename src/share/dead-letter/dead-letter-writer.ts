@@ -156,7 +156,7 @@ export class DeadLetterWriter implements DeadLetters {
     return doneCount;
   }
 
-  /** Returns null if the batch was written or is not wanted any more. Each attempt uses the current settings. */
+  /** Returns null if the batch was written, or if the queue was disabled or this writer closed in the meantime. */
   async #deliver(source: DeadLetterRange, batch: LetterBatch): Promise<(QueueProblem & { topic: string }) | null> {
     const { clock, settingsOf } = this.#options;
     const deadlineMs = clock.monotonicMs() + RETRY_TIMEOUT_MS;

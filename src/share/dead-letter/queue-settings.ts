@@ -29,7 +29,7 @@ export interface QueueProblem {
 
 /**
  * The broker writes dead letters with its own permissions. These rules keep a client that may only configure its group
- * from making the broker write to any other topic.
+ * from making the broker write to a topic that has not opted in. As in Kafka, any group may use a topic that has.
  */
 export function misconfigurationOf(settings: QueueSettings, topicExists: boolean): QueueProblem | null {
   const { topic, prefix } = settings;

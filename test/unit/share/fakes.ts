@@ -1,7 +1,7 @@
 // A share coordinator's state for one partition, with Kafka's rules for merging writes.
 
-import type { ShareState, ShareStateUpdate, StateBatch } from '../../../src/coordinator/share/share-state.ts';
-import type { DeliveryRules } from '../../../src/share/in-flight-records.ts';
+import type { ShareState, StateBatch } from '../../../src/coordinator/share/share-state.ts';
+import type { DeliveryRules, StateChange } from '../../../src/share/in-flight-records.ts';
 
 export const defaultRules: DeliveryRules = {
   lockDurationMs: 30_000,
@@ -19,6 +19,7 @@ const rank = ({ deliveryCount, deliveryState }: StateBatch): number => deliveryC
 export class StoredOffsets {
   stateEpoch = 1;
   startOffset: number;
+  deliveryCompleteCount = 0;
   readonly #offsets = new Map<number, StateBatch>();
 
   constructor(startOffset: number) {
@@ -36,7 +37,9 @@ export class StoredOffsets {
     return { stateEpoch: this.stateEpoch, startOffset: this.startOffset, stateBatches };
   }
 
-  apply({ startOffset, stateBatches }: Pick<ShareStateUpdate, 'startOffset' | 'stateBatches'>): void {
+  apply({ startOffset, deliveryCompleteCount, stateBatches }: StateChange): void {
+    const isFurther = (startOffset - this.startOffset || deliveryCompleteCount - this.deliveryCompleteCount) > 0;
+    if (isFurther) this.deliveryCompleteCount = deliveryCompleteCount;
     this.startOffset = Math.max(this.startOffset, startOffset);
     for (const batch of stateBatches) {
       for (let offset = batch.firstOffset; offset <= batch.lastOffset; offset++) {

@@ -39,7 +39,12 @@ class Scene {
     partitions: this.hosted.partitions,
     store: {
       read: async () => (this.readError === null ? done(this.stored.state) : failed(this.readError)),
-      readSummary: async () => done({ ...this.stored.state, leaderEpoch: 0, deliveryCompleteCount: 0 }),
+      readSummary: async () => {
+        const { state, deliveryCompleteCount } = this.stored;
+        return this.readError === null
+          ? done({ ...state, leaderEpoch: 0, deliveryCompleteCount })
+          : failed(this.readError);
+      },
       write: async (_key, update) => {
         this.updates.push(update);
         const held = this.heldWrites;
@@ -167,6 +172,19 @@ describe('a waiting fetch', () => {
     await scene.produce(1);
     expect(await fetch).toBe('');
     expect(await scene.fetch(a)).toBe('1-1#1');
+  });
+
+  test.each([
+    ['its connection closes', (_: Scene, b: ShareSession) => b.connection.onClosed?.()],
+    ['its member opens a new session', (scene: Scene) => scene.open('b')],
+  ])('ends when %s, although the partition stays idle', async (_, endSession) => {
+    const { scene, b } = await holding(1);
+    const timerCount = scene.time.scheduled;
+    const fetch = scene.fetch(b);
+    await settle();
+    endSession(scene, b);
+    expect(await outcome(fetch)).toBe('');
+    expect(scene.time.scheduled).toBe(timerCount);
   });
 
   test('ends when the broker stops, which leaves no timer', async () => {
@@ -402,11 +420,52 @@ describe('the cache', () => {
   test.each([
     ['a new state epoch', 2, 0],
     ['a recreated group with the same state epoch', 1, -1],
+    ['a reset that repeats both the state epoch and the start offset', 1, 0],
   ])('is not served to a new session after %s', async (_, stateEpoch, startOffset) => {
     const { scene, a, b } = await holding(2);
     await scene.acknowledge(a, 0, 1, 'accept');
     scene.stored = Object.assign(new StoredOffsets(startOffset), { stateEpoch });
-    expect(await scene.fetch(b)).toBe('0-1#1');
+    expect(await outcome(scene.fetch(b))).toBe('0-1#1');
+  });
+
+  test('is not served after a reset to the start offset that it was loaded with', async () => {
+    const { scene, a, b } = await holding(2);
+    await scene.acknowledge(a, 0, 1, 'accept');
+    scene.shares.dropPartitions();
+    expect(await scene.fetch(a, { minBytes: 0 })).toBe('');
+    scene.stored = new StoredOffsets(0);
+    expect(await outcome(scene.fetch(b))).toBe('0-1#1');
+  });
+
+  test('keeps its locks when a new session finds the state unchanged', async () => {
+    const { scene, a, b } = await holding(3);
+    await scene.acknowledge(a, 1, 1, 'accept');
+    expect(await scene.fetch(b, { minBytes: 0 })).toBe('');
+    scene.shares.dropPartitions();
+    expect(await scene.fetch(a)).toBe('0-0#1,2-2#1');
+    expect(await scene.fetch(scene.open('c'), { minBytes: 0 })).toBe('');
+    expect(await scene.acknowledge(a, 0, 0, 'accept')).toBe('NONE');
+  });
+
+  test('is verified by the next fetch if the coordinator was unavailable', async () => {
+    const { scene, a, b } = await holding(2);
+    await scene.acknowledge(a, 0, 1, 'accept');
+    scene.stored = Object.assign(new StoredOffsets(0), { stateEpoch: 2 });
+    scene.readError = 'COORDINATOR_NOT_AVAILABLE';
+    expect(await scene.fetch(b, { minBytes: 0 })).toBe('');
+    scene.readError = null;
+    expect(await outcome(scene.fetch(b))).toBe('0-1#1');
+  });
+
+  test('reports a search for the start offset that throws, and loads again with the next fetch', async () => {
+    const scene = new Scene({ offsetReset: 1000 });
+    scene.stored = new StoredOffsets(-1);
+    await scene.produce(1);
+    scene.hosted.log().offsetForTimestamp = () => Promise.reject(new Error('the codec cannot be loaded'));
+    const a = scene.open('a');
+    expect(await outcome(scene.fetch(a))).toBe('UNKNOWN_SERVER_ERROR');
+    scene.settings = { ...scene.settings, offsetReset: 'earliest' };
+    expect(await scene.fetch(a)).toBe('0-0#1');
   });
 
   test('loads again with the next fetch if the coordinator is unavailable', async () => {
