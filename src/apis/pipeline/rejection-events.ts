@@ -42,6 +42,15 @@ type LimitSetting =
 
 type Explanation = readonly [why: string, details?: Details];
 
+/** The fields that the heartbeats of consumer groups and streams groups have in common. */
+interface HeartbeatRequest {
+  readonly groupId: string;
+  readonly memberEpoch: number;
+  readonly instanceId: string | null;
+}
+
+type HeartbeatResponse = Pick<InputOf<typeof consumerGroupHeartbeatResponse>, 'errorCode' | 'errorMessage'>;
+
 interface Details {
   readonly [field: string]: unknown;
   readonly setting?: string;
@@ -61,6 +70,16 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
       rejectionEvent({ message: `member rejected: ${why}`, predicate, error, subject: { group }, details }, client),
     );
   };
+  const heartbeatOf =
+    (type: 'consumer' | 'streams') => (request: HeartbeatRequest, response: HeartbeatResponse, client: Client) => {
+      const error = errorName(response.errorCode ?? 0);
+      if (error === 'NONE') return;
+      const explanation: Explanation | null =
+        error === 'GROUP_MAX_SIZE_REACHED'
+          ? ['the group is full', limit(`group.${type}.max.size`)]
+          : explainHeartbeat(error, response.errorMessage, request);
+      joinRejected(request.groupId, error, explanation, client);
+    };
   const offsetsCommitted = (
     { groupId: group }: { readonly groupId: string },
     { topics = [] }: InputOf<typeof offsetCommitResponse> | InputOf<typeof txnOffsetCommitResponse>,
@@ -110,49 +129,8 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
       };
       joinRejected(request.groupId, error, explain(), client);
     }),
-    observerOf(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse, (request, response, client) => {
-      const error = errorName(response.errorCode ?? 0);
-      if (error === 'NONE') return;
-      const reason = response.errorMessage;
-      const explain = (): Explanation | null => {
-        switch (error) {
-          case 'GROUP_MAX_SIZE_REACHED':
-            return ['the group is full', limit('group.consumer.max.size')];
-          case 'UNSUPPORTED_ASSIGNOR':
-            return ['its assignor is not available', { reason, setting: 'group.consumer.assignors' }];
-          case 'INVALID_REGULAR_EXPRESSION':
-          case 'INVALID_REQUEST':
-          case 'UNSUPPORTED_VERSION':
-            return ['its heartbeat is invalid', { reason }];
-          case 'GROUP_ID_NOT_FOUND':
-            return request.memberEpoch === 0 ? ['the group uses another protocol', { reason }] : null;
-          default:
-            return explainMembership(error, request.instanceId);
-        }
-      };
-      joinRejected(request.groupId, error, explain(), client);
-    }),
-    observerOf(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, (request, response, client) => {
-      const error = errorName(response.errorCode ?? 0);
-      if (error === 'NONE') return;
-      const reason = response.errorMessage;
-      const explain = (): Explanation | null => {
-        switch (error) {
-          case 'GROUP_MAX_SIZE_REACHED':
-            return ['the group is full', limit('group.streams.max.size')];
-          case 'STREAMS_INVALID_TOPOLOGY':
-            return ['its topology is invalid', { reason }];
-          case 'INVALID_REQUEST':
-          case 'UNSUPPORTED_VERSION':
-            return ['its heartbeat is invalid', { reason }];
-          case 'GROUP_ID_NOT_FOUND':
-            return request.memberEpoch === 0 ? ['the group uses another protocol', { reason }] : null;
-          default:
-            return explainMembership(error, request.instanceId);
-        }
-      };
-      joinRejected(request.groupId, error, explain(), client);
-    }),
+    observerOf(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse, heartbeatOf('consumer')),
+    observerOf(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, heartbeatOf('streams')),
     observerOf(offsetCommitRequest, offsetCommitResponse, offsetsCommitted),
     observerOf(txnOffsetCommitRequest, txnOffsetCommitResponse, (request, response, client) => {
       offsetsCommitted(request, response, client);
@@ -187,7 +165,24 @@ function factsOf({ requested, setting, limit, reason }: Details = {}): string {
   return facts.length === 0 ? '' : ` (${facts.join('; ')})`;
 }
 
-/** Explains the errors that the classic and consumer group protocols share. */
+function explainHeartbeat(error: ErrorName, reason: Details['reason'], request: HeartbeatRequest): Explanation | null {
+  switch (error) {
+    case 'UNSUPPORTED_ASSIGNOR':
+      return ['its assignor is not available', { reason, setting: 'group.consumer.assignors' }];
+    case 'STREAMS_INVALID_TOPOLOGY':
+      return ['its topology is invalid', { reason }];
+    case 'INVALID_REGULAR_EXPRESSION':
+    case 'INVALID_REQUEST':
+    case 'UNSUPPORTED_VERSION':
+      return ['its heartbeat is invalid', { reason }];
+    case 'GROUP_ID_NOT_FOUND':
+      return request.memberEpoch === 0 ? ['the group uses another protocol', { reason }] : null;
+    default:
+      return explainMembership(error, request.instanceId);
+  }
+}
+
+/** Explains the errors that the group protocols share. */
 function explainMembership(error: ErrorName, instanceId: string | null): Explanation | null {
   if (error === 'INVALID_GROUP_ID') return ['its group id is invalid', { setting: 'group.id' }];
   if (error !== 'FENCED_INSTANCE_ID' && error !== 'UNRELEASED_INSTANCE_ID') return null;
