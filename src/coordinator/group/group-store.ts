@@ -120,49 +120,47 @@ export class GroupStore {
   }
 
   replayConsumer(record: ConsumerGroupRecord): void {
-    const { groupId } = record;
-    let group = this.#groups.get(groupId);
-    if (record.kind === 'consumerEpoch' && record.value === null) {
-      if (group?.kind === 'consumer') this.#groups.delete(groupId);
-      return;
-    }
-    if (group?.kind !== 'consumer') {
-      // Ignore tombstones for unknown groups. If an earlier offset commit created a simple group with this id, the
-      // consumer group replaces it. Any other existing group is kept, and the record is ignored.
-      if (record.value === null || (group !== undefined && !isSimple(group))) return;
-      group = new ConsumerGroup(groupId, this.#registry);
-      this.#groups.set(groupId, group);
-    }
-    group.replay(record);
-  }
-
-  /** Follows the same rules as `replayConsumer`. */
-  replayStreams(record: StreamsGroupRecord): void {
-    const { groupId } = record;
-    let group = this.#groups.get(groupId);
-    if (group?.kind !== 'streams') {
-      if (record.value === null || (group !== undefined && !isSimple(group))) return;
-      group = new StreamsGroup(groupId, this.#registry);
-      this.#groups.set(groupId, group);
-    }
-    if (record.kind === 'streamsEpoch' && record.value === null) this.#groups.delete(groupId);
+    const group = this.#groupOf(record, ConsumerGroup);
+    if (group === undefined) return;
+    if (record.kind === 'consumerEpoch' && record.value === null) this.#groups.delete(record.groupId);
     else group.replay(record);
   }
 
-  /** Follows the same rules as `replayConsumer`. */
+  replayStreams(record: StreamsGroupRecord): void {
+    const group = this.#groupOf(record, StreamsGroup);
+    if (group === undefined) return;
+    if (record.kind === 'streamsEpoch' && record.value === null) this.#groups.delete(record.groupId);
+    else group.replay(record);
+  }
+
   replayShare(record: ShareGroupRecord): void {
     const { groupId } = record;
-    let group = this.#groups.get(groupId);
-    if (group?.kind !== 'share') {
-      if (record.value === null || (group !== undefined && !isSimple(group))) return;
-      group = new ShareGroup(groupId, this.#registry);
-      this.#groups.set(groupId, group);
-      this.#shareGroups.set(groupId, group);
-    }
+    const group = this.#groupOf(record, ShareGroup);
+    if (group === undefined) return;
     if (record.kind === 'shareEpoch' && record.value === null) {
       this.#groups.delete(groupId);
       this.#shareGroups.delete(groupId);
-    } else group.replay(record);
+      return;
+    }
+    if (this.#shareGroups.get(groupId) !== group) this.#shareGroups.set(groupId, group);
+    group.replay(record);
+  }
+
+  /**
+   * Returns the group that a record belongs to, and creates it if necessary. The new group replaces a simple group that
+   * an earlier offset commit created. Returns undefined if the record must be ignored: it is a tombstone for an unknown
+   * group, or its id belongs to a group of another type.
+   */
+  #groupOf<Group extends PersistedGroup>(
+    { groupId, value }: { readonly groupId: string; readonly value: unknown },
+    GroupType: new (groupId: string, registry: SnapshotRegistry) => Group,
+  ): Group | undefined {
+    const existing = this.#groups.get(groupId);
+    if (existing instanceof GroupType) return existing;
+    if (value === null || (existing !== undefined && !isSimple(existing))) return undefined;
+    const group = new GroupType(groupId, this.#registry);
+    this.#groups.set(groupId, group);
+    return group;
   }
 
   replayOther(record: OtherGroupRecord): void {
