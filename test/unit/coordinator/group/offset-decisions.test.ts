@@ -9,7 +9,7 @@ import type {
   OffsetToCommit,
   TransactionalOffsetCommitInput,
 } from '../../../../src/coordinator/group/group-coordinator.ts';
-import { groupRecordCodec, newOffsetCommitRecord } from '../../../../src/coordinator/group/group-records.ts';
+import { newOffsetCommitRecord } from '../../../../src/coordinator/group/group-records.ts';
 import { type Commands, expectRecorded, type Situation, textOfTable } from '../decision-table.ts';
 import { ConsumerGroupFixture, idOf, imageOf } from './consumer-group-fixture.ts';
 import { subscription } from './shard-fixture.ts';
@@ -256,14 +256,13 @@ function consumerIn(...steps: readonly ('join' | 'second' | 'leave')[]): Fixture
   return f;
 }
 
-function otherIn(groupType: number, memberType: number, memberCount: number): Fixture {
+function shareIn(...memberIds: string[]): Fixture {
   const f = fresh();
-  const replay = (type: number, rest: string) => {
-    const key = Buffer.concat([Buffer.from([0, type, 0, 1, 'g'.charCodeAt(0)]), Buffer.from(rest)]);
-    f.replay(groupRecordCodec.decode(key, Buffer.from([0, 0])));
-  };
-  replay(groupType, '');
-  for (let i = 0; i < memberCount; i++) replay(memberType, `member-${i}`);
+  f.replay({ kind: 'shareEpoch', groupId: 'g', value: { epoch: 2, metadataHash: 0n } });
+  for (const memberId of memberIds) {
+    const value = { rackId: null, clientId: 'c', clientHost: '/127.0.0.1', subscribedTopicNames: ['t'] };
+    f.replay({ kind: 'shareMember', groupId: 'g', memberId, value });
+  }
   return f;
 }
 
@@ -319,12 +318,12 @@ const situations: readonly (Situation<Fixture> & { readonly state: string })[] =
       return f;
     },
   },
-  { title: 'a share group without members', state: 'share Empty', given: () => otherIn(11, 10, 0) },
+  { title: 'a share group without members', state: 'share Empty', given: () => shareIn() },
   {
     title: 'a share group with a member',
     like: 'a share group without members',
     state: 'share Stable',
-    given: () => otherIn(11, 10, 1),
+    given: () => shareIn('member-0'),
   },
   { title: 'a streams group without members', state: 'streams Empty', given: () => streamsIn() },
   {
