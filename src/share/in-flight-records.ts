@@ -65,6 +65,11 @@ export class InFlightRecords {
   #runs: readonly Run[];
   /** Whether a write is needed for a change that has already left the window. */
   #hasUnstoredStart = false;
+  /** The start offset of the latest write, and that of the latest committed one. */
+  #sentStartOffset: Offset = 0;
+  #storedStartOffset: Offset = 0;
+  /** Records before this offset may have left the window without a committed write of their own. */
+  #unstoredEndOffset: Offset = 0;
 
   /**
    * `onDiscarded` is called once for each run that is rejected or reaches the delivery limit, when that can no longer
@@ -164,7 +169,16 @@ export class InFlightRecords {
     this.#runs = mapRanges(this.#runs, ranges, (run, { type }) =>
       type === 'renew' ? { ...run, lock: renewed } : acknowledged(run, type, rules),
     );
-    return ranges.some(({ type }) => type !== 'renew') ? 'queued' : 'done';
+    if (ranges.some(({ type }) => type !== 'renew')) return 'queued';
+    // The start offset passes a record that expires at the delivery limit before that is stored. A late acknowledgement
+    // must wait for a write, or the next leader could deliver the record after the acknowledgement has succeeded.
+    const unstoredEndOffset = Math.min(this.#startOffset, this.#unstoredEndOffset);
+    const mustStore = acknowledgements.some(
+      ({ firstOffset, lastOffset, type }) =>
+        type !== 'renew' && firstOffset < unstoredEndOffset && lastOffset >= this.#storedStartOffset,
+    );
+    this.#hasUnstoredStart ||= mustStore;
+    return mustStore ? 'queued' : 'done';
   }
 
   /** Releases the acquired records whose lock meets the condition, and returns them as they were. */
@@ -200,6 +214,7 @@ export class InFlightRecords {
   takeUpdate(): StateChange | null {
     if (!this.#hasUnstoredStart && !this.#runs.some(({ write }) => write === 'queued')) return null;
     this.#hasUnstoredStart = false;
+    this.#sentStartOffset = this.#startOffset;
     const stateBatches: StateBatch[] = [];
     let completeCount = 0;
     this.#runs = mapRuns(this.#runs, (run) => {
@@ -212,6 +227,8 @@ export class InFlightRecords {
   }
 
   finishWrite(isCommitted: boolean): void {
+    if (isCommitted) this.#storedStartOffset = this.#sentStartOffset;
+    else this.#unstoredEndOffset = this.endOffset;
     this.#runs = mapRuns(this.#runs, (run) => {
       if (run.write !== 'sent') return run;
       if (!isCommitted && run.lock !== null) return { ...run, state: 'acquired', write: null, cause: null };
@@ -290,6 +307,7 @@ export class InFlightRecords {
       if (run.cause !== null) this.#onDiscarded(run);
       this.#hasUnstoredStart ||= run.write === 'queued';
       this.#startOffset = run.lastOffset + 1;
+      if (run.write !== null) this.#unstoredEndOffset = Math.max(this.#unstoredEndOffset, this.#startOffset);
       count++;
     }
     if (count > 0) this.#runs = this.#runs.slice(count);

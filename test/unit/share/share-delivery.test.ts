@@ -350,6 +350,27 @@ describe('an acknowledgement', () => {
     expect(await scene.acknowledge(a, 0, 1, 'accept')).toBe('NONE');
   });
 
+  test.each(['is in flight', 'has failed'])(
+    'of records past the delivery limit is confirmed only once they are stored, if their write %s',
+    async (state) => {
+      const { scene, a } = await holding(2, { deliveryCountLimit: 2 });
+      scene.time.advance(30_000);
+      expect(await scene.fetch(a)).toBe('0-1#2');
+      const writes: ((error?: ErrorName) => void)[] = [];
+      scene.heldWrites = writes;
+      scene.time.advance(30_000);
+      if (state === 'has failed') writes[0]!('NOT_COORDINATOR');
+      await settle();
+      const acknowledged = scene.acknowledge(a, 0, 1, 'accept');
+      expect([await outcome(acknowledged), scene.stored.startOffset]).toEqual(['waiting', 0]);
+      scene.heldWrites = null;
+      writes.at(-1)!();
+      expect([await acknowledged, scene.stored.startOffset]).toEqual(['NONE', 2]);
+      const writeCount = scene.updates.length;
+      expect([await scene.acknowledge(a, 0, 1, 'accept'), scene.updates.length]).toEqual(['NONE', writeCount]);
+    },
+  );
+
   test.each([
     ['FENCED_STATE_EPOCH', 'NOT_LEADER_OR_FOLLOWER'],
     ['FENCED_LEADER_EPOCH', 'NOT_LEADER_OR_FOLLOWER'],
