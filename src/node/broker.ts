@@ -166,6 +166,10 @@ export class BrokerParts {
     return this.#partitions;
   }
 
+  get shares(): Pick<ShareDelivery, 'view'> {
+    return this.#shares;
+  }
+
   /** Sets the image before the logs are loaded, because they need its configs. `start` then opens the partitions. */
   prepare(image: MetadataImage): void {
     this.#image = image;

@@ -1,5 +1,6 @@
 /** The kinds of worlds that seeds are spread over. */
 import type { GroupProtocol } from './group-members.ts';
+import { SHARE_SETTINGS } from './share-members.ts';
 import { DATA_PATH } from './simulated-cluster.ts';
 
 export interface Shape {
@@ -12,6 +13,8 @@ export interface Shape {
   readonly isSynced: boolean;
   /** What members of a group speak that come and go; null: nobody does. */
   readonly group: GroupProtocol | null;
+  /** Two share groups consume the topic too. */
+  readonly hasShareGroups: boolean;
   /** kraft.version is raised, and controllers are taken out of the quorum and in again. */
   readonly votersChange: boolean;
   /** Disks are full and fail. */
@@ -34,7 +37,7 @@ const GROUP_SETTINGS = `
 const SYNCED = 'log.flush.interval.messages=1';
 const SMALL = 'log.segment.bytes=1048576\nmetadata.log.max.record.bytes.between.snapshots=4000';
 const PLAIN: Omit<Shape, 'name'> = {
-  ...{ furtherBrokers: 0, settings: '', isSynced: false, group: null },
+  ...{ furtherBrokers: 0, settings: '', isSynced: false, group: null, hasShareGroups: false },
   ...{ votersChange: false, disksFail: false, disksAreReplaced: false, logsChange: false, dataPaths: [DATA_PATH] },
 };
 
@@ -70,8 +73,14 @@ const SHAPES: readonly Shape[] = [
   },
 ];
 
+/** It has no common divisor with the number of shapes, so every shape is run both with and without share groups. */
+export const SHARE_SEED_INTERVAL = 7;
+
 export function shapeOf(seed: number): Shape {
-  return SHAPES[seed % SHAPES.length]!;
+  const shape = SHAPES[seed % SHAPES.length]!;
+  if (seed % SHARE_SEED_INTERVAL !== 0) return shape;
+  const name = `${shape.name}, with share groups`;
+  return { ...shape, name, settings: `${shape.settings}${SHARE_SETTINGS}`, hasShareGroups: true };
 }
 
 export function shapeNamed(name: string): Shape {

@@ -4,6 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { simulateSeeds } from './seeds.ts';
+import { SHARE_SEED_INTERVAL } from './shapes.ts';
 import { simulate } from './simulation.ts';
 
 const CI_SEEDS = 10;
@@ -26,6 +27,13 @@ test('a seed repeats its run exactly', { timeout: 2 ** 31 - 1 }, async () => {
   expect(await short(FIRST_SEED)).toEqual(one);
   // Of the same kind.
   expect((await short(FIRST_SEED + 10)).hash).not.toBe(one.hash);
+});
+
+test('a seed with share groups repeats its run exactly', { timeout: 2 ** 31 - 1 }, async () => {
+  const short = () => simulate({ seed: SHARE_SEED_INTERVAL, faultyMs: 5000 });
+  const one = await short();
+  expect(one.counts.shareCompletions).toBeGreaterThan(0);
+  expect(await short()).toEqual(one);
 });
 
 /** Of bugs that are gone. */

@@ -7,16 +7,18 @@
  */
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
 import { createTopics, LOSSY_TOPIC, runAdministrator } from './administrator.ts';
-import { Client, type ClientOptions } from './client.ts';
+import { Client, type ClientOptions, TOPIC } from './client.ts';
 import { type Isolation, readAll, runConsumer } from './consumers.ts';
 import { type FaultKind, Faults } from './faults.ts';
 import { committedOffset, runCommitter } from './group-commits.ts';
-import { GroupMembers } from './group-members.ts';
+import { GroupMembers, type MembersOptions } from './group-members.ts';
 import { History } from './history.ts';
 import { runLogKeeper } from './log-keeper.ts';
 import { runProducer, runWanderingProducer } from './producers.ts';
 import { runQuorumAdministrator } from './quorum-administrator.ts';
 import { type Shape, shapeNamed, shapeOf } from './shapes.ts';
+import { configureShareGroups, runShareMembers } from './share-members.ts';
+import { NO_SHARE_COUNTS, SHARE_GROUPS, type ShareCounts, ShareWatch } from './share-watch.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 import { runTransactions, runTwin, type TransactionsOptions, takeOver } from './transactions.ts';
@@ -30,7 +32,7 @@ export interface SimulationResult {
   readonly eventCount: number;
   readonly virtualMs: number;
   readonly leaderEpochs: number;
-  readonly counts: {
+  readonly counts: ShareCounts & {
     readonly acknowledgedRecords: number;
     readonly acknowledgedCommits: number;
     readonly committedTransactions: number;
@@ -61,14 +63,16 @@ const MEMBER_HOSTS = [11, 12, 13];
 const QUORUM_ADMINISTRATOR_HOST = 14;
 const TAKING_OVER_HOST = 15;
 const LOG_KEEPER_HOST = 16;
+/** Each group gets three, which is more than the topic has partitions, so that members compete for records. */
+const SHARE_MEMBER_HOSTS = [17, 18, 19, 20, 21, 22];
 const hostOfClient = (index: number): string => `10.0.1.${index}`;
 /**
  * Clients whose requests must not arrive long after they have been given up and made again, as a lossy network would have it, or twice: a
  * commit takes back a later one, a record without a producer id is appended again, and before KIP-890 the end of one transaction ended
- * the next. It would be so with Kafka, too.
+ * the next. It would be so with Kafka, too. A repeated request of a share member could release its records without its knowledge.
  */
 const PUNCTUAL: ReadonlySet<string> = new Set(
-  [5, 6, 7, 8, ...MEMBER_HOSTS, QUORUM_ADMINISTRATOR_HOST].map(hostOfClient),
+  [5, 6, 7, 8, ...MEMBER_HOSTS, QUORUM_ADMINISTRATOR_HOST, ...SHARE_MEMBER_HOSTS].map(hostOfClient),
 );
 
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
@@ -94,6 +98,7 @@ class World {
   readonly #life = new Life();
   readonly #faultyMs: number;
   readonly #trace: ((text: string) => void) | null;
+  #shares: ShareWatch | null = null;
   #tracedStates = '';
   #clientFailure: unknown = null;
   #votersAreBusy = false;
@@ -144,6 +149,8 @@ class World {
     await this.#until('the topics are created', START_MS_MAX, () => isCreated && this.#watch.isSettled);
 
     let isOver = false;
+    let isDrained = false;
+    if (this.#shape.hasShareGroups) await this.#startShareGroups({ isOver: () => isOver, stopped: () => isDrained });
     let working = 0;
     for (const work of this.#clients(() => isOver)) {
       working++;
@@ -176,9 +183,29 @@ class World {
       isTakenOver = true;
     });
     await this.#until('the last transactions are ended', PEACE_MS_MAX, () => isTakenOver && this.#watch.isSettled);
+    const endOffsetOf = (log: string) => this.#watch.committedEndOffset(log);
+    await this.#until('the share groups are drained', PEACE_MS_MAX, () => this.#shares?.isDrained(endOffsetOf) ?? true);
+    isDrained = true;
     await this.#readEverything();
     this.#watch.checkHistory();
+    this.#shares?.checkHistory(endOffsetOf);
     return this.#result();
+  }
+
+  async #startShareGroups(options: MembersOptions): Promise<void> {
+    this.#background(configureShareGroups(this.#client(SHARE_MEMBER_HOSTS[0]!)), () => undefined);
+    await this.#until('all brokers have the configs of the share groups', START_MS_MAX, () =>
+      [...this.#cluster.running.values()].every(({ quorum }) =>
+        SHARE_GROUPS.every((group) => quorum!.image.configs.group(group).size > 0),
+      ),
+    );
+    const partitions = this.#watch.partitions.filter(({ topic }) => topic === TOPIC);
+    const watch = new ShareWatch(this.#cluster, this.#history, partitions);
+    this.#shares = watch;
+    for (const [index, host] of SHARE_MEMBER_HOSTS.entries()) {
+      const group = SHARE_GROUPS[index % SHARE_GROUPS.length]!;
+      this.#background(runShareMembers(this.#client(host), { ...options, group, watch }), () => undefined);
+    }
   }
 
   #transactional(index: number, protocol: 1 | 2): Omit<TransactionsOptions, 'stopped'> {
@@ -267,6 +294,7 @@ class World {
         requestsThatCameTwice: this.#network.duplicateCount,
         groupGenerations: this.#watch.generationCount,
         voterChanges: this.#watch.voterChanges,
+        ...(this.#shares?.counts ?? NO_SHARE_COUNTS),
       },
       faults: this.#faults.counts,
     };
@@ -278,6 +306,7 @@ class World {
       if (this.#time.nowMs > deadlineMs) throw new Violation(`not within ${timeoutMs / 1000} s: ${what}`);
       if (!(await this.#time.next())) throw new Violation(`nothing happens any more, and not: ${what}`);
       if (this.#trace !== null) this.#traceStates(this.#trace);
+      this.#shares?.observe();
       this.#watch.check();
       this.#faults.observe();
       if (this.#clientFailure !== null) throw this.#clientFailure;
