@@ -6,6 +6,7 @@
 import type { SliceBudget } from '../base/steps.ts';
 import type { CoordinatorCounters } from '../coordinator/counters.ts';
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
+import type { StreamsHeartbeatService } from '../coordinator/group/streams/streams-heartbeat-service.ts';
 import type { MetricCollection, MetricSource } from '../metrics/metric-family.ts';
 import type { PartitionLookup } from '../replication/partition-lookup.ts';
 import { type ShareGroupMetricsOptions, ShareGroupScrape } from './share-group-metrics.ts';
@@ -35,6 +36,7 @@ export function groupMetrics(
   timeBudget: SliceBudget,
   limits: GroupMetricsLimits,
   shareOptions?: ShareGroupMetricsOptions,
+  streams?: Pick<StreamsHeartbeatService, 'memberCountOf' | 'rebalanceCount'>,
 ): MetricSource {
   return async (samples) => {
     const { groups: listed } = await groups.listGroups([], []);
@@ -48,6 +50,9 @@ export function groupMetrics(
       samples.add('kafka_server_group_coordinator_metrics_group_count', count, { protocol: protocol!, state: state! });
     }
     const share = shareOptions === undefined ? null : new ShareGroupScrape(shareOptions, samples);
+    if (streams !== undefined) {
+      samples.add('kafka_server_group_coordinator_metrics_streams_group_rebalance_total', streams.rebalanceCount);
+    }
     let remaining = limits.offsets;
     let incompleteGroups = 0;
     for (const { groupId, groupType } of listed.slice(0, limits.groups)) {
@@ -62,6 +67,9 @@ export function groupMetrics(
       if (described[0]?.error === 'NONE') {
         samples.add('kafka_consumergroup_members', described[0].members.length, { consumergroup: groupId });
       }
+      const streamsMembers = groupType === 'streams' ? (streams?.memberCountOf(groupId) ?? null) : null;
+      if (streamsMembers !== null)
+        samples.add('kafka_consumergroup_members', streamsMembers, { consumergroup: groupId });
       const isShare = groupType === 'share' && share !== null;
       if (isShare) share.addMembers(groupId);
       // Stop fetching offsets once the limit is exceeded, so that the limit bounds the work as well as the output.

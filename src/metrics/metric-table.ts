@@ -273,6 +273,10 @@ export const metricTable = {
     [],
     'Heartbeats that started a rebalance of a share group.',
   ),
+  kafka_server_group_coordinator_metrics_streams_group_rebalance_total: counter(
+    [],
+    'Heartbeats that started a rebalance of a streams group.',
+  ),
   kafka_sharegroup_start_offset: gauge(
     ['sharegroup', 'topic', 'partition'],
     'Offset before which a share group has completed the delivery of every record.',

@@ -136,10 +136,17 @@ export class BrokerCoordinators {
 
   get metricSources(): readonly MetricSource[] {
     return [
-      groupMetrics(this.groups, this.#partitions, this.#options.timeBudget, this.#options.config.groupMetricsLimits, {
-        shareGroups: this.shareGroups,
-        timer: this.#options.timer,
-      }),
+      groupMetrics(
+        this.groups,
+        this.#partitions,
+        this.#options.timeBudget,
+        this.#options.config.groupMetricsLimits,
+        {
+          shareGroups: this.shareGroups,
+          timer: this.#options.timer,
+        },
+        this.streamsHeartbeats,
+      ),
       coordinatorMetrics({
         group: this.groups.counters,
         transaction: this.transactions.counters,

@@ -61,6 +61,15 @@ test('the member of a lost group rejoins', async () => {
   expect(first(await join(), 'activeTasks')['partitions']).toEqual([0, 1]);
 });
 
+test('a scrape reports the state, the members and the rebalances of a group', async () => {
+  const { broker, join } = await start('ottla.metrics.port=0');
+  await join();
+  const text = await (await fetch(`http://127.0.0.1:${broker.metricsPort}/metrics`)).text();
+  expect(text).toContain('group_count{protocol="streams",state="Stable"} 1');
+  expect(text).toContain('kafka_consumergroup_members{consumergroup="g"} 1');
+  expect(text).toContain('streams_group_rebalance_total 1');
+});
+
 test('the protocol can be disabled by a setting or by the feature level', async () => {
   const disabled = await start('group.coordinator.rebalance.protocols=classic,consumer');
   expect(errorOf(await disabled.join())).toBe('UNSUPPORTED_VERSION');
