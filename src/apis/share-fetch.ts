@@ -139,6 +139,7 @@ async function fetch(
     if (name === null) error = 'UNKNOWN_TOPIC_ID';
     else if (!isAllowed.get(name)) error = 'TOPIC_AUTHORIZATION_FAILED';
     else if (!topic?.partitions.has(partition.partition)) error = 'UNKNOWN_TOPIC_OR_PARTITION';
+    else error = context.injectedErrors?.(name, partition.partition)?.error ?? 'NONE';
     if (error === 'NONE') partitions.push(partition);
     else failed.push(emptyResult(partition, error));
   }

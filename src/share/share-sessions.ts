@@ -66,12 +66,16 @@ export class ShareSessions {
     return this.#groups.has(groupId);
   }
 
+  find(groupId: string, memberId: string): ShareSession | undefined {
+    return this.#groups.get(groupId)?.get(memberId);
+  }
+
   /** Returns null if the broker has reached its limit. */
   open(groupId: string, memberId: string, connection: ConnectionContext): ShareSession | null {
     // The connection may have closed already, in which case nothing would ever end the session.
     if (connection.hasClientLeft === true)
       throw new KafkaError('SHARE_SESSION_NOT_FOUND', 'The connection has closed.');
-    const replaced = this.#groups.get(groupId)?.get(memberId);
+    const replaced = this.find(groupId, memberId);
     if (replaced !== undefined) this.#remove(replaced);
     if (this.count >= this.#countMax) return null;
     const session: ShareSession = {
@@ -91,7 +95,7 @@ export class ShareSessions {
 
   /** Returns the member's session and advances its epoch. Throws a KafkaError unless `epoch` is the expected one. */
   resume(groupId: string, memberId: string, epoch: number): ShareSession {
-    const session = this.#groups.get(groupId)?.get(memberId);
+    const session = this.find(groupId, memberId);
     if (session === undefined) {
       throw new KafkaError('SHARE_SESSION_NOT_FOUND', 'This member has no share session here. Open one with epoch 0.');
     }

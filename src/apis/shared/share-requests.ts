@@ -79,7 +79,7 @@ export async function acknowledgeAll(
   { shares, metadata }: ShareServices,
   session: ShareSession,
   request: ShareRequest,
-  { permissions }: RequestContext,
+  { permissions, injectedErrors }: RequestContext,
 ): Promise<AcknowledgeResult[]> {
   const actions = new Map<string, PartitionId & { readonly action: ReturnType<typeof parseAcknowledgements> }>();
   let rangesLeft = REQUEST_RANGES_MAX;
@@ -93,7 +93,7 @@ export async function acknowledgeAll(
       else if (Array.isArray(action) && !isAllowed) action = denialOf('READ', 'TOPIC');
       else if (Array.isArray(action) && !topic.partitions.has(partition)) {
         action = { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: `The topic has no partition ${partition}.` };
-      }
+      } else if (Array.isArray(action) && action.length > 0) action = injectedErrors?.(topic.name, partition) ?? action;
       actions.set(keyOf({ topicId, partition }), { topicId, partition, action });
     }
   }

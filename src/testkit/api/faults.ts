@@ -16,7 +16,7 @@ export interface FaultRule {
   readonly when?: 'before' | 'after';
   /**
    * The name of a Kafka error, such as `NOT_ENOUGH_REPLICAS`. Produce, Fetch, ListOffsets and OffsetCommit fail only for
-   * the matching partitions.
+   * the matching partitions, and so do ShareFetch and ShareAcknowledge unless `when` is `after`.
    */
   readonly error?: string;
   /** Closes the connection instead of responding. */

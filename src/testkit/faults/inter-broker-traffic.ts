@@ -8,6 +8,8 @@ import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
 import { LINK_API_KEY } from '../link/peer-protocol.ts';
 
 const FIRST_VERIFICATION_VERSION = 4;
+/** InitializeShareGroupState to ReadShareGroupStateSummary, which brokers send to the share coordinator. */
+const SHARE_STATE_API_KEYS = { min: 83, max: 87 };
 
 /**
  * A request counts if the protocol reserves it for brokers, or if its connection belongs to an Ottla broker. Such a
@@ -16,8 +18,10 @@ const FIRST_VERIFICATION_VERSION = 4;
  * OffsetForLeaderEpoch is ignored, because some clients leave it at 0.
  */
 export function isInterBrokerTraffic(schema: MessageSchema, request: unknown, context: RequestContext): boolean {
+  const apiKey = schema.apiKey ?? -1;
+  if (apiKey >= SHARE_STATE_API_KEYS.min && apiKey <= SHARE_STATE_API_KEYS.max) return true;
   let softwareName = context.connection.clientSoftwareName;
-  switch (schema.apiKey) {
+  switch (apiKey) {
     case LINK_API_KEY:
     case writeTxnMarkersRequest.apiKey:
       return true;

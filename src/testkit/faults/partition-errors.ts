@@ -1,4 +1,4 @@
-/** Fails some partitions of a Produce, Fetch, ListOffsets or OffsetCommit request, and serves the others. */
+/** Fails some partitions of a Produce, Fetch, ListOffsets, OffsetCommit, ShareFetch or ShareAcknowledge request. */
 import type { InjectedErrors, RequestContext } from '../../apis/handler.ts';
 import { type ErrorName, errorCode } from '../../wire/errors.ts';
 import type { listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
@@ -9,8 +9,14 @@ import type { TestkitNode } from '../link/cluster-links.ts';
 import type { ClientRequest, Response } from './client-gate.ts';
 import { topicNameOf } from './request-subjects.ts';
 
-/** The errors of a fetch session are errors of the whole request. */
-export function failsByPartition(api: string, error: ErrorName): boolean {
+/**
+ * The errors of a fetch session or a share session are errors of the whole request. A share request that has been applied
+ * also fails as a whole, as if its response had been lost.
+ */
+export function failsByPartition(api: string, error: ErrorName, when: 'before' | 'after' = 'before'): boolean {
+  if (api === 'ShareFetch' || api === 'ShareAcknowledge') {
+    return when === 'before' && !error.includes('SHARE_SESSION') && error !== 'GROUP_AUTHORIZATION_FAILED';
+  }
   if (api === 'Fetch') return !error.includes('FETCH_SESSION');
   return api === 'Produce' || api === 'ListOffsets' || api === 'OffsetCommit';
 }
@@ -37,8 +43,10 @@ export class PartitionErrors {
   serveOthers(api: string, { handler, body }: ClientRequest, context: RequestContext): Response | Promise<Response> {
     switch (api) {
       case 'Produce':
+      case 'ShareAcknowledge':
         return handler.handle(body, { ...context, injectedErrors: this.of });
       case 'Fetch':
+      case 'ShareFetch':
         // As after a real error, the fetch does not wait for records in other partitions.
         return handler.handle({ ...(body as object), maxWaitMs: 0 }, { ...context, injectedErrors: this.of });
       case 'OffsetCommit':

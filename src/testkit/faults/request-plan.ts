@@ -103,8 +103,8 @@ export class RequestPlan implements FaultPlan {
     return (this.#request.body as object as ProduceRequest).acks === 0;
   }
 
-  #failsByPartition({ rule: { error } }: InstalledFault): boolean {
-    return error !== undefined && failsByPartition(this.#api, error as ErrorName);
+  #failsByPartition({ rule: { error, when } }: InstalledFault): boolean {
+    return error !== undefined && failsByPartition(this.#api, error as ErrorName, when);
   }
 
   async #hit(phase: 'before' | 'after'): Promise<void> {

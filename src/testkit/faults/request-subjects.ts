@@ -1,11 +1,17 @@
 /** Finds the topics, partitions, groups and transactional IDs that a request names, from its schema's annotations. */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { configResourceType } from '../../config/config-resource.ts';
+import { namedTopicsOf } from '../../coordinator/group/streams/topology/topology.ts';
 import { alterConfigsRequest } from '../../wire/schema/alter-configs.ts';
 import { describeConfigsRequest } from '../../wire/schema/describe-configs.ts';
 import { type FetchRequest, fetchRequest } from '../../wire/schema/fetch.ts';
 import { type FindCoordinatorRequest, findCoordinatorRequest } from '../../wire/schema/find-coordinator.ts';
 import { incrementalAlterConfigsRequest } from '../../wire/schema/incremental-alter-configs.ts';
+import { type ShareFetchRequest, shareFetchRequest } from '../../wire/schema/share-fetch.ts';
+import {
+  type StreamsGroupHeartbeatRequest,
+  streamsGroupHeartbeatRequest,
+} from '../../wire/schema/streams-group-heartbeat.ts';
 import type { Field, Fields, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import type { TestkitNode } from '../link/cluster-links.ts';
 
@@ -20,7 +26,7 @@ export interface Subject {
 export type SubjectKey = keyof Subject;
 export const SUBJECT_KEYS = ['topic', 'partition', 'group', 'transactionalId'] as const;
 
-type Lookups = Pick<TestkitNode, 'image' | 'fetchSessions'>;
+type Lookups = Pick<TestkitNode, 'image' | 'fetchSessions' | 'shares'>;
 type Struct = Readonly<Record<string, unknown>>;
 
 const GROUP_KEY_TYPE = 0;
@@ -29,7 +35,7 @@ const TRANSACTION_KEY_TYPE = 1;
 /** Returns the keys that the subjects of an API's requests can have. */
 export function subjectKeysOf(schema: MessageSchema): SubjectKey[] {
   if (schema === findCoordinatorRequest) return ['group', 'transactionalId'];
-  if (namesConfigResources(schema)) return ['topic', 'group'];
+  if (namesConfigResources(schema) || schema === streamsGroupHeartbeatRequest) return ['topic', 'group'];
   const keysIn = (fields: Fields): (SubjectKey | null)[] =>
     Object.entries(fields).flatMap(([name, field]) => {
       const nested = nestedFields(field);
@@ -43,6 +49,8 @@ export function subjectKeysOf(schema: MessageSchema): SubjectKey[] {
 export function subjectsOf(schema: MessageSchema, request: object, lookups: Lookups): Subject[] {
   let subjects: Subject[] = [];
   if (schema === fetchRequest) subjects = fetchSubjects(request as FetchRequest, lookups);
+  else if (schema === shareFetchRequest) subjects = shareFetchSubjects(request as ShareFetchRequest, lookups);
+  else if (schema === streamsGroupHeartbeatRequest) subjects = streamsSubjects(request as StreamsGroupHeartbeatRequest);
   else if (schema === findCoordinatorRequest) subjects = coordinatorSubjects(request as FindCoordinatorRequest);
   else if (namesConfigResources(schema)) subjects = configSubjects(request as ValueOf<typeof describeConfigsRequest>);
   else collect(schema.fields, request as Struct, {}, subjects, lookups);
@@ -106,6 +114,35 @@ function fetchSubjects(request: FetchRequest, lookups: Lookups): Subject[] {
     for (const partition of partitions) subjects.delete(idOf(topic, topicId, partition));
   }
   return [...subjects.values()];
+}
+
+/** Like an incremental fetch, a ShareFetch also reads the partitions of its session that it does not list. */
+function shareFetchSubjects(request: ShareFetchRequest, lookups: Lookups): Subject[] {
+  const { groupId: group, memberId, shareSessionEpoch } = request;
+  if (group === null) return [];
+  const subjects = new Map<string, Subject>();
+  const add = (topicId: string, partition: number): void => {
+    const topic = topicNameOf('', topicId, lookups);
+    if (topic !== '') subjects.set(`${partition} ${topicId}`, { topic, partition, group });
+  };
+  // A request that opens or closes a session, or that renews locks, concerns only the partitions that it lists.
+  if (shareSessionEpoch > 0 && !request.isRenewAck) {
+    const session = lookups.shares.sessions.find(group, memberId ?? '');
+    for (const { topicId, partition } of session?.partitions.values() ?? []) add(topicId, partition);
+    for (const { topicId, partitions } of request.forgottenTopicsData) {
+      for (const partition of partitions) subjects.delete(`${partition} ${topicId}`);
+    }
+  }
+  for (const { topicId, partitions } of request.topics) {
+    for (const { partitionIndex } of partitions) add(topicId, partitionIndex);
+  }
+  return subjects.size === 0 ? [{ group }] : [...subjects.values()];
+}
+
+/** Only a joining member sends its topology. The partition numbers in a heartbeat belong to tasks, not to topics. */
+function streamsSubjects({ groupId: group, topology }: StreamsGroupHeartbeatRequest): Subject[] {
+  const topics = topology === null ? [] : [...namedTopicsOf(topology)];
+  return topics.length === 0 ? [{ group }] : topics.map((topic) => ({ topic, group }));
 }
 
 function coordinatorSubjects({ key, keyType, coordinatorKeys }: FindCoordinatorRequest): Subject[] {

@@ -78,6 +78,9 @@ export function apiExemption(name: string): string | null {
   if (name === 'WriteTxnMarkers') {
     return 'WriteTxnMarkers is traffic between brokers, which faults do not affect. Use EndTxn.';
   }
+  if (name.includes('ShareGroupState')) {
+    return `${name} is traffic between brokers, which faults do not affect. Use ShareFetch or ShareAcknowledge.`;
+  }
   if (name !== 'SaslHandshake' && name !== 'SaslAuthenticate') return null;
   return `${name} is part of the login, which faults do not affect. Use ApiVersions to disturb new connections.`;
 }

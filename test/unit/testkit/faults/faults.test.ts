@@ -279,6 +279,27 @@ describe('the subjects of a request', () => {
       { groupId: 'g', topicPartitions: [{ topicId: ID, partitions: [3] }] },
       [{ ...t3, group: 'g' }],
     ],
+    ['ShareGroupHeartbeat', 1, { groupId: 'g', subscribedTopicNames: ['t'] }, [{ ...t, group: 'g' }]],
+    [
+      'ShareAcknowledge',
+      2,
+      { groupId: 'g', topics: [{ topicId: ID, partitions: [{ partitionIndex: 3 }] }] },
+      [{ ...t3, group: 'g' }],
+    ],
+    [
+      'AlterShareGroupOffsets',
+      0,
+      { groupId: 'g', topics: [{ topicName: 't', partitions: [{ partitionIndex: 3 }] }] },
+      [{ ...t3, group: 'g' }],
+    ],
+    [
+      'StreamsGroupHeartbeat',
+      1,
+      { groupId: 'g', topology: { subtopologies: [{ sourceTopics: ['t'] }] } },
+      [{ ...t, group: 'g' }],
+    ],
+    ['StreamsGroupHeartbeat', 1, { groupId: 'g', activeTasks: [{ partitions: [3] }] }, [{ group: 'g' }]],
+    ['StreamsGroupDescribe', 1, { groupIds: ['g'] }, [{ group: 'g' }]],
   ])('are found in %s v%i', (api, version, body, expected) => {
     const schema = schemaOf(`${api}Request`);
     const request = decodeFrom(schema, version, new Reader(encodeBody(api, version, body)));
