@@ -1,7 +1,8 @@
 /** `ottla groups` */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { holdersOf } from '../../testkit/admin/holders.ts';
 import { TestkitError } from '../../testkit/api/errors.ts';
-import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions } from '../../testkit/api/groups.ts';
+import type { GroupDetails, GroupSummary, SeekOptions } from '../../testkit/api/groups.ts';
 import { quoted, suggestion } from '../../testkit/checked-input.ts';
 import { table } from '../banner.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
@@ -14,6 +15,7 @@ interface SeekFlags {
   toTime?: number;
   topic?: string;
   partition?: number;
+  share?: boolean;
 }
 
 /** The number of groups that `list` describes at the same time. */
@@ -34,7 +36,7 @@ export function defineGroups(groups: Command, select: Select): void {
     );
   groups
     .command('seek <group>')
-    .description('change the committed offsets of a group that has no members')
+    .description('change the offsets of a group that has no members')
     .option('--to <position>', 'earliest, latest or an offset', position)
     .addOption(
       new Option(
@@ -46,12 +48,15 @@ export function defineGroups(groups: Command, select: Select): void {
     )
     .option('--topic <topic>', 'only this topic (default: all with a committed offset)')
     .option('--partition <number>', 'only this partition', wholeNumber(0, INT32_MAX))
-    .action((group: string, { to, toTime, topic, partition }: SeekFlags) => {
+    .option('--share', 'create a missing group as a share group')
+    .action((group: string, { to, toTime, topic, partition, share }: SeekFlags) => {
       const target = toTime === undefined ? to : { timestamp: toTime };
       if (target === undefined) return groups.error('error: say where to seek, with --to or --to-time.');
       select(async ({ kafka, output }) => {
-        const partitions = await kafka('seekGroup', { group, to: target, ...given({ topic, partition }) });
-        await output.result(partitions, partitionLines(partitions, output));
+        const partitions = await kafka('seekGroup', { group, to: target, ...given({ topic, partition, share }) });
+        // Only a terminal gets the column titles, which depend on the type.
+        const type = output.isTerminal ? (await kafka('describeGroup', { group })).type : '';
+        await output.result(partitions, partitionLines({ type, members: [], partitions }, output));
       });
     });
   groups
@@ -109,32 +114,40 @@ async function list({ kafka, output }: Context): Promise<void> {
 }
 
 /** A pipe gets only the partitions, so that all its lines have the same columns. */
-function description({ id, type, state, lag, members, partitions }: GroupDetails, output: Output): string[] {
-  if (!output.isTerminal) return partitionLines(partitions, output);
-  const rows = members.map(({ memberId, clientId, host, assignment }) => [
+function description(group: GroupDetails, output: Output): string[] {
+  if (!output.isTerminal) return partitionLines(group, output);
+  const { id, type, state, lag, members } = group;
+  const columns = ['MEMBER', 'CLIENT', 'HOST', 'ASSIGNMENT', ...(type === 'streams' ? ['ACTIVE', 'STANDBY'] : [])];
+  const rows = members.map(({ memberId, clientId, host, assignment, tasks }) => [
     memberId,
     clientId,
     host,
     assignment.map((each) => `${each.topic}:${each.partitions.join(',')}`).join(' '),
+    ...(tasks === undefined ? [] : [tasks.active.join(','), tasks.standby.join(',')]),
   ]);
   return [
     ...table(Object.entries({ group: id, type, state, lag: String(lag) }), ''),
     '',
-    ...output.table({ columns: ['MEMBER', 'CLIENT', 'HOST', 'ASSIGNMENT'], rows }, 'The group has no members.'),
+    ...output.table({ columns, rows }, 'The group has no members.'),
     '',
-    ...partitionLines(partitions, output),
+    ...partitionLines(group, output),
   ];
 }
 
-function partitionLines(partitions: readonly GroupPartition[], output: Output): string[] {
-  const columns = ['TOPIC', 'PARTITION', 'COMMITTED', 'END', 'LAG', 'MEMBER'];
+function partitionLines(
+  { type, members, partitions }: Pick<GroupDetails, 'type' | 'members' | 'partitions'>,
+  output: Output,
+): string[] {
+  const isShare = type === 'share';
+  const columns = ['TOPIC', 'PARTITION', isShare ? 'START' : 'COMMITTED', 'END', 'LAG', isShare ? 'MEMBERS' : 'MEMBER'];
+  const holders = holdersOf(members);
   const rows = partitions.map((each) => [
     each.topic,
     each.partition,
     each.committedOffset,
     each.endOffset,
     each.lag,
-    each.memberId,
+    holders(each).join(',') || null,
   ]);
   return output.table({ columns, rows }, 'The group has no partitions.');
 }

@@ -114,10 +114,12 @@ function RemedyView({ remedy }: { remedy: Remedy }): JSX.Element {
           Client setting <code>{remedy.setting}</code>
         </span>
       );
+    case 'group':
     case 'quota':
       return (
         <span class="event-remedy">
-          Quota <code>{remedy.setting}</code>, set with <code>kafka-configs.sh</code>
+          {remedy.type === 'group' ? 'Group setting' : 'Quota'} <code>{remedy.setting}</code>, set with{' '}
+          <code>kafka-configs.sh</code>
         </span>
       );
     case 'topic':

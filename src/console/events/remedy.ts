@@ -4,7 +4,7 @@ import type { KafkaEvent } from '../../testkit/api/events.ts';
 export type Remedy =
   | { readonly type: 'topic'; readonly setting: string; readonly topic: string }
   | { readonly type: 'broker'; readonly setting: string; readonly nodeId: number }
-  | { readonly type: 'client' | 'quota'; readonly setting: string }
+  | { readonly type: 'client' | 'group' | 'quota'; readonly setting: string }
   | { readonly type: 'acl'; readonly command: string }
   | { readonly type: 'advice'; readonly text: string };
 
@@ -34,6 +34,15 @@ const TOPIC_SETTINGS = [
   'unclean.leader.election.enable',
 ];
 
+/** The configs of share groups and streams groups. The broker's defaults for them start with `group.`. */
+const GROUP_SETTING = /^(share\.(?!version$|coordinator\.)|streams\.(?!version$))/;
+
+/** For these kinds, the application is a more likely cause than the setting. */
+const ADVICE_WITH_SETTING: Partial<Record<KafkaEvent['kind'], string>> = {
+  'lock-expired': 'Acknowledge records sooner, or renew their locks.',
+  'record-archived': 'Find out why the consumers release these records or do not acknowledge them.',
+};
+
 /** The advice for the errors that no setting causes. */
 const ADVICE: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'Create the topic or add partitions, or correct the name in the client.',
@@ -56,13 +65,14 @@ export function remediesOf(event: KafkaEvent): Remedy[] {
   const { setting, details } = event;
   const remedies: Remedy[] = setting === undefined ? [] : [settingRemedy(setting, event)];
   if (typeof details['fix'] === 'string') remedies.push({ type: 'acl', command: details['fix'] });
-  const text = remedies.length === 0 ? adviceOf(event) : undefined;
-  return text === undefined ? remedies : [{ type: 'advice', text }];
+  const text = ADVICE_WITH_SETTING[event.kind] ?? (remedies.length === 0 ? adviceOf(event) : undefined);
+  return text === undefined ? remedies : [...remedies, { type: 'advice', text }];
 }
 
 function settingRemedy(setting: string, { kind, topic, nodeId }: KafkaEvent): Remedy {
   if (kind === 'client-throttled') return { type: 'quota', setting };
   if (CLIENT_SETTINGS.includes(setting)) return { type: 'client', setting };
+  if (GROUP_SETTING.test(setting)) return { type: 'group', setting };
   if (topic !== undefined && TOPIC_SETTINGS.includes(setting)) return { type: 'topic', setting, topic };
   return { type: 'broker', setting, nodeId };
 }

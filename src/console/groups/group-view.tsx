@@ -94,7 +94,8 @@ function Totals({ group }: { group: GroupDetails }): JSX.Element {
       />
       {members.length > 0 && (
         <p class="muted" id={IN_USE_NOTE_ID}>
-          To seek or delete the group, stop its members first. They would overwrite its offsets with their next commit.
+          To seek or delete the group, stop its members first.
+          {group.type !== 'share' && ' They would overwrite its offsets with their next commit.'}
         </p>
       )}
     </div>
@@ -119,7 +120,7 @@ function Actions({ group, onSeek }: { group: GroupDetails; onSeek: () => void })
         class="danger"
         disabled={isInUse}
         aria-describedby={note}
-        onClick={() => askToDelete(group.id)}
+        onClick={() => askToDelete(group)}
       >
         Delete
       </button>
@@ -127,16 +128,18 @@ function Actions({ group, onSeek }: { group: GroupDetails; onSeek: () => void })
   );
 }
 
-function askToDelete(id: string): void {
+function askToDelete({ id, type }: GroupDetails): void {
+  const isShare = type === 'share';
   confirm({
     title: 'Delete this group?',
     consequence: (
       <>
-        The committed offsets of{' '}
+        The {isShare ? 'start offsets and delivery counts' : 'committed offsets'} of{' '}
         <strong>
           <Text value={nameOf(id)} />
         </strong>{' '}
-        are lost. A consumer that joins it later starts where its <code>auto.offset.reset</code> says.
+        are lost. A consumer that joins it later starts where {isShare ? "the group's" : 'its'}{' '}
+        <code>{isShare ? 'share.auto.offset.reset' : 'auto.offset.reset'}</code> says.
       </>
     ),
     submitLabel: 'Delete group',

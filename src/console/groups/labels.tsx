@@ -9,6 +9,7 @@ const TONES = new Map<string, Tone>([
   ['CompletingRebalance', 'warn'],
   ['Assigning', 'warn'],
   ['Reconciling', 'warn'],
+  ['NotReady', 'bad'],
 ]);
 
 /** An ID without visible characters is quoted, so that there is something to read and to click. */
@@ -18,6 +19,8 @@ export function nameOf(id: string): string {
 
 export function typeOf({ type, protocolType }: GroupSummary): string {
   if (type === 'consumer') return 'Consumer (KIP-848)';
+  if (type === 'share') return 'Share (KIP-932)';
+  if (type === 'streams') return 'Streams (KIP-1071)';
   if (type !== 'classic') return `${type.charAt(0).toUpperCase()}${type.slice(1)}`;
   if (protocolType === '') return 'Offsets only';
   if (protocolType === 'connect') return 'Connect';

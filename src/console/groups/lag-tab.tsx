@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { holdersOf } from '../../testkit/admin/holders.ts';
 import type { GroupDetails, GroupPartition } from '../../testkit/api/groups.ts';
 import { href, setQuery, useRoute } from '../shell/route.ts';
 import { Chart } from '../ui/chart.tsx';
@@ -19,7 +20,7 @@ export function LagTab({ group, history, onSeek }: LagTabProps): JSX.Element {
   if (group.partitions.length === 0) {
     return (
       <Empty title="No partitions">
-        The group has no committed offsets and subscribes to no topic, among those that exist and that you may see.
+        The group has no offsets and subscribes to no topic, among those that exist and that you may see.
       </Empty>
     );
   }
@@ -70,17 +71,19 @@ export function LagTab({ group, history, onSeek }: LagTabProps): JSX.Element {
   );
 }
 
-function columnsOf({ members }: GroupDetails, onSeek: LagTabProps['onSeek']): Column<GroupPartition>[] {
+function columnsOf({ type, members }: GroupDetails, onSeek: LagTabProps['onSeek']): Column<GroupPartition>[] {
+  const isShare = type === 'share';
+  const holders = holdersOf(members);
   const owner: Column<GroupPartition> = {
-    title: 'Member',
+    title: isShare ? 'Members' : 'Member',
     isMinor: true,
     sortBy: ({ memberId }) => memberId ?? '',
-    cell: ({ memberId }) =>
-      memberId === null ? (
+    cell: (row) =>
+      row.memberId === null ? (
         <span class="muted">Unassigned</span>
       ) : (
         <span class="mono muted">
-          <Text value={memberId} lengthMax={80} />
+          <Text value={holders(row).join(', ')} lengthMax={80} />
         </span>
       ),
   };
@@ -104,7 +107,7 @@ function columnsOf({ members }: GroupDetails, onSeek: LagTabProps['onSeek']): Co
     },
     { title: 'Partition', isNumeric: true, sortBy: ({ partition }) => partition, cell: ({ partition }) => partition },
     {
-      title: 'Committed',
+      title: isShare ? 'Start offset' : 'Committed',
       isNumeric: true,
       sortBy: ({ committedOffset }) => committedOffset ?? -1,
       cell: ({ committedOffset }) => formatCount(committedOffset),

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { holdersOf } from '../../testkit/admin/holders.ts';
 import type { GroupDetails, GroupMember } from '../../testkit/api/groups.ts';
 import { call } from '../shell/api.ts';
 import { href } from '../shell/route.ts';
@@ -10,11 +11,17 @@ import { toast } from '../ui/toast.tsx';
 import { Lag } from './lag-tab.tsx';
 import { partitionRanges } from './partition-ranges.ts';
 
+const ABSENCE_NOTES = new Map([
+  ['share', 'A share consumer is listed here while it subscribes.'],
+  ['streams', 'Each stream thread of the application is listed here while it runs.'],
+]);
+
 export function MembersTab({ group }: { group: GroupDetails }): JSX.Element {
   if (group.members.length === 0) {
     return (
       <Empty title="No members">
-        A consumer is listed here while it subscribes. One that assigns its own partitions only commits offsets.
+        {ABSENCE_NOTES.get(group.type) ??
+          'A consumer is listed here while it subscribes. One that assigns its own partitions only commits offsets.'}
       </Empty>
     );
   }
@@ -23,15 +30,19 @@ export function MembersTab({ group }: { group: GroupDetails }): JSX.Element {
 
 function columnsOf(group: GroupDetails): Column<GroupMember>[] {
   const lags = new Map<string, number>();
-  for (const { memberId, lag } of group.partitions) {
-    if (memberId !== null && lag !== null) lags.set(memberId, (lags.get(memberId) ?? 0) + lag);
+  const holders = holdersOf(group.members);
+  for (const row of group.partitions) {
+    if (row.lag === null) continue;
+    for (const memberId of holders(row)) lags.set(memberId, (lags.get(memberId) ?? 0) + row.lag);
   }
+  const tasks: Column<GroupMember> = { title: 'Tasks', isMinor: true, cell: (member) => <Tasks member={member} /> };
   return [
     { title: 'Client', sortBy: ({ clientId }) => clientId, cell: (member) => <Identity member={member} /> },
     { title: 'Host', isMinor: true, sortBy: ({ host }) => host, cell: ({ host }) => host },
     { title: 'Assignment', cell: (member) => <Assignment group={group} member={member} /> },
+    ...(group.type === 'streams' ? [tasks] : []),
     {
-      title: 'Lag',
+      title: group.type === 'share' ? 'Lag of its partitions' : 'Lag',
       isNumeric: true,
       isMinor: true,
       sortBy: ({ memberId }) => lags.get(memberId) ?? -1,
@@ -66,7 +77,8 @@ function Identity({ member: { clientId, memberId, instanceId } }: { member: Grou
 
 function Assignment({ group, member }: { group: GroupDetails; member: GroupMember }): JSX.Element {
   if (member.assignment.length === 0) {
-    const reason = group.protocolType === 'consumer' ? 'No partitions' : 'Not a consumer';
+    if (group.state === 'NotReady') return <span class="muted">Waiting for topics</span>;
+    const reason = group.type !== 'classic' || group.protocolType === 'consumer' ? 'No partitions' : 'Not a consumer';
     return <span class="muted">{group.state === 'Stable' ? reason : 'Rebalancing'}</span>;
   }
   return (
@@ -79,6 +91,20 @@ function Assignment({ group, member }: { group: GroupDetails; member: GroupMembe
           {partitionRanges(partitions)}
         </div>
       ))}
+    </>
+  );
+}
+
+function Tasks({ member: { tasks } }: { member: GroupMember }): JSX.Element {
+  const { active = [], standby = [] } = tasks ?? {};
+  return (
+    <>
+      {active.length === 0 ? <span class="muted">No active tasks</span> : <Text value={active.join(', ')} />}
+      {standby.length > 0 && (
+        <div class="muted">
+          Standby <Text value={standby.join(', ')} />
+        </div>
+      )}
     </>
   );
 }

@@ -25,6 +25,7 @@ type Target = keyof typeof TARGETS;
 
 /** Chooses new offsets for a group, and says what will happen before it commits them. */
 export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.Element {
+  const isShare = group.type === 'share';
   const topics = [...new Set(group.partitions.map((each) => each.topic))];
   const [topic, setTopic] = useState(initial.topic ?? (topics.length === 1 ? topics[0]! : ''));
   const [partition, setPartition] = useState(String(initial.partition ?? ''));
@@ -39,7 +40,7 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
       ...(topic === '' ? {} : { topic }),
       ...(partition === '' ? {} : { partition: Number(partition) }),
     });
-    toast(`Committed new offsets for ${plural(changed.length, 'partition')}.`);
+    toast(`${isShare ? 'Set new start' : 'Committed new'} offsets for ${plural(changed.length, 'partition')}.`);
   };
   const scope = partition === '' ? `every partition of ${topic || 'its topics'}` : `${topic}-${partition}`;
   return (
@@ -97,6 +98,7 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
       </div>
       <Notice tone="warn">
         In {scope}, the group {TARGETS[target].effect}. Its current offsets are overwritten.
+        {isShare && ' Its acknowledgements and delivery counts there are discarded.'}
       </Notice>
     </Dialog>
   );

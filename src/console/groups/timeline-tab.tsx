@@ -5,7 +5,13 @@ import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { Empty, Loaded, Notice } from '../ui/layout.tsx';
 
-const KINDS: readonly EventKind[] = ['rebalance', 'member-joined', 'member-left', 'member-timed-out'];
+const KINDS: readonly EventKind[] = [
+  'rebalance',
+  'member-joined',
+  'member-left',
+  'member-timed-out',
+  'streams-group-blocked',
+];
 const EVENTS_MAX = 500;
 
 /** Shows the rebalances of a group, with the joins, leaves and timeouts around them. */

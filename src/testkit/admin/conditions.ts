@@ -7,7 +7,9 @@ import { requestError } from '../client/request-errors.ts';
 import { assertTopicName } from '../client/topic-names.ts';
 import { WAIT_DEFAULT_MS } from '../client/waiting.ts';
 import type { ClientSession } from '../session.ts';
-import { lagOf, locate, ownersOf } from './lag.ts';
+import { holdersOf } from './holders.ts';
+import { lagOf } from './lag.ts';
+import { locate } from './log-offsets.ts';
 import { existingGroup, type FoundGroup } from './membership.ts';
 import { counted, listed, membersPhrase, partitionName } from './phrases.ts';
 import { type Poll, pollUntil } from './polling.ts';
@@ -23,6 +25,21 @@ interface Fields {
 }
 
 type Condition = Omit<Poll, 'timeoutMs'>;
+
+const COMMIT_WORDS = {
+  offset: 'committed',
+  noOffset: 'nothing committed',
+  hint: 'Only committed offsets count, and many clients commit every 5 seconds by default.',
+};
+const STREAMS_WORDS = {
+  ...COMMIT_WORDS,
+  hint: 'Only committed offsets count, and commit.interval.ms is 30 seconds by default, unless processing is exactly-once.',
+};
+const SHARE_WORDS = {
+  offset: 'start offset',
+  noOffset: 'no start offset',
+  hint: 'A record counts until it is accepted, rejected or archived. Clients send acknowledgements with the next poll or commit.',
+};
 
 export async function waitFor(session: ClientSession, input: WaitCondition): Promise<null> {
   await pollUntil(session, { ...conditionOf(session.client, input), timeoutMs: input.timeoutMs ?? WAIT_DEFAULT_MS });
@@ -73,9 +90,11 @@ async function membersProblem(group: FoundGroup, count: number | undefined): Pro
   if (count === 0) return group.members.length === 0 ? null : stateOf(group);
   // A KIP-848 group is stable only when every member has reconciled with its target assignment.
   if (group.state !== 'Stable' || (count !== undefined && group.members.length !== count)) return stateOf(group);
-  const owners = ownersOf(group);
+  const waiting = group.waitingMembers ?? [];
+  if (waiting.length > 0) return `${stateOf(group)} The assignment is pending for ${membersPhrase(waiting)}.`;
+  const holders = holdersOf(group.members);
   const { located } = await locate(group.client, group.subscribedTopics ?? []);
-  const unassigned = located.filter((each) => !owners.has(partitionName(each)) && group.mustAssign(each));
+  const unassigned = located.filter((each) => holders(each).length === 0 && group.mustAssign(each));
   return unassigned.length === 0 ? null : `${stateOf(group)} No member has ${listed(unassigned, partitionName)} yet.`;
 }
 
@@ -95,14 +114,12 @@ async function lagProblem(group: FoundGroup, lagMax: number): Promise<string | n
   if (leaderless.length > 0) return `There is no leader for ${listed(leaderless, partitionName)}.`;
   if (lag <= lagMax) return null;
   const lagging = partitions.filter((each) => each.lag! > 0).sort((a, b) => b.lag! - a.lag!);
+  const words = group.type === 'share' ? SHARE_WORDS : group.type === 'streams' ? STREAMS_WORDS : COMMIT_WORDS;
   const phraseOf = (each: GroupPartition): string => {
-    const committed = each.committedOffset === null ? 'nothing committed' : `committed ${each.committedOffset}`;
+    const committed = each.committedOffset === null ? words.noOffset : `${words.offset} ${each.committedOffset}`;
     const blocked = next.get(partitionName(each))?.isBlocked === true ? ', blocked by an open transaction' : '';
     return `${each.lag} on ${partitionName(each)} (${committed}, end ${each.endOffset}${blocked})`;
   };
-  const hint =
-    group.members.length > 0
-      ? ' Only committed offsets count, and many clients commit every 5 seconds by default.'
-      : '';
+  const hint = group.members.length > 0 ? ` ${words.hint}` : '';
   return `The lag is ${lag}: ${listed(lagging, phraseOf)}. ${stateOf(group)}${hint}`;
 }

@@ -1,32 +1,19 @@
 /** Describes a group that uses the consumer protocol of KIP-848. */
 import { compileExpression, ExpressionError } from '../../base/re2.ts';
-import { errorName } from '../../wire/errors.ts';
 import {
   type ConsumerGroupDescribeResponse,
   consumerGroupDescribeRequest,
   consumerGroupDescribeResponse,
 } from '../../wire/schema/consumer-group-describe.ts';
-import { TestkitError } from '../api/errors.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
-import { assertSuccess } from '../client/request-errors.ts';
 import { type GroupAddress, type GroupBatch, type Membership, sortedAssignment } from './group-type.ts';
+import { describedIfPresent } from './optional-api.ts';
 
 const EXCHANGE = { request: consumerGroupDescribeRequest, response: consumerGroupDescribeResponse };
 
 export async function describeConsumerGroup({ client, id, coordinator }: GroupAddress): Promise<Membership | null> {
-  // Only a classic group can have an empty ID, and this request rejects it.
-  if (id === '') return null;
-  const response = await client.send(coordinator, EXCHANGE, { body: { groupIds: [id] } }).catch((error: unknown) => {
-    if (error instanceof TestkitError && error.kafkaError === 'UNSUPPORTED_VERSION') return null;
-    throw error;
-  });
-  if (response === null) return null;
-  const group = response.body.groups[0]!;
-  const error = errorName(group.errorCode);
-  if (error === 'GROUP_ID_NOT_FOUND' || error === 'UNSUPPORTED_VERSION') return null;
-  assertSuccess(`describe group ${quoted(id)}`, group);
-
+  const group = await describedIfPresent(id, () => client.send(coordinator, EXCHANGE, { body: { groupIds: [id] } }));
+  if (group === null) return null;
   const patterns = new Set(group.members.flatMap(({ subscribedTopicRegex }) => subscribedTopicRegex || []));
   return membershipOf(group, await topicsMatching(client, [...patterns]));
 }

@@ -13,11 +13,13 @@ import type { ClientSession } from '../session.ts';
 import { describeClassicGroups } from './classic-group.ts';
 import { describeConsumerGroups } from './consumer-group.ts';
 import type { GroupBatch, Membership } from './group-type.ts';
-import { locate } from './lag.ts';
 import { listGroupsWithCoordinators } from './list-groups.ts';
-import { type LocatedPartition, type LogRange, logRanges } from './log-offsets.ts';
+import { type LocatedPartition, type LogRange, locate, logRanges } from './log-offsets.ts';
 import { type LogPosition, nextRecords } from './next-record.ts';
 import { partitionName } from './phrases.ts';
+import { describeShareGroups } from './share-group.ts';
+import { type Progress, shareProgressOfAll } from './share-offsets.ts';
+import { describeStreamsGroups } from './streams-group.ts';
 
 const GROUPS_PER_REQUEST = 100;
 /** Version 8 adds several groups per request, and version 10 replaces topic names with IDs. */
@@ -30,13 +32,15 @@ const SCANNED_POSITIONS_PER_PARTITION = 3;
 const DESCRIBERS = new Map([
   ['classic', describeClassicGroups],
   ['consumer', describeConsumerGroups],
+  ['share', describeShareGroups],
+  ['streams', describeStreamsGroups],
 ]);
 
 interface DescribedGroup {
   readonly summary: GroupSummary;
   readonly membership: Membership | undefined;
-  /** The committed offsets by topic and partition. It is undefined if the coordinator did not return them. */
-  readonly offsets: ReadonlyMap<string, ReadonlyMap<number, number>> | undefined;
+  /** The progress by topic and partition. It is undefined if the coordinator did not return it. */
+  readonly offsets: ReadonlyMap<string, ReadonlyMap<number, Progress>> | undefined;
 }
 
 interface Log extends LocatedPartition {
@@ -92,7 +96,17 @@ async function describeAll(
     const described = await DESCRIBERS.get(type)?.({ client, coordinator, ids: ofType.map(({ id }) => id) });
     for (const membership of described ?? []) memberships.set(membership.id, membership);
   }
-  const offsets = await offsetsOf({ client, coordinator, ids: summaries.map(({ id }) => id) });
+  const offsets = new Map<string, DescribedGroup['offsets']>();
+  for (const [isShare, ofKind] of groupedBy(summaries, ({ type }) => type === 'share')) {
+    const batch = { client, coordinator, ids: ofKind.map(({ id }) => id) };
+    for (const [id, progress] of await (isShare ? shareProgressOfAll(batch) : committedOffsetsOfAll(batch))) {
+      const byTopic = [...groupedBy(progress, ({ topic }) => topic)];
+      offsets.set(
+        id,
+        new Map(byTopic.map(([topic, all]) => [topic, new Map(all.map((each) => [each.partition, each]))])),
+      );
+    }
+  }
   return summaries.map((summary) => ({
     summary,
     membership: memberships.get(summary.id),
@@ -100,22 +114,21 @@ async function describeAll(
   }));
 }
 
-async function offsetsOf({ client, coordinator, ids }: GroupBatch): Promise<Map<string, DescribedGroup['offsets']>> {
+async function committedOffsetsOfAll({ client, coordinator, ids }: GroupBatch): Promise<Map<string, Progress[]>> {
   const { body } = await client.send(
     coordinator,
     { request: offsetFetchRequest, response: offsetFetchResponse },
     { versions: OFFSET_FETCH_VERSIONS, body: { groups: ids.map((groupId) => ({ groupId, topics: null })) } },
   );
-  const offsets = new Map<string, DescribedGroup['offsets']>();
+  const offsets = new Map<string, Progress[]>();
   for (const { groupId, errorCode, topics } of body.groups) {
     if (errorCode !== 0) continue;
-    const ofGroup = new Map<string, Map<number, number>>();
-    for (const { name, partitions } of topics) {
-      const committed = partitions.filter(({ committedOffset }) => committedOffset >= 0);
-      if (committed.length === 0) continue;
-      ofGroup.set(name, new Map(committed.map((each) => [each.partitionIndex, clampLong(each.committedOffset)])));
-    }
-    offsets.set(groupId, ofGroup);
+    const committed = topics.flatMap(({ name: topic, partitions }) =>
+      partitions
+        .filter(({ committedOffset }) => committedOffset >= 0)
+        .map((each) => ({ topic, partition: each.partitionIndex, offset: clampLong(each.committedOffset) })),
+    );
+    offsets.set(groupId, committed);
   }
   return offsets;
 }
@@ -136,16 +149,20 @@ async function logsOf(client: ClusterClient, topics: readonly string[]): Promise
 }
 
 /** Returns where the group continues in each of its partitions that has a leader. */
-function positionsOf(group: DescribedGroup, logs: ReadonlyMap<string, Log[]>): { log: Log; offset: number }[] {
+function positionsOf(
+  group: DescribedGroup,
+  logs: ReadonlyMap<string, Log[]>,
+): { log: Log; offset: number; lagMax: number }[] {
   if (group.offsets === undefined) return [];
   const positions = [];
   for (const topic of topicsOf(group)) {
     const committed = group.offsets.get(topic);
-    const uncommitted = group.membership?.subscribedTopics?.has(topic) === true ? 0 : undefined;
+    const isSubscribed = group.membership?.subscribedTopics?.has(topic) === true;
     for (const log of logs.get(topic) ?? []) {
-      const offset = committed?.get(log.partition) ?? uncommitted;
-      if (offset === undefined || log.range === undefined) continue;
-      positions.push({ log, offset: Math.max(offset, log.range.startOffset) });
+      const progress = committed?.get(log.partition);
+      if (log.range === undefined || (progress === undefined ? !isSubscribed : progress.error !== undefined)) continue;
+      const offset = Math.max(progress?.offset ?? 0, log.range.startOffset);
+      positions.push({ log, offset, lagMax: progress?.lagMax ?? Number.POSITIVE_INFINITY });
     }
   }
   return positions;
@@ -173,8 +190,8 @@ async function skipUnreadableTails(client: ClusterClient, logs: readonly Log[]):
 }
 
 function overviewOf(group: DescribedGroup, logs: ReadonlyMap<string, Log[]>): GroupOverview {
-  const lags = positionsOf(group, logs).map(({ log, offset }) =>
-    offset < log.caughtUpOffset ? log.range!.endOffset - offset : 0,
+  const lags = positionsOf(group, logs).map(({ log, offset, lagMax }) =>
+    offset < log.caughtUpOffset ? Math.min(log.range!.endOffset - offset, lagMax) : 0,
   );
   return {
     ...group.summary,

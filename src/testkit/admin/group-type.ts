@@ -9,6 +9,8 @@ export interface Membership extends GroupSummary {
   readonly subscribedTopics: ReadonlySet<string> | null;
   /** Whether a stable group has yet to finish a rebalance if this subscribed partition belongs to no member. */
   mustAssign(partition: TopicPartition): boolean;
+  /** The members that have yet to get their first assignment, if the group's state does not show that. */
+  readonly waitingMembers?: readonly GroupMember[];
 }
 
 export interface GroupAddress {

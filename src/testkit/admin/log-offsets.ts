@@ -3,8 +3,9 @@ import { groupedBy } from '../../base/grouped-by.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { errorName } from '../../wire/errors.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
+import { quoted } from '../checked-input.ts';
 import type { ClusterClient, TopicMetadata } from '../client/cluster-client.ts';
-import { partitionError } from '../client/request-errors.ts';
+import { assertSuccess, partitionError } from '../client/request-errors.ts';
 import { partitionName } from './phrases.ts';
 
 /** The special timestamps of ListOffsets. */
@@ -78,4 +79,24 @@ export async function logRanges(
   const starts = await offsetsAt(client, partitions, EARLIEST);
   const ends = await offsetsAt(client, partitions, LATEST);
   return new Map([...ends].map(([name, endOffset]) => [name, { startOffset: starts.get(name) ?? 0, endOffset }]));
+}
+
+/** Returns the partitions of those topics that exist, in order. */
+export async function locate(
+  client: ClusterClient,
+  names: Iterable<string>,
+): Promise<{ located: LocatedPartition[]; hiddenTopics: string[] }> {
+  const { topics } = await client.metadata([...new Set(names)]);
+  const hiddenTopics: string[] = [];
+  const located = [...topics]
+    .sort((a, b) => (a.name! < b.name! ? -1 : 1))
+    .flatMap((topic) => {
+      const error = errorName(topic.errorCode);
+      if (error === 'TOPIC_AUTHORIZATION_FAILED') hiddenTopics.push(topic.name!);
+      else if (error !== 'UNKNOWN_TOPIC_OR_PARTITION' && error !== 'INVALID_TOPIC_EXCEPTION') {
+        assertSuccess(`find topic ${quoted(topic.name!)}`, topic);
+      }
+      return partitionsOf(topic);
+    });
+  return { located, hiddenTopics };
 }

@@ -6,9 +6,16 @@ import { describeClassicGroup } from './classic-group.ts';
 import { describeConsumerGroup } from './consumer-group.ts';
 import type { GroupAddress, GroupType, Membership } from './group-type.ts';
 import { listGroups } from './list-groups.ts';
+import { describeShareGroup } from './share-group.ts';
+import { describeStreamsGroup } from './streams-group.ts';
 
 const OFFSETS_TOPIC = '__consumer_offsets';
-const GROUP_TYPES: readonly GroupType[] = [describeConsumerGroup, describeClassicGroup];
+const GROUP_TYPES = new Map<string, GroupType>([
+  ['consumer', describeConsumerGroup],
+  ['classic', describeClassicGroup],
+  ['share', describeShareGroup],
+  ['streams', describeStreamsGroup],
+]);
 
 export type FoundGroup = GroupAddress & Membership;
 
@@ -17,7 +24,7 @@ export async function findGroup(client: ClusterClient, id: string): Promise<Foun
   // Looking for the coordinator would create the offsets topic, without which no group exists.
   if (await client.lacksInternalTopic(OFFSETS_TOPIC)) return null;
   const address = { client, id, coordinator: await client.coordinator('group', id) };
-  for (const describe of GROUP_TYPES) {
+  for (const describe of GROUP_TYPES.values()) {
     const membership = await describe(address);
     if (membership !== null) return { ...address, ...membership };
   }
@@ -33,8 +40,8 @@ export async function existingGroup(client: ClusterClient, id: string): Promise<
 export async function unknownGroup(client: ClusterClient, id: string): Promise<TestkitError> {
   const groups = await listGroups(client);
   const type = groups.find((group) => group.id === id)?.type;
-  if (type !== undefined && type !== 'classic' && type !== 'consumer') {
-    const message = `Group ${quoted(id)} has the type ${quoted(type)}. Only classic and consumer groups are supported.`;
+  if (type !== undefined && !GROUP_TYPES.has(type)) {
+    const message = `Group ${quoted(id)} has the type ${quoted(type)}. The supported types are ${[...GROUP_TYPES.keys()].join(', ')}.`;
     return new TestkitError('OTTLA_REQUEST_FAILED', message);
   }
   const others = groups.flatMap((group) => (group.id === id ? [] : group.id));

@@ -102,6 +102,7 @@ export const adminOperations: OperationTable<AdminOperationName, ClientSession> 
         ),
         topic: v.optional(name('Defaults to every topic for which the group has committed an offset.')),
         partition: optional(integer(0, INT32_MAX), 'Defaults to every partition of the topic.'),
+        share: optional(flag(), 'Whether a group that does not exist is created as a share group.'),
       }),
     clusterAccess: null,
     run: seekGroup,

@@ -1,4 +1,4 @@
-/** Changes the committed offsets of a group that has no members. */
+/** Changes the committed offsets, or a share group's start offsets, of a group that has no members. */
 import { TestkitError } from '../api/errors.ts';
 import type { GroupPartition, SeekOptions } from '../api/groups.ts';
 import type { Input } from '../api/operations.ts';
@@ -6,31 +6,39 @@ import { quoted } from '../checked-input.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
 import { requestError } from '../client/request-errors.ts';
 import type { ClientSession } from '../session.ts';
-import { commitOffsets, committedOffsets, type PartitionOffset } from './committed-offsets.ts';
+import { commitOffsets, type PartitionOffset } from './committed-offsets.ts';
 import { groupInUse } from './groups.ts';
-import { lagOf, locate } from './lag.ts';
-import { type LocatedPartition, logRanges, offsetsAt, partitionsOf } from './log-offsets.ts';
+import { lagOf, progressOf } from './lag.ts';
+import { type LocatedPartition, locate, logRanges, offsetsAt, partitionsOf } from './log-offsets.ts';
 import { existingGroup, type FoundGroup, findGroup } from './membership.ts';
 import { counted, partitionName } from './phrases.ts';
+import { alterStartOffsets } from './share-offsets.ts';
 
 const ACTION = 'change the offsets of';
 
 /** With a topic, the group need not exist, so that a test can choose where a new consumer starts. */
 export async function seekGroup({ client }: ClientSession, input: Input<'seekGroup'>): Promise<GroupPartition[]> {
-  const { group: id, topic, partition, to } = input;
+  const { group: id, topic, partition, to, share } = input;
   if (topic === undefined && partition !== undefined) {
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'A partition needs a topic.');
   }
   const changed = await client.retrying(async () => {
     const group = topic === undefined ? await existingGroup(client, id) : await findGroup(client, id);
+    if (group !== null && share === true && group.type !== 'share') {
+      const message = `Group ${quoted(id)} is a ${group.type} group, not a share group. Delete it, or choose another ID.`;
+      throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
+    }
     if (group !== null && group.members.length > 0) throw groupInUse(ACTION, group);
     const partitions =
       topic === undefined ? await committedTopics(group!) : await chosenPartitions(client, topic, partition);
     const offsets = await targetOffsets(client, partitions, to);
+    const store = share === true || group?.type === 'share' ? alterStartOffsets : commitOffsets;
     try {
-      await commitOffsets(group ?? { client, id, coordinator: await client.coordinator('group', id) }, offsets);
+      await store(group ?? { client, id, coordinator: await client.coordinator('group', id) }, offsets);
     } catch (error) {
-      const hasBeenJoined = error instanceof TestkitError && error.kafkaError === 'UNKNOWN_MEMBER_ID';
+      const hasBeenJoined =
+        error instanceof TestkitError &&
+        (error.kafkaError === 'UNKNOWN_MEMBER_ID' || error.kafkaError === 'NON_EMPTY_GROUP');
       throw hasBeenJoined ? groupInUse(ACTION, await existingGroup(client, id)) : error;
     }
     return new Set(offsets.map(partitionName));
@@ -39,9 +47,9 @@ export async function seekGroup({ client }: ClientSession, input: Input<'seekGro
   return partitions.filter((each) => changed.has(partitionName(each)));
 }
 
-/** Returns every partition of the topics for which the group has committed an offset. */
+/** Returns every partition of the topics for which the group has committed an offset or has share state. */
 async function committedTopics(group: FoundGroup): Promise<LocatedPartition[]> {
-  const topics = (await committedOffsets(group)).map(({ topic }) => topic);
+  const topics = (await progressOf(group)).map(({ topic }) => topic);
   const { located } = await locate(group.client, topics);
   if (located.length > 0) return located;
   throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Group ${quoted(group.id)} has no committed offsets. Name a topic.`);

@@ -1,6 +1,6 @@
 export interface GroupSummary {
   readonly id: string;
-  /** The group protocol in lower case, such as `classic` or `consumer`. */
+  /** The group protocol in lower case: `classic`, `consumer`, `share` or `streams`. */
   readonly type: string;
   /** What the members are, such as `consumer` or `connect`. It is empty if the group only has offsets. */
   readonly protocolType: string;
@@ -25,23 +25,31 @@ export interface GroupMember {
   readonly instanceId: string | null;
   readonly clientId: string;
   readonly host: string;
-  /** It is empty while a classic group rebalances, and for members that are not consumers. */
+  /**
+   * It is empty while a classic group rebalances, and for members that are not consumers. In a streams group, it has the
+   * input partitions of the member's active tasks.
+   */
   readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+  /** The IDs of the member's tasks, such as `0_3`. Only the members of a streams group have them. */
+  readonly tasks?: { readonly active: readonly string[]; readonly standby: readonly string[] };
 }
 
 export interface GroupPartition {
   readonly topic: string;
   readonly partition: number;
-  /** `null` if the group has not committed an offset. */
+  /**
+   * `null` if the group has not committed an offset. For a share group, it is the stored start offset, which can trail the
+   * latest acknowledgement.
+   */
   readonly committedOffset: number | null;
   /** `null` if the partition has no leader. Its lag is then unknown too. */
   readonly endOffset: number | null;
   /**
    * The number of offsets from the next record that the group has to process to the end. It is 0 if only transaction
-   * markers and aborted records are left.
+   * markers and aborted records are left. A share group's lag leaves out accepted, rejected and archived records.
    */
   readonly lag: number | null;
-  /** The member to which the partition is assigned. */
+  /** The member to which the partition is assigned. If members of a share group share it, this is the first of them. */
   readonly memberId: string | null;
 }
 
@@ -60,6 +68,8 @@ export interface SeekOptions {
   readonly topic?: string;
   /** Defaults to every partition of the topic. */
   readonly partition?: number;
+  /** Creates a missing group as a share group. Share consumers cannot join a group that was created without this. */
+  readonly share?: boolean;
 }
 
 export type WaitCondition = (

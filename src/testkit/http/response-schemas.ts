@@ -116,6 +116,12 @@ export function responseSchemas(faultRule: v.GenericSchema) {
           clientId: text,
           host: text,
           assignment: v.array(v.object({ topic: text, partitions: v.array(whole) })),
+          tasks: v.optional(
+            about(
+              v.object({ active: v.array(text), standby: v.array(text) }),
+              'The task IDs of a member of a streams group.',
+            ),
+          ),
         }),
       ),
       partitions: v.array(GroupPartition),

@@ -35,7 +35,7 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
   groupOverviews: { method: 'GET', path: '/group-overviews', summary: 'List the groups with their topics and lag' },
   describeGroup: { method: 'GET', path: '/groups/{group}', summary: 'Describe a group, with its members and lag' },
   deleteGroup: { method: 'DELETE', path: '/groups/{group}', status: 204, summary: 'Delete a group' },
-  seekGroup: { method: 'POST', path: '/groups/{group}/seek', summary: "Change a group's committed offsets" },
+  seekGroup: { method: 'POST', path: '/groups/{group}/seek', summary: "Change a group's offsets" },
   expireMember: {
     method: 'POST',
     path: '/groups/{group}/members/{memberId}/expire',

@@ -53,11 +53,23 @@ describe('the remedy of an event', () => {
     ['internal-topic-unavailable', 'offsets.topic.replication.factor', 'broker'],
     ['request-rejected', 'auto.create.topics.enable', 'broker'],
     ['member-timed-out', 'group.consumer.session.timeout.ms', 'broker'],
+    ['member-timed-out', 'group.share.session.timeout.ms', 'broker'],
+    ['dead-letter-failed', 'share.version', 'broker'],
     ['member-timed-out', 'session.timeout.ms', 'client'],
     ['offset-out-of-range', 'auto.offset.reset', 'client'],
     ['client-throttled', 'producer_byte_rate', 'quota'],
   ] as const)('places %s with %s at the %s', (kind, setting, type) => {
     expect(remediesOf(event(kind, { setting, topic: 'orders' }))).toMatchObject([{ type, setting }]);
+  });
+
+  it.each([
+    ['lock-expired', 'share.record.lock.duration.ms'],
+    ['record-archived', 'share.delivery.count.limit'],
+  ] as const)('is a setting of the group and advice for %s', (kind, setting) => {
+    expect(remediesOf(event(kind, { setting, group: 'g' }))).toMatchObject([
+      { type: 'group', setting },
+      { type: 'advice' },
+    ]);
   });
 
   it('is the ACL command for a denial', () => {
