@@ -94,13 +94,15 @@ export class PartitionErrors {
     const served = (await handler.handle({ ...request, topics: others }, context)) as InputOf<
       typeof offsetCommitResponse
     >;
-    const topics = new Map(served.topics?.map((topic) => [topic.name || topic.topicId, topic]));
+    // From version 10, the request has only topic IDs, but the handler's result may have the names too.
+    const keyOf = (name?: string, topicId?: string) => topicNameOf(name, topicId, this.#node) || topicId;
+    const topics = new Map(served.topics?.map((topic) => [keyOf(topic.name, topic.topicId), topic]));
     for (const { name, topicId, partitions } of request.topics) {
       const failed = partitions.flatMap(({ partitionIndex }) => {
         const error = this.#find({ name, topicId }, partitionIndex)?.error;
         return error === undefined ? [] : { partitionIndex, errorCode: errorCode(error) };
       });
-      const key = name || topicId;
+      const key = keyOf(name, topicId);
       topics.set(key, { name, topicId, partitions: [...(topics.get(key)?.partitions ?? []), ...failed] });
     }
     return { topics: [...topics.values()] };
