@@ -51,9 +51,7 @@ describe('a share group', () => {
       [1, 2, 'accept'],
       [4, 4, 'reject'],
     ]);
-    await expect(kafka.waitFor({ group: 'g', lag: 0, ...once })).rejects.toThrow(
-      '2 on jobs-0 (start offset 0, end 5)',
-    );
+    await expect(kafka.waitFor({ group: 'g', lag: 0, ...once })).rejects.toThrow('2 on jobs-0 (start offset 0, end 5)');
     expect(await overviewsOf(kafka)).toEqual([{ ...summary, memberCount: 2, topics: ['jobs'], lag: 2 }]);
     expect(await cli(kafka, 'groups')).toMatch(/g +share +Stable +2 +2\n/);
     expect(await cli(kafka, 'groups describe g')).toMatch(/START.*MEMBERS.*\njobs +0 +0 +5 +2 +a,b\n/);
