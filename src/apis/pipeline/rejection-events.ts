@@ -18,6 +18,7 @@ import {
 import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-group.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../../wire/schema/offset-commit.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
+import { shareGroupHeartbeatRequest, shareGroupHeartbeatResponse } from '../../wire/schema/share-group-heartbeat.ts';
 import {
   streamsGroupHeartbeatRequest,
   streamsGroupHeartbeatResponse,
@@ -37,16 +38,18 @@ type LimitSetting =
   | 'group.max.session.timeout.ms'
   | 'group.max.size'
   | 'group.consumer.max.size'
+  | 'group.share.max.size'
   | 'group.streams.max.size'
   | 'offset.metadata.max.bytes';
 
 type Explanation = readonly [why: string, details?: Details];
 
-/** The fields that the heartbeats of consumer groups and streams groups have in common. */
+/** The fields that the heartbeats of consumer, share and streams groups have in common. */
 interface HeartbeatRequest {
   readonly groupId: string;
   readonly memberEpoch: number;
-  readonly instanceId: string | null;
+  /** Share groups have no static members. */
+  readonly instanceId?: string | null;
 }
 
 type HeartbeatResponse = Pick<InputOf<typeof consumerGroupHeartbeatResponse>, 'errorCode' | 'errorMessage'>;
@@ -71,7 +74,8 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
     );
   };
   const heartbeatOf =
-    (type: 'consumer' | 'streams') => (request: HeartbeatRequest, response: HeartbeatResponse, client: Client) => {
+    (type: 'consumer' | 'share' | 'streams') =>
+    (request: HeartbeatRequest, response: HeartbeatResponse, client: Client) => {
       const error = errorName(response.errorCode ?? 0);
       if (error === 'NONE') return;
       const explanation: Explanation | null =
@@ -130,6 +134,7 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
       joinRejected(request.groupId, error, explain(), client);
     }),
     observerOf(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse, heartbeatOf('consumer')),
+    observerOf(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, heartbeatOf('share')),
     observerOf(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, heartbeatOf('streams')),
     observerOf(offsetCommitRequest, offsetCommitResponse, offsetsCommitted),
     observerOf(txnOffsetCommitRequest, txnOffsetCommitResponse, (request, response, client) => {
@@ -178,7 +183,7 @@ function explainHeartbeat(error: ErrorName, reason: Details['reason'], request: 
     case 'GROUP_ID_NOT_FOUND':
       return request.memberEpoch === 0 ? ['the group uses another protocol', { reason }] : null;
     default:
-      return explainMembership(error, request.instanceId);
+      return explainMembership(error, request.instanceId ?? null);
   }
 }
 

@@ -45,6 +45,22 @@ describe('one broker', () => {
     return first(body, 'groups', 'topics', 'partitions')['lag'];
   }
 
+  test('a share consumer that uses the id of a consumer group is reported as an event', async () => {
+    await broker.createTopic('taken');
+    const client = await connect(broker.bootstrapServers, 'taken', 'a');
+    await client.plain.findCoordinator('group', 'taken');
+    const joining = { groupId: 'taken', memberId: 'a', memberEpoch: 0, subscribedTopicNames: ['taken'] };
+    const asConsumer = { ...joining, rebalanceTimeoutMs: 1000, topicPartitions: [] };
+    await until(
+      () => client.plain.send('ConsumerGroupHeartbeat', 1, asConsumer),
+      (body) => errorOf(body) === 'NONE',
+    );
+    expect(errorOf(await client.plain.send('ShareGroupHeartbeat', 1, joining))).toBe('GROUP_ID_NOT_FOUND');
+    expect(JSON.stringify(await broker.events())).toContain(
+      'could not join group taken because the group uses another',
+    );
+  });
+
   test('a closed connection releases its records to a member that is waiting', async () => {
     const a = await joined('closing');
     await broker.produce('closing', values(3));
