@@ -99,6 +99,7 @@ class World {
   readonly #faultyMs: number;
   readonly #trace: ((text: string) => void) | null;
   #shares: ShareWatch | null = null;
+  #shareMemberCount = 0;
   #tracedStates = '';
   #clientFailure: unknown = null;
   #votersAreBusy = false;
@@ -186,6 +187,8 @@ class World {
     const endOffsetOf = (log: string) => this.#watch.committedEndOffset(log);
     await this.#until('the share groups are drained', PEACE_MS_MAX, () => this.#shares?.isDrained(endOffsetOf) ?? true);
     isDrained = true;
+    // The responses to their last acknowledgements may still be in flight.
+    await this.#until('the share members have stopped', PEACE_MS_MAX, () => this.#shareMemberCount === 0);
     await this.#readEverything();
     this.#watch.checkHistory();
     this.#shares?.checkHistory(endOffsetOf);
@@ -204,7 +207,9 @@ class World {
     this.#shares = watch;
     for (const [index, host] of SHARE_MEMBER_HOSTS.entries()) {
       const group = SHARE_GROUPS[index % SHARE_GROUPS.length]!;
-      this.#background(runShareMembers(this.#client(host), { ...options, group, watch }), () => undefined);
+      this.#shareMemberCount++;
+      const members = runShareMembers(this.#client(host), { ...options, group, watch });
+      this.#background(members, () => this.#shareMemberCount--);
     }
   }
 
