@@ -22,6 +22,8 @@ export interface DeadLetterRange extends SharePartitionKey {
 export interface DeadLetters {
   /** Whether `share.version` is at least 2 and the group has set `errors.deadletterqueue.topic.name`. */
   isEnabled(groupId: string): boolean;
+  /** Reports a misconfigured queue before any letter is lost. A share partition calls this when it has loaded. */
+  checkQueue(groupId: string): void;
   /**
    * Resolves when the range has been written, or when the writer has given up and reported that. As in Kafka, the
    * records are archived in both cases. Never rejects. A share partition has at most one call in flight per record.

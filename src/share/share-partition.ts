@@ -250,6 +250,7 @@ export class SharePartition {
       return;
     }
     this.#records = new InFlightRecords(state, (run) => this.#discarded(run));
+    this.#dependencies.deadLetters.checkQueue(this.name.groupId);
     const { deliveryCountLimit } = this.#rules();
     for (const run of this.#records.runs) {
       if (run.state !== 'archiving') continue;

@@ -11,9 +11,20 @@ export function featureLevelTooLow(groupId: string, topic: string): BrokerEvent 
   return {
     kind: 'dead-letter-failed',
     message: needsFeatureLevel('A dead-letter queue', SHARE_VERSION, DEAD_LETTER_QUEUES_SHARE_VERSION),
-    explanation: needsFeatureLevel(subject, SHARE_VERSION, DEAD_LETTER_QUEUES_SHARE_VERSION),
+    explanation: `${needsFeatureLevel(subject, SHARE_VERSION, DEAD_LETTER_QUEUES_SHARE_VERSION)} Until then, it gets no records.`,
     fields: { group: groupId, topic, error: 'UNSUPPORTED_VERSION' },
     repeatKey: groupId,
+  };
+}
+
+export function queueMisconfigured(groupId: string, topic: string, problem: QueueProblem): BrokerEvent {
+  const { error, reason, setting } = problem;
+  return {
+    kind: 'dead-letter-failed',
+    message: 'a dead-letter queue is misconfigured, so records will be archived without dead letters',
+    explanation: `Share group ${groupId} will archive records without writing to its dead-letter queue ${topic}. ${reason}`,
+    fields: { group: groupId, topic, error, setting, reason },
+    repeatKey: `${groupId} ${topic} ${setting}`,
   };
 }
 
@@ -30,7 +41,8 @@ export function lettersLost(
       `Share group ${source.groupId} archived ${counted(count, 'record')} of ${source.topic}-${source.partition} ` +
       `from offset ${firstOffset} without writing to its dead-letter queue ${topic}. ${reason}`,
     fields: { ...fieldsOf(source, topic), firstOffset, recordCount: count, error, setting, reason },
-    repeatKey: `${source.groupId} ${source.topic} ${source.partition} ${setting}`,
+    // Each loss is an event of its own, so that its records can be found and replayed.
+    repeatKey: `${firstOffset} ${source.partition} ${source.topic} ${source.groupId}`,
   };
 }
 

@@ -20,7 +20,7 @@ import type { MetricCollection } from '../../metrics/metric-family.ts';
 import type { PartitionLookup } from '../../replication/partition-lookup.ts';
 import { type ErrorName, errors } from '../../wire/errors.ts';
 import type { DeadLetterRange, DeadLetters } from '../dead-letters.ts';
-import { featureLevelTooLow, lettersLost, payloadTooLarge } from './dead-letter-events.ts';
+import { featureLevelTooLow, lettersLost, payloadTooLarge, queueMisconfigured } from './dead-letter-events.ts';
 import { LetterBatch } from './letter-batch.ts';
 import { OriginalRecords } from './original-records.ts';
 import { misconfigurationOf, type QueueProblem, type QueueSettings } from './queue-settings.ts';
@@ -91,6 +91,14 @@ export class DeadLetterWriter implements DeadLetters {
     if (!this.#warnedGroups.has(groupId)) events.report(featureLevelTooLow(groupId, settings.topic));
     this.#warnedGroups.add(groupId);
     return false;
+  }
+
+  checkQueue(groupId: string): void {
+    const { settingsOf, image, events } = this.#options;
+    const settings = settingsOf(groupId);
+    if (settings === null) return;
+    const problem = misconfigurationOf(settings, image().topicsByName.has(settings.topic));
+    if (problem !== null) events.report(queueMisconfigured(groupId, settings.topic, problem));
   }
 
   write(range: DeadLetterRange): Promise<void> {

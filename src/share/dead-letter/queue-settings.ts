@@ -1,4 +1,5 @@
 /** The settings of a group's dead-letter queue (KIP-1191), and the rules that its topic must meet. */
+import { topicNameProblem } from '../../base/topic-name.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 
 export const TOPIC_NAME_CONFIG = 'errors.deadletterqueue.topic.name';
@@ -37,6 +38,10 @@ export function misconfigurationOf(settings: QueueSettings, topicExists: boolean
   if (topic.startsWith('__')) {
     const reason = `Names that start with "__" are reserved. Choose another name in the group's ${TOPIC_NAME_CONFIG}.`;
     return { error: 'INVALID_CONFIG', reason };
+  }
+  const nameProblem = topicNameProblem(topic);
+  if (nameProblem !== null) {
+    return { error: 'INVALID_CONFIG', reason: `${nameProblem} Change the group's ${TOPIC_NAME_CONFIG}.` };
   }
   if (!topic.startsWith(prefix)) {
     return problem(

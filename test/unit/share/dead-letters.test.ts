@@ -39,6 +39,11 @@ async function failureOf(group: string, broker = shared) {
   return (await broker.events({ kind: 'dead-letter-failed', group, waitMs: 10_000 }))[0];
 }
 
+async function lossesOf(group: string) {
+  const events = await shared.events({ kind: 'dead-letter-failed', group });
+  return events.filter(({ details }) => details['firstOffset'] !== undefined);
+}
+
 async function untilArchived({ plain, topicId }: ShareClient, groupId: string, count: number): Promise<void> {
   const topics = [{ topicId, partitions: [{ partition: 0 }] }];
   const read = async () =>
@@ -101,11 +106,26 @@ test.each([
     if (configs !== null) await shared.createTopic(topic, { configs });
     const member = await holding(group, ['a'], queueConfigs(topic, { copy: false }));
     await member.acknowledge([[0, 0, 'reject']]);
-    expect(await failureOf(group)).toMatchObject({ topic, setting, message: expect.stringContaining(setting) });
     await untilArchived(member, group, 1);
+    expect(await lossesOf(group)).toMatchObject([{ topic, setting, message: expect.stringContaining(setting) }]);
     if (configs !== null) expect(await shared.records(topic)).toEqual([]);
   },
 );
+
+test('a misconfigured queue is reported before a letter is lost, and each loss has its own event', async () => {
+  const member = await holding('warned', ['a', 'b'], queueConfigs('dlq.absent'));
+  expect((await failureOf('warned'))?.message).toMatch(/will archive records .* The topic does not exist/);
+  for (const offset of [0, 1]) {
+    await member.acknowledge([[offset, offset, 'reject']]);
+    await untilArchived(member, 'warned', offset + 1);
+  }
+  expect((await lossesOf('warned')).map(({ details }) => details['firstOffset'])).toEqual([0, 1]);
+});
+
+test('an illegal name for the queue is reported with the setting to change', async () => {
+  await holding('illegal', ['a'], queueConfigs('dlq.a/b'));
+  expect((await failureOf('illegal'))?.message).toMatch(/illegal character.* Change the group's errors/);
+});
 
 test('at share.version 1 nothing is written, and an event says how to raise the level', async () => {
   const broker = await Broker.start({ port: 0, ephemeral: true, releaseVersion: '4.3', config });

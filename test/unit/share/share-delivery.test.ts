@@ -56,6 +56,7 @@ class Scene {
     },
     deadLetters: {
       isEnabled: () => this.hasDeadLetterQueue,
+      checkQueue: () => {},
       write: (range) => new Promise((finish) => this.deadLetters.push({ range, finish })),
     },
     settingsOf: () => this.settings,
