@@ -48,7 +48,7 @@ export function streamsGroupHeartbeatHandler(
       if (!config.enabled()) {
         throw new KafkaError(
           'UNSUPPORTED_VERSION',
-          'Streams groups are disabled. They need streams in group.coordinator.rebalance.protocols, and streams.version 1.',
+          'Streams groups are disabled unless group.coordinator.rebalance.protocols has streams and streams.version is 1.',
         );
       }
       if (topology !== null) {

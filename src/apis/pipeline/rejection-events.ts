@@ -178,8 +178,9 @@ function explainHeartbeat(error: ErrorName, reason: Details['reason'], request: 
       return ['its topology is invalid', { reason }];
     case 'INVALID_REGULAR_EXPRESSION':
     case 'INVALID_REQUEST':
-    case 'UNSUPPORTED_VERSION':
       return ['its heartbeat is invalid', { reason }];
+    case 'UNSUPPORTED_VERSION':
+      return ['the cluster does not support its request', { reason }];
     case 'GROUP_ID_NOT_FOUND':
       return request.memberEpoch === 0 ? ['the group uses another protocol', { reason }] : null;
     default:

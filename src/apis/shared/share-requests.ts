@@ -1,4 +1,5 @@
 /** What ShareFetch and ShareAcknowledge have in common: the checks of a request, and its acknowledgements. */
+
 import { groupedBy } from '../../base/grouped-by.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import {
@@ -14,6 +15,7 @@ import type { RequestContext } from '../handler.ts';
 import { type Access, denialOf, onResource, perItem } from '../pipeline/access.ts';
 import type { CurrentLeaders } from './current-leader.ts';
 import type { MetadataView } from './metadata-view.ts';
+import { SHARE_GROUPS_DISABLED_MESSAGE } from './share-groups-enabled.ts';
 
 export interface ShareServices {
   readonly shares: Pick<ShareDelivery, 'sessions' | 'fetch' | 'acknowledge' | 'delay' | 'lockDurationMs'>;
@@ -51,10 +53,7 @@ export function memberOf(
   { groupId, memberId }: ShareRequest,
 ): { readonly groupId: string; readonly memberId: string } {
   if ((image.features.get('share.version') ?? 0) < 1) {
-    throw new KafkaError(
-      'UNSUPPORTED_VERSION',
-      'Share groups are disabled. Enable them with kafka-features upgrade --feature share.version=1.',
-    );
+    throw new KafkaError('UNSUPPORTED_VERSION', SHARE_GROUPS_DISABLED_MESSAGE);
   }
   if (groupId === null) throw new KafkaError('INVALID_REQUEST', 'The request needs a group id.');
   if (memberId === null || memberId === '' || memberId.length > MEMBER_ID_LENGTH_MAX) {
