@@ -79,8 +79,8 @@ export interface ShareResponses {
   /** The value is the state epoch. */
   shareBeginAlteration: ShareResult<number>;
   shareInitialized: ShareResult<null>;
-  /** The value lists the topics that may have state. */
-  shareBeginDeletion: ShareResult<readonly SharedTopic[]>;
+  /** The value lists the topics that may have state. It is null if the group has never had any state. */
+  shareBeginDeletion: ShareResult<readonly SharedTopic[] | null>;
   shareDeleted: ShareResult<null>;
 }
 

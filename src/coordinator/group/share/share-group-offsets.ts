@@ -170,10 +170,13 @@ export class ShareGroupOffsets {
     const topicIds = topicNames.flatMap((name) => topicsByName.get(name)?.topicId ?? []);
     const deleted = await this.#driver.deleteTopics(groupId, topicIds);
     if (deleted.kind === 'failed') return deleted;
+    const results = deleted.value;
+    // As in Kafka, the response names no topic if the group has never had any state.
+    if (results === null) return { kind: 'done', value: [] };
     const topics = [...new Set(topicNames)].map((topicName): DeletedTopicOffsets => {
       const topicId = topicsByName.get(topicName)?.topicId;
-      if (topicId !== undefined && deleted.value.has(topicId)) {
-        return { topicName, topicId, failure: firstFailure(deleted.value, [topicId]) };
+      if (topicId !== undefined && results.has(topicId)) {
+        return { topicName, topicId, failure: firstFailure(results, [topicId]) };
       }
       const message = topicId === undefined ? 'The topic does not exist.' : 'The group has no offsets for the topic.';
       return { topicName, topicId: ZERO_UUID, failure: unknown(message) };

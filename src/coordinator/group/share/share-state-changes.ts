@@ -23,6 +23,7 @@ import {
   markDeleting,
   markInitialized,
   markInitializing,
+  NO_SHARE_TOPICS,
   newTopicsRecord,
   type SharedTopic,
   topicNamesOf,
@@ -66,7 +67,7 @@ export class ShareStateChanges {
         return done(null);
       }
       case 'shareBeginDeletion':
-        return done(this.#beginDeletion(group, command.topicIds, decision));
+        return done(topics === NO_SHARE_TOPICS ? null : this.#beginDeletion(group, command.topicIds, decision));
       case 'shareDeleted':
         if (command.topicIds.length > 0) {
           decision.records.push(newTopicsRecord(groupId, markDeleted(topics, command.topicIds)));

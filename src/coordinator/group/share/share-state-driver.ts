@@ -39,6 +39,8 @@ export interface TopicStartOffsets extends SharedTopic {
 /** The result of each partition, by topic id. */
 export type PartitionResults<T> = ReadonlyMap<Uuid, ReadonlyMap<number, ShareResult<T>>>;
 
+type Deletion = ShareResult<PartitionResults<null> | null>;
+
 /** A caller that allows members must keep them from fetching, and must drop the cached share partitions. */
 export interface ChangeOptions {
   readonly allowsMembers: boolean;
@@ -129,12 +131,11 @@ export class ShareStateDriver {
     });
   }
 
-  /** Deletes the state of these topics. The result omits the topics for which the group has none. */
-  deleteTopics(
-    groupId: string,
-    topicIds: readonly Uuid[],
-    options = EMPTY_GROUP_ONLY,
-  ): Promise<ShareResult<PartitionResults<null>>> {
+  /**
+   * Deletes the state of these topics. The result omits the topics for which the group has none, and is null if the
+   * group has never had any state.
+   */
+  deleteTopics(groupId: string, topicIds: readonly Uuid[], options = EMPTY_GROUP_ONLY): Promise<Deletion> {
     return this.#exclusively(groupId, () => this.#delete(groupId, topicIds, options));
   }
 
@@ -143,7 +144,7 @@ export class ShareStateDriver {
     const result = await this.#exclusively(groupId, async (): Promise<ShareResult<DeletedGroup>> => {
       const deleted = await this.#delete(groupId, null, EMPTY_GROUP_ONLY);
       if (deleted.kind === 'failed') return deleted;
-      const failure = firstFailure(deleted.value, deleted.value.keys());
+      const failure = deleted.value === null ? undefined : firstFailure(deleted.value, deleted.value.keys());
       if (failure !== undefined) {
         const message = "The share coordinator could not delete the group's state. Delete the group again.";
         return { kind: 'done', value: { groupId, error: failure.error, message } };
@@ -156,13 +157,10 @@ export class ShareStateDriver {
     return result.kind === 'done' ? result.value : { groupId, error: result.error };
   }
 
-  async #delete(
-    groupId: string,
-    topicIds: readonly Uuid[] | null,
-    options: ChangeOptions,
-  ): Promise<ShareResult<PartitionResults<null>>> {
+  async #delete(groupId: string, topicIds: readonly Uuid[] | null, options: ChangeOptions): Promise<Deletion> {
     const begun = await this.#submit({ kind: 'shareBeginDeletion', groupId, topicIds, ...options });
     if (begun.kind === 'failed') return begun;
+    if (begun.value === null) return { kind: 'done', value: null };
     const results = await this.forEachPartition(groupId, begun.value, (key) => this.#options.store.delete(key));
     const deleted = [...results.keys()].filter((topicId) => firstFailure(results, [topicId]) === undefined);
     const ended = await this.#submit({ kind: 'shareDeleted', groupId, topicIds: deleted });

@@ -26,6 +26,7 @@ export interface ShareTopics {
   readonly deleting: ReadonlyMap<Uuid, string>;
 }
 
+/** The value of a group that has no record of its topics. It is compared by identity, because a record can be empty too. */
 export const NO_SHARE_TOPICS: ShareTopics = { initializing: new Map(), initialized: new Map(), deleting: new Map() };
 
 export function shareTopicsOf(value: ShareGroupStatePartitionMetadataValue): ShareTopics {

@@ -200,6 +200,18 @@ describe('offsets and deletion', () => {
     expect(f.store.startOffsets()).toEqual({ t0: -1, t1: -1 });
   });
 
+  test('a deletion of offsets names its topics only if the group has ever had state', async () => {
+    const f = await ShareFixture.start();
+    await f.beat('a', { topics: ['missing'] });
+    await f.leave('a');
+    expect(await f.service.offsets.delete('g', ['t'])).toEqual({ kind: 'done', value: [] });
+    await f.service.offsets.alter('g', starting([0, 1]));
+    expect(await f.service.offsets.delete('g', ['t'])).toMatchObject({ value: [{ failure: undefined }] });
+    expect(await f.service.offsets.delete('g', ['t'])).toMatchObject({
+      value: [{ failure: { error: 'UNKNOWN_TOPIC_OR_PARTITION' } }],
+    });
+  });
+
   test('the changes that wait for one group are limited', async () => {
     const f = await emptyGroup();
     f.store.held = [];
