@@ -81,9 +81,9 @@ async function resourceProblem(
   }
   const configs = new Map(resource.configs.map((config) => [config.name, config.value ?? '']));
   return (
-    brokerNameProblem(brokerConfig, resource.resourceName) ??
     // The client is authorized before validation, because validation may read files whose paths are in the configs.
     configDenial(permissions, 'ALTER_CONFIGS', resource) ??
+    brokerNameProblem(brokerConfig, resource.resourceName) ??
     brokerConfigsProblem(brokerConfig, resource, configs)
   );
 }

@@ -96,7 +96,7 @@ async function resourceProblem(
       return denial() ?? nodeIdProblem(brokerConfig, resourceName) ?? alterLoggerLevels(loggers, configs, validateOnly);
     case configResourceType.BROKER:
       // The client is authorized before validation, because validation may read files whose paths are in the configs.
-      return brokerNameProblem(brokerConfig, resourceName) ?? denial() ?? brokerChangesProblem(brokerConfig, resource);
+      return denial() ?? brokerNameProblem(brokerConfig, resourceName) ?? brokerChangesProblem(brokerConfig, resource);
     default: {
       if (!isStoredResourceType(resourceType)) {
         return invalidRequest(`IncrementalAlterConfigs does not support resource type ${resourceType}.`);

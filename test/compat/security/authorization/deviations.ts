@@ -12,16 +12,18 @@ export const deviations: readonly Deviation[] = [
   },
   {
     script: /./,
-    step: /DescribeClientQuotas|DescribeUserScramCredentials|ConsumerGroupHeartbeat|ShareGroupHeartbeat|StreamsGroupTopologyDescriptionUpdate|transaction.* Produce|logger .*AlterConfigs/,
+    step: /DescribeClientQuotas|DescribeUserScramCredentials|ConsumerGroupHeartbeat|ShareGroupHeartbeat|StreamsGroupTopologyDescriptionUpdate|transaction.* Produce|(logger|broker) .*AlterConfigs/,
     path: /errorMessage$/,
     apache: null,
     documented: 'The message of an authorization error names the missing permission',
   },
   {
     script: /^mixed-topics$/,
-    step: /an invalid broker config/,
-    path: /^responses\[0\]\.error/,
-    documented: 'A change to a broker config is authorized before it is validated',
+    step: /(some|an invalid broker config|another broker) (Incremental)?AlterConfigs/,
+    path: /^responses\[\d\]\.errorMessage$/,
+    apache: null,
+    ottla: 'The client needs the AlterConfigs permission on the cluster.',
+    documented: 'The message of an authorization error names the missing permission',
   },
   {
     script: /^sessions$/,

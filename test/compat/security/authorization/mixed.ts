@@ -194,6 +194,9 @@ const administration: Script = {
         unordered: ['responses'],
       }),
       ask('an invalid broker config', 'IncrementalAlterConfigs', { resources: [badBrokerConfig] }),
+      ...['IncrementalAlterConfigs', 'AlterConfigs'].map((api) =>
+        ask('another broker', api, { resources: [{ ...badBrokerConfig, resourceName: '77', configs: [] }] }),
+      ),
       ...['@hidden', '@hidden-absent', '@seen', '@seen-absent', '@undescribed'].map((name) => deleting(name, { name })),
       ...['$hiddenId', UNKNOWN_ID, '$seenId', '$undescribedId'].map((topicId) =>
         deleting(topicId, { name: null, topicId }),

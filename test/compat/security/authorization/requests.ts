@@ -197,7 +197,8 @@ function administration(suffix: string): Case[] {
       featureUpdates: [{ feature: 'group.version', maxVersionLevel: 1, upgradeType: 1 }],
     }),
     ask('', 'UnregisterBroker', { brokerId: 77 }),
-    ask('', 'UnregisterController', { controllerId: 77 }),
+    // Scripts run concurrently and some register controller 77, so this request names one that is never registered.
+    ask('', 'UnregisterController', { controllerId: 78 }),
     ask('', 'AddRaftVoter', { ...ofOtherCluster, timeoutMs, voterId: 77, voterDirectoryId: UNKNOWN_ID, listeners }),
     ask('', 'RemoveRaftVoter', { ...ofOtherCluster, voterId: 77, voterDirectoryId: UNKNOWN_ID }),
     since(3, ask('for another owner', 'CreateDelegationToken', tokenOwner)),
