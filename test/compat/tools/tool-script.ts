@@ -13,7 +13,7 @@ export const capabilities = {
   'feature levels': true,
   quotas: true,
   telemetry: true,
-  'share groups': false,
+  'share groups': true,
   SCRAM: true,
 } as const;
 
@@ -79,10 +79,19 @@ export interface Listed {
   readonly script: string;
   /** Text from docs/deviations.md, which has the reason. */
   readonly documented: string;
+  /** Matches what only Apache Kafka's side prints. The rest of the output must be equal. */
+  readonly onlyKafka: RegExp;
 }
 
 /** The scripts whose output is known and meant to differ. */
-export const listed: readonly Listed[] = [];
+export const listed: readonly Listed[] = [
+  {
+    script: 'metadata-shell',
+    documented: 'the bootstrap records of a new directory',
+    // Apache Kafka's bootstrap file is also its first snapshot, so it has the quorum's control records too.
+    onlyKafka: /^.* Ignoring control record with type KRAFT_(VERSION|VOTERS) .*\n/gm,
+  },
+];
 
 export function step(args: string, more: Omit<Partial<ToolStep>, 'args'> = {}): ToolStep {
   return { args: splitArgs(args), ...more };

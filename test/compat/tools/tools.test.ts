@@ -75,6 +75,9 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Official tools beside 
         compared.set(script.name, 'equal');
       } else {
         expect(actual, 'the listed difference no longer shows').not.toEqual(expected);
+        expect(actual).toEqual(
+          expected?.map(({ step, text }) => ({ step, text: text.replace(deviation.onlyKafka, '') })),
+        );
         compared.set(script.name, 'listed');
       }
     });
