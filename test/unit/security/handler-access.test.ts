@@ -150,6 +150,8 @@ beforeAll(async () => {
       'transaction.state.log.num.partitions': '1',
       // Without this, the metadata log grows by itself.
       'metadata.max.idle.interval.ms': '0',
+      // The records have old timestamps, so retention would move the log start offsets during a slow run.
+      'log.retention.ms': '-1',
     },
   });
   target = { kind: 'ottla', port, controllerPort, dataPath: 'no data path' };
