@@ -139,7 +139,8 @@ export class ShareGroupOffsets {
       ...(topics.length > 0 ? [this.#driver.alter(groupId, topics, options)] : []),
     ]);
     for (const result of results) {
-      const failure = result.kind === 'failed' ? result : firstFailure(result.value, result.value.keys());
+      if (result.kind === 'failed') return result;
+      const failure = result.value === null ? undefined : firstFailure(result.value, result.value.keys());
       if (failure !== undefined) return failure;
     }
     return { kind: 'done', value: null };
