@@ -1,7 +1,8 @@
-// A data directory changes hands twice: one broker fills it and stops or is killed, the other one serves what is there and adds to it, the first
-// one comes back. All codecs, a compacted topic, one whose front was deleted, transactions, a group's offset, a streams group with a member,
-// a topic's config. After Ottla, kafka-dump-log has nothing to complain about.
-// The first broker formats the directory with its own default feature levels.
+// A data directory changes hands twice: one broker fills it and stops or is killed, the other one serves what is there
+// and adds to it, the first one comes back. All codecs, a compacted topic, one whose front was deleted, transactions, a
+// group's offset, a streams group with a member, a share group's acknowledgements, a topic's config. After Ottla,
+// kafka-dump-log has nothing to complain about. The first broker formats the directory with its own default feature
+// levels.
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -12,6 +13,7 @@ import { temporaryFolder } from '../../support/processes.ts';
 import { askBroker, PATIENT_STREAMS_GROUPS, RawStreamsMember } from '../../support/streams-member.ts';
 import { type JavaToolchain, prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side } from './comparison.ts';
+import { ShareProgress } from './share-progress.ts';
 import { ToolHost } from './tool-host.ts';
 
 const toolchain = await prepareJava();
@@ -187,6 +189,7 @@ async function expectNoComplaint(host: ToolHost, dataPath: string, activeIndexes
   expect(complaintIn(await dump(files(every, /\.(snapshot|txnindex)$/)))).toBeUndefined();
   expect(await dump(files(/^__consumer_offsets-/, /\.log$/), '--offsets-decoder')).toContain('"group":"readers"');
   expect(await dump(files(/^__transaction_state-/, /\.log$/), '--transaction-log-decoder')).toContain('"copier"');
+  expect(await dump(files(/^__share_group_state-/, /\.log$/), '--share-group-state-decoder')).toContain('"shared"');
   const metadata = await dump(files(/^__cluster_metadata-0$/, /\.(log|checkpoint)$/), '--cluster-metadata-decoder');
   expect(metadata).toContain('"handed-none"');
   expect(metadata.match(/^.*(exception|failed to decode|isvalid: false).*$/im)?.[0]).toBeUndefined();
@@ -207,6 +210,8 @@ async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.
   try {
     const filled = new Side(broker, host);
     await fill(filled);
+    const shares = new ShareProgress('shared', [[1], [1]]);
+    await shares.advance(broker);
     let count = CODECS.length * PER_CODEC + 2 + COPIED;
     const before = await view(filled, count);
     expect(before.records).toHaveLength(count);
@@ -238,12 +243,14 @@ async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.
     const after = await view(other, count);
     expect(after.records).toEqual(expect.arrayContaining([...before.records]));
     expect(after.group).toBe('readers handed-none 0 3');
+    await shares.advance(other.broker);
     await (end === 'clean stop' ? other.broker.stop() : other.broker.kill());
     // Killed, it leaves the indexes of active segments as it found them: as a killed Apache Kafka leaves them, with zeros behind.
     if (second === 'ottla') await expectNoComplaint(host, dataPath, end === 'clean stop');
 
     const back = await adopt(first);
     expect(await view(back, count)).toEqual(after);
+    await shares.advance(back.broker);
     expect(await streamsView(back, member, 2)).toEqual(streamsAfter);
   } finally {
     await host.stop();
