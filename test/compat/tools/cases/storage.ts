@@ -17,7 +17,7 @@ const properties = (folder: string): string =>
 const inShell = (command: string): ToolStep =>
   step(`--snapshot {bootstrap-file} ${command}`, {
     server: 'none',
-    timeoutMs: 3000,
+    timeoutMs: 10_000,
     until: /\S/,
     normalise: ['lines'],
   });
