@@ -17,6 +17,7 @@ interface Cursor extends LogName {
   leads: boolean;
   leaderEpoch: number;
   highWatermark: number;
+  logStartOffset: number;
   /** Moves with the replica. */
   directory: string | null;
   segment: string | null;
@@ -45,6 +46,8 @@ export interface LogState {
   readonly leads: boolean;
   readonly leaderEpoch: number;
   readonly highWatermark: number;
+  /** The replica's own log start offset. It is absent for the metadata log, all of whose batches are compared. */
+  readonly logStartOffset?: number;
 }
 
 export class CommittedLogs {
@@ -83,6 +86,7 @@ export class CommittedLogs {
   check(running: RunningNode, owner: object, where: () => LogName, state: LogState): boolean {
     const cursor = this.#cursorOf(owner, where);
     const before = this.endOffset(cursor.log);
+    cursor.logStartOffset = state.logStartOffset ?? 0;
     this.#checkLog(running, cursor, state);
     return this.endOffset(cursor.log) !== before;
   }
@@ -210,7 +214,10 @@ export class CommittedLogs {
         committed.batches.set(baseOffset, { facts, bytes });
         committed.endOffset = Math.max(committed.endOffset, nextOffset);
         this.#newlyCommitted(log, bytes);
-      } else if (known.facts !== facts) throw new Violation(`${where} is ${facts}, and ${known.facts} was committed`);
+      } else if (known.facts !== facts && nextOffset > cursor.logStartOffset) {
+        // A replica is never truncated below the leader's log start offset, so a deleted batch may differ.
+        throw new Violation(`${where} is ${facts}, and ${known.facts} was committed`);
+      }
       cursor.position += size;
       cursor.offset = nextOffset;
       cursor.batchEpoch = batchEpoch;
@@ -221,7 +228,7 @@ export class CommittedLogs {
     let cursor = this.#cursors.get(owner);
     if (cursor === undefined) {
       const place = { directory: null, segment: null, position: 0, offset: 0, batchEpoch: -1 };
-      cursor = { ...where(), leads: false, leaderEpoch: -1, highWatermark: -1, ...place };
+      cursor = { ...where(), leads: false, leaderEpoch: -1, highWatermark: -1, logStartOffset: 0, ...place };
       this.#cursors.set(owner, cursor);
     }
     return cursor;

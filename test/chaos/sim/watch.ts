@@ -320,6 +320,6 @@ function stateOfQuorum({ raft }: MetadataQuorum): LogState {
   return { leads: raft.state === 'leader', leaderEpoch: raft.leaderEpoch, highWatermark: raft.highWatermark };
 }
 
-function stateOf({ isLeader, leaderEpoch, highWatermark }: Partition): LogState {
-  return { leads: isLeader, leaderEpoch, highWatermark };
+function stateOf({ isLeader, leaderEpoch, highWatermark, log }: Partition): LogState {
+  return { leads: isLeader, leaderEpoch, highWatermark, logStartOffset: log.logStartOffset };
 }
