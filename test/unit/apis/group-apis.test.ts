@@ -310,7 +310,8 @@ describe('describing, listing and deleting', () => {
     const { fixture, groups } = await coordinator();
     await fixture.commit(1);
     for (const version of [0, 2]) {
-      const response = await call(deleteGroupsHandler({ timeBudget: neverSpent, groups }), version, {
+      const shareGroups = { has: () => false, deleteGroup: () => expect.unreachable() };
+      const response = await call(deleteGroupsHandler({ timeBudget: neverSpent, groups, shareGroups }), version, {
         groupsNames: ['g', 'g'],
       });
       expect(response.results).toMatchObject([

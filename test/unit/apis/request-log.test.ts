@@ -80,7 +80,7 @@ describe('the request log', () => {
             correlationId: 7,
             clientId: 'shop',
           },
-          request: { clientSoftwareName: 'kafkajs', clientSoftwareVersion: '1.0' },
+          request: { clientSoftwareName: 'kafkajs', clientSoftwareVersion: '1.0', clusterId: null, nodeId: -1 },
           response: expect.objectContaining({ apiKeys: [] }),
           requestQueueTimeMs: 2,
           localTimeMs: 1,

@@ -123,6 +123,10 @@ const rows: readonly Row[] = [
   { name: 'retention.ms', from: '-1', to: '1000', act: expires, before: false, after: true },
   { name: 'retention.bytes', from: '-1', to: '0', beside: FOR_EVER, act: expires, before: false, after: true },
   {
+    ...{ name: 'max.decompressed.message.bytes', from: '2000', to: '500', before: 'NONE', after: 'INVALID_RECORD' },
+    act: (scene) => errorOf(send(scene, { size: 1000, compressionType: 'gzip' })),
+  },
+  {
     ...{ name: 'segment.ms', from: '604800000', to: '1000', before: 0, after: 1 },
     act: (scene) => rolls(scene, [{}, { afterMs: 1001 }]),
   },
