@@ -1,5 +1,4 @@
-// Share groups survive kill -9, and Apache Kafka replays the records that Ottla wrote for them. The take-overs run only with
-// OTTLA_JAVA_TESTS=full.
+// Share groups survive kill -9, and Apache Kafka replays the records that Ottla wrote for them.
 
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
@@ -85,15 +84,13 @@ test('share groups survive kill -9', () =>
     return killed;
   }));
 
-if (process.env['OTTLA_JAVA_TESTS'] === 'full') {
-  describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka takes over share groups', toolchain), () => {
-    test.each(['reference', 'previous'])('%s release', (release) =>
-      handOver(async ({ dataPath }) => {
-        const java = release === 'previous' ? await previousRelease(toolsOf(toolchain)) : toolsOf(toolchain);
-        const apache = await startApacheKafka(java, { properties, dataPath });
-        onTestFinished(() => apache.remove());
-        return apache;
-      }),
-    );
-  });
-}
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka takes over share groups', toolchain), () => {
+  test.each(['reference', 'previous'])('%s release', (release) =>
+    handOver(async ({ dataPath }) => {
+      const java = release === 'previous' ? await previousRelease(toolsOf(toolchain)) : toolsOf(toolchain);
+      const apache = await startApacheKafka(java, { properties, dataPath });
+      onTestFinished(() => apache.remove());
+      return apache;
+    }),
+  );
+});

@@ -1,5 +1,5 @@
 // Apache Kafka replays every shape of streams group records that Ottla writes. Its replay throws on tombstones in the wrong order,
-// which would leave the whole partition of __consumer_offsets without a coordinator. Runs only with OTTLA_JAVA_TESTS=full.
+// which would leave the whole partition of __consumer_offsets without a coordinator.
 
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
@@ -7,7 +7,6 @@ import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../..
 import type { Body } from '../../support/raw-client.ts';
 import { prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 
-const isFull = process.env['OTTLA_JAVA_TESTS'] === 'full';
 const toolchain = await prepareJava();
 const properties = {
   'offsets.topic.num.partitions': '1',
@@ -71,7 +70,7 @@ async function fill({ client, beat, join }: Awaited<ReturnType<typeof connect>>)
   await client.send('LeaveGroup', 2, { groupId: 'to-classic', memberId });
 }
 
-describe.skipIf(!isFull || toolchain.kind === 'missing')(suiteTitle('Streams group records', toolchain), () => {
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Streams group records', toolchain), () => {
   test.each(['the reference release', 'the previous release'])('%s goes on', { timeout: 600_000 }, async (release) => {
     const java = release === 'the previous release' ? await previousRelease(toolsOf(toolchain)) : toolsOf(toolchain);
     const ottla = await startOttla({ properties });
