@@ -51,7 +51,7 @@ describe.skipIf(python.kind === 'missing')(suiteTitle('examples/pytest-confluent
   test('passes', async () => {
     const { bin, options } = copyOf('pytest-confluent-kafka');
     symlinkSync(ottlaMainPath(), join(bin, 'ottla'));
-    const pytest = join(dirname(toolsOf(python).python), 'pytest');
-    expect(await runOrThrow(pytest, [], options)).toMatch(/= 3 passed in /);
+    // The pytest script has the environment's original path in its first line, so it fails if the checkout was moved.
+    expect(await runOrThrow(toolsOf(python).python, ['-I', '-m', 'pytest'], options)).toMatch(/= 3 passed in /);
   });
 });
