@@ -8,6 +8,7 @@
 import { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
+import type { EventLog } from '../base/event-log.ts';
 import type { Offset } from '../base/flavor.ts';
 import { clientMetricsSubscription } from '../config/client-metrics-config.ts';
 import { ConfigError } from '../config/config-key.ts';
@@ -164,6 +165,10 @@ export class BrokerParts {
 
   get partitions(): HostedPartitions {
     return this.#partitions;
+  }
+
+  get events(): EventLog {
+    return this.#options.events;
   }
 
   get shares(): Pick<ShareDelivery, 'view'> {

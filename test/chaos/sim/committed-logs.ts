@@ -86,7 +86,13 @@ export class CommittedLogs {
   check(running: RunningNode, owner: object, where: () => LogName, state: LogState): boolean {
     const cursor = this.#cursorOf(owner, where);
     const before = this.endOffset(cursor.log);
-    cursor.logStartOffset = state.logStartOffset ?? 0;
+    const { leads, highWatermark, logStartOffset = 0 } = state;
+    // An empty follower restarts at the base offset of the batch that contains its leader's log start offset.
+    const wasEmpty = cursor.batchEpoch === -1;
+    if (!leads && wasEmpty && highWatermark === logStartOffset) {
+      cursor.highWatermark = Math.min(cursor.highWatermark, highWatermark);
+    }
+    cursor.logStartOffset = logStartOffset;
     this.#checkLog(running, cursor, state);
     return this.endOffset(cursor.log) !== before;
   }

@@ -8,6 +8,7 @@
  * Acquisitions are not stored, so a deposed leader that has not heard of its successor still delivers from its cache,
  * as in Kafka. The first two checks therefore compare the terms of the brokers that responded.
  */
+import type { RecentEvents } from '../../../src/base/recent-events.ts';
 import { SHARE_STATE_TOPIC } from '../../../src/coordinator/share/share-state.ts';
 import { type Address, TOPIC } from './client.ts';
 import type { ExistingPartition } from './existing-partition.ts';
@@ -80,6 +81,8 @@ export class ShareWatch {
   readonly #history: History;
   readonly #partitions: readonly ExistingPartition[];
   readonly #records = new Map<string, RecordHistory>();
+  /** The sequence number of the last event that was read from each broker. */
+  readonly #sequences = new WeakMap<RecentEvents, number>();
 
   /** `partitions` are those of the topic that the groups consume. */
   constructor(cluster: SimulatedCluster, history: History, partitions: readonly ExistingPartition[]) {
@@ -136,6 +139,7 @@ export class ShareWatch {
   observe(): void {
     for (const { life, broker } of this.#cluster.running.values()) {
       if (!life.hasActed || broker === null) continue;
+      this.#observeArchived(broker.events.recent);
       for (const { topicId, partition } of this.#partitions) {
         for (const group of SHARE_GROUPS) {
           for (const run of broker.shares.view({ groupId: group, topicId, partition })?.records ?? []) {
@@ -147,6 +151,18 @@ export class ShareWatch {
         }
       }
     }
+  }
+
+  /** A node that resumes from a pause can acquire and release a record in one event, so no view shows that delivery. */
+  #observeArchived(recent: RecentEvents): void {
+    for (const { json } of recent.after(this.#sequences.get(recent) ?? 0, ['record-archived']).events) {
+      const { group, partition, firstOffset, lastOffset, deliveryCount } = JSON.parse(json).fields as Archived;
+      if (deliveryCount < DELIVERY_COUNT_LIMIT) continue;
+      for (let offset = firstOffset; offset <= lastOffset; offset++) {
+        this.#recordOf({ group, partition, offset }).reachedLimit = true;
+      }
+    }
+    this.#sequences.set(recent, recent.sequence);
   }
 
   /** Whether the start offsets of all groups have reached the ends of the logs. */
@@ -219,6 +235,8 @@ export class ShareWatch {
     this.#history.violated(`${nameOf(id)} ${text}`);
   }
 }
+
+type Archived = Pick<Delivery, 'group' | 'partition' | 'deliveryCount'> & Record<'firstOffset' | 'lastOffset', number>;
 
 type RecordId = Pick<Delivery, 'group' | 'partition' | 'offset'>;
 
