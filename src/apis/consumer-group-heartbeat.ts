@@ -17,6 +17,7 @@ import {
 import type { Handler } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
 import { groupClientOf } from './shared/group-client.ts';
+import { heartbeatResponseOf } from './shared/heartbeat-response.ts';
 
 export interface ConsumerGroupHeartbeatServices {
   readonly groups: Pick<GroupCoordinator, 'consumerGroupHeartbeat'>;
@@ -38,14 +39,7 @@ export function consumerGroupHeartbeatHandler(
         return { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };
       }
       const result = await services.groups.consumerGroupHeartbeat(request, groupClientOf(context), apiVersion);
-      return {
-        errorCode: errorCode(result.error),
-        errorMessage: result.errorMessage,
-        memberId: result.memberId,
-        memberEpoch: result.memberEpoch,
-        heartbeatIntervalMs: result.heartbeatIntervalMs,
-        assignment: result.assignment === null ? null : { topicPartitions: result.assignment },
-      };
+      return heartbeatResponseOf(result);
     },
 
     failed(_request, error, message) {

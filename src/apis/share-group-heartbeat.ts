@@ -12,14 +12,13 @@ import { shareGroupHeartbeatRequest, shareGroupHeartbeatResponse } from '../wire
 import type { Handler } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
 import { groupClientOf } from './shared/group-client.ts';
+import { heartbeatResponseOf } from './shared/heartbeat-response.ts';
 import { requireShareGroups } from './shared/share-groups-enabled.ts';
+import { isValidMemberId } from './shared/share-requests.ts';
 
 export interface ShareGroupHeartbeatServices {
   readonly shareGroups: Pick<ShareGroupService, 'isEnabled' | 'heartbeat'>;
 }
-
-/** The length of a UUID with hyphens. Kafka rejects a longer member id, and sends no message. */
-const MEMBER_ID_LENGTH_MAX = 36;
 
 export function shareGroupHeartbeatHandler(
   services: ShareGroupHeartbeatServices,
@@ -31,21 +30,15 @@ export function shareGroupHeartbeatHandler(
 
     async handle(request, context) {
       requireShareGroups(services.shareGroups);
-      if (request.memberId === '' || request.memberId.length > MEMBER_ID_LENGTH_MAX) {
+      // Kafka sends no message with this error.
+      if (!isValidMemberId(request.memberId)) {
         return { errorCode: errorCode('INVALID_REQUEST') };
       }
       if (request.subscribedTopicNames?.some((topic) => !context.permissions.allows('DESCRIBE', 'TOPIC', topic))) {
         return { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };
       }
       const result = await services.shareGroups.heartbeat(request, groupClientOf(context));
-      return {
-        errorCode: errorCode(result.error),
-        errorMessage: result.errorMessage,
-        memberId: result.memberId,
-        memberEpoch: result.memberEpoch,
-        heartbeatIntervalMs: result.heartbeatIntervalMs,
-        assignment: result.assignment === null ? null : { topicPartitions: result.assignment },
-      };
+      return heartbeatResponseOf(result);
     },
 
     failed(_request, error, message) {

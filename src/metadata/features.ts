@@ -116,6 +116,10 @@ export function upgradeCommand(levels: string): string {
   return `kafka-features.sh --bootstrap-server HOST:PORT upgrade ${levels}`;
 }
 
+export function hasShareGroups(features: ReadonlyMap<string, number>): boolean {
+  return (features.get(SHARE_VERSION) ?? 0) >= 1;
+}
+
 /** The first share.version that supports dead-letter queues (KIP-1191). */
 export const DEAD_LETTER_QUEUES_SHARE_VERSION = 2;
 

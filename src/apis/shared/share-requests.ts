@@ -2,6 +2,7 @@
 
 import { groupedBy } from '../../base/grouped-by.ts';
 import type { Uuid } from '../../base/uuid.ts';
+import { hasShareGroups } from '../../metadata/features.ts';
 import {
   type AcknowledgementBatch,
   parseAcknowledgements,
@@ -47,16 +48,20 @@ export const SHARE_ACCESS: Access<ShareRequest> = [
 /** The length of a UUID in its usual text form. */
 const MEMBER_ID_LENGTH_MAX = 36;
 
+export function isValidMemberId(memberId: string): boolean {
+  return memberId !== '' && memberId.length <= MEMBER_ID_LENGTH_MAX;
+}
+
 /** Throws a KafkaError if share groups are disabled or if the request does not identify a member. */
 export function memberOf(
   { image }: MetadataView,
   { groupId, memberId }: ShareRequest,
 ): { readonly groupId: string; readonly memberId: string } {
-  if ((image.features.get('share.version') ?? 0) < 1) {
+  if (!hasShareGroups(image.features)) {
     throw new KafkaError('UNSUPPORTED_VERSION', SHARE_GROUPS_DISABLED_MESSAGE);
   }
   if (groupId === null) throw new KafkaError('INVALID_REQUEST', 'The request needs a group id.');
-  if (memberId === null || memberId === '' || memberId.length > MEMBER_ID_LENGTH_MAX) {
+  if (memberId === null || !isValidMemberId(memberId)) {
     throw new KafkaError(
       'INVALID_REQUEST',
       `The request needs a member id of 1 to ${MEMBER_ID_LENGTH_MAX} characters.`,

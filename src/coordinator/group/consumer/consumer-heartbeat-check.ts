@@ -43,6 +43,6 @@ function invalid(message: string): { readonly error: ErrorName; readonly message
   return { error: 'INVALID_REQUEST', message };
 }
 
-function isBlank(text: string | null): boolean {
+export function isBlank(text: string | null): boolean {
   return text !== null && text.trim() === '';
 }

@@ -1,4 +1,5 @@
 /** Serves the requests of share groups on a broker. Errors are returned as values, and no method rejects. */
+import { hasShareGroups } from '../../../metadata/features.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { DeletedGroup } from '../commands.ts';
 import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
@@ -34,7 +35,7 @@ export class ShareGroupService {
 
   /** Whether the cluster's `share.version` enables share groups. The API handlers check this before all else. */
   isEnabled(): boolean {
-    return (this.#options.image().features.get('share.version') ?? 0) >= 1;
+    return hasShareGroups(this.#options.image().features);
   }
 
   close(): void {

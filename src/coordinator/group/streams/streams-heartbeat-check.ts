@@ -2,6 +2,7 @@
 import { counted } from '../../../base/phrases.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
+import { isBlank } from '../consumer/consumer-heartbeat-check.ts';
 import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
 import { reportSizeProblem } from './streams-limits.ts';
 import { TASK_ROLES, taskId } from './tasks.ts';
@@ -74,8 +75,4 @@ export function checkReportedTasks(input: StreamsHeartbeatInput, { status, subto
 
 function invalid(message: string): Rejection {
   return { error: 'INVALID_REQUEST', message };
-}
-
-function isBlank(text: string | null): boolean {
-  return text !== null && text.trim() === '';
 }
