@@ -5,6 +5,8 @@ export interface BenchRow {
   readonly unit: string;
   /** Apache Kafka's figure in the same run. */
   readonly apache?: number;
+  /** kfake's figure in the same run. */
+  readonly kfake?: number;
   /** The most that the figure may be, where the project has set itself that. */
   readonly target?: number;
   /** The least that it has to be. */

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BenchOptions, type BenchRow, printRows } from './bench.ts';
 import { printGoals } from './goals.ts';
+import { printHeadlineTables } from './headline-rows.ts';
 import { areClientsCold, keepClientsCold, stopWarmClients } from './java-clients.ts';
 import { printProfiles, profileArguments, startProfiling } from './profile.ts';
 import { takeRaw } from './raw.ts';
@@ -29,6 +30,7 @@ import { takeWatchRows } from './watch.ts';
 interface Bench {
   readonly title: string;
   readonly run: (options: BenchOptions) => Promise<BenchRow[]>;
+  readonly printSummary?: (rows: readonly BenchRow[]) => void;
   /** What is measured runs in this process. */
   readonly isInProcess?: boolean;
   /** `all --quick` has no time for it in its twenty minutes. */
@@ -36,6 +38,12 @@ interface Bench {
 }
 
 const benches: Record<string, Bench> = {
+  headline: {
+    title: 'headline: franz-go with every codec, against Apache Kafka and kfake, warm and cold (run separately)',
+    run: async (options) => (await import('./headline.ts')).benchHeadline(options),
+    printSummary: printHeadlineTables,
+    isLong: true,
+  },
   produce: {
     title: 'produce: kafka-producer-perf-test',
     run: async (options) => (await import('./produce.ts')).benchProduce(options),
@@ -172,13 +180,14 @@ const benches: Record<string, Bench> = {
   },
 };
 
-async function runBench(name: string, { title, run }: Bench, options: BenchOptions): Promise<Result> {
+async function runBench(name: string, { title, run, printSummary }: Bench, options: BenchOptions): Promise<Result> {
   const machine = `${describeMachine()}${areClientsCold() ? COLD_CLIENTS_MARK : ''}`;
   const startMs = performance.now();
   const measured = await run(options);
   const rows = [...measured, ...takeWatchRows(name)];
   const seconds = Math.round((performance.now() - startMs) / 1000);
   printRows(`${title} (${seconds} s)`, rows);
+  printSummary?.(rows);
   return { bench: name, title, machine, size: options.size, seconds, rows, raw: takeRaw() };
 }
 

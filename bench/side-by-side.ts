@@ -82,6 +82,10 @@ export function leaveApacheKafkaOut(): void {
   isAlone = true;
 }
 
+export function isOttlaAlone(): boolean {
+  return isAlone;
+}
+
 /** Runs `measure` against each kind of server in turn, `rounds` times. */
 export async function alternate<Figure extends string>(
   rounds: number,

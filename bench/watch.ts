@@ -29,6 +29,10 @@ export function residentMegabytes(pid: number): number {
   return statusMegabytes(pid, 'VmRSS');
 }
 
+export function peakResidentMegabytes(pid: number): number {
+  return statusMegabytes(pid, 'VmHWM');
+}
+
 /** Of `VmRSS`, now, or `VmHWM`, the most that it ever was. */
 function statusMegabytes(pid: number, field: 'VmRSS' | 'VmHWM'): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
@@ -148,7 +152,7 @@ export async function noteProcess(kind: Seen['kind'], pid: number, probe: Probe 
   seen.set(pid, {
     kind,
     cpuSeconds: cpuSeconds(pid),
-    residentMegabytes: statusMegabytes(pid, 'VmHWM'),
+    residentMegabytes: peakResidentMegabytes(pid),
     loop,
   });
 }

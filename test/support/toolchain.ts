@@ -195,10 +195,11 @@ export async function preparePython(): Promise<Toolchain<{ python: string }>> {
 
 // ---- Go: franz-go --------------------------------------------------------------------------------------------------------------
 
-export async function prepareGo(): Promise<Toolchain<{ program: string }>> {
+export async function prepareGo(
+  folder: string = join(repositoryPath, 'test', 'compat', 'clients', 'go'),
+): Promise<Toolchain<{ program: string }>> {
   const what = await firstMissing([{ what: 'go', command: 'go', args: ['version'] }]);
   if (what !== null) return { kind: 'missing', what };
-  const folder = join(repositoryPath, 'test', 'compat', 'clients', 'go');
   const inputs = readdirSync(folder)
     .sort()
     .map((name) => readFileSync(join(folder, name), 'utf8'));

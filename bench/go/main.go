@@ -1,0 +1,80 @@
+// The Go side of the headline benchmark: a franz-go load generator, and kfake as a process of its own.
+// Each subcommand prints one JSON object on standard output.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+var (
+	flags     = flag.NewFlagSet("load", flag.ExitOnError)
+	bootstrap = flags.String("bootstrap", "", "the server's host:port")
+	topic     = flags.String("topic", "", "a topic with one partition")
+	records   = flags.Int("records", 0, "the number of records in the topic after a produce run")
+	codec     = flags.String("codec", "none", "none, lz4, zstd, snappy or gzip")
+	producers = flags.Int("producers", 1, "the number of one-record producers")
+	passes    = flags.Int("passes", 1, "how often the topic is read from the start")
+	ctx       = context.Background()
+)
+
+func main() {
+	commands := map[string]func() any{
+		"kfake":   serveKfake,
+		"create":  createTopic,
+		"delete":  deleteTopic,
+		"batches": produceBatches,
+		"singles": produceSingleRecords,
+		"consume": consume,
+	}
+	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
+		check(fmt.Errorf("usage: %s kfake | create | delete | batches | singles | consume [flags]", os.Args[0]))
+	}
+	check(flags.Parse(os.Args[2:]))
+	report(commands[os.Args[1]]())
+}
+
+func check(err error) {
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func report(value any) {
+	check(json.NewEncoder(os.Stdout).Encode(value))
+}
+
+func newClient(options ...kgo.Opt) *kgo.Client {
+	// Client metrics (KIP-714) are off, so that all servers receive the same requests.
+	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(*bootstrap), kgo.DisableClientMetrics())...)
+	check(err)
+	return client
+}
+
+// serveKfake reports its address and serves until the process is killed.
+func serveKfake() any {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	check(err)
+	report(map[string]string{"bootstrap": cluster.ListenAddrs()[0]})
+	select {}
+}
+
+func createTopic() any {
+	_, err := kadm.NewClient(newClient()).CreateTopic(ctx, 1, 1, nil, *topic)
+	check(err)
+	return struct{}{}
+}
+
+func deleteTopic() any {
+	_, err := kadm.NewClient(newClient()).DeleteTopic(ctx, *topic)
+	check(err)
+	return struct{}{}
+}
