@@ -14,7 +14,6 @@ import { type FormatCommand, parseCommandLine, type StartCommand } from './cli/c
 import { runControlCommand } from './cli/control-commands.ts';
 import { formatNode } from './cli/format-command.ts';
 import { createLogger, openOutput, STDERR, STDOUT } from './cli/logger.ts';
-import { ownMachine } from './cli/machine.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
 import { hidePasswords, saveEphemeralClientFiles } from './cli/security-arguments.ts';
@@ -116,7 +115,7 @@ async function startBroker(command: StartCommand): Promise<void> {
     topics: withSeedTopics(startTopics(command, config), seeds),
     seeds,
     logger,
-    platform: { ...systemPlatform, machine: ownMachine() },
+    platform: systemPlatform,
     onDirectoriesLocked: () =>
       ephemeral ? saveEphemeralClientFiles(security, logger) : security.save(config.metadataLogDir, logger),
     onFatal: () => process.exit(1),

@@ -16,7 +16,6 @@ import type { FormatOptions } from '../quorum/format.ts';
 import { ClientGate } from '../testkit/faults/client-gate.ts';
 import type { StartupState } from '../testkit/reset/startup-state.ts';
 import { createLogger } from './logger.ts';
-import { ownMachine } from './machine.ts';
 import { prepareForLoad } from './process-tuning.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';
 
@@ -154,7 +153,7 @@ async function start(member: MemberStart): Promise<Node> {
     topics: [],
     startup: member.startup,
     logger: createLogger({ pretty, isTerminal: pretty, fields: { node: nodeId } }),
-    platform: { ...systemPlatform, machine: ownMachine() },
+    platform: systemPlatform,
     onFatal: () => process.exit(1),
   });
   prepareForLoad();

@@ -17,8 +17,8 @@
  *   kernel.
  * - A throttled client gets its response immediately, and its next request waits for the throttle time (KIP-219).
  * - On a SASL listener, every frame passes through the SaslSession. Until the client is authenticated, frames are
- *   handled strictly one at a time and are never coalesced. They must be small, and they reserve no request memory. The
- *   first login has a deadline.
+ *   handled strictly one at a time. They must be small, and they reserve no request memory. The first login has a
+ *   deadline.
  * - If the first bytes are an HTTP method, an HttpConnection takes over the socket. This object then stands for it in
  *   the connection limits, the idle timeout, the response memory and the shutdown.
  * - An invalid frame or request closes the connection with one log line, and does not affect other connections.
@@ -31,7 +31,7 @@ import type { TimeBudget } from '../base/time-budget.ts';
 import { type SaslListener, SaslSession } from '../security/sasl/sasl-session.ts';
 import type { ConnectionContext, Reply, SocketTimes } from '../wire/connection-context.ts';
 import { produceRequest } from '../wire/schema/produce.ts';
-import { FrameDecoder, FrameError, HttpRequestError, LENGTH_BYTES } from './frame-decoder.ts';
+import { FrameDecoder, FrameError, HttpRequestError } from './frame-decoder.ts';
 import { HttpConnection, type HttpService } from './http-connection.ts';
 import type { ClientSocket } from './listening-socket.ts';
 import { type EventRecorder, loginDenied, requestRefused } from './refusal-events.ts';
@@ -39,12 +39,6 @@ import type { ServerMemory, SlowReader } from './server-memory.ts';
 
 /** Handles one request and must not throw. Only the code before its first `await` runs in arrival order. */
 export type Dispatch = (frame: Buffer, peer: ConnectionContext) => Reply | Promise<Reply>;
-
-/**
- * Reports that `bytes` of a Produce request have arrived. It calls `serve` immediately, or shortly afterwards in a
- * batch with other connections.
- */
-export type Coalesce = (bytes: number, serve: () => void) => void;
 
 /** While a request is in flight, the connection reads ahead by at most this many bytes plus one chunk. */
 const READ_AHEAD_BYTES = 64 * 1024;
@@ -75,7 +69,6 @@ export interface ConnectionOptions {
   readonly peer: ConnectionContext;
   readonly frameSizeMax: number;
   readonly dispatch: Dispatch;
-  readonly coalesce?: Coalesce | undefined;
   /** Required if the peer's security protocol uses SASL. */
   readonly sasl?: SaslListener | undefined;
   /** Without it, an HTTP request closes the connection. */
@@ -101,7 +94,6 @@ export class Connection implements SlowReader {
   readonly #socket: ClientSocket;
   readonly #decoder: FrameDecoder;
   readonly #dispatch: Dispatch;
-  readonly #coalesce: Coalesce | undefined;
   readonly #sasl: SaslSession | null;
   readonly #httpService: HttpService | undefined;
   #http: HttpConnection | null = null;
@@ -152,7 +144,6 @@ export class Connection implements SlowReader {
     this.#sasl = sasl;
     if (sasl !== null) this.#dispatch = (frame) => sasl.handle(frame);
     else this.#dispatch = options.peer.securityProtocol.startsWith('SASL_') ? refuseWithoutSasl : options.dispatch;
-    this.#coalesce = options.coalesce;
     this.#httpService = options.http;
     this.#clock = options.clock;
     this.#timer = options.timer;
@@ -201,9 +192,8 @@ export class Connection implements SlowReader {
 
   /** Stops accepting requests, and closes the connection once the responses to those in flight have been sent. */
   drain(): void {
-    // A Produce request that is only waiting for coalescing or for a time slice is still dispatched, because an acks=0
-    // producer would not resend it. A request that is waiting for earlier responses, a throttle or memory is dropped,
-    // like unread input.
+    // A Produce request that is only waiting for a time slice is still dispatched, because an acks=0 producer would not
+    // resend it. A request that is waiting for earlier responses, a throttle or memory is dropped, like unread input.
     this.#yielding = false;
     this.#pump(true);
     if (this.#http !== null) {
@@ -265,14 +255,8 @@ export class Connection implements SlowReader {
   #onData(chunk: Buffer): void {
     if (this.#closed || this.#draining) return;
     this.#lastActiveMs = this.#clock.monotonicMs();
-    const beginsProduce = this.#decoder.betweenFrames && isProduce(chunk, LENGTH_BYTES);
     this.#decoder.push(chunk);
-    if (this.#yielding) return;
-    // Only the first chunk of a Produce request is delayed for coalescing. A later chunk, or the end of the stream, is
-    // processed immediately.
-    if (beginsProduce && this.#coalesce !== undefined && !this.#isLoggingIn)
-      this.#coalesce(chunk.length, () => this.#pump());
-    else this.#pump();
+    if (!this.#yielding) this.#pump();
   }
 
   #onEnd(): void {
@@ -627,8 +611,6 @@ function failedReply(error: unknown): Reply {
   return { close: `a request failed: ${String(error)}` };
 }
 
-function isProduce(bytes: Buffer, frameStart = 0): boolean {
-  return (
-    bytes.length >= frameStart + 2 && ((bytes[frameStart]! << 8) | bytes[frameStart + 1]!) === produceRequest.apiKey
-  );
+function isProduce(frame: Buffer): boolean {
+  return frame.length >= 2 && ((frame[0]! << 8) | frame[1]!) === produceRequest.apiKey;
 }

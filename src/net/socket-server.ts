@@ -20,7 +20,7 @@ import type { TimeBudget } from '../base/time-budget.ts';
 import type { SaslListener } from '../security/sasl/sasl-session.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
 import { AcceptQueue, discard } from './accept-queue.ts';
-import { type Coalesce, Connection, type Dispatch } from './connection.ts';
+import { Connection, type Dispatch } from './connection.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import type { HttpService } from './http-connection.ts';
 import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from './listening-socket.ts';
@@ -61,7 +61,6 @@ export interface SocketServerOptions {
   /** The time budget per event-loop iteration that all connections share. */
   readonly timeBudget: TimeBudget;
   readonly dispatch: Dispatch;
-  readonly coalesce?: Coalesce | undefined;
   /**
    * Returns the current TLS state of a listener. If this option is omitted or returns null, a TLS listener refuses
    * connections.
@@ -393,7 +392,6 @@ export class SocketServer {
       peer,
       frameSizeMax: this.#options.frameSizeMax,
       dispatch: this.#options.dispatch,
-      coalesce: this.#options.coalesce,
       sasl: this.#options.sasl?.(peer.listenerName),
       http: this.#options.http,
       clock: this.#options.clock,

@@ -7,7 +7,6 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { DispatchGate } from '../net/dispatch-gate.ts';
 import type { HttpService } from '../net/http-connection.ts';
 import type { EventRecorder } from '../net/refusal-events.ts';
-import { RequestCoalescing } from '../net/request-coalescing.ts';
 import { ServerMemory } from '../net/server-memory.ts';
 import { SocketServer } from '../net/socket-server.ts';
 import type { Platform } from './platform.ts';
@@ -35,7 +34,6 @@ export class NodeSockets {
   readonly #options: NodeSocketsOptions;
   readonly #settings: ConnectionSettings;
   readonly #memory: ServerMemory;
-  readonly #coalescing: RequestCoalescing | null;
   /** The request-handling time budget that all connections share. */
   readonly timeBudget: TimeBudget;
 
@@ -53,8 +51,6 @@ export class NodeSockets {
       nextIteration: platform.nextIteration,
       limitMs: REQUEST_BUDGET_MS,
     });
-    const { machine, clock, nextIteration } = platform;
-    this.#coalescing = machine === undefined ? null : new RequestCoalescing({ machine, clock, nextIteration });
   }
 
   /** Creates a server for the listeners. The caller binds it. */
@@ -82,8 +78,7 @@ export class NodeSockets {
       http,
       listen: platform.listen,
       buffers: platform.readBuffers,
-      dispatch: this.#coalescing === null ? dispatch : this.#coalescing.before(dispatch),
-      coalesce: this.#coalescing?.coalesce,
+      dispatch,
       onDisconnected: (peer) => {
         onDisconnected(peer.connectionId);
         closed(peer);

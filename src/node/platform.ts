@@ -9,7 +9,6 @@ import type { FileSystem } from '../io/file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { type Listen, listenTcp } from '../net/listening-socket.ts';
 import { type NodeSocketFactory, openNodeSocket } from '../net/node-socket.ts';
-import type { Machine } from '../net/request-coalescing.ts';
 
 /** The capacity of the read buffer pool, which is enough for a few 1 MiB responses in flight at once. */
 const READ_BUFFERS_BYTES_MAX = 8 * 1_048_576;
@@ -31,8 +30,6 @@ export interface Platform {
    */
   readonly readBuffers?: BufferPool;
   readonly hostname: () => string;
-  /** Omitted if the broker shares its thread with other work, as when it is embedded. */
-  readonly machine?: Machine;
 }
 
 /** Worker threads need compiled code, so they are not used when tests run the TypeScript sources. */

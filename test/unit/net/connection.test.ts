@@ -1,7 +1,9 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { once } from 'node:events';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { BufferPool } from '../../../src/base/buffer-pool.ts';
 import type { Dispatch } from '../../../src/net/connection.ts';
 import type { Reply } from '../../../src/wire/connection-context.ts';
+import { budgetOf } from '../../support/budgets.ts';
 import { CollectingLogger, framed, ManualTime, RawClient, request, startServer, stopServers, textOf } from './fakes.ts';
 
 const PRODUCE = 0;
@@ -344,57 +346,55 @@ describe('memory of answers that is used again', () => {
   });
 });
 
-describe('a Produce request that gathers with those of others', () => {
-  async function gathered(texts = ['a']) {
+describe('a Produce request that is waiting for a time slice', () => {
+  async function deferred(texts = ['a']) {
     const handled: string[] = [];
-    const round: (() => void)[] = [];
+    const tasks: (() => void)[] = [];
     const dispatch: Dispatch = (frame) => {
       handled.push(textOf(frame));
       return [framed(frame)];
     };
-    const { server, port } = await startServer(dispatch, { coalesce: (_, serve) => round.push(serve) });
+    const timeBudget = budgetOf({ nowMs: () => 0, monotonicMs: () => 0 }, setImmediate);
+    const { server, port } = await startServer(dispatch, { timeBudget });
     const client = await RawClient.connect(port);
+    client.send(request(FETCH, 'accepted'));
+    await client.receive();
+    handled.length = 0;
+    const spies = [
+      vi.spyOn(timeBudget, 'isSpent').mockReturnValue(true),
+      vi.spyOn(timeBudget, 'later').mockImplementation((task) => void tasks.push(task)),
+    ];
     client.send(Buffer.concat(texts.map((text) => request(PRODUCE, text))));
-    await until(() => round.length === 1);
-    return { server, port, client, handled, serve: round[0]! };
+    await until(() => tasks.length === 1);
+    expect(handled).toEqual([]);
+    const serve = () => {
+      for (const spy of spies) spy.mockRestore();
+      tasks[0]!();
+    };
+    return { server, client, handled, serve };
   }
 
-  it('waits for its round, which other kinds of requests do not', async () => {
-    const { port, client, handled, serve } = await gathered();
-    const other = await RawClient.connect(port);
-    other.send(request(FETCH, 'b'));
-    await other.receive();
-    expect(handled).toEqual(['b']);
-    serve();
-    expect(textOf((await client.receive())!)).toBe('a');
-  });
-
-  it('is handled first, and once, when more comes behind it', async () => {
-    const { client, handled, serve } = await gathered();
+  it('is handled first, and once, when another request follows it', async () => {
+    const { client, handled, serve } = await deferred();
     client.send(request(PRODUCE, 'b'));
-    for (const text of ['a', 'b']) expect(textOf((await client.receive())!)).toBe(text);
     serve();
+    for (const text of ['a', 'b']) expect(textOf((await client.receive())!)).toBe(text);
     expect(handled).toEqual(['a', 'b']);
   });
 
-  it('is not lost when the broker stops', async () => {
-    const { server, handled } = await gathered();
-    await server.stop(1000);
-    expect(handled).toEqual(['a']);
-  });
-
-  it('is not lost at a stop either where more has come than a turn takes', async () => {
-    const texts = Array.from({ length: 100 }, (_, index) => String(index));
-    const { server, handled } = await gathered(texts);
+  it.each([1, 100])('is not lost when the broker stops with %i of them waiting', async (count) => {
+    const texts = Array.from({ length: count }, (_, index) => String(index));
+    const { server, handled } = await deferred(texts);
     await server.stop(1000);
     expect(handled).toEqual(texts);
   });
 
   it('is not lost when its client leaves', async () => {
-    const { client, handled, serve } = await gathered();
+    const { client, handled, serve } = await deferred();
     client.socket.end();
-    await client.closed();
+    await once(client.socket, 'finish');
     serve();
+    await client.closed();
     expect(handled).toEqual(['a']);
   });
 });
