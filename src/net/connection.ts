@@ -469,7 +469,7 @@ export class Connection implements SlowReader {
     this.#lastActiveMs = this.#clock.monotonicMs();
     const last = reply.length - 1;
     if (last === 0) {
-      this.#writeOnly(reply[0]!, times);
+      this.#write(reply[0]!, times);
     } else {
       this.#socket.cork();
       for (let index = 0; index < last; index++) this.#write(reply[index]!, null);
@@ -477,13 +477,6 @@ export class Connection implements SlowReader {
       this.#socket.uncork();
     }
     this.#countUnsent();
-  }
-
-  /** Writes a single-chunk response. That chunk starts with the length prefix, so it is never a pooled buffer. */
-  #writeOnly(chunk: Buffer, times: SocketTimes | null): void {
-    const taken = this.#socket.writeAtOnce?.(chunk) ?? 0;
-    if (taken === chunk.length) times?.finished();
-    else this.#write(taken === 0 ? chunk : chunk.subarray(taken), times);
   }
 
   #write(chunk: Buffer, times: SocketTimes | null): void {

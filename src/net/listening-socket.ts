@@ -1,11 +1,9 @@
 /** An abstraction of a listening port, so that a simulation can substitute its own network. */
 import { connect, createServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { FastPaths } from './socket-fast-path.ts';
 
 /** The parts of a TCP socket that the server uses. */
 export type ClientSocket = Duplex &
-  Partial<FastPaths> &
   Pick<Socket, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'> & { resetAndDestroy(): void };
 
 export interface ListenEvents {

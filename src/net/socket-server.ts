@@ -27,7 +27,6 @@ import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from 
 import { PendingHandshakes } from './pending-handshakes.ts';
 import { type EventRecorder, loginDenied } from './refusal-events.ts';
 import type { ServerMemory } from './server-memory.ts';
-import { withFastPaths } from './socket-fast-path.ts';
 import type { ServerTls } from './tls-context.ts';
 
 export interface ListenerOptions {
@@ -353,8 +352,7 @@ export class SocketServer {
     };
     this.#acceptedByListener.set(listener.name, (this.#acceptedByListener.get(listener.name) ?? 0) + 1);
     const { securityProtocol } = listener;
-    if (securityProtocol === 'PLAINTEXT' || securityProtocol === 'SASL_PLAINTEXT')
-      this.#serve(withFastPaths(socket), peer);
+    if (securityProtocol === 'PLAINTEXT' || securityProtocol === 'SASL_PLAINTEXT') this.#serve(socket, peer);
     else this.#secure(socket, peer);
   }
 

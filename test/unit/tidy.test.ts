@@ -48,7 +48,7 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:tls': ['net/'],
   'node:dns': ['net/'],
   'node:dns/promises': ['net/'],
-  'node:fs': ['io/', 'cli/', 'net/socket-fast-path.ts'],
+  'node:fs': ['io/', 'cli/'],
   'node:fs/promises': ['io/'],
   'node:http': ['http/', 'testkit/http/', 'testkit/remote/', 'net/http-post.ts'],
   'node:child_process': ['cli/', 'io/'],
