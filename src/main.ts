@@ -133,7 +133,7 @@ async function startBroker(command: StartCommand): Promise<void> {
     `${banner(record, { isBroker: config.isBroker, servesHttp: bootstrapServesHttp(config), client: security.client })}\n`,
   );
   systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {
-    prepareForLoad();
+    prepareForLoad(config);
     void warnOfUnknownHosts(advertised, logger);
   });
 }

@@ -136,15 +136,16 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
 
 async function start(member: MemberStart): Promise<Node> {
   const { nodeId, clusterSize, clusterId, quorum, flags, overrides, ephemeral, pretty } = member;
+  const config = loadNodeConfig({
+    environment: process.env,
+    flags: new Map(flags),
+    overrides: new Map(overrides),
+    securityFlags: member.security,
+    providerAccess,
+    clusterSize,
+  });
   const node = await Node.start({
-    config: loadNodeConfig({
-      environment: process.env,
-      flags: new Map(flags),
-      overrides: new Map(overrides),
-      securityFlags: member.security,
-      providerAccess,
-      clusterSize,
-    }),
+    config,
     ephemeral,
     format: true,
     releaseVersion: member.releaseVersion,
@@ -156,7 +157,7 @@ async function start(member: MemberStart): Promise<Node> {
     platform: systemPlatform,
     onFatal: () => process.exit(1),
   });
-  prepareForLoad();
+  prepareForLoad(config);
   return node;
 }
 

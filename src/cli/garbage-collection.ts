@@ -21,9 +21,6 @@ export function tuneGarbageCollection(): void {
   // loaded from V8's code cache cannot call `import()`.
   const v8 = process.getBuiltinModule('node:v8');
   const { PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
-  // A parallel scavenge waits for its slowest helper thread. If a helper thread has to wait for a CPU core, a 2 ms
-  // pause grows to between 30 and 190 ms.
-  v8.setFlagsFromString('--no-parallel-scavenge');
   // On exit, scripts/load.cjs writes the code cache. `--heap-growing-percent` is reset before that, because V8 rejects
   // a cache that was created with different flags.
   process.prependOnceListener('exit', () => v8.setFlagsFromString('--heap-growing-percent=0'));

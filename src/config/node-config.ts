@@ -109,6 +109,7 @@ export class NodeConfig extends BrokerSettings {
   readonly httpListenerNames: ReadonlySet<string>;
   /** `ottla.reset.enable` */
   readonly isResetEnabled: boolean;
+  readonly isGcTuningEnabled: boolean;
   /** The maximum numbers of groups and committed offsets in a metrics scrape. */
   readonly groupMetricsLimits: { readonly groups: number; readonly offsets: number };
   /** `ottla.ephemeral.max.bytes`, or null to derive the limit from the available memory. */
@@ -191,6 +192,7 @@ export class NodeConfig extends BrokerSettings {
     this.metricsEndpoint = this.#metricsEndpoint();
     this.httpListenerNames = this.#httpListenerNames();
     this.isResetEnabled = resolve(ottlaConfigs, 'ottla.reset.enable', this.settings).value === true;
+    this.isGcTuningEnabled = resolve(ottlaConfigs, 'ottla.gc.tuning.enable', this.settings).value === true;
     this.groupMetricsLimits = {
       groups: Number(resolve(ottlaConfigs, 'ottla.metrics.max.groups', this.settings).value),
       offsets: Number(resolve(ottlaConfigs, 'ottla.metrics.max.group.offsets', this.settings).value),

@@ -10,6 +10,10 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'Maximum bytes that an ephemeral broker keeps in memory; above it, producers get KAFKA_STORAGE_ERROR. The default depends on the memory available to the process.',
   }),
+  'ottla.gc.tuning.enable': key('BOOLEAN', 'true', 'LOW', 'read-only', {
+    acts: true,
+    doc: "Lets the CLI adjust V8's heap growth, which saves CPU time with large batches and uses more memory. An embedded broker never changes V8's flags.",
+  }),
   'ottla.http.enable': key('BOOLEAN', null, 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'Serves the HTTP API on the broker listeners. By default, only loopback listeners in the developer profile serve it. --http also sets it.',

@@ -15,14 +15,19 @@ const moduleUrl = pathToFileURL(join(repositoryPath, 'dist/src/cli/garbage-colle
 const fullCollections = (printed: string): number =>
   printed.split('\n').filter((line) => line.includes('Mark-Compact') && !line.includes('testing')).length;
 
-test('compressed batches do not have the whole heap collected again and again', { timeout: 120_000 }, async () => {
-  const batchCount = 10_000;
-  const broker = await startOttla({ nodeArguments: ['--trace-gc'] });
+const PRINTS_FLAGS = `data:text/javascript,${encodeURIComponent(`
+  import v8 from 'node:v8';
+  const set = v8.setFlagsFromString;
+  v8.setFlagsFromString = (flags) => { console.error('V8 flag', flags); set(flags); };`)}`;
+
+/** Produces gzip batches, each of which the broker decompresses into a new buffer. Returns the broker's output. */
+async function outputUnderLoad(batchCount: number, properties: Record<string, string> = {}): Promise<string> {
+  const broker = await startOttla({ nodeArguments: ['--trace-gc', '--import', PRINTS_FLAGS], properties });
   onTestFinished(() => broker.remove());
   await createTopic(broker, 't', {});
   await waitForEnd(broker, 't');
   const value = Buffer.alloc(100_000, randomBytes(4000));
-  const records = buildBatch({ nowMs: Date.now(), compressionType: 'lz4', records: [{ key: null, value }] });
+  const records = buildBatch({ nowMs: Date.now(), compressionType: 'gzip', records: [{ key: null, value }] });
   const body = { acks: 1, timeoutMs: 60_000, topicData: [{ name: 't', partitionData: [{ index: 0, records }] }] };
   const connection = await RawConnection.open({ host: '127.0.0.1', port: broker.port });
   for (let count = 0; count < batchCount; count++) await connection.send({ api: 'Produce', version: 9, body }, 60_000);
@@ -30,7 +35,17 @@ test('compressed batches do not have the whole heap collected again and again', 
   expect(await waitForEnd(broker, 't')).toBe(batchCount);
   await broker.stop();
   expect(broker.output()).toContain('Scavenge');
-  expect(fullCollections(broker.output())).toBeLessThan(30);
+  return broker.output();
+}
+
+test('compressed batches cause few full collections', { timeout: 120_000 }, async () => {
+  const output = await outputUnderLoad(10_000);
+  expect(output).toContain('V8 flag --heap-growing-percent');
+  expect(fullCollections(output)).toBeLessThan(15);
+});
+
+test('ottla.gc.tuning.enable=false sets no V8 flag', { timeout: 120_000 }, async () => {
+  expect(await outputUnderLoad(2000, { 'ottla.gc.tuning.enable': 'false' })).not.toContain('V8 flag');
 });
 
 test('objects that grow old and die do not fill the room that is meant for buffers', { timeout: 60_000 }, async () => {
