@@ -34,7 +34,8 @@ const readable = {
  * Every start would load these as many small files. They are development dependencies, because users get them inside
  * the bundle.
  */
-const BUNDLED_DEPENDENCIES = /^(commander|get-east-asian-width|pino|valibot|@valibot\/to-json-schema)$/;
+const BUNDLED_DEPENDENCIES =
+  /^(commander|crc-32\/crc32c\.js|get-east-asian-width|pino|valibot|@valibot\/to-json-schema)$/;
 
 function newestMtimeMs(path) {
   const stat = statSync(path, { throwIfNoEntry: false });
@@ -125,7 +126,7 @@ async function build() {
     input: Object.fromEntries(workers.map((name) => [name, join(root, 'dist/src/workers', `${name}.js`)])),
     platform: 'node',
     // Installed packages stay external, and Node resolves them at run time.
-    external: (id) => isInstalled(id),
+    external: (id) => isInstalled(id) && !BUNDLED_DEPENDENCIES.test(id),
     logLevel: 'warn',
   });
   await worker.write({ dir: bundles, format: 'esm', ...readable });
