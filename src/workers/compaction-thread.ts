@@ -11,7 +11,7 @@ export interface CompactionWorkerData {
   readonly job: CompactionJob;
   /**
    * The I/O limit in bytes per second, stored as one float64. The limit is passed in shared memory, because the thread
-   * does not process messages while it is compacting.
+   * does not process messages while it waits for its I/O allowance.
    */
   readonly limit: SharedArrayBuffer;
 }

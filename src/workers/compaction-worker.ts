@@ -3,7 +3,7 @@
  * files that it had open.
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { systemClock } from '../base/system.ts';
+import { nextIteration, systemClock } from '../base/system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { compact } from '../log/cleaner/compaction.ts';
 import type { CompactionMessage, CompactionWorkerData } from './compaction-thread.ts';
@@ -16,7 +16,7 @@ function post(message: CompactionMessage): void {
   parentPort?.postMessage(message);
 }
 
-function run({ job, limit }: CompactionWorkerData): void {
+async function run({ job, limit }: CompactionWorkerData): Promise<void> {
   const bytesPerSecond = new Float64Array(limit);
   /** The earliest time at which compaction may resume without exceeding the I/O rate limit. */
   let dueMs = systemClock.monotonicMs();
@@ -30,6 +30,8 @@ function run({ job, limit }: CompactionWorkerData): void {
       post(step.value);
       continue;
     }
+    // Buffers from the native LZ4 library are freed only between event-loop iterations.
+    await new Promise<void>(nextIteration);
     // Compaction that runs below the rate limit saves up unused I/O allowance. Cap that allowance, or a period with a
     // high limit or no limit would permit a burst of I/O later.
     const beforeMs = Math.max(dueMs, systemClock.monotonicMs() - SLEEP_MS_MAX);
@@ -44,7 +46,7 @@ function run({ job, limit }: CompactionWorkerData): void {
 }
 
 try {
-  run(workerData as CompactionWorkerData); // compaction-thread.ts sends nothing else
+  await run(workerData as CompactionWorkerData); // compaction-thread.ts sends nothing else
 } catch (error) {
   post({ kind: 'failed', error: thrownInThread(error) });
 }

@@ -2,6 +2,7 @@ import { errorMessage } from '../../base/error-text.ts';
 import { compressLz4, decompressLz4 } from './lz4.ts';
 import type { CompressionType } from './record-batch.ts';
 import { RecordError } from './record-error.ts';
+import { owned, REUSED_SIZE } from './reused-memory.ts';
 import { compressSnappy, decompressSnappy } from './snappy.ts';
 import { compressZstd, decompressZstd } from './zstd.ts';
 
@@ -19,6 +20,10 @@ const zlib = () => process.getBuiltinModule('node:zlib');
 export const DECOMPRESSED_SIZE_MAX = 100 * 1024 * 1024;
 
 const DEFAULT_ZSTD_LEVEL = 3;
+/** The default size of zlib's output buffer. */
+const GZIP_CHUNK_SIZE_MIN = 16 * 1024;
+/** Deflate cannot compress by more than this factor. */
+const GZIP_RATIO_MAX = 1032;
 
 /** `level` has the meaning of Kafka's `compression.<codec>.level`. Null selects the codec's default. */
 export function compress(type: CompressionType, level: number | null, bytes: Buffer): Buffer {
@@ -43,6 +48,11 @@ export function compress(type: CompressionType, level: number | null, bytes: Buf
  * `maxSize` bytes.
  */
 export function decompress(type: CompressionType, bytes: Buffer, maxSize: number): Buffer {
+  return owned(decompressTransiently(type, bytes, maxSize));
+}
+
+/** Like `decompress`, but saves a copy. The result is valid only until the next call of any function in this file. */
+export function decompressTransiently(type: CompressionType, bytes: Buffer, maxSize: number): Buffer {
   switch (type) {
     case 'none':
       return bytes;
@@ -59,9 +69,19 @@ export function decompress(type: CompressionType, bytes: Buffer, maxSize: number
   }
 }
 
+/**
+ * Returns the size of zlib's output buffer, so that the result usually fits one buffer and is not concatenated. A gzip
+ * member ends with its decompressed size. That size is only a hint, because it comes from the client.
+ */
+function gzipChunkSize(bytes: Buffer, maxSize: number): number {
+  const declared = bytes.length < 4 ? 0 : bytes.readUInt32LE(bytes.length - 4);
+  // zlib allocates another buffer if the output fills the first one exactly.
+  return Math.max(GZIP_CHUNK_SIZE_MIN, Math.min(declared, bytes.length * GZIP_RATIO_MAX, maxSize, REUSED_SIZE) + 1);
+}
+
 function decompressGzip(bytes: Buffer, maxSize: number): Buffer {
   try {
-    return zlib().gunzipSync(bytes, { maxOutputLength: maxSize });
+    return zlib().gunzipSync(bytes, { maxOutputLength: maxSize, chunkSize: gzipChunkSize(bytes, maxSize) });
   } catch (error) {
     if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') {
       throw new RecordError('too-large', `The decompressed records exceed ${maxSize} bytes`);

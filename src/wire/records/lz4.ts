@@ -1,11 +1,12 @@
-import { compressBlock, compressBlockThoroughly } from './lz4-block.ts';
+import { compressBlock, decompressBlock } from './lz4-block.ts';
+import { compressBlockNatively, decompressBlockNatively } from './lz4-native.ts';
 import { RecordError } from './record-error.ts';
+import { reusedOutput, withCapacity } from './reused-memory.ts';
 import { xxHash32 } from './xx-hash32.ts';
 
 /**
- * Reads and writes LZ4 frames as Kafka does, with independent blocks and no dictionary. Ottla has its own
- * implementation because no prebuilt binding enforces an output limit or accepts the same input as Kafka; see
- * docs/dependencies.md.
+ * Reads and writes LZ4 frames as Kafka does, with independent blocks and no dictionary. A library handles only the
+ * blocks, because no library's frame reader enforces an output limit or accepts the same input as Kafka.
  *
  *     magic 0x184D2204 LE | FLG | BD | [content size 8] | header checksum | blocks | end mark 0 | [content checksum 4]
  *     block: size LE, highest bit set where stored uncompressed | bytes | [block checksum 4]
@@ -31,6 +32,7 @@ const DEFAULT_LEVEL = 9;
  */
 const SEARCH_DEPTH_MAX = 256;
 
+/** The result may be in reused memory. */
 export function decompressLz4(source: Buffer, maxSize: number): Buffer {
   if (source.length < HEADER_SIZE) throw corrupt('the frame header is truncated');
   if (source.readUInt32LE(0) !== MAGIC) throw corrupt('not an LZ4 frame');
@@ -48,7 +50,7 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
   if (source[headerEnd] !== ((xxHash32(source, 4, headerEnd) >>> 8) & 0xff)) throw corrupt('wrong header checksum');
 
   let position = headerEnd + 1;
-  let target = Buffer.allocUnsafe(Math.min(maxSize, Math.max(256, source.length * 4)));
+  let target = reusedOutput();
   let written = 0;
   for (;;) {
     if (position + 4 > source.length) throw corrupt('the stream is truncated');
@@ -62,18 +64,19 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
     if (end + (blockChecksum ? 4 : 0) > source.length) throw corrupt('the stream is truncated');
     // A block of n bytes decompresses to at most 255 * n bytes.
     const needed = stored ? size : Math.min(blockSizeMax, size * 255);
-    if (written + needed > target.length) {
-      const grown = Buffer.allocUnsafe(Math.min(maxSize, Math.max(target.length * 2, written + needed)));
-      target.copy(grown, 0, 0, written);
-      target = grown;
-    }
+    target = withCapacity(target, written + needed, written, maxSize);
     if (stored) {
       if (written + size > maxSize) throw tooLarge(maxSize);
       source.copy(target, written, position, end);
       written += size;
     } else {
-      const limit = Math.min(target.length, written + blockSizeMax);
-      const after = decompressBlock(source, position, end, target, written, limit);
+      const limit = Math.min(maxSize, target.length, written + blockSizeMax);
+      const block = decompressBlockNatively(source, position, end, limit - written);
+      // The JavaScript decoder also determines why the library has rejected a block.
+      const after =
+        block === null
+          ? decompressBlock(source, position, end, target, written, limit)
+          : written + block.copy(target, written);
       if (after === -1) throw corrupt('a block cannot be decoded');
       if (after === -2) throw limit === maxSize ? tooLarge(maxSize) : corrupt('a block is too long');
       written = after;
@@ -87,76 +90,10 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
   return target.subarray(0, written);
 }
 
-/**
- * Decompresses one block into `target[position, limit)`. Returns the next position, -1 if the block is corrupt, or -2
- * if it does not fit.
- */
-function decompressBlock(
-  source: Buffer,
-  start: number,
-  end: number,
-  target: Buffer,
-  position: number,
-  limit: number,
-): number {
-  const origin = position;
-  let from = start;
-  let to = position;
-  for (;;) {
-    if (from >= end) return -1;
-    const token = source[from++]!;
-    let literals = token >>> 4;
-    if (literals === 15) {
-      let more: number;
-      do {
-        if (from >= end) return -1;
-        more = source[from++]!;
-        literals += more;
-      } while (more === 255);
-    }
-    const literalsEnd = from + literals;
-    if (literalsEnd > end) return -1;
-    if (to + literals > limit) return -2;
-    if (literals > 32) {
-      target.set(source.subarray(from, literalsEnd), to);
-      to += literals;
-      from = literalsEnd;
-    } else {
-      while (from < literalsEnd) target[to++] = source[from++]!;
-    }
-    if (from === end) return to;
-
-    if (from + 2 > end) return -1;
-    const distance = source[from]! | (source[from + 1]! << 8);
-    from += 2;
-    let length = (token & 15) + 4;
-    if (length === 19) {
-      let more: number;
-      do {
-        if (from >= end) return -1;
-        more = source[from++]!;
-        length += more;
-      } while (more === 255);
-    }
-    let match = to - distance;
-    if (distance === 0 || match < origin) return -1;
-    const matchEnd = to + length;
-    if (matchEnd > limit) return -2;
-    if (length > 64 && distance >= length) {
-      target.copyWithin(to, match, match + length);
-      to = matchEnd;
-    } else if (distance === 1 && length > 32) {
-      target.fill(target[match]!, to, matchEnd);
-      to = matchEnd;
-    } else {
-      while (to < matchEnd) target[to++] = target[match++]!;
-    }
-  }
-}
-
 /** `level` is Kafka's `compression.lz4.level`, from 1 to 17. Null selects the default. */
 export function compressLz4(source: Buffer, level: number | null = null): Buffer {
-  const depth = level === null || level === DEFAULT_LEVEL ? 0 : Math.min(SEARCH_DEPTH_MAX, 2 ** (level - 1));
+  const isFast = level === null || level === DEFAULT_LEVEL;
+  const depth = isFast ? 1 : Math.min(SEARCH_DEPTH_MAX, 2 ** (level - 1));
   const blocks = Math.ceil(source.length / BLOCK_SIZE);
   // This size is always enough, because a block that compression does not shrink is stored uncompressed.
   const target = Buffer.allocUnsafe(HEADER_SIZE + blocks * 4 + source.length + 4);
@@ -168,10 +105,10 @@ export function compressLz4(source: Buffer, level: number | null = null): Buffer
   for (let start = 0; start < source.length; start += BLOCK_SIZE) {
     const end = Math.min(source.length, start + BLOCK_SIZE);
     const limit = position + 4 + (end - start) - 1;
-    const size =
-      depth === 0
-        ? compressBlock(source, start, end, target, position + 4, limit)
-        : compressBlockThoroughly({ source, start, end, target, position: position + 4, limit, depth });
+    const block = isFast ? compressBlockNatively(source.subarray(start, end)) : null;
+    let size = 0;
+    if (block === null) size = compressBlock({ source, start, end, target, position: position + 4, limit, depth });
+    else if (block.length < end - start) size = block.copy(target, position + 4);
     if (size === 0) {
       target.writeUInt32LE(INCOMPRESSIBLE + (end - start), position);
       source.copy(target, position + 4, start, end);

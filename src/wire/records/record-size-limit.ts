@@ -6,19 +6,20 @@ import { DECOMPRESSED_SIZE_MAX } from './compression.ts';
 import * as header from './record-batch.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { RecordError } from './record-error.ts';
-import { recordBytes } from './records.ts';
+import { transientRecordBytes } from './records.ts';
 
 const LENGTH_PREFIX_SIZE_MAX = 5;
 
-/** Like `recordBytes`, but also throws RecordError if a compressed record is larger than `recordSizeMax`. */
+/** Like `transientRecordBytes`, but also throws RecordError if a compressed record is larger than `recordSizeMax`. */
 export function limitedRecordBytes(buffer: Buffer, position: number, recordSizeMax: number): Buffer {
-  if (recordSizeMax >= DECOMPRESSED_SIZE_MAX || !isCompressed(buffer, position)) return recordBytes(buffer, position);
+  if (recordSizeMax >= DECOMPRESSED_SIZE_MAX || !isCompressed(buffer, position))
+    return transientRecordBytes(buffer, position);
   const count = header.recordCount(buffer, position);
   // Decompression stops at the size that records within the limit can have, so the limit also bounds the memory used.
   const totalMax = Math.min(Math.max(count, 1) * (recordSizeMax + LENGTH_PREFIX_SIZE_MAX), DECOMPRESSED_SIZE_MAX);
   let bytes: Buffer;
   try {
-    bytes = recordBytes(buffer, position, totalMax);
+    bytes = transientRecordBytes(buffer, position, totalMax);
   } catch (error) {
     const isOverLimit = error instanceof RecordError && error.kind === 'too-large' && totalMax < DECOMPRESSED_SIZE_MAX;
     throw isOverLimit ? oversized(recordSizeMax) : error;

@@ -1,10 +1,11 @@
 import { type Long, subtractLongs } from '../../base/long.ts';
 import type { Steps } from '../../base/steps.ts';
-import { DECOMPRESSED_SIZE_MAX, decompress } from './compression.ts';
+import { DECOMPRESSED_SIZE_MAX, decompressTransiently } from './compression.ts';
 import * as header from './record-batch.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { RecordError } from './record-error.ts';
 import { RecordWriter } from './record-writer.ts';
+import { owned } from './reused-memory.ts';
 
 /**
  * Locates batches in a buffer, reads their records and builds batches. Only compaction, the coordinators, the metadata
@@ -106,7 +107,16 @@ export function ensureMagic(buffer: Buffer, position: number): void {
  * Returns the decompressed records of the complete batch at `position`, as a view if the batch is uncompressed. Throws
  * RecordError.
  */
-export function recordBytes(buffer: Buffer, position: number, maxSize: number = DECOMPRESSED_SIZE_MAX): Buffer {
+export function recordBytes(buffer: Buffer, position: number, maxSize?: number): Buffer {
+  return owned(transientRecordBytes(buffer, position, maxSize));
+}
+
+/** Like `recordBytes`, but saves a copy. The result is valid only until anything else is compressed or decompressed. */
+export function transientRecordBytes(
+  buffer: Buffer,
+  position: number,
+  maxSize: number = DECOMPRESSED_SIZE_MAX,
+): Buffer {
   const attributes = header.attributes(buffer, position);
   const type = header.compressionType(attributes);
   if (type === null) {
@@ -116,7 +126,7 @@ export function recordBytes(buffer: Buffer, position: number, maxSize: number = 
     );
   }
   const end = position + header.sizeInBytes(buffer, position);
-  return decompress(type, buffer.subarray(header.recordsPosition(position), end), maxSize);
+  return decompressTransiently(type, buffer.subarray(header.recordsPosition(position), end), maxSize);
 }
 
 /**

@@ -2,6 +2,7 @@ import { errorMessage } from '../../base/error-text.ts';
 import { loadPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
+import { reusedOutput, withCapacity } from './reused-memory.ts';
 
 /**
  * Reads and writes Snappy data. Kafka's clients use two framings. librdkafka, franz-go and others send one raw block.
@@ -49,6 +50,7 @@ export function compressSnappy(source: Buffer): Buffer {
   return Buffer.concat(parts);
 }
 
+/** The result may be in reused memory. */
 export function decompressSnappy(source: Buffer, maxSize: number): Buffer {
   return isStream(source, 0) ? decompressStream(source, maxSize) : decompressBlock(source, maxSize);
 }
@@ -59,7 +61,7 @@ function isStream(source: Buffer, position: number): boolean {
 }
 
 function decompressStream(source: Buffer, maxSize: number): Buffer {
-  const blocks: Buffer[] = [];
+  let target = reusedOutput();
   let written = 0;
   let position = 0;
   // Like snappy-java, treat fewer than four remaining bytes as the end of the stream.
@@ -73,11 +75,11 @@ function decompressStream(source: Buffer, maxSize: number): Buffer {
     position += 4;
     if (size < 0 || size > source.length - position) throw corrupt('a chunk is truncated');
     const block = decompressBlock(source.subarray(position, position + size), maxSize - written);
-    written += block.length;
-    blocks.push(block);
+    target = withCapacity(target, written + block.length, written, maxSize);
+    written += block.copy(target, written);
     position += size;
   }
-  return blocks.length === 1 ? blocks[0]! : Buffer.concat(blocks, written);
+  return target.subarray(0, written);
 }
 
 function decompressBlock(block: Buffer, maxSize: number): Buffer {

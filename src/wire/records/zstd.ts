@@ -2,6 +2,7 @@ import { errorMessage } from '../../base/error-text.ts';
 import { loadPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
+import { markReused, owned, REUSED_SIZE } from './reused-memory.ts';
 
 /**
  * The zstd codec. It uses Node's built-in zstd from 22.15 on, and otherwise a WebAssembly build that is loaded on first
@@ -18,10 +19,12 @@ const FRAME_MAGIC = 0xfd2fb528;
 const SKIPPABLE_MAGIC = 0x184d2a50;
 const BLOCK_SIZE_MAX = 128 * 1024;
 const DST_SIZE_TOO_SMALL = -70;
+/** The smallest output buffer that Node's zlib module accepts. */
+const CHUNK_SIZE_MIN = 64;
 
 interface Zstd {
   compress(source: Buffer, level: number): Buffer;
-  /** `frame` must be exactly one frame. `sizeMax` is the limit on its decompressed size. */
+  /** `frame` must be exactly one frame. `sizeMax` limits the result, which may be in reused memory. */
   decompress(frame: Buffer, sizeMax: number): Buffer;
 }
 let loaded: Zstd | undefined;
@@ -31,6 +34,7 @@ export function compressZstd(source: Buffer, level: number): Buffer {
   return loaded.compress(source, level);
 }
 
+/** The result may be in reused memory. */
 export function decompressZstd(source: Buffer, maxSize: number): Buffer {
   loaded ??= load();
   const parts: Buffer[] = [];
@@ -45,7 +49,7 @@ export function decompressZstd(source: Buffer, maxSize: number): Buffer {
       const part = decompressFrame(loaded, source.subarray(position, frame.end), limit, frame.sizeMax > limit, maxSize);
       written += part.length;
       if (written > maxSize) throw tooLarge(maxSize);
-      parts.push(part);
+      parts.push(frame.end < source.length ? owned(part) : part);
     }
     position = frame.end;
   }
@@ -137,7 +141,10 @@ function load(): Zstd {
       decompress: (frame, sizeMax) => {
         try {
           // Node rejects a limit of zero.
-          return zstdDecompressSync(frame, { maxOutputLength: Math.max(1, sizeMax) });
+          const maxOutputLength = Math.max(1, sizeMax);
+          // With a buffer of this size, the output needs no concatenation.
+          const chunkSize = Math.max(CHUNK_SIZE_MIN, Math.min(sizeMax + 1, REUSED_SIZE));
+          return zstdDecompressSync(frame, { maxOutputLength, chunkSize });
         } catch (error) {
           if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') throw new OutputTooSmall();
           throw error;
@@ -153,7 +160,7 @@ function load(): Zstd {
 
 interface NativeZlib {
   zstdCompressSync(source: Buffer, options: { params: { [parameter: number]: number } }): Buffer;
-  zstdDecompressSync(source: Buffer, options: { maxOutputLength: number }): Buffer;
+  zstdDecompressSync(source: Buffer, options: { maxOutputLength: number; chunkSize: number }): Buffer;
   constants: { ZSTD_c_compressionLevel: number };
 }
 
@@ -188,9 +195,13 @@ function loadWasm(): Zstd {
   wasm.instantiateWasm = (imports, receive) => receive(new Instance(new Module(bytes), imports));
   wasm.init(bytes);
 
+  const reusedTarget = wasm._malloc(REUSED_SIZE);
+
+  /** The result may be in reused memory. */
   const run = (source: Buffer, targetSize: number, action: (target: number, from: number) => number): Buffer => {
+    const isReused = targetSize <= REUSED_SIZE;
     const from = wasm._malloc(source.length);
-    const target = wasm._malloc(Math.max(1, targetSize));
+    const target = isReused ? reusedTarget : wasm._malloc(targetSize);
     try {
       if (from === 0 || target === 0) throw new Error('out of memory');
       wasm.HEAPU8.set(source, from);
@@ -198,16 +209,19 @@ function loadWasm(): Zstd {
       if (size === DST_SIZE_TOO_SMALL) throw new OutputTooSmall();
       // The library reports an error as a small negative size.
       if (size < 0) throw new Error(`zstd error ${-size}`);
-      return Buffer.from(wasm.HEAPU8.subarray(target, target + size));
+      const result = Buffer.from(wasm.HEAPU8.buffer, target, size);
+      return isReused ? markReused(result) : Buffer.from(result);
     } finally {
-      wasm._free(target);
+      if (!isReused) wasm._free(target);
       wasm._free(from);
     }
   };
   return {
     compress: (source, level) => {
       const bound = wasm._ZSTD_compressBound(source.length);
-      return run(source, bound, (target, from) => wasm._ZSTD_compress(target, bound, from, source.length, level));
+      return owned(
+        run(source, bound, (target, from) => wasm._ZSTD_compress(target, bound, from, source.length, level)),
+      );
     },
     decompress: (frame, sizeMax) =>
       run(frame, sizeMax, (target, from) => wasm._ZSTD_decompress(target, sizeMax, from, frame.length)),

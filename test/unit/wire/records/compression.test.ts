@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { compress, decompress } from '../../../../src/wire/records/compression.ts';
 import { compressionTypes } from '../../../../src/wire/records/record-batch.ts';
 import { RecordError } from '../../../../src/wire/records/record-error.ts';
+import { REUSED_SIZE } from '../../../../src/wire/records/reused-memory.ts';
 import { xxHash32 } from '../../../../src/wire/records/xx-hash32.ts';
 
 const text = Buffer.from(Array.from({ length: 30_000 }, (_, i) => `line ${i % 97} of ${i >> 5}`).join('\n'));
@@ -41,6 +42,20 @@ describe('codecs', () => {
     if (type === 'none') continue;
     test(`${type} shrinks text`, () => {
       expect(compress(type, null, text).length).toBeLessThan(text.length / 2);
+    });
+
+    test(`${type} returns results that later calls do not overwrite`, () => {
+      const packed = compress(type, null, text);
+      const first = decompress(type, packed, MAX);
+      decompress(type, compress(type, null, noise), MAX);
+      expect(first.equals(text)).toBe(true);
+      expect(decompress(type, packed, MAX).equals(text)).toBe(true);
+    });
+
+    test(`${type} decompresses more than the reused memory holds`, () => {
+      const large = Buffer.alloc(REUSED_SIZE + 70_000, text);
+      expect(decompress(type, compress(type, null, large), large.length).equals(large)).toBe(true);
+      expect(decompress(type, compress(type, null, text), MAX).equals(text)).toBe(true);
     });
 
     test(`${type} stops at the limit and goes up to it`, () => {
@@ -99,6 +114,12 @@ describe('codecs', () => {
     expect(decompress('zstd', frames, MAX).equals(Buffer.concat([text, noise]))).toBe(true);
     const members = Buffer.concat([compress('gzip', 1, text), compress('gzip', 9, noise)]);
     expect(decompress('gzip', members, MAX).equals(Buffer.concat([text, noise]))).toBe(true);
+  });
+
+  test.each([0, 1, 0xffff_ffff])('gzip data that declares %i bytes is corrupt', (declared) => {
+    const packed = compress('gzip', null, text);
+    packed.writeUInt32LE(declared, packed.length - 4);
+    expect(() => decompress('gzip', packed, MAX)).toThrow(expect.objectContaining({ kind: 'broken-compression' }));
   });
 
   test('a zstd frame cannot announce more than its blocks hold', () => {
