@@ -1,5 +1,5 @@
 import { type ValidationOptions, validateAndAssignOffsets } from '../src/log/log-validator.ts';
-import { crc32c, NATIVE_SIZE_MIN, scriptCrc32c, useNativeCrc32c } from '../src/wire/crc32c.ts';
+import { crc32c, NATIVE_SIZE_MIN, nativeCrc32c, scriptCrc32c } from '../src/wire/crc32c.ts';
 import * as header from '../src/wire/records/record-batch.ts';
 import { compressionTypes } from '../src/wire/records/record-batch.ts';
 import { buildBatch } from '../src/wire/records/records.ts';
@@ -26,9 +26,9 @@ export async function benchRecords(): Promise<BenchRow[]> {
   const rows: BenchRow[] = [];
   const plain = batchOf('none');
   rows.push({ name: 'validate 16 KiB, native CRC', value: validate(plain), unit: 'µs', target: 8 });
-  useNativeCrc32c(false);
+  nativeCrc32c.use(false);
   rows.push({ name: 'validate 16 KiB, script CRC', value: validate(plain), unit: 'µs', target: 20 });
-  useNativeCrc32c(true);
+  nativeCrc32c.use(true);
   for (const type of compressionTypes) {
     if (type !== 'none') rows.push({ name: `validate 16 KiB, ${type}`, value: validate(batchOf(type)), unit: 'µs' });
   }

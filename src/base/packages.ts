@@ -68,3 +68,38 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
   }
   throw failure;
 }
+
+/** A package that only makes the broker faster. It is loaded on first use, and a failure is logged as a warning. */
+export class OptionalPackage<Loaded> {
+  readonly #description: OnDemandPackage;
+  readonly #load: () => Loaded;
+  /** Undefined before the attempt to load the package, and null if it is unavailable or switched off. */
+  #loaded: Loaded | null | undefined;
+
+  constructor(description: Omit<OnDemandPackage, 'hasFallback'>, load: () => Loaded) {
+    this.#description = { ...description, hasFallback: true };
+    this.#load = load;
+  }
+
+  /** Whether `get` would return without loading anything. */
+  get isResolved(): boolean {
+    return this.#loaded !== undefined;
+  }
+
+  /** Returns null if the caller must use its fallback. */
+  get(): Loaded | null {
+    if (this.#loaded !== undefined) return this.#loaded;
+    try {
+      this.#loaded = loadPackage(this.#description, this.#load);
+    } catch {
+      this.#loaded = null;
+    }
+    return this.#loaded;
+  }
+
+  /** Switches the package on or off, so that tests and benchmarks can exercise the fallback. Returns whether it is on. */
+  use(isUsed: boolean): boolean {
+    this.#loaded = isUsed ? undefined : null;
+    return this.get() !== null;
+  }
+}

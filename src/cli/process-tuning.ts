@@ -1,6 +1,6 @@
 /** Process-wide tuning. Only the CLI applies it, because an embedded broker does not own its process. */
 import type { NodeConfig } from '../config/node-config.ts';
-import { loadNativeCrc32c } from '../wire/crc32c.ts';
+import { nativeCrc32c } from '../wire/crc32c.ts';
 import { tuneGarbageCollection } from './garbage-collection.ts';
 
 /**
@@ -11,5 +11,5 @@ export function prepareForLoad(config: NodeConfig): void {
   if (config.isGcTuningEnabled) tuneGarbageCollection();
   // Loading the native CRC-32C module takes 6 ms while the broker is idle. If it were loaded on first use, when all
   // cores are busy, it would block the event loop for 60 ms.
-  loadNativeCrc32c();
+  nativeCrc32c.get();
 }

@@ -1,5 +1,5 @@
 import portable from 'crc-32/crc32c.js';
-import { loadPackage } from '../base/packages.ts';
+import { OptionalPackage } from '../base/packages.ts';
 import { requireFrom } from '../base/require.ts';
 
 /**
@@ -16,18 +16,20 @@ export const NATIVE_SIZE_MIN = 160;
 const NATIVE_AFTER_BYTES = 1 << 20;
 
 type NativeCrc = (input: Uint8Array, initial?: number) => number;
-/** The native function: undefined before the attempt to load it, and null if it is unavailable. */
-let native: NativeCrc | null | undefined;
+
+export const nativeCrc32c = new OptionalPackage(
+  { name: '@node-rs/crc32', consequence: 'checksums are computed in JavaScript, which is slower' },
+  // The cast restates the package's own type declaration for this function.
+  () => (requireFrom(import.meta.url)('@node-rs/crc32') as { crc32c: NativeCrc }).crc32c,
+);
 let scriptedBytes = 0;
 
 /** CRC-32C of `buffer[start, end)`, unsigned. */
 export function crc32c(buffer: Uint8Array, start: number, end: number): number {
   if (end - start >= NATIVE_SIZE_MIN) {
-    if (native === undefined) {
-      scriptedBytes += end - start;
-      if (scriptedBytes >= NATIVE_AFTER_BYTES) native = loadNative();
-    }
-    if (native) return native(viewOf(buffer, start, end));
+    if (!nativeCrc32c.isResolved) scriptedBytes += end - start;
+    const native = nativeCrc32c.isResolved || scriptedBytes >= NATIVE_AFTER_BYTES ? nativeCrc32c.get() : null;
+    if (native !== null) return native(viewOf(buffer, start, end));
   }
   return scriptCrc32c(buffer, start, end);
 }
@@ -40,31 +42,4 @@ export function scriptCrc32c(buffer: Uint8Array, start: number, end: number): nu
 /** A plain Uint8Array view is several times cheaper to create than a Buffer view. */
 function viewOf(buffer: Uint8Array, start: number, end: number): Uint8Array {
   return new Uint8Array(buffer.buffer, buffer.byteOffset + start, end - start);
-}
-
-/** Loads the native library immediately. Returns false if the platform has none. */
-export function loadNativeCrc32c(): boolean {
-  if (native === undefined) native = loadNative();
-  return native !== null;
-}
-
-/** Switches the native library on or off, so that benchmarks and tests can exercise the JavaScript fallback. */
-export function useNativeCrc32c(use: boolean): void {
-  native = use ? loadNative() : null;
-}
-
-function loadNative(): NativeCrc | null {
-  try {
-    // The cast restates the package's own type declaration for this function.
-    return loadPackage(
-      {
-        name: '@node-rs/crc32',
-        consequence: 'checksums are computed in JavaScript, which is slower',
-        hasFallback: true,
-      },
-      () => (requireFrom(import.meta.url)('@node-rs/crc32') as { crc32c: NativeCrc }).crc32c,
-    );
-  } catch {
-    return null;
-  }
 }

@@ -30,7 +30,7 @@ async function run({ job, limit }: CompactionWorkerData): Promise<void> {
       post(step.value);
       continue;
     }
-    // Buffers from the native LZ4 library are freed only between event-loop iterations.
+    // Buffers from the native codecs are freed only between event-loop iterations.
     await new Promise<void>(nextIteration);
     // Compaction that runs below the rate limit saves up unused I/O allowance. Cap that allowance, or a period with a
     // high limit or no limit would permit a burst of I/O later.

@@ -2,10 +2,10 @@
  * Compresses and decompresses LZ4 blocks with the `lz4-napi` package. Both functions return null if the caller must use
  * the JavaScript code in lz4-block.ts instead.
  *
- * The package's results are freed only after a garbage collection and a later event-loop iteration. Code that processes
- * many batches must therefore yield to the event loop regularly.
+ * The package's compressed blocks are freed only after a garbage collection and a later event-loop iteration. Code that
+ * compresses many batches must therefore yield to the event loop regularly.
  */
-import { loadPackage } from '../../base/packages.ts';
+import { OptionalPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 
 /** The package's block format starts with the decompressed size, as a little-endian uint32. */
@@ -25,8 +25,14 @@ interface Lz4Module {
   /** The size prefix may be too large, in which case the result is shorter. */
   uncompressSync(input: Buffer): Buffer;
 }
-/** Undefined before the attempt to load the package, and null if it is unavailable. */
-let native: Lz4Module | null | undefined;
+
+export const nativeLz4 = new OptionalPackage(
+  { name: 'lz4-napi', consequence: 'lz4 batches are processed in JavaScript, which is slower' },
+  // The cast restates the package's own type declarations.
+  () => requireFrom(import.meta.url)('lz4-napi') as Lz4Module,
+);
+
+/** A block is copied here, behind its size prefix. */
 let prefixed = Buffer.alloc(0);
 /**
  * An LZ4 frame does not state the decompressed size of a block, but the package allocates and zeroes its output in
@@ -64,26 +70,6 @@ export function compressBlockNatively(block: Buffer): Buffer | null {
   return libraryFor(block.length)?.compressSync(block).subarray(PREFIX_SIZE) ?? null;
 }
 
-/** Switches the library on or off, so that benchmarks and tests can exercise the fallback. Returns whether it is on. */
-export function useNativeLz4(use: boolean): boolean {
-  native = use ? load() : null;
-  return native !== null;
-}
-
 function libraryFor(blockSize: number): Lz4Module | null {
-  if (blockSize < BLOCK_SIZE_MIN) return null;
-  if (native === undefined) native = load();
-  return native;
-}
-
-function load(): Lz4Module | null {
-  try {
-    // The cast restates the package's own type declarations.
-    return loadPackage(
-      { name: 'lz4-napi', consequence: 'lz4 batches are processed in JavaScript, which is slower', hasFallback: true },
-      () => requireFrom(import.meta.url)('lz4-napi') as Lz4Module,
-    );
-  } catch {
-    return null;
-  }
+  return blockSize < BLOCK_SIZE_MIN ? null : nativeLz4.get();
 }

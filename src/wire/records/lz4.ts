@@ -61,17 +61,23 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
     const size = stored ? word - INCOMPRESSIBLE : word;
     if (size > blockSizeMax) throw corrupt(`block of ${size} bytes, the frame allows ${blockSizeMax}`);
     const end = position + size;
-    if (end + (blockChecksum ? 4 : 0) > source.length) throw corrupt('the stream is truncated');
+    const next = end + (blockChecksum ? 4 : 0);
+    // Every block is followed by another block or by the end mark.
+    if (next + 4 > source.length) throw corrupt('the stream is truncated');
+    if (blockChecksum && xxHash32(source, position, end) !== source.readUInt32LE(end)) {
+      throw corrupt('wrong block checksum');
+    }
     // A block of n bytes decompresses to at most 255 * n bytes.
     const needed = stored ? size : Math.min(blockSizeMax, size * 255);
     target = withCapacity(target, written + needed, written, maxSize);
     if (stored) {
       if (written + size > maxSize) throw tooLarge(maxSize);
-      source.copy(target, written, position, end);
-      written += size;
+      written += source.copy(target, written, position, end);
     } else {
       const limit = Math.min(maxSize, target.length, written + blockSizeMax);
       const block = decompressBlockNatively(source, position, end, limit - written);
+      // The only block of a frame needs no copy.
+      if (block !== null && written === 0 && source.readUInt32LE(next) === 0) return block;
       // The JavaScript decoder also determines why the library has rejected a block.
       const after =
         block === null
@@ -81,11 +87,7 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
       if (after === -2) throw limit === maxSize ? tooLarge(maxSize) : corrupt('a block is too long');
       written = after;
     }
-    position = end;
-    if (blockChecksum) {
-      if (xxHash32(source, end - size, end) !== source.readUInt32LE(position)) throw corrupt('wrong block checksum');
-      position += 4;
-    }
+    position = next;
   }
   return target.subarray(0, written);
 }

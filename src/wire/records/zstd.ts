@@ -3,11 +3,12 @@ import { loadPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
 import { markReused, owned, REUSED_SIZE } from './reused-memory.ts';
+import { decompressFrameNatively } from './zstd-native.ts';
 
 /**
- * The zstd codec. It uses Node's built-in zstd from 22.15 on, and otherwise a WebAssembly build that is loaded on first
- * use. Before a frame is decompressed, its block headers are read to compute an upper bound on its decompressed size.
- * The output is limited to that bound.
+ * The zstd codec. Before a frame is decompressed, its block headers are read to compute an upper bound on its
+ * decompressed size. If that bound is small, zstd-native.ts decompresses the frame. Everything else uses Node's built-in
+ * zstd from 22.15 on, and otherwise a WebAssembly build that is loaded on first use. Both can limit their output.
  *
  *     frame: magic 0xFD2FB528 | descriptor | [window] | [dictionary id] | [content size] | blocks | [checksum 4]
  *     block: 3 bytes LE: last (1 bit), type (2), size (21) | bytes; type: 0 raw, 1 one byte repeated, 2 compressed
@@ -36,7 +37,6 @@ export function compressZstd(source: Buffer, level: number): Buffer {
 
 /** The result may be in reused memory. */
 export function decompressZstd(source: Buffer, maxSize: number): Buffer {
-  loaded ??= load();
   const parts: Buffer[] = [];
   let written = 0;
   for (let position = 0; position < source.length; ) {
@@ -46,7 +46,10 @@ export function decompressZstd(source: Buffer, maxSize: number): Buffer {
       // Allow one byte more than the maximum, so that oversized output can be distinguished from output of exactly the
       // maximum size.
       const limit = Math.min(frame.sizeMax, maxSize - written + 1);
-      const part = decompressFrame(loaded, source.subarray(position, frame.end), limit, frame.sizeMax > limit, maxSize);
+      const bytes = source.subarray(position, frame.end);
+      const part =
+        decompressFrameNatively(bytes, frame.blocksSizeMax) ??
+        decompressFrame(bytes, limit, frame.sizeMax > limit, maxSize);
       written += part.length;
       if (written > maxSize) throw tooLarge(maxSize);
       parts.push(frame.end < source.length ? owned(part) : part);
@@ -56,9 +59,10 @@ export function decompressZstd(source: Buffer, maxSize: number): Buffer {
   return parts.length === 1 ? parts[0]! : Buffer.concat(parts, written);
 }
 
-function decompressFrame(zstd: Zstd, frame: Buffer, limit: number, isCapped: boolean, maxSize: number): Buffer {
+function decompressFrame(frame: Buffer, limit: number, isCapped: boolean, maxSize: number): Buffer {
+  loaded ??= load();
   try {
-    return zstd.decompress(frame, limit);
+    return loaded.decompress(frame, limit);
   } catch (error) {
     if (error instanceof OutputTooSmall)
       throw isCapped ? tooLarge(maxSize) : corrupt('the content is longer than the frame header declares');
@@ -78,6 +82,8 @@ interface Frame {
   /** The lower and upper bounds of the decompressed size. */
   readonly sizeMin: number;
   readonly sizeMax: number;
+  /** An upper bound that does not trust the declared content size. */
+  readonly blocksSizeMax: number;
 }
 
 function readFrame(source: Buffer, start: number): Frame {
@@ -85,7 +91,7 @@ function readFrame(source: Buffer, start: number): Frame {
   if (magic >>> 4 === SKIPPABLE_MAGIC >>> 4) {
     const end = start + 8 + integer(source, start + 4, 4);
     if (end > source.length) throw corrupt('the stream is truncated');
-    return { skippable: true, end, sizeMin: 0, sizeMax: 0 };
+    return { skippable: true, end, sizeMin: 0, sizeMax: 0, blocksSizeMax: 0 };
   }
   if (magic !== FRAME_MAGIC) throw corrupt('not a zstd frame');
   const descriptor = integer(source, start + 4, 1);
@@ -115,8 +121,8 @@ function readFrame(source: Buffer, start: number): Frame {
   if (position > source.length) throw corrupt('the stream is truncated');
   if (contentSize > sizeMax) throw corrupt('the content is shorter than the frame header declares');
   return contentSize >= 0
-    ? { skippable: false, end: position, sizeMin: contentSize, sizeMax: contentSize }
-    : { skippable: false, end: position, sizeMin, sizeMax };
+    ? { skippable: false, end: position, sizeMin: contentSize, sizeMax: contentSize, blocksSizeMax: sizeMax }
+    : { skippable: false, end: position, sizeMin, sizeMax, blocksSizeMax: sizeMax };
 }
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { crc32c, loadNativeCrc32c, scriptCrc32c } from '../../../src/wire/crc32c.ts';
+import { crc32c, nativeCrc32c, scriptCrc32c } from '../../../src/wire/crc32c.ts';
 
 describe('crc32c', () => {
   test('has the check value of CRC-32C', () => {
@@ -9,7 +9,7 @@ describe('crc32c', () => {
   });
 
   test('the native library is there on this machine', () => {
-    expect(loadNativeCrc32c()).toBe(true);
+    expect(nativeCrc32c.use(true)).toBe(true);
   });
 
   test('native and script agree for any length and place', () => {

@@ -2,16 +2,16 @@
 import fc from 'fast-check';
 import { compressSync } from 'lz4-napi';
 import { afterAll, expect, test } from 'vitest';
-import { compress, decompress } from '../../../../src/wire/records/compression.ts';
-import { decompressBlockNatively, useNativeLz4 } from '../../../../src/wire/records/lz4-native.ts';
-import { RecordError } from '../../../../src/wire/records/record-error.ts';
+import { compress } from '../../../../src/wire/records/compression.ts';
+import { decompressBlockNatively, nativeLz4 } from '../../../../src/wire/records/lz4-native.ts';
 import { xxHash32 } from '../../../../src/wire/records/xx-hash32.ts';
+import { agreedOutcome } from './both-decoders.ts';
 
 const MAX = 10_000_000;
 const json = Buffer.from(Array.from({ length: 12_000 }, (_, i) => `{"id":${(i * 7919) % 100_003},"ok":true}`).join());
 const blockOf = (bytes: Buffer) => compressSync(bytes).subarray(4);
 
-afterAll(() => void useNativeLz4(true));
+afterAll(() => void nativeLz4.use(true));
 
 /** Id 4 declares blocks of up to 64 KiB, and id 7 of up to 4 MiB, as Go clients do. */
 function frameOf(blockSizeId: number, ...blocks: Buffer[]): Buffer {
@@ -21,32 +21,17 @@ function frameOf(blockSizeId: number, ...blocks: Buffer[]): Buffer {
   return Buffer.concat([head, ...blocks.flatMap((block) => [sizeOf(block), block]), Buffer.alloc(4)]);
 }
 
-/** Decompresses with and without the library, and returns the common result or error kind. */
-function agreedOutcome(frame: Buffer, maxSize = MAX): string {
-  const before = Buffer.from(frame);
-  const [native, script] = [true, false].map((use) => {
-    expect(useNativeLz4(use)).toBe(use);
-    try {
-      return decompress('lz4', frame, maxSize).toString('latin1');
-    } catch (error) {
-      if (error instanceof RecordError) return error.kind;
-      throw error;
-    }
-  });
-  expect(native === script).toBe(true);
-  expect(frame.equals(before)).toBe(true);
-  return native!;
-}
+const outcome = (frame: Buffer, maxSize = MAX) => agreedOutcome(nativeLz4, 'lz4', frame, maxSize);
 
 test.each([true, false])('both decoders read what the encoder writes (native encoder: %s)', (use) => {
-  useNativeLz4(use);
+  nativeLz4.use(use);
   const frame = compress('lz4', null, json);
   expect(frame.length).toBeLessThan(json.length / 2);
-  expect(agreedOutcome(frame)).toBe(json.toString('latin1'));
+  expect(outcome(frame)).toBe(json.toString('latin1'));
 });
 
 test('the library decompresses blocks whose ratio is much higher than that of the previous blocks', () => {
-  useNativeLz4(true);
+  nativeLz4.use(true);
   const repetitive = Buffer.alloc(60_000, json.subarray(0, 10_000));
   for (const input of [...Array.from({ length: 30 }, () => json), repetitive, json]) {
     const block = blockOf(input);
@@ -57,17 +42,17 @@ test('the library decompresses blocks whose ratio is much higher than that of th
 test('a block with a ratio beyond the library’s limit is decompressed in JavaScript', () => {
   const input = Buffer.alloc(3_000_000, json.subarray(0, 5000));
   const block = blockOf(input);
-  useNativeLz4(true);
+  nativeLz4.use(true);
   expect(decompressBlockNatively(block, 0, block.length, MAX)).toBeNull();
-  expect(agreedOutcome(frameOf(7, block))).toBe(input.toString('latin1'));
+  expect(outcome(frameOf(7, block))).toBe(input.toString('latin1'));
 });
 
 test('a block is limited by the frame’s block size and by the output limit', () => {
   const block = blockOf(json);
-  expect(agreedOutcome(frameOf(7, block, block), 2 * json.length)).toHaveLength(2 * json.length);
-  expect(agreedOutcome(frameOf(7, block, block), 2 * json.length - 1)).toBe('too-large');
-  expect(agreedOutcome(frameOf(4, blockOf(json.subarray(0, 65_536))))).toHaveLength(65_536);
-  expect(agreedOutcome(frameOf(4, blockOf(json.subarray(0, 65_537))))).toBe('broken-compression');
+  expect(outcome(frameOf(7, block, block), 2 * json.length)).toHaveLength(2 * json.length);
+  expect(outcome(frameOf(7, block, block), 2 * json.length - 1)).toBe('too-large');
+  expect(outcome(frameOf(4, blockOf(json.subarray(0, 65_536))))).toHaveLength(65_536);
+  expect(outcome(frameOf(4, blockOf(json.subarray(0, 65_537))))).toBe('broken-compression');
 });
 
 test.each([
@@ -78,7 +63,7 @@ test.each([
 ])('a block with %s is corrupt', (_, rest) => {
   // The token and the length bytes declare 600 literals.
   const block = Buffer.concat([Buffer.from([0xf0, 255, 255, 75]), json.subarray(0, 600), Buffer.from(rest)]);
-  expect(agreedOutcome(frameOf(4, blockOf(json.subarray(0, 5000)), block))).toBe('broken-compression');
+  expect(outcome(frameOf(4, blockOf(json.subarray(0, 5000)), block))).toBe('broken-compression');
 });
 
 test('damaged blocks get the same verdict from both decoders', () => {
@@ -89,7 +74,7 @@ test('damaged blocks get the same verdict from both decoders', () => {
     fc.property(changes, fc.oneof(fc.constant(0), fc.nat(40)), (bytes, cut) => {
       const damaged = Buffer.from(block.subarray(0, block.length - cut));
       for (const [position, byte] of bytes) damaged[position] = byte;
-      verdicts.add(agreedOutcome(frameOf(4, damaged)) === 'broken-compression');
+      verdicts.add(outcome(frameOf(4, damaged)) === 'broken-compression');
     }),
     { numRuns: 3000, seed: 1 },
   );
