@@ -11,6 +11,8 @@ import { requireFrom } from '../../base/require.ts';
 const OUTPUT_SIZE_MAX = 8 * 1024 * 1024;
 /** Limits the memory that waits to be freed to this multiple of the compressed data that was read since the last yield. */
 const RATIO_MAX = 64;
+/** The package allocates a decoder and a window of up to 128 MiB per call, which is slow for a batch of tiny frames. */
+const FRAME_SIZE_MIN = 2048;
 
 interface Decoder {
   decodeSync(frame: Buffer): Buffer;
@@ -30,6 +32,7 @@ export const nativeZstd = new OptionalPackage<Decoder>(
  * decoder, which includes the case of a corrupt frame.
  */
 export function decompressFrameNatively(frame: Buffer, blocksSizeMax: number): Buffer | null {
+  if (frame.length < FRAME_SIZE_MIN) return null;
   if (blocksSizeMax > Math.min(OUTPUT_SIZE_MAX, frame.length * RATIO_MAX)) return null;
   try {
     return nativeZstd.get()?.decodeSync(frame) ?? null;

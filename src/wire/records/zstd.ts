@@ -22,6 +22,8 @@ const BLOCK_SIZE_MAX = 128 * 1024;
 const DST_SIZE_TOO_SMALL = -70;
 /** The smallest output buffer that Node's zlib module accepts. */
 const CHUNK_SIZE_MIN = 64;
+/** Limits the output buffer to this multiple of the frame size, because a tiny frame can have a huge upper bound. */
+const CHUNK_RATIO_MAX = 64;
 
 interface Zstd {
   compress(source: Buffer, level: number): Buffer;
@@ -50,6 +52,8 @@ export function decompressZstd(source: Buffer, maxSize: number): Buffer {
       const part =
         decompressFrameNatively(bytes, frame.blocksSizeMax) ??
         decompressFrame(bytes, limit, frame.sizeMax > limit, maxSize);
+      // libzstd's streaming decoder skips this check if the last block is empty.
+      if (part.length < frame.sizeMin) throw corrupt('the content is shorter than the frame header declares');
       written += part.length;
       if (written > maxSize) throw tooLarge(maxSize);
       parts.push(frame.end < source.length ? owned(part) : part);
@@ -148,8 +152,9 @@ function load(): Zstd {
         try {
           // Node rejects a limit of zero.
           const maxOutputLength = Math.max(1, sizeMax);
-          // With a buffer of this size, the output needs no concatenation.
-          const chunkSize = Math.max(CHUNK_SIZE_MIN, Math.min(sizeMax + 1, REUSED_SIZE));
+          // With a buffer of this size, the output usually needs no concatenation.
+          const wanted = Math.min(sizeMax + 1, frame.length * CHUNK_RATIO_MAX, REUSED_SIZE);
+          const chunkSize = Math.max(CHUNK_SIZE_MIN, wanted);
           return zstdDecompressSync(frame, { maxOutputLength, chunkSize });
         } catch (error) {
           if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') throw new OutputTooSmall();

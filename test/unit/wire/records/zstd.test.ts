@@ -51,3 +51,33 @@ test('frames with damaged headers or sequences get the same verdict from both de
   );
   expect(verdicts.size).toBe(2);
 });
+
+const MAGIC = [0x28, 0xb5, 0x2f, 0xfd];
+const EMPTY_LAST_BLOCK = [1, 0, 0];
+
+// libzstd's streaming decoder skips its check of the content size if the last block is empty.
+test('a frame that is shorter than it declares is corrupt, even if its last block is empty', () => {
+  for (const content of [json.subarray(0, 40_000), Buffer.alloc(40_000)]) {
+    const frame = Buffer.concat([compress('zstd', null, content), Buffer.from(EMPTY_LAST_BLOCK)]);
+    // The first block header follows a content size of two bytes. Its lowest bit marks the last block.
+    frame[7]! &= ~1;
+    expect(outcome(frame)).toBe(content.toString('latin1'));
+    frame.writeUInt16LE(frame.readUInt16LE(5) + 100, 5);
+    expect(outcome(frame)).toBe('broken-compression');
+  }
+});
+
+test('tiny frames do not reach the native decoder, which allocates the declared window for each', () => {
+  const windowOf128MiB = 17 << 3;
+  const frame = Buffer.from([...MAGIC, 0, windowOf128MiB, (1 << 3) | 1, 0, 0, 0x41]);
+  const frames = Buffer.concat([frame, frame, frame]);
+  expect(nativeCalls(() => expect(decompress('zstd', frames, MAX).toString()).toBe('AAA'))).toBe(0);
+});
+
+test('a small frame with many blocks does not get an output buffer for its upper bound', () => {
+  const blockOfOneLiteral = [(3 << 3) | (2 << 1), 0, 0, 1 << 3, 0x41, 0];
+  const blocks = Array.from({ length: 63 }, () => blockOfOneLiteral).flat();
+  const result = decompress('zstd', Buffer.from([...MAGIC, 0, 0x38, ...blocks, ...EMPTY_LAST_BLOCK]), MAX);
+  expect(result.toString()).toBe('A'.repeat(63));
+  expect(result.buffer.byteLength).toBeLessThanOrEqual(64 * 1024);
+});
