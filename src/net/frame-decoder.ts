@@ -7,7 +7,7 @@
  * The length is validated before any memory is allocated for it. Whatever length is declared, the assembly buffer is
  * never larger than INITIAL_CAPACITY or GROWTH times the bytes that have actually arrived.
  */
-export const LENGTH_BYTES = 4;
+const LENGTH_BYTES = 4;
 /** The maximum number of bytes that is allocated for a frame before its content has arrived. */
 const INITIAL_CAPACITY = 64 * 1024;
 const GROWTH = 4;
