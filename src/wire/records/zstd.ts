@@ -19,6 +19,10 @@ import { decompressFrameNatively } from './zstd-native.ts';
 const FRAME_MAGIC = 0xfd2fb528;
 const SKIPPABLE_MAGIC = 0x184d2a50;
 const BLOCK_SIZE_MAX = 128 * 1024;
+const SINGLE_SEGMENT = 0x20;
+const WINDOW_POSITION = 5;
+/** The descriptor of the largest window that libzstd's streaming decoder accepts, 128 MiB. */
+const WINDOW_DESCRIPTOR_MAX = 17 << 3;
 const DST_SIZE_TOO_SMALL = -70;
 /** The smallest output buffer that Node's zlib module accepts. */
 const CHUNK_SIZE_MIN = 64;
@@ -28,7 +32,7 @@ const CHUNK_RATIO_MAX = 64;
 interface Zstd {
   compress(source: Buffer, level: number): Buffer;
   /** `frame` must be exactly one frame. `sizeMax` limits the result, which may be in reused memory. */
-  decompress(frame: Buffer, sizeMax: number): Buffer;
+  decompress(frame: Buffer, sizeMax: number, blocksSizeMax: number): Buffer;
 }
 let loaded: Zstd | undefined;
 
@@ -49,9 +53,7 @@ export function decompressZstd(source: Buffer, maxSize: number): Buffer {
       // maximum size.
       const limit = Math.min(frame.sizeMax, maxSize - written + 1);
       const bytes = source.subarray(position, frame.end);
-      const part =
-        decompressFrameNatively(bytes, frame.blocksSizeMax) ??
-        decompressFrame(bytes, limit, frame.sizeMax > limit, maxSize);
+      const part = decompressFrameNatively(bytes, frame.blocksSizeMax) ?? decompressFrame(bytes, frame, limit, maxSize);
       // libzstd's streaming decoder skips this check if the last block is empty.
       if (part.length < frame.sizeMin) throw corrupt('the content is shorter than the frame header declares');
       written += part.length;
@@ -63,13 +65,13 @@ export function decompressZstd(source: Buffer, maxSize: number): Buffer {
   return parts.length === 1 ? parts[0]! : Buffer.concat(parts, written);
 }
 
-function decompressFrame(frame: Buffer, limit: number, isCapped: boolean, maxSize: number): Buffer {
+function decompressFrame(bytes: Buffer, frame: Frame, limit: number, maxSize: number): Buffer {
   loaded ??= load();
   try {
-    return loaded.decompress(frame, limit);
+    return loaded.decompress(bytes, limit, frame.blocksSizeMax);
   } catch (error) {
     if (error instanceof OutputTooSmall)
-      throw isCapped ? tooLarge(maxSize) : corrupt('the content is longer than the frame header declares');
+      throw frame.sizeMax > limit ? tooLarge(maxSize) : corrupt('the content is longer than the frame header declares');
     throw corrupt(errorMessage(error));
   }
 }
@@ -99,7 +101,7 @@ function readFrame(source: Buffer, start: number): Frame {
   }
   if (magic !== FRAME_MAGIC) throw corrupt('not a zstd frame');
   const descriptor = integer(source, start + 4, 1);
-  const singleSegment = (descriptor & 0x20) !== 0;
+  const singleSegment = (descriptor & SINGLE_SEGMENT) !== 0;
   const dictionaryIdSize = [0, 1, 2, 4][descriptor & 3]!;
   const contentSizeSize = [singleSegment ? 1 : 0, 2, 4, 8][descriptor >>> 6]!;
   let position = start + 5 + (singleSegment ? 0 : 1) + dictionaryIdSize;
@@ -140,6 +142,23 @@ function integer(source: Buffer, position: number, size: number): number {
   return value;
 }
 
+/**
+ * Returns the frame, or a copy that declares a smaller window which still holds all of its content. Node's decoder
+ * allocates the declared window and reports it to V8, so every tiny frame with a huge window would trigger a full
+ * garbage collection.
+ */
+export function withSmallWindow(frame: Buffer, blocksSizeMax: number): Buffer {
+  // A single-segment frame has no window descriptor.
+  if ((frame[WINDOW_POSITION - 1]! & SINGLE_SEGMENT) !== 0) return frame;
+  // The descriptor's high five bits hold the window's binary logarithm minus 10. The window also limits the block size.
+  const needed = (Math.ceil(Math.log2(Math.max(blocksSizeMax, BLOCK_SIZE_MAX))) - 10) << 3;
+  const declared = frame[WINDOW_POSITION]!;
+  if (declared <= needed || declared > WINDOW_DESCRIPTOR_MAX) return frame;
+  const copy = Buffer.from(frame);
+  copy[WINDOW_POSITION] = needed;
+  return copy;
+}
+
 function load(): Zstd {
   // The type definitions for Node 20 lack the zstd functions.
   const native = process.getBuiltinModule('node:zlib') as unknown as Partial<NativeZlib>;
@@ -148,14 +167,14 @@ function load(): Zstd {
     const levelParameter = constants.ZSTD_c_compressionLevel;
     return {
       compress: (source, level) => zstdCompressSync(source, { params: { [levelParameter]: level } }),
-      decompress: (frame, sizeMax) => {
+      decompress: (frame, sizeMax, blocksSizeMax) => {
         try {
           // Node rejects a limit of zero.
           const maxOutputLength = Math.max(1, sizeMax);
           // With a buffer of this size, the output usually needs no concatenation.
           const wanted = Math.min(sizeMax + 1, frame.length * CHUNK_RATIO_MAX, REUSED_SIZE);
           const chunkSize = Math.max(CHUNK_SIZE_MIN, wanted);
-          return zstdDecompressSync(frame, { maxOutputLength, chunkSize });
+          return zstdDecompressSync(withSmallWindow(frame, blocksSizeMax), { maxOutputLength, chunkSize });
         } catch (error) {
           if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') throw new OutputTooSmall();
           throw error;

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { compress, decompress } from '../../../../src/wire/records/compression.ts';
+import { withSmallWindow } from '../../../../src/wire/records/zstd.ts';
 import { nativeZstd } from '../../../../src/wire/records/zstd-native.ts';
 import { agreedOutcome } from './both-decoders.ts';
 
@@ -80,4 +81,23 @@ test('a small frame with many blocks does not get an output buffer for its upper
   const result = decompress('zstd', Buffer.from([...MAGIC, 0, 0x38, ...blocks, ...EMPTY_LAST_BLOCK]), MAX);
   expect(result.toString()).toBe('A'.repeat(63));
   expect(result.buffer.byteLength).toBeLessThanOrEqual(64 * 1024);
+});
+
+test('a window is reduced to what the blocks can fill, unless it is too large to be valid', () => {
+  const windowOf = (log: number, blocksSizeMax: number, descriptor = 0) => {
+    const frame = Buffer.from([...MAGIC, descriptor, (log - 10) << 3, ...EMPTY_LAST_BLOCK]);
+    const reduced = withSmallWindow(frame, blocksSizeMax);
+    expect(frame[5]).toBe((log - 10) << 3);
+    return (reduced[5]! >>> 3) + 10;
+  };
+  expect([windowOf(27, 0), windowOf(27, 2 ** 20), windowOf(27, 2 ** 20 + 1)]).toEqual([17, 20, 21]);
+  expect([windowOf(10, 0), windowOf(20, 2 ** 30), windowOf(28, 0), windowOf(27, 0, 0x20)]).toEqual([10, 20, 28, 27]);
+});
+
+test('a frame with a huge window and distant matches is decompressed correctly', () => {
+  const content = Buffer.concat([json, json, json]);
+  // The frame's descriptor and four-byte content size are replaced with a descriptor and a window of 128 MiB.
+  const frame = Buffer.concat([Buffer.from([...MAGIC, 0, 17 << 3]), compress('zstd', null, content).subarray(9)]);
+  expect(outcome(frame)).toBe(content.toString('latin1'));
+  expect(outcome(frame, content.length - 1)).toBe('too-large');
 });
