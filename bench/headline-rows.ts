@@ -7,6 +7,8 @@ export const SINGLES = '100 producers, one record a request';
 export const WORKLOADS = ['uncompressed', 'lz4', 'zstd', 'snappy', 'gzip', CONSUME, SINGLES] as const;
 export type Workload = (typeof WORKLOADS)[number];
 
+export const MEMORY_ROW = 'peak resident memory of Ottla';
+
 export type Phase = 'warm' | 'cold';
 
 export const rateRowName = (phase: Phase, workload: Workload): string => `${phase}, ${workload}`;

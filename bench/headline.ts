@@ -7,7 +7,16 @@ import { runOrThrow } from '../test/support/processes.ts';
 import { type BenchOptions, type BenchRow, median } from './bench.ts';
 import type { Contender } from './floor.ts';
 import { runGoClient, startKfake } from './go-clients.ts';
-import { CONSUME, cpuRowName, type Phase, rateRowName, SINGLES, WORKLOADS, type Workload } from './headline-rows.ts';
+import {
+  CONSUME,
+  cpuRowName,
+  MEMORY_ROW,
+  type Phase,
+  rateRowName,
+  SINGLES,
+  WORKLOADS,
+  type Workload,
+} from './headline-rows.ts';
 import { noteRaw } from './raw.ts';
 import { isOttlaAlone, startServer } from './side-by-side.ts';
 import { cpuSecondsOf, peakResidentMegabytes, untilIdle } from './watch.ts';
@@ -42,6 +51,7 @@ type Kind = 'apache' | 'kfake' | 'ottla';
 interface Sample {
   readonly kind: Kind;
   readonly workload: Workload;
+  readonly topic: string;
   readonly rate: number;
   /** The server's CPU time per record, in nanoseconds. */
   readonly cpu: number;
@@ -73,14 +83,12 @@ async function measureWarm(
         for (const [kind, server] of servers) {
           const sample = await runWorkload(kind, server, workload, load, `round ${round}`);
           if (round > warmUpRounds) samples.push(sample);
+          await cleanUp(server, sample.topic);
         }
       }
     }
     const peak = peakResidentMegabytes(servers.get('ottla')!.pid);
-    return [
-      ...rowsOf('warm', samples),
-      { name: 'peak resident memory of Ottla', value: peak, unit: 'MB', target: MEMORY_AIM_MB },
-    ];
+    return [...rowsOf('warm', samples), { name: MEMORY_ROW, value: peak, unit: 'MB', target: MEMORY_AIM_MB }];
   } finally {
     for (const server of servers.values()) await server.remove();
   }
@@ -97,6 +105,7 @@ async function measureCold(kinds: readonly Kind[], load: Load): Promise<BenchRow
         samples.push(await runWorkload(kind, server, workload, load, 'cold'));
       } finally {
         await server.remove();
+        await runOrThrow('sync', []);
       }
     }
   }
@@ -107,7 +116,7 @@ function start(kind: Kind): Promise<Contender> {
   return kind === 'kfake' ? startKfake() : startServer(kind, PROPERTIES, { isProbed: false });
 }
 
-/** Runs one workload on a new topic, and waits until the server and the disk are idle again. */
+/** Runs one workload on a new topic. */
 async function runWorkload(
   kind: Kind,
   server: Contender,
@@ -129,11 +138,15 @@ async function runWorkload(
   noteRaw(
     `${label}, ${workload}, ${kind}: ${JSON.stringify({ ...result, serverCpuSeconds: Number(seconds.toFixed(2)) })}`,
   );
-  await client('delete');
+  return { kind, workload, topic, rate: result.records / result.seconds, cpu: (seconds * 1e9) / result.records };
+}
+
+/** Deletes the topic, and waits until the server and the disk are idle. */
+async function cleanUp({ bootstrap, pid }: Contender, topic: string): Promise<void> {
+  await runGoClient('delete', { bootstrap, topic });
   await sleep(DELETION_WAIT_MS);
-  await untilIdle(server.pid);
+  await untilIdle(pid);
   await runOrThrow('sync', []);
-  return { kind, workload, rate: result.records / result.seconds, cpu: (seconds * 1e9) / result.records };
 }
 
 function rowsOf(phase: Phase, samples: readonly Sample[]): BenchRow[] {

@@ -34,11 +34,22 @@ export function describeMachine(): string {
   const java = /version "([^"]+)"/.exec(spawnSync('java', ['-version'], { encoding: 'utf8' }).stderr ?? '')?.[1];
   return [
     `${cpus().length} × ${cpus()[0]?.model.trim()}`,
-    ...[memory, `Linux ${release().split('-')[0]}`, `Node ${process.version}`, `Java ${java ?? '(none)'}`],
+    ...[
+      memory,
+      `Linux ${release().split('-')[0]}`,
+      `Node ${process.version}`,
+      `Java ${java ?? '(none)'}`,
+      `Apache Kafka ${kafkaVersion()}`,
+    ],
     // Where the brokers' data lies: a sync means nothing in memory.
     `data on ${spawnSync('stat', ['-f', '-c', '%T', tmpdir()], { encoding: 'utf8' }).stdout?.trim() || '(unknown)'}`,
     ...[`Ottla ${commit()}`, `initial load average ${load.toFixed(1)}`],
   ].join(', ');
+}
+
+function kafkaVersion(): string {
+  const pom = readFileSync(join(repositoryPath, 'test', 'compat', 'java', 'pom.xml'), 'utf8');
+  return /kafka_2\.13<\/artifactId><version>([^<]+)/.exec(pom)?.[1] ?? '(unknown)';
 }
 
 function commit(): string {

@@ -33,6 +33,7 @@ const goalsOf = (name: string) => goals.filter(({ bench }) => bench === name);
 
 /** Each benchmark that is tried against both servers, with the number of its rows that must have Apache Kafka's figure. */
 const allComparisons: [string, number][] = [
+  ['headline', 14],
   ['produce', 4],
   ['consume', 4],
   ['share', 4],
@@ -43,7 +44,7 @@ const allComparisons: [string, number][] = [
   ['recovery', 3],
   ['compaction', 2],
 ];
-const QUICK_ALONE = ['clients', 'cluster', 'groups', 'transactions', 'log'];
+const QUICK_ALONE = ['headline', 'clients', 'cluster', 'groups', 'transactions', 'log'];
 const SLOW_ALONE = [
   'start',
   'fsync',
