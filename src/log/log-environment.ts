@@ -24,7 +24,7 @@ export interface LogEnvironment {
   readonly tailCacheBytesMaxPerLog: number;
   readonly writes: SegmentWrites;
   /**
-   * Runs `action` after the I/O callbacks of this event-loop iteration, so that all their appends to a file are
+   * Runs `action` after the I/O callbacks of this event-loop iteration, so that their small appends to a file are
    * coalesced into one write.
    */
   endOfIteration(action: () => void): void;

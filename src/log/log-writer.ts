@@ -14,6 +14,7 @@
  */
 import type { TimerHandle } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
+import { microtask } from '../base/microtask.ts';
 import { sleep } from '../base/sleep.ts';
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
@@ -79,6 +80,11 @@ const HELD_RETRY_MS = 500;
  * rarely reaches it during one write to the page cache, and low enough that hundreds of logs can each buffer this much.
  */
 const LAGGING_BYTES = 262_144;
+/**
+ * A write of this size starts without waiting for the end of the event-loop iteration. A larger write would save little,
+ * and a producer whose requests were all acknowledged together would alternate with the broker instead of overlapping.
+ */
+const EARLY_WRITE_BYTES = 65_536;
 
 export class LogWriter {
   readonly #topicPartition: TopicPartition;
@@ -182,6 +188,7 @@ export class LogWriter {
       group.starts.push(start);
       group.ends.push(block.length);
     }
+    if (group.size < EARLY_WRITE_BYTES && group.size + size >= EARLY_WRITE_BYTES) microtask(() => this.#writeQueued());
     group.size += size;
     group.endOffset = endOffset;
     return group.written;

@@ -136,6 +136,22 @@ describe('appending', () => {
     expect(await readValues(log)).toEqual(['a', 'b', 'c']);
   });
 
+  test('appends that add up to 64 KiB are written before the end of the event-loop iteration', async () => {
+    const { fileSystem, counted } = observed();
+    const ends: (() => void)[] = [];
+    const { log } = await openLog(fileSystem, {}, { endOfIteration: (action) => void ends.push(action) });
+    const values = ['a'.repeat(40_000), 'b'.repeat(40_000), 'c'];
+    log.appendAsLeader(batchOf([values[0]!]), client);
+    await append(log, batchOf([values[1]!]));
+    expect(counted.writes).toBe(1);
+    // The callback that the first append scheduled is still pending, and writes the next small append.
+    const last = append(log, batchOf([values[2]!]));
+    expect([ends.length, counted.writes]).toEqual([1, 1]);
+    ends.shift()?.();
+    await last;
+    expect(await readValues(log)).toEqual(values);
+  });
+
   test('nothing counts as written before the sync that it waits for, whoever is synced meanwhile', async () => {
     const { fileSystem, counted, holdSyncs } = observed();
     const { log } = await openLog(fileSystem, { flushMessages: 1 });
