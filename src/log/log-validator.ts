@@ -6,6 +6,7 @@ import * as header from '../wire/records/record-batch.ts';
 import { RecordCursor } from '../wire/records/record-cursor.ts';
 import { RecordError } from '../wire/records/record-error.ts';
 import { limitedRecordBytes } from '../wire/records/record-size-limit.ts';
+import { summarizeRecords } from '../wire/records/record-summary.ts';
 import { RecordWriter } from '../wire/records/record-writer.ts';
 import { batchSizeAt, checkedRecordCount, ensureNoneRemaining } from '../wire/records/records.ts';
 
@@ -285,6 +286,15 @@ class RecordValidator {
     const fromClientLogAppendTime = header.isLogAppendTime(header.attributes(this.#batch, 0));
     const baseTimestamp = header.baseTimestamp(this.#batch, 0);
     const batchTimestamp = header.maxTimestamp(this.#batch, 0);
+    // Most batches are valid as a whole, which a summary shows without a check of each record.
+    const summary = fromClientLogAppendTime ? null : summarizeRecords(bytes, start, this.count);
+    if (summary !== null && typeof baseTimestamp === 'number' && !(compactedTopic && summary.hasNullKey)) {
+      const newestMs = baseTimestamp + summary.timestampDeltaMax;
+      if (baseTimestamp + summary.timestampDeltaMin >= earliestMs && newestMs <= latestMs) {
+        this.maxTimestamp = Math.max(header.NO_TIMESTAMP, newestMs);
+        return null;
+      }
+    }
     const cursor = new RecordCursor(bytes, start, bytes.length);
     let maxTimestamp: Long = header.NO_TIMESTAMP;
     let deltasCount = true;
