@@ -13,7 +13,7 @@ export interface BenchRow {
   readonly targetAtLeast?: number;
 }
 
-/** `smoke` proves that a bench works and measures nothing; all of them `quick` are meant to take twenty minutes, see docs/benchmarks.md. */
+/** `smoke` proves that a bench works and measures nothing; all of them `quick` are meant to take twenty minutes, see README.md. */
 export type BenchSize = 'smoke' | 'quick' | 'full';
 
 /** What a bench is told by the command line. */

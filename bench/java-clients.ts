@@ -1,6 +1,6 @@
 /**
  * Kafka's own tools, and our programs with its client (test/compat/java/programs), by their main classes. A new virtual machine spends
- * most of a run of seconds on compiling the client, whatever the server; see docs/benchmarks.md.
+ * most of a run of seconds on compiling the client, whatever the server; see README.md.
  */
 import { ToolHost, toolClasses } from '../test/compat/java/tool-host.ts';
 import { runOrThrow, startProcess } from '../test/support/processes.ts';

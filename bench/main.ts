@@ -2,7 +2,7 @@
 //   --alone: without Apache Kafka beside. The JSON is in bench/results when no other file is named.
 //   --cold-clients: a new virtual machine for each run of a Java client.
 // npm run bench -- compare [<folder>]: what is slower in a folder of such JSON files than in bench/baselines.
-// npm run bench -- report [<folder>]: writes them into docs/benchmarks.md, and makes them the baselines.
+// npm run bench -- report [<folder>]: writes them into bench/last-run.md and docs/benchmarks.md, and makes them the baselines.
 // npm run profile -- <name>: see profile.ts.
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { type BenchRow, median } from '../../bench/bench.ts';
 import { goals, judge, lossesOf, wordsOf } from '../../bench/goals.ts';
-import { pagePath, readLastRun, withEarlier, withTables } from '../../bench/report.ts';
+import { pagePath, readLastRun, renderResults, resultsPagePath, withEarlier, withTables } from '../../bench/report.ts';
 import { isWorse, type Result } from '../../bench/results.ts';
 
 function result(bench: string, ...rows: BenchRow[]): Result {
@@ -91,10 +91,34 @@ describe('docs/benchmarks.md', () => {
   });
 
   test('its tables are replaced, and nothing else', () => {
-    const row = { name: 'idle | busy', value: 1234, apache: 2468, unit: 'ms', target: 0.4 };
-    const renewed = withTables(page, [result('idle', row)]);
-    expect(renewed).toContain('| idle \\| busy | 1,234 ms | 2,468 | 0.50 | ≤ 0.4: **falls short** |');
+    const headline = readLastRun().find(({ bench }) => bench === 'headline')!;
+    const figures = { 'warm, lz4': [300_400, 200_000, 400_000], 'warm, lz4: CPU time per record': [500, 2000, 100] };
+    const rows = headline.rows.map((row) => {
+      const [value, apache, kfake] = figures[row.name] ?? [row.value, row.apache, row.kfake];
+      return { ...row, value, apache, kfake };
+    });
+    const renewed = withTables(page, [{ ...headline, rows }]);
+    expect(renewed.replace(/ +/g, ' ')).toContain('| lz4 | 300,000 | 200,000 | 400,000 | 1.50 | 0.25 | 0.75 |');
     expect(withTables(renewed, readLastRun())).toBe(page);
     expect(() => withTables('a page without them', [])).toThrow('markers');
+  });
+
+  test('a headline run without the cold table is refused', () => {
+    const headline = readLastRun().find(({ bench }) => bench === 'headline')!;
+    const rows = headline.rows.filter(({ name }) => !name.startsWith('cold'));
+    expect(() => withTables(page, [{ ...headline, rows }])).toThrow('a full run');
+  });
+});
+
+describe('bench/last-run.md', () => {
+  test('it is made from bench/last-run.json (npm run bench -- report)', () => {
+    expect(readFileSync(resultsPagePath, 'utf8')).toBe(renderResults(readLastRun()));
+  });
+
+  test('a row shows its ratio and whether it meets its target', () => {
+    const row = { name: 'idle | busy', value: 1234, apache: 2468, unit: 'ms', target: 0.4 };
+    expect(renderResults([result('idle', row)]).replace(/ +/g, ' ')).toContain(
+      '| idle \\| busy | 1,234 ms | 2,468 | 0.50 | ≤ 0.4: **falls short** |',
+    );
   });
 });

@@ -18,7 +18,7 @@ test('docs/tools.md matches the last full run of the current scripts (npm run te
 
 const root = join(import.meta.dirname, '../..');
 const pages = [
-  ...['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md'],
+  ...['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'bench/README.md'],
   ...readdirSync(join(root, 'docs')).flatMap((name) => (name.endsWith('.md') ? [`docs/${name}`] : [])),
 ];
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
