@@ -188,6 +188,8 @@ async function runBench(name: string, { title, run, printSummary }: Bench, optio
   const seconds = Math.round((performance.now() - startMs) / 1000);
   printRows(`${title} (${seconds} s)`, rows);
   printSummary?.(rows);
+  if (options.size === 'smoke')
+    console.log('\nA smoke run only shows that the benchmark works. Its figures mean nothing.');
   return { bench: name, title, machine, size: options.size, seconds, rows, raw: takeRaw() };
 }
 
@@ -227,7 +229,9 @@ function printUsage(): void {
   console.log('npm run bench -- <name> | all [--quick | --smoke] [--alone] [--cold-clients] [--json <file>]');
   console.log('npm run bench -- compare [<folder of JSON files>]\nnpm run bench -- report [<folder of JSON files>]');
   console.log('npm run profile -- <name> [--quick | --smoke]\n');
-  for (const [name, { title }] of Object.entries(benches)) console.log(`  ${name.padEnd(16)} ${title}`);
+  for (const [name, { title }] of Object.entries(benches))
+    console.log(`  ${name.padEnd(20)} ${title.replace(`${name}: `, '')}`);
+  console.log('\n`all` omits the benchmarks that are marked "run separately".');
 }
 
 async function runCommand(words: readonly string[]): Promise<number> {
@@ -257,6 +261,7 @@ async function runCommand(words: readonly string[]): Promise<number> {
     return status;
   }
   writeResult(file, await runBench(command, bench, { size }));
+  console.log(`\nThe raw results are in ${file}.`);
   printProfiles();
   return 0;
 }

@@ -53,13 +53,14 @@ function renderHeadline(results: readonly Result[]): string {
   const rows = result?.rows ?? [];
   const [warm, cold] = [headlineTable(rows, 'warm'), headlineTable(rows, 'cold')];
   const memory = rows.find(({ name }) => name === MEMORY_ROW);
-  if (result === undefined || warm === null || cold === null || memory === undefined) {
+  const kafkaMemory = rows.find(({ name }) => name.endsWith('peak resident memory of a broker'))?.apache;
+  if (result === undefined || warm === null || cold === null || memory === undefined || kafkaMemory === undefined) {
     throw new Error('the report needs a full run of the headline benchmark, without --quick or --alone');
   }
   return [
     '## Warm servers',
     warm,
-    `Ottla's peak resident memory was ${figure(memory.value)} MB.`,
+    `The peak resident memory was ${figure(memory.value)} MB for Ottla, and ${figure(kafkaMemory)} MB for Apache Kafka.`,
     '## Cold servers',
     cold,
     `The run took ${(result.seconds / 60).toFixed(1)} minutes. Environment: ${result.machine}.`,
