@@ -1,12 +1,18 @@
 /**
- * LZ4 blocks in JavaScript. This code handles small blocks, the compression levels that the native library lacks, and
- * platforms without that library. Each sequence is encoded as:
+ * Compresses one LZ4 block in JavaScript. The fast match search handles small blocks and platforms without the native
+ * library. The thorough search handles the compression levels that the library lacks. Each sequence is encoded as:
  *
  *     token | [more literal length] | literals | distance (2 bytes, little-endian) | [more match length]
  *
  * The token has 4 bits for the literal length and 4 for the match length minus 4.
  */
 
+const HASH_BITS = 13;
+/**
+ * Maps the hash of a byte sequence to the last position in the block at which that hash occurred. Positions are stored
+ * plus one, so that 0 marks an empty slot. A block has at most 2^16 bytes.
+ */
+const hashTable = new Int32Array(1 << HASH_BITS);
 /**
  * The LZ4 format requires the last match to start at least `LAST_MATCH_MARGIN` bytes before the end of the block, and
  * the last `LAST_LITERALS` bytes to be literals.
@@ -16,10 +22,10 @@ const LAST_LITERALS = 5;
 const MATCH_LENGTH_MIN = 4;
 
 /**
- * Decompresses one block into `target[position, limit)`. Returns the next position, -1 if the block is corrupt, or -2
- * if it does not fit.
+ * Compresses at most 64 KiB into `target[position, limit)`. It favours speed, and tries only one earlier position for
+ * each match. Returns the compressed size, or 0 if the output does not fit.
  */
-export function decompressBlock(
+export function compressBlock(
   source: Buffer,
   start: number,
   end: number,
@@ -27,76 +33,65 @@ export function decompressBlock(
   position: number,
   limit: number,
 ): number {
-  const origin = position;
-  let from = start;
+  const matchLimit = end - LAST_LITERALS;
+  const searchEnd = end - LAST_MATCH_MARGIN;
   let to = position;
-  for (;;) {
-    if (from >= end) return -1;
-    const token = source[from++]!;
-    let literals = token >>> 4;
-    if (literals === 15) {
-      let more: number;
-      do {
-        if (from >= end) return -1;
-        more = source[from++]!;
-        literals += more;
-      } while (more === 255);
+  let anchor = start;
+  let from = start;
+  let misses = 0;
+  hashTable.fill(0);
+  while (from < searchEnd) {
+    const word = source[from]! | (source[from + 1]! << 8) | (source[from + 2]! << 16) | (source[from + 3]! << 24);
+    const slot = Math.imul(word, 0x9e3779b1) >>> (32 - HASH_BITS);
+    let match = hashTable[slot]! - 1 + start;
+    hashTable[slot] = from - start + 1;
+    if (
+      match < start ||
+      source[match] !== source[from] ||
+      source[match + 1] !== source[from + 1] ||
+      source[match + 2] !== source[from + 2] ||
+      source[match + 3] !== source[from + 3] ||
+      from - match > 0xffff
+    ) {
+      // The step grows with the number of consecutive misses, because data without matches is probably incompressible.
+      from += 1 + (misses++ >>> 6);
+      continue;
     }
-    const literalsEnd = from + literals;
-    if (literalsEnd > end) return -1;
-    if (to + literals > limit) return -2;
-    if (literals > 32) {
-      target.set(source.subarray(from, literalsEnd), to);
-      to += literals;
-      from = literalsEnd;
-    } else {
-      while (from < literalsEnd) target[to++] = source[from++]!;
+    misses = 0;
+    while (from > anchor && match > start && source[from - 1] === source[match - 1]) {
+      from--;
+      match--;
     }
-    if (from === end) return to;
-
-    if (from + 2 > end) return -1;
-    const distance = source[from]! | (source[from + 1]! << 8);
-    from += 2;
-    let length = (token & 15) + 4;
-    if (length === 19) {
-      let more: number;
-      do {
-        if (from >= end) return -1;
-        more = source[from++]!;
-        length += more;
-      } while (more === 255);
+    const distance = from - match;
+    let matchEnd = from + 4;
+    match += 4;
+    while (matchEnd < matchLimit && source[matchEnd] === source[match]) {
+      matchEnd++;
+      match++;
     }
-    let match = to - distance;
-    if (distance === 0 || match < origin) return -1;
-    const matchEnd = to + length;
-    if (matchEnd > limit) return -2;
-    if (length > 64 && distance >= length) {
-      target.copyWithin(to, match, match + length);
-      to = matchEnd;
-    } else if (distance === 1 && length > 32) {
-      target.fill(target[match]!, to, matchEnd);
-      to = matchEnd;
-    } else {
-      while (to < matchEnd) target[to++] = target[match++]!;
-    }
+    to = writeSequence(source, anchor, from, distance, matchEnd - from, target, to, limit);
+    if (to < 0) return 0;
+    from = matchEnd;
+    anchor = matchEnd;
   }
+  to = writeLastLiterals(source, anchor, end, target, to, limit);
+  return to < 0 ? 0 : to - position;
 }
 
 const CHAIN_HASH_BITS = 15;
 /**
- * The hash chains of `compressBlock`. `chainHeads` holds the last position of each hash. `chainNext` links
- * each position to the previous position with the same hash. Positions are stored plus one, so that 0 marks an empty
- * slot. The arrays are rarely needed, so they are allocated on first use.
+ * The hash chains of `compressBlockThoroughly`. `chainHeads` holds the last position of each hash. `chainNext` links
+ * each position to the previous position with the same hash. The arrays are rarely needed, so they are allocated on
+ * first use.
  */
 let chainHeads = new Int32Array(0);
 let chainNext = new Int32Array(0);
 
 /**
- * Compresses at most 64 KiB into `target[position, limit)`. It tries up to `depth` earlier positions for each match, and
- * prefers a longer match that starts one byte later (lazy matching). Returns the compressed size, or 0 if the output
- * does not fit.
+ * Like `compressBlock`, but tries up to `depth` earlier positions for each match, and prefers a longer match that
+ * starts one byte later (lazy matching).
  */
-export function compressBlock(block: {
+export function compressBlockThoroughly(block: {
   readonly source: Buffer;
   readonly start: number;
   readonly end: number;

@@ -1,6 +1,6 @@
 /**
  * Compresses and decompresses LZ4 blocks with the `lz4-napi` package. Both functions return null if the caller must use
- * the JavaScript code in lz4-block.ts instead.
+ * the JavaScript code instead.
  *
  * The package's compressed blocks are freed only after a garbage collection and a later event-loop iteration. Code that
  * compresses many batches must therefore yield to the event loop regularly.

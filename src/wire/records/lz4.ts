@@ -1,4 +1,5 @@
-import { compressBlock, decompressBlock } from './lz4-block.ts';
+import { compressBlock, compressBlockThoroughly } from './lz4-block.ts';
+import { decompressBlock } from './lz4-block-decoder.ts';
 import { compressBlockNatively, decompressBlockNatively } from './lz4-native.ts';
 import { RecordError } from './record-error.ts';
 import { reusedOutput, withCapacity } from './reused-memory.ts';
@@ -94,8 +95,7 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
 
 /** `level` is Kafka's `compression.lz4.level`, from 1 to 17. Null selects the default. */
 export function compressLz4(source: Buffer, level: number | null = null): Buffer {
-  const isFast = level === null || level === DEFAULT_LEVEL;
-  const depth = isFast ? 1 : Math.min(SEARCH_DEPTH_MAX, 2 ** (level - 1));
+  const depth = level === null || level === DEFAULT_LEVEL ? 0 : Math.min(SEARCH_DEPTH_MAX, 2 ** (level - 1));
   const blocks = Math.ceil(source.length / BLOCK_SIZE);
   // This size is always enough, because a block that compression does not shrink is stored uncompressed.
   const target = Buffer.allocUnsafe(HEADER_SIZE + blocks * 4 + source.length + 4);
@@ -107,9 +107,10 @@ export function compressLz4(source: Buffer, level: number | null = null): Buffer
   for (let start = 0; start < source.length; start += BLOCK_SIZE) {
     const end = Math.min(source.length, start + BLOCK_SIZE);
     const limit = position + 4 + (end - start) - 1;
-    const block = isFast ? compressBlockNatively(source.subarray(start, end)) : null;
+    const block = depth === 0 ? compressBlockNatively(source.subarray(start, end)) : null;
     let size = 0;
-    if (block === null) size = compressBlock({ source, start, end, target, position: position + 4, limit, depth });
+    if (depth > 0) size = compressBlockThoroughly({ source, start, end, target, position: position + 4, limit, depth });
+    else if (block === null) size = compressBlock(source, start, end, target, position + 4, limit);
     else if (block.length < end - start) size = block.copy(target, position + 4);
     if (size === 0) {
       target.writeUInt32LE(INCOMPRESSIBLE + (end - start), position);
