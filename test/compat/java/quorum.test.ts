@@ -11,8 +11,8 @@ import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
 import { attributes, isControl } from '../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../src/wire/records/records.ts';
 import { type ControllerProcess, ControllerQuorum } from '../../support/controllers.ts';
-import { temporaryFolder } from '../../support/processes.ts';
-import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { run, temporaryFolder } from '../../support/processes.ts';
+import { javaArguments, prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { ToolHost, type ToolName } from './tool-host.ts';
 
 const toolchain = await prepareJava();
@@ -148,8 +148,15 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
       /SnapshotHeader[\s\S]*KRaftVoters[\s\S]*FEATURE_LEVEL_RECORD[\s\S]*REGISTER_CONTROLLER_RECORD[\s\S]*SnapshotFooter/,
     );
     const shell = ['--snapshot', snapshot, 'find', '/image/cluster'];
-    // It may look at what it has read before it has read everything.
-    const found = () => offline('kafka-metadata-shell', shell);
+    // The shell may run its command before it has loaded the snapshot, or never end. Each attempt therefore has its own
+    // process and time limit, so that it cannot block the tool host.
+    const command = javaArguments(toolsOf(toolchain), '256m', 'org.apache.kafka.shell.MetadataShell', shell);
+    const found = async (): Promise<string> => {
+      const { exitCode, stdout, stderr } = await run('java', command, { timeoutMs: 20_000 });
+      expect(exitCode, stderr).toBe(0);
+      expect(stderr).not.toContain('Exception');
+      return stdout;
+    };
     await expect.poll(found, { timeout: 120_000 }).toContain('/image/cluster/controllers/1');
   });
 
