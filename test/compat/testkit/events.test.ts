@@ -48,7 +48,7 @@ describe.skipIf(missing.kind === 'missing')(suiteTitle('the restart of an epheme
     kafka = await Broker.start({ ...options, port: Number(bootstrapServers.split(':').at(-1)) });
     await allRead(['new 0']);
     for (const group of ['java', 'librdkafka', 'franz-go']) {
-      expect(await kafka.events({ kind: 'member-joined', group, waitMs: 60_000 })).not.toEqual([]);
+      expect(await kafka.events({ kind: 'member-joined', group, waitMs: 60_000 }), group).not.toEqual([]);
     }
     await allRead(['new 1']);
     expect(await kafka.events({ kind: 'address-unreachable' })).toEqual([]);
