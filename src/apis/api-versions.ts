@@ -6,8 +6,9 @@
  * (KAFKA-17492). In version 5 the client may name the cluster and the node that it expects at this address (KIP-1242).
  * Every version uses response header v0.
  * Errors: The request fails with INVALID_REQUEST if the client software name or version is invalid, or if it has only
- * one of the cluster id and the node id. It fails with REBOOTSTRAP_REQUIRED if it was meant for another broker. For an
- * unsupported request version, the dispatcher sends UNSUPPORTED_VERSION in a version 0 response.
+ * one of the cluster id and the node id. It fails with REBOOTSTRAP_REQUIRED if it was meant for another broker, and the
+ * connection is then closed. For an unsupported request version, the dispatcher sends UNSUPPORTED_VERSION in a version 0
+ * response.
  */
 import { errorCode } from '../wire/errors.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
@@ -82,6 +83,12 @@ export function apiVersionsHandler(
       };
     },
     failed: (_request, error) => ({ errorCode: errorCode(error) }),
+    // When the Java client 4.4.0 rebootstraps, it closes all connections except the one to its group coordinator. If
+    // the error arrived on that connection, the client would never use or replace it, and would not rejoin its group.
+    reasonToClose: (response) =>
+      response.errorCode === errorCode('REBOOTSTRAP_REQUIRED')
+        ? 'the client expects another cluster or node at this address, and was told to return to its bootstrap servers'
+        : null,
   };
 }
 

@@ -59,4 +59,6 @@ export interface Handler<Req extends MessageSchema, Res extends MessageSchema> {
    * is the only way to report a failure to a client that expects no response.
    */
   failed(request: ValueOf<Req>, error: ErrorName, message: string | null, context: RequestContext): InputOf<Res> | null;
+  /** Returns the reason to close the connection after `response` has been sent, or null to keep it open. */
+  reasonToClose?(response: InputOf<Res>): string | null;
 }

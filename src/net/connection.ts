@@ -49,8 +49,8 @@ const PIPELINED_REQUESTS_MAX = 256;
 const PIPELINED_BYTES_MAX = 32 * 1024 * 1024;
 const LOGIN_TIMEOUT_MS = 30_000;
 /**
- * How long the socket stays open after a failed login, so that the client can close it first. kafka-python drops a
- * response that arrives together with the end of the stream.
+ * How long the socket stays open after a last response, such as that to a failed login, so that the client can close
+ * it first. kafka-python drops a response that arrives together with the end of the stream.
  */
 const LINGER_MS = 1000;
 
@@ -130,9 +130,9 @@ export class Connection implements SlowReader {
   /** Not null while the client is throttled. */
   #throttle: TimerHandle | null = null;
   #throttledUntilMs = 0;
-  /** The timer that closes the connection if the first login takes too long, or shortly after a login has failed. */
+  /** The timer that closes the connection if the first login takes too long, or shortly after a last response. */
   #loginDeadline: TimerHandle | null = null;
-  /** Whether the socket is open only so that the client can read why its login failed. */
+  /** Whether the socket is open only so that the client can read the last response. */
   #lingering = false;
 
   constructor(options: ConnectionOptions) {

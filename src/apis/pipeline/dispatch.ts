@@ -236,6 +236,8 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     monitor: RequestMonitor | null,
   ): Reply => {
     if (times !== null && times !== undefined) monitor?.responded(name, outgoing, errorCodes, times);
+    const close = handler.reasonToClose?.(outgoing) ?? null;
+    if (close !== null) return { close, lastResponse: frame };
     const { throttleTimeMs } = usage;
     return throttleTimeMs === 0 ? frame : { throttled: frame, throttleTimeMs };
   };

@@ -4,6 +4,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Node } from '../../../src/node.ts';
 import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/plain-client.ts';
+import { RawConnection } from '../../support/raw-client.ts';
 
 const PROPERTIES = {
   developer: ['listeners=PLAINTEXT://127.0.0.1:0'],
@@ -29,6 +30,7 @@ async function start(profile: keyof typeof PROPERTIES) {
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset: 1 }] }];
   return {
     client,
+    port: Number(broker.bootstrapServers.split(':').at(-1)),
     topicId: async () => first(await client.send('Metadata', 12, { topics: [{ name: 't' }] }), 'topics')['topicId'],
     heartbeat: (fields: object) =>
       until(
@@ -72,4 +74,21 @@ test('a topic has the same id after a restart, and a new one after each deletion
     ids.push(await after.topicId());
   }
   expect(new Set(ids).size).toBe(3);
+});
+
+test('a client that expects the previous cluster is told to rebootstrap, and is then disconnected', async () => {
+  const { client, port } = await start('developer');
+  const { clusterId } = await client.send('Metadata', 12, { topics: [] });
+  const expecting = async (cluster: unknown) => {
+    const connection = await RawConnection.open({ host: '127.0.0.1', port });
+    onTestFinished(() => connection.close());
+    const body = { clientSoftwareName: 'test', clientSoftwareVersion: '1', clusterId: cluster, nodeId: 1 };
+    const response = await connection.send({ api: 'ApiVersions', version: 5, body });
+    return { connection, error: response.kind === 'answer' ? errorOf(response.body) : response.kind };
+  };
+  const current = await expecting(clusterId);
+  const previous = await expecting('HoZdzhRfTte6-L6_flEYcA');
+  expect([current.error, previous.error]).toEqual(['NONE', 'REBOOTSTRAP_REQUIRED']);
+  await expect.poll(() => previous.connection.closed, { timeout: 20_000 }).toBe(true);
+  expect(current.connection.closed).toBe(false);
 });

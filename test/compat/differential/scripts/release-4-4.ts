@@ -21,7 +21,12 @@ const expecting = (name: string, body: object): RequestStep[] =>
       name,
       'ApiVersions',
       { clientSoftwareName: 'differential', clientSoftwareVersion: '1', ...body },
-      { keep: { of: 'apiKeys', by: 'apiKey', values: [18] }, unordered: ['supportedFeatures', 'finalizedFeatures'] },
+      {
+        // Ottla closes the connection after REBOOTSTRAP_REQUIRED.
+        connection: name,
+        keep: { of: 'apiKeys', by: 'apiKey', values: [18] },
+        unordered: ['supportedFeatures', 'finalizedFeatures'],
+      },
     ),
   );
 
