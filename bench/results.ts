@@ -42,7 +42,7 @@ export function describeMachine(): string {
       `Apache Kafka ${kafkaVersion()}`,
     ],
     // Where the brokers' data lies: a sync means nothing in memory.
-    `data on ${spawnSync('stat', ['-f', '-c', '%T', tmpdir()], { encoding: 'utf8' }).stdout?.trim() || '(unknown)'}`,
+    `data on ${spawnSync('findmnt', ['-n', '-o', 'FSTYPE', '-T', tmpdir()], { encoding: 'utf8' }).stdout?.trim() || '(unknown)'}`,
     ...[`Ottla ${commit()}`, `initial load average ${load.toFixed(1)}`],
   ].join(', ');
 }
