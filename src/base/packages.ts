@@ -73,8 +73,9 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
 export class OptionalPackage<Loaded> {
   readonly #description: OnDemandPackage;
   readonly #load: () => Loaded;
-  /** Undefined before the attempt to load the package, and null if it is unavailable or switched off. */
+  /** Undefined before the attempt to load the package, and null if it is unavailable. */
   #loaded: Loaded | null | undefined;
+  #isUsed = true;
 
   constructor(description: Omit<OnDemandPackage, 'hasFallback'>, load: () => Loaded) {
     this.#description = { ...description, hasFallback: true };
@@ -83,11 +84,12 @@ export class OptionalPackage<Loaded> {
 
   /** Whether `get` would return without loading anything. */
   get isResolved(): boolean {
-    return this.#loaded !== undefined;
+    return this.#loaded !== undefined || !this.#isUsed;
   }
 
   /** Returns null if the caller must use its fallback. */
   get(): Loaded | null {
+    if (!this.#isUsed) return null;
     if (this.#loaded !== undefined) return this.#loaded;
     try {
       this.#loaded = loadPackage(this.#description, this.#load);
@@ -99,7 +101,7 @@ export class OptionalPackage<Loaded> {
 
   /** Switches the package on or off, so that tests and benchmarks can exercise the fallback. Returns whether it is on. */
   use(isUsed: boolean): boolean {
-    this.#loaded = isUsed ? undefined : null;
+    this.#isUsed = isUsed;
     return this.get() !== null;
   }
 }

@@ -1,4 +1,4 @@
-/** The JavaScript decoder of LZ4 blocks, for the cases that lz4-native.ts leaves to it. lz4-block.ts has the format. */
+/** The JavaScript decoder of LZ4 blocks, for the cases that lz4-wasm.ts leaves to it. lz4-block.ts has the format. */
 
 /**
  * Decompresses one block into `target[position, limit)`. Returns the next position, -1 if the block is corrupt, or -2
@@ -52,10 +52,14 @@ export function decompressBlock(
       } while (more === 255);
     }
     let match = to - distance;
-    if (distance === 0 || match < origin) return -1;
+    if (match < origin) return -1;
     const matchEnd = to + length;
     if (matchEnd > limit) return -2;
-    if (length > 64 && distance >= length) {
+    if (distance === 0) {
+      // The format forbids this distance, but liblz4 and therefore Apache Kafka read it as a run of zeros.
+      target.fill(0, to, matchEnd);
+      to = matchEnd;
+    } else if (length > 64 && distance >= length) {
       target.copyWithin(to, match, match + length);
       to = matchEnd;
     } else if (distance === 1 && length > 32) {

@@ -1,6 +1,7 @@
 import { compressBlock, compressBlockThoroughly } from './lz4-block.ts';
 import { decompressBlock } from './lz4-block-decoder.ts';
-import { compressBlockNatively, decompressBlockNatively } from './lz4-native.ts';
+import { compressBlockNatively } from './lz4-native.ts';
+import { decompressBlockInWasm } from './lz4-wasm.ts';
 import { RecordError } from './record-error.ts';
 import { reusedOutput, withCapacity } from './reused-memory.ts';
 import { xxHash32 } from './xx-hash32.ts';
@@ -76,7 +77,7 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
       written += source.copy(target, written, position, end);
     } else {
       const limit = Math.min(maxSize, target.length, written + blockSizeMax);
-      const block = decompressBlockNatively(source, position, end, limit - written);
+      const block = decompressBlockInWasm(source, position, end, limit - written);
       // The only block of a frame needs no copy.
       if (block !== null && written === 0 && source.readUInt32LE(next) === 0) return block;
       // The JavaScript decoder also determines why the library has rejected a block.

@@ -3,6 +3,7 @@ import { loadPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { RecordError } from './record-error.ts';
 import { markReused, owned, REUSED_SIZE } from './reused-memory.ts';
+import { compileWasm } from './wasm-module.ts';
 import { decompressFrameNatively } from './zstd-native.ts';
 
 /**
@@ -200,7 +201,7 @@ interface NativeZlib {
  */
 interface WasmModule {
   instantiateWasm: (imports: object, receive: (instance: object) => object) => object;
-  init(wasm: Buffer): void;
+  init(): void;
   HEAPU8: Uint8Array;
   _malloc(size: number): number;
   _free(pointer: number): void;
@@ -208,22 +209,14 @@ interface WasmModule {
   _ZSTD_compress(target: number, targetSize: number, source: number, sourceSize: number, level: number): number;
   _ZSTD_decompress(target: number, targetSize: number, source: number, sourceSize: number): number;
 }
-interface WebAssemblyConstructors {
-  readonly Module: new (wasm: Buffer) => object;
-  readonly Instance: new (module: object, imports: object) => object;
-}
 
 function loadWasm(): Zstd {
   // The package exports only its entry point, so its other files are resolved relative to the entry point.
   const require = requireFrom(requireFrom(import.meta.url).resolve('@bokuweb/zstd-wasm'));
   const { Module: wasm } = require('./zstd.js') as { Module: WasmModule };
-  // `require` cannot load a .wasm file, so the file is read with `node:fs`. This read is part of loading a module, so
-  // it does not go through the broker's disk interface.
-  const { readFileSync } = require('node:fs') as { readFileSync(path: string): Buffer };
-  const bytes = readFileSync(require.resolve('./zstd.wasm'));
-  const { Module, Instance } = (globalThis as unknown as { WebAssembly: WebAssemblyConstructors }).WebAssembly;
-  wasm.instantiateWasm = (imports, receive) => receive(new Instance(new Module(bytes), imports));
-  wasm.init(bytes);
+  const instantiate = compileWasm(require, './zstd.wasm');
+  wasm.instantiateWasm = (imports, receive) => receive(instantiate(imports));
+  wasm.init();
 
   const reusedTarget = wasm._malloc(REUSED_SIZE);
 

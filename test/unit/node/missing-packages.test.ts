@@ -110,13 +110,13 @@ test('without the native CRC library the broker serves and warns', async () => {
   await expectLogLine('warn', '@node-rs/crc32');
 });
 
-test('without the native LZ4 library the broker accepts lz4 batches and warns', async () => {
+test('without the LZ4 library the broker accepts lz4 batches and warns', async () => {
   const value = Buffer.from(Array.from({ length: 5000 }, (_, i) => i * i).join());
   const records = buildBatch({ compressionType: 'lz4', records: [{ key: null, value }], nowMs: storedAtMs });
   const topicData = [{ name: 'orders', partitionData: [{ index: 0, records }] }];
   const { responses } = await send('Produce', 9, { acks: -1, timeoutMs: 30_000, topicData });
   expect(((responses as Body[])[0]!['partitionResponses'] as Body[]).map(errorOf)).toEqual(['NONE']);
-  await expectLogLine('warn', 'lz4-napi');
+  await expectLogLine('warn', '@foxglove/wasm-lz4');
 });
 
 test('without prom-client a start with metrics fails with a message instead of a stack', async () => {

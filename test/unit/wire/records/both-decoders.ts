@@ -4,7 +4,7 @@ import { decompress } from '../../../../src/wire/records/compression.ts';
 import type { CompressionType } from '../../../../src/wire/records/record-batch.ts';
 import { RecordError } from '../../../../src/wire/records/record-error.ts';
 
-/** Decompresses with and without the native library, and returns each result or error kind. */
+/** Decompresses with and without the library, and returns each result or error kind. */
 function outcomes(library: OptionalPackage<unknown>, type: CompressionType, frame: Buffer, maxSize: number) {
   return [true, false].map((isUsed) => {
     expect(library.use(isUsed)).toBe(isUsed);

@@ -1,9 +1,11 @@
-// A batch must get the same verdict on every platform, so the native library and the JavaScript code must agree.
+// A batch must get the same verdict on every platform, so the libraries and the JavaScript code must agree.
+import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { compressSync } from 'lz4-napi';
 import { afterAll, expect, test } from 'vitest';
-import { compress } from '../../../../src/wire/records/compression.ts';
-import { decompressBlockNatively, nativeLz4 } from '../../../../src/wire/records/lz4-native.ts';
+import { compress, decompress } from '../../../../src/wire/records/compression.ts';
+import { nativeLz4 } from '../../../../src/wire/records/lz4-native.ts';
+import { decompressBlockInWasm, wasmLz4 } from '../../../../src/wire/records/lz4-wasm.ts';
 import { xxHash32 } from '../../../../src/wire/records/xx-hash32.ts';
 import { agreedOutcome } from './both-decoders.ts';
 
@@ -11,7 +13,10 @@ const MAX = 10_000_000;
 const json = Buffer.from(Array.from({ length: 12_000 }, (_, i) => `{"id":${(i * 7919) % 100_003},"ok":true}`).join());
 const blockOf = (bytes: Buffer) => compressSync(bytes).subarray(4);
 
-afterAll(() => void nativeLz4.use(true));
+afterAll(() => {
+  nativeLz4.use(true);
+  wasmLz4.use(true);
+});
 
 /** Id 4 declares blocks of up to 64 KiB, and id 7 of up to 4 MiB, as Go clients do. */
 function frameOf(blockSizeId: number, ...blocks: Buffer[]): Buffer {
@@ -21,7 +26,7 @@ function frameOf(blockSizeId: number, ...blocks: Buffer[]): Buffer {
   return Buffer.concat([head, ...blocks.flatMap((block) => [sizeOf(block), block]), Buffer.alloc(4)]);
 }
 
-const outcome = (frame: Buffer, maxSize = MAX) => agreedOutcome(nativeLz4, 'lz4', frame, maxSize);
+const outcome = (frame: Buffer, maxSize = MAX) => agreedOutcome(wasmLz4, 'lz4', frame, maxSize);
 
 test.each([true, false])('both decoders read what the encoder writes (native encoder: %s)', (use) => {
   nativeLz4.use(use);
@@ -30,21 +35,32 @@ test.each([true, false])('both decoders read what the encoder writes (native enc
   expect(outcome(frame)).toBe(json.toString('latin1'));
 });
 
-test('the library decompresses blocks whose ratio is much higher than that of the previous blocks', () => {
-  nativeLz4.use(true);
-  const repetitive = Buffer.alloc(60_000, json.subarray(0, 10_000));
-  for (const input of [...Array.from({ length: 30 }, () => json), repetitive, json]) {
+test('the library decompresses the largest block, whether its ratio is high or low', () => {
+  const size = 4 * 1024 * 1024;
+  const incompressible = createHash('shake128', { outputLength: size - 50_000 }).digest();
+  for (const input of [Buffer.alloc(size), Buffer.concat([incompressible], size)]) {
     const block = blockOf(input);
-    expect(decompressBlockNatively(block, 0, block.length, MAX)?.equals(input)).toBe(true);
+    wasmLz4.use(true);
+    expect(decompressBlockInWasm(block, 0, block.length, MAX)?.equals(input)).toBe(true);
+    expect(outcome(frameOf(7, block))).toHaveLength(size);
+  }
+  expect(outcome(frameOf(7, blockOf(Buffer.alloc(size + 1))))).toBe('broken-compression');
+});
+
+test('the library still works after it has rejected blocks', () => {
+  wasmLz4.use(true);
+  const block = blockOf(json);
+  for (let cut = 1; cut <= 5; cut++) {
+    expect(decompressBlockInWasm(block, 0, block.length - cut, MAX)).toBeNull();
+    expect(decompressBlockInWasm(block, 0, block.length, MAX)?.equals(json)).toBe(true);
   }
 });
 
-test('a block with a ratio beyond the library’s limit is decompressed in JavaScript', () => {
-  const input = Buffer.alloc(3_000_000, json.subarray(0, 5000));
-  const block = blockOf(input);
-  nativeLz4.use(true);
-  expect(decompressBlockNatively(block, 0, block.length, MAX)).toBeNull();
-  expect(outcome(frameOf(7, block))).toBe(input.toString('latin1'));
+test('a result is not overwritten by the next decompression', () => {
+  wasmLz4.use(true);
+  const first = decompress('lz4', frameOf(7, blockOf(json)), MAX);
+  decompress('lz4', frameOf(7, blockOf(json.subarray(1))), MAX);
+  expect(first.equals(json)).toBe(true);
 });
 
 test('a block is limited by the frame’s block size and by the output limit', () => {
@@ -56,7 +72,6 @@ test('a block is limited by the frame’s block size and by the output limit', (
 });
 
 test.each([
-  ['a distance of 0', [0, 0, 0x50, 1, 2, 3, 4, 5]],
   ['a match in the previous block', [0x59, 0x02, 0x50, 1, 2, 3, 4, 5]],
   ['a match at its end', [1, 0]],
   ['a truncated distance', [1]],
@@ -65,6 +80,22 @@ test.each([
   const block = Buffer.concat([Buffer.from([0xf0, 255, 255, 75]), json.subarray(0, 600), Buffer.from(rest)]);
   expect(outcome(frameOf(4, blockOf(json.subarray(0, 5000)), block))).toBe('broken-compression');
 });
+
+test.each([4, 7, 8, 17, 18, 19, 100, 273])(
+  'as in Kafka, a match of %i bytes at distance 0 is a run of zeros',
+  (length) => {
+    const literals = json.subarray(0, 600);
+    const start = Buffer.from([0xf0 | Math.min(15, length - 4), 255, 255, 75]);
+    const match = Buffer.from(length < 19 ? [0, 0] : [0, 0, length - 19]);
+    const block = Buffer.concat([start, literals, match, Buffer.from('\x50final')]);
+    const expected = `${literals}${'\0'.repeat(length)}final`;
+    // The output of an earlier block must not show through.
+    wasmLz4.use(true);
+    decompress('lz4', frameOf(7, blockOf(json)), MAX);
+    expect(decompressBlockInWasm(block, 0, block.length, MAX)?.toString()).toBe(expected);
+    expect(outcome(frameOf(4, block))).toBe(expected);
+  },
+);
 
 test('damaged blocks get the same verdict from both decoders', () => {
   const block = blockOf(json.subarray(0, 4000));
