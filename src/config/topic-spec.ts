@@ -19,7 +19,7 @@ export function parseTopicSpec(text: string): TopicSpec {
   }
   const configs = new Map<string, string>();
   // Config values may contain colons, so everything after the third colon belongs to the configs.
-  for (const entry of rest.join(':').split(/,(?=[a-z.]+=)/)) {
+  for (const entry of rest.join(':').split(/,(?=[^,=]+=)/)) {
     if (entry === '') continue;
     const equals = entry.indexOf('=');
     if (equals <= 0) throw new Error(`"${entry}" in "${text}" is not of the form name=value.`);

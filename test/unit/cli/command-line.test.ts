@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/command-line.ts';
+import { topicConfigs } from '../../../src/config/topic-configs.ts';
 import { parseTopicSpec } from '../../../src/config/topic-spec.ts';
 
 const parse = (...args: string[]) => parseCommandLine(args, '9.9.9');
@@ -95,6 +96,12 @@ describe('a topic wanted at start', () => {
         ['retention.ms', '5'],
       ]),
     });
+  });
+
+  test('may have any config after a comma, even a misspelled one', () => {
+    for (const name of [...Object.keys(topicConfigs), 'Retention_ms']) {
+      expect(parseTopicSpec(`a:1:1:first=1,${name}=2`).configs.get(name), name).toBe('2');
+    }
   });
 
   test.each([':3', 'a:0', 'a:x', 'a:1:-1', 'a:1:1:novalue'])('%s is refused with a sentence', (text) => {
