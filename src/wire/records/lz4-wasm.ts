@@ -9,7 +9,7 @@
 import { OptionalPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { markReused } from './reused-memory.ts';
-import { compileWasm } from './wasm-module.ts';
+import { compileWasm, hasRoomForOptionalWasm } from './wasm-module.ts';
 
 /** Declares independent blocks of up to 4 MiB, without checksums. */
 const FRAME_HEADER = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x70, 0x73]);
@@ -50,11 +50,13 @@ export function decompressBlockInWasm(source: Buffer, start: number, end: number
   return block !== null && block.length <= sizeMax ? block : null;
 }
 
-function load(): BlockDecoder {
+function load(): BlockDecoder | null {
+  const require = requireFrom(import.meta.url);
+  if (!hasRoomForOptionalWasm(require)) return null;
   const copyMemory = (to: number, from: number, size: number): void => void heap.copyWithin(to, from, from + size);
   // The memory has its final size from the start, so that views of it stay valid.
   const refuseToGrow = (): number => 0;
-  const instantiate = compileWasm(requireFrom(import.meta.url), '@foxglove/wasm-lz4/dist/wasm-lz4.wasm');
+  const instantiate = compileWasm(require, '@foxglove/wasm-lz4/dist/wasm-lz4.wasm');
   const { exports } = instantiate({ a: { a: refuseToGrow, b: copyMemory } });
   const { c: memory, d: initialize, e: allocate, h: decompressFrame, i: createContext } = exports as Exports;
   memory.grow(ADDED_PAGES);

@@ -80,7 +80,8 @@ export function decompressLz4(source: Buffer, maxSize: number): Buffer {
       const block = decompressBlockInWasm(source, position, end, limit - written);
       // The only block of a frame needs no copy.
       if (block !== null && written === 0 && source.readUInt32LE(next) === 0) return block;
-      // The JavaScript decoder also determines why the library has rejected a block.
+      // The JavaScript decoder has the last word on a block that the library rejects. It also accepts a block with fewer
+      // than five literals after its last match, which a stored batch may contain.
       const after =
         block === null
           ? decompressBlock(source, position, end, target, written, limit)

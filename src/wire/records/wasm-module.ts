@@ -4,18 +4,33 @@ interface WasmInstance {
   readonly exports: object;
 }
 
-interface WebAssemblyConstructors {
+// The type definitions for Node.js lack this global. It does not exist in a process that runs with `--jitless`.
+declare const WebAssembly: {
   readonly Module: new (wasm: Buffer) => object;
   readonly Instance: new (module: object, imports: object) => WasmInstance;
-}
+};
 
 /** Compiles the `.wasm` file that `require` resolves `specifier` to, and returns a function that instantiates it. */
 export function compileWasm(require: NodeJS.Require, specifier: string): (imports: object) => WasmInstance {
-  // `require` cannot load a .wasm file, so the file is read with `node:fs`. This read is part of loading a module, so
-  // it does not go through the broker's disk interface.
-  const { readFileSync } = require('node:fs') as { readFileSync(path: string): Buffer };
-  // The type definitions for Node.js lack the WebAssembly global.
-  const { Module, Instance } = (globalThis as unknown as { WebAssembly: WebAssemblyConstructors }).WebAssembly;
-  const module = new Module(readFileSync(require.resolve(specifier)));
-  return (imports) => new Instance(module, imports);
+  const module = new WebAssembly.Module(readFile(require, require.resolve(specifier)));
+  return (imports) => new WebAssembly.Instance(module, imports);
+}
+
+/**
+ * Whether a module that only saves time should be loaded. V8 reserves 10 GiB of address space for each instance. If the
+ * address space is limited, that could leave too little for a module without a fallback, or for a worker thread.
+ */
+export function hasRoomForOptionalWasm(require: NodeJS.Require): boolean {
+  if (typeof WebAssembly === 'undefined') return false;
+  try {
+    return !/^Max address space +\d/m.test(readFile(require, '/proc/self/limits').toString());
+  } catch {
+    // Only Linux has this file.
+    return true;
+  }
+}
+
+/** These reads are part of loading a module, so they do not go through the broker's disk interface. */
+function readFile(require: NodeJS.Require, path: string): Buffer {
+  return (require('node:fs') as { readFileSync(path: string): Buffer }).readFileSync(path);
 }

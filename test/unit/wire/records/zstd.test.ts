@@ -14,7 +14,7 @@ afterEach(() => void nativeZstd.use(true));
 
 function nativeCalls(work: () => void): number {
   expect(nativeZstd.use(true)).toBe(true);
-  const spy = vi.spyOn(nativeZstd.get()!, 'decodeSync');
+  const spy = vi.spyOn(nativeZstd.get()!, 'decodeSync').mockClear();
   work();
   return spy.mock.calls.length;
 }
