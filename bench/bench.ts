@@ -19,6 +19,8 @@ export type BenchSize = 'smoke' | 'quick' | 'full';
 /** What a bench is told by the command line. */
 export interface BenchOptions {
   readonly size: BenchSize;
+  /** Selects rows of the `cost` benchmark by name. */
+  readonly only?: RegExp | undefined;
 }
 
 /** Microseconds per call: the median over `rounds` runs of about `roundMs` each, after a warm-up. */

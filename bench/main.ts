@@ -131,6 +131,11 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./stalls.ts')).benchStalls(options),
     isLong: true,
   },
+  cost: {
+    title: 'cost: CPU time, memory and stalls for large inputs at every entry; --only <pattern> (run separately)',
+    run: async (options) => (await import('./cost/bench.ts')).benchCost(options),
+    isLong: true,
+  },
   transactions: {
     title: 'transactions: 100 records each, with the Java client',
     run: async (options) => (await import('./transactions.ts')).benchTransactions(options),
@@ -260,7 +265,11 @@ async function runCommand(words: readonly string[]): Promise<number> {
     printProfiles();
     return status;
   }
-  writeResult(file, await runBench(command, bench, { size }));
+  const only = args.includes('--only') ? new RegExp(args[args.indexOf('--only') + 1] ?? '', 'i') : undefined;
+  const result = await runBench(command, bench, { size, only });
+  // A subset must not replace the results of the whole benchmark.
+  if (only !== undefined && jsonAt === -1) return 0;
+  writeResult(file, result);
   console.log(`\nThe raw results are in ${file}.`);
   printProfiles();
   return 0;

@@ -11,7 +11,7 @@ const RESOLUTION_MS = 10;
 const path = new URL(import.meta.url).searchParams.get('path');
 
 /** Processor time of this thread so far; without /proc, of the whole process. */
-function threadTimer(): () => number {
+export function threadTimer(): () => number {
   const buffer = Buffer.alloc(128);
   try {
     const descriptor = openSync(`/proc/${process.pid}/task/${process.pid}/schedstat`, 'r');

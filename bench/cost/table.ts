@@ -1,0 +1,11 @@
+/** The cost table: large and awkward inputs for every entry of the broker and the CLI. */
+import { fileRows } from './file-rows.ts';
+import { httpRows } from './http-rows.ts';
+import { kafkaRows } from './kafka-rows.ts';
+import type { CostRow } from './row.ts';
+
+export const costTable: Readonly<Record<string, readonly CostRow[]>> = {
+  kafka: kafkaRows,
+  http: httpRows,
+  files: fileRows,
+};
