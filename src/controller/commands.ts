@@ -100,7 +100,10 @@ export interface CommandTable {
     readonly command: { readonly filters: readonly AclFilter[] };
     readonly response: readonly DeleteAclsResult[];
   };
-  allocateProducerIds: { readonly command: BrokerOfEpoch; readonly response: ProducerIdBlock | ControlFailure };
+  allocateProducerIds: {
+    readonly command: BrokerOfEpoch & { readonly producerIdMin?: number };
+    readonly response: ProducerIdBlock | ControlFailure;
+  };
   /** `newBrokerEpoch` is the offset of the next record in the metadata log. */
   registerBroker: {
     readonly command: {

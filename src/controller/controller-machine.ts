@@ -198,7 +198,10 @@ export class ControllerMachine {
       case 'deleteAcls':
         return yield* this.acls.delete(command.filters);
       case 'allocateProducerIds':
-        return this.#staleEpochResult(command) ?? this.producerIds.allocate(command.brokerId, command.brokerEpoch);
+        return (
+          this.#staleEpochResult(command) ??
+          this.producerIds.allocate(command.brokerId, command.brokerEpoch, command.producerIdMin)
+        );
       case 'registerBroker':
         return yield* this.#registerBroker(command);
       case 'registerController':

@@ -48,7 +48,7 @@ import { ControllerMachine } from './controller-machine.ts';
 import type { MetadataLog, PreparedMetadata } from './metadata-log.ts';
 import type { MutationQuota } from './mutation-quota.ts';
 import type { Policies } from './policies.ts';
-import type { ProducerIdBlock } from './producer-id-control.ts';
+import { type ProducerIdBlock, producerIdOfTime } from './producer-id-control.ts';
 import type { AlterClientQuotasResult, ClientQuotaAlteration } from './quota-control.ts';
 import type { RepeatableTopicIds } from './repeatable-topic-ids.ts';
 import type { ScramAlterations } from './scram-control.ts';
@@ -65,6 +65,8 @@ export interface ControllerOptions {
   readonly random: Random;
   /** If this is absent, all topic ids are random. */
   readonly topicIds?: RepeatableTopicIds | undefined;
+  /** Whether producer ids follow the clock, so that no earlier data has used them. Otherwise they count from 0. */
+  readonly hasTimeBasedProducerIds?: boolean | undefined;
   readonly logger: Logger;
   /** `broker.session.timeout.ms` */
   readonly brokerSessionTimeoutMs: number;
@@ -296,7 +298,9 @@ export class Controller {
   }
 
   async allocateProducerIds(broker: BrokerOfEpoch): Promise<ProducerIdBlock | ControlFailure> {
-    return this.#run({ kind: 'allocateProducerIds', ...broker });
+    const { hasTimeBasedProducerIds, clock } = this.#options;
+    const producerIdMin = hasTimeBasedProducerIds ? producerIdOfTime(clock.nowMs()) : 0;
+    return this.#run({ kind: 'allocateProducerIds', ...broker, producerIdMin });
   }
 
   /**
@@ -451,6 +455,9 @@ export class Controller {
 
   /** Fences one broker whose session has expired. Returns true if there may be more. */
   async fenceStaleBroker(): Promise<boolean> {
+    // A time-sliced command may be fencing a broker whose session it has already ended.
+    while (this.#handling !== null) await this.#handling;
+    if (!this.active) throw notController();
     const nowMs = this.#nowMs();
     for (const broker of this.#machine.brokers.brokers()) {
       const { brokerId, brokerEpoch, fenced } = broker;
@@ -468,6 +475,7 @@ export class Controller {
    * alive, its next heartbeat unfences it.
    */
   async brokerIsDown({ brokerId, brokerEpoch }: BrokerOfEpoch): Promise<void> {
+    while (this.#handling !== null) await this.#handling;
     const broker = this.#machine.brokers.broker(brokerId);
     if (!this.active || broker?.brokerEpoch !== brokerEpoch || broker.fenced) return;
     this.#options.logger.warn('fencing a broker whose process has exited', { brokerId, brokerEpoch });

@@ -40,6 +40,7 @@ export async function openQuorum(
     clients: node.clients('controller', { clientId, requestTimeoutMs }, logger.child('raft')),
     policies,
     topicIds: isForgetful && isSoleDeveloperNode ? new RepeatableTopicIds() : undefined,
+    hasTimeBasedProducerIds: config.profile === 'developer',
     clock: platform.clock,
     timer: platform.timer,
     timeBudget: node.backgroundBudget,

@@ -88,6 +88,7 @@ export interface MetadataQuorumOptions {
   readonly rules: ConfigRules;
   readonly policies: Policies;
   readonly topicIds?: RepeatableTopicIds | undefined;
+  readonly hasTimeBasedProducerIds?: boolean | undefined;
   readonly settings: () => ControllerSettings;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -310,6 +311,7 @@ export class MetadataQuorum {
       rules: this.#options.rules,
       policies: this.#options.policies,
       topicIds: this.#options.topicIds,
+      hasTimeBasedProducerIds: this.#options.hasTimeBasedProducerIds,
       settings: this.#options.settings,
       bootstrapRecords: readBootstrapRecords(fileSystem, directory),
     });

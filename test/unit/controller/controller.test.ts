@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Clock, Timer } from '../../../src/base/clock.ts';
-import { silentLogger } from '../../../src/base/logger.ts';
+import { type Logger, silentLogger } from '../../../src/base/logger.ts';
 import { Controller } from '../../../src/controller/controller.ts';
 import type { AppendedMetadata, MetadataLog, PreparedMetadata } from '../../../src/controller/metadata-log.ts';
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
@@ -43,7 +43,7 @@ class FakeLog implements MetadataLog {
 
 const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
 
-async function activeController(time: Clock & Timer = new VirtualTime()) {
+async function activeController(time: Clock & Timer = new VirtualTime(), logger: Logger = silentLogger) {
   const log = new FakeLog();
   const controller = new Controller({
     nodeId: 1,
@@ -54,7 +54,7 @@ async function activeController(time: Clock & Timer = new VirtualTime()) {
     random: seededRandom(),
     brokerSessionTimeoutMs: 9000,
     isBrokerConnected: () => false,
-    logger: silentLogger,
+    logger,
     policies: {},
     rules: permissiveRules,
     settings: () => controllerSettings,
@@ -221,9 +221,9 @@ describe('a command that makes many records', () => {
   const many = { ...topic, name: 'many', numPartitions: PARTITIONS };
 
   /** With a broker's session that outlasts the hurry, and an image that shows at once what is appended. */
-  async function hurriedController() {
+  async function hurriedController(logger?: Logger) {
     const time = new HurriedTime(5);
-    const { controller, log } = await activeController(time);
+    const { controller, log } = await activeController(time, logger);
     let timeBudget = 0;
     const watch = (onTurn: (turn: number) => void): void => {
       time.onTurn = () => onTurn(++timeBudget);
@@ -260,6 +260,20 @@ describe('a command that makes many records', () => {
     expect(timeBudget).toBeGreaterThan(4);
     expect(new Set(seen)).toEqual(new Set([0]));
     expect(log.appended.map(({ length }) => length)).toEqual([PARTITIONS + 1]);
+  });
+
+  test('does not make a dead broker look timed out while its partitions move', async () => {
+    const warnings: string[] = [];
+    const { controller, settled } = await hurriedController({
+      ...silentLogger,
+      warn: (message) => void warnings.push(message),
+    });
+    const broker = { brokerId: 1, brokerEpoch: 9 };
+    const created = controller.createTopics({ topics: [many], validateOnly: false });
+    const checks = [controller.brokerIsDown(broker), controller.fenceStaleBroker(), controller.brokerIsDown(broker)];
+    await settled(Promise.all([created, ...checks]));
+    expect(controller.machine.brokers.broker(1)!.fenced).toBe(true);
+    expect(warnings).toEqual(['fencing a broker whose process has exited']);
   });
 
   test('fails whole when another controller becomes active between two turns, and so do those behind it', async () => {
