@@ -1,6 +1,7 @@
 /** Formats the records that `ottla consume` prints. */
+import { printable } from '../../base/printable.ts';
 import type { RecordData } from '../../testkit/api/records.ts';
-import { recordToJson } from '../../testkit/records/record-json.ts';
+import { recordToJson } from '../../testkit/records/record-to-json.ts';
 import { type Output, terminalText } from './output.ts';
 
 export const FIELDS = ['partition', 'offset', 'timestamp', 'headers', 'key', 'value'] as const;
@@ -20,7 +21,9 @@ export function recordFormatter(
   flags: OutputFlags,
   { isJson, isTerminal }: Output,
 ): (records: readonly RecordData[]) => string | Buffer {
-  if (isJson) return (records) => records.map((record) => `${recordToJson(record)}\n`).join('');
+  // A tab can only be whitespace between the tokens of a JSON value, where an escape would be invalid.
+  const shown = (line: string): string => (isTerminal ? printable(line.replaceAll('\t', ' ')) : line);
+  if (isJson) return (records) => records.map((record) => `${shown(recordToJson(record))}\n`).join('');
   const { keySeparator, delimiter = '\n', null: nullText = 'null' } = flags;
   const fields: readonly Field[] = flags.print ?? (keySeparator === undefined ? ['value'] : ['key', 'value']);
   const endings = fields.map((field, index) =>

@@ -13,7 +13,7 @@ export interface ScanOptions {
   readonly search?: string | undefined;
   readonly limit?: number | undefined;
   /** Receives each record, newest first, and returns the size of the result so far. */
-  readonly onRecord: (record: RecordData) => number;
+  readonly onRecord: (record: RecordData) => number | Promise<number>;
 }
 
 const LIMIT_DEFAULT = 50;
@@ -58,7 +58,7 @@ export async function scanBackwards(
     if (scan === undefined) break;
     const { offset } = scan;
     if (scan.hasRecord) {
-      resultBytes = onRecord(scan.take());
+      resultBytes = await onRecord(scan.take());
       count++;
     } else {
       // However slow the broker is, a call moves the cursor, so that a sequence of calls ends.

@@ -1,4 +1,6 @@
 /** Pages back through a topic, follows its end, and reads one record. */
+
+import { runTimeSliced, type Steps } from '../../base/steps.ts';
 import type { LogRange } from '../admin/log-offsets.ts';
 import type {
   BrowsedRecord,
@@ -11,9 +13,13 @@ import type {
   TailOptions,
 } from '../api/browse.ts';
 import { TestkitError } from '../api/errors.ts';
+import type { RecordData } from '../api/records.ts';
 import { quoted } from '../checked-input.ts';
 import { partitionError } from '../client/request-errors.ts';
-import { recordToJson } from '../records/record-json.ts';
+import { timeSlices } from '../client/time-slices.ts';
+import type { JsonOutput } from '../json/json-writer.ts';
+import { RESULT_BYTES_MAX } from '../records/record-collection.ts';
+import { writeRecord } from '../records/record-to-json.ts';
 import type { Session } from '../session.ts';
 import { decodeBookmark, encodeBookmark, type Place, type Start } from './bookmark.ts';
 import { browsedRecord, PREVIEW, type RecordLimits } from './browsed-record.ts';
@@ -34,14 +40,31 @@ export async function browseRecords(session: Session, options: PageOptions): Pro
 }
 
 export async function exportRecords(session: Session, options: PageOptions): Promise<ExportPage> {
-  let lines = '';
-  let count = 0;
-  const { progress } = await readPage(session, options, (record) => {
-    lines += `${recordToJson(record)}\n`;
-    count++;
-    return lines.length;
+  const budget = timeSlices(session);
+  const lines: string[] = [];
+  let bytes = 0;
+  const { progress } = await readPage(session, options, async (record) => {
+    const line = await runTimeSliced(lineOf(session, record, bytes), budget);
+    lines.push(line);
+    bytes += line.length;
+    return bytes;
   });
-  return { lines, count, ...progress };
+  return { lines: lines.join(''), count: lines.length, ...progress };
+}
+
+/** Escapes can make a line six times as long as its record, so the line is measured while it grows. */
+function* lineOf(session: Session, record: RecordData, heldBytes: number): Steps<string> {
+  const output: JsonOutput = { text: '' };
+  for (const _step of writeRecord(record, output)) {
+    if (output.text.length > RESULT_BYTES_MAX) {
+      const place = `The record at offset ${record.offset} in partition ${record.partition}`;
+      const message = `${place} takes more than ${RESULT_BYTES_MAX / 2 ** 20} MiB as JSON, which is the limit of one call.`;
+      throw new TestkitError('OTTLA_LIMIT_EXCEEDED', `${message} Read it with a Kafka consumer.`);
+    }
+    session.onResultBytes?.(heldBytes + output.text.length);
+    yield;
+  }
+  return `${output.text}\n`;
 }
 
 export async function tailRecords(session: Session, options: TailOptions): Promise<RecordTail> {

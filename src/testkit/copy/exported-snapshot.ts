@@ -19,6 +19,11 @@ export function exportedSnapshot(stored: StoredSnapshot): ExportedSnapshot {
   return { format: FORMAT, version: VERSION, content: snapshotToJson(stored) };
 }
 
+/** The same, except that the batches are still the snapshot's own Buffers, for a writer that encodes them itself. */
+export function exportedWithBytes(stored: StoredSnapshot): ExportedSnapshot {
+  return { format: FORMAT, version: VERSION, content: stored };
+}
+
 export function isExported(value: object): value is ExportedSnapshot {
   return 'format' in value && value.format === FORMAT;
 }

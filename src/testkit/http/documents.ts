@@ -13,13 +13,13 @@ const OPENAPI_PATH = `${API_ROOT}/openapi.json`;
 
 /** Returns the documents by path. */
 export function newDocuments(): ReadonlyMap<string, (visit: Visit) => Document> {
-  let openApi: string | undefined;
+  let openApi: Buffer | undefined;
   const files = new ConsoleFiles();
   const index = ({ acceptsHtml, ...visit }: Visit): Document => ({
     body: `${JSON.stringify({ name: 'Ottla', version, ...visit, openapi: OPENAPI_PATH } satisfies ApiIndex)}\n`,
   });
   const description = (): Document => {
-    openApi ??= `${JSON.stringify(openApiDocument())}\n`;
+    openApi ??= Buffer.from(`${JSON.stringify(openApiDocument())}\n`);
     return { body: openApi };
   };
   return new Map<string, (visit: Visit) => Document>([

@@ -2,10 +2,10 @@
 import { type ConversionConfig, type JsonSchema, toJsonSchema, toJsonSchemaDefs } from '@valibot/to-json-schema';
 import * as v from 'valibot';
 import { version } from '../../base/version.ts';
-import type { OperationName } from '../api/operations.ts';
 import { inputSchema } from '../checked-input.ts';
 import { OPERATIONS } from '../operations.ts';
 import { responseSchemas } from './response-schemas.ts';
+import { accessDescription } from './route-access.ts';
 import { API_ROOT, allRoutes, pathFields, type Route } from './routes.ts';
 
 const COMPONENTS = '#/components/schemas/';
@@ -54,7 +54,7 @@ export function openApiDocument(): object {
       [route.method.toLowerCase()]: {
         operationId: name,
         summary: route.summary,
-        ...permissionOf(name),
+        description: accessDescription(name),
         parameters: parametersOf(route, input),
         ...(route.method === 'POST' ? { requestBody: { required: true, content: json(body) } } : {}),
         responses: responsesOf(route.status ?? 200, content),
@@ -87,11 +87,6 @@ function responsesOf(status: number, content: object | undefined): object {
     [status]: { description: 'The call succeeded.', ...(content === undefined ? {} : { content }) },
     default: { description: 'The call failed.', content: json({ $ref: `${COMPONENTS}Error` }) },
   };
-}
-
-function permissionOf(name: OperationName): { description?: string } {
-  const { clusterAccess } = OPERATIONS[name];
-  return clusterAccess === null ? {} : { description: `It needs the ${clusterAccess} permission on the cluster.` };
 }
 
 function parametersOf(route: Route, { properties = {}, required = [] }: JsonSchema): object[] {

@@ -1,8 +1,10 @@
 /** Reads the body of a request within limits on its size and its time. */
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { StringDecoder } from 'node:string_decoder';
+import type { Steps } from '../../base/steps.ts';
 import { unlessAborted, type Waits } from '../client/waiting.ts';
-import type { Capacity } from './capacity.ts';
+import { BYTES_PER_STEP } from '../json/json-literals.ts';
 import { HttpError } from './responses.ts';
 
 export const MIB = 1024 * 1024;
@@ -14,13 +16,11 @@ export interface BodyOptions extends Waits {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly bytesMax: number;
-  /** The memory for the bodies of all requests. */
-  readonly memory: Capacity;
+  /** Receives the size of each chunk, and throws if there is no memory for it. */
+  readonly reserve: (bytes: number) => void;
 }
 
-/** Calls `use` with the body as text, without a byte order mark. The body's memory stays reserved until `use` ends. */
-export async function withBody<T>(options: BodyOptions, use: (text: string) => Promise<T>): Promise<T> {
-  const { request, response, bytesMax, memory, timer, signal } = options;
+export async function readBody({ request, response, bytesMax, reserve, timer, signal }: BodyOptions): Promise<Buffer> {
   if (Number(request.headers['content-length']) > bytesMax) throw tooLarge(bytesMax);
   if (!/^(identity)?$/i.test(request.headers['content-encoding'] ?? '')) {
     throw new HttpError(415, 'OTTLA_INVALID_ARGUMENT', 'The body must not be compressed.');
@@ -37,7 +37,7 @@ export async function withBody<T>(options: BodyOptions, use: (text: string) => P
     const onData = (chunk: Buffer): void => {
       try {
         if (bytes + chunk.length > bytesMax) throw tooLarge(bytesMax);
-        memory.take(chunk.length);
+        reserve(chunk.length);
       } catch (error) {
         reject(error);
         return;
@@ -53,19 +53,28 @@ export async function withBody<T>(options: BodyOptions, use: (text: string) => P
     };
     request.on('data', onData).once('end', resolve);
   });
-  try {
-    await unlessAborted(ended, signal).finally(stopReading);
-    return await use(textOf(Buffer.concat([...blocks.splice(0), ...chunks.splice(0)])));
-  } finally {
-    memory.release(bytes);
-  }
+  await unlessAborted(ended, signal).finally(stopReading);
+  return Buffer.concat([...blocks.splice(0), ...chunks.splice(0)]);
 }
 
-function textOf(body: Buffer): string {
+/** Returns the body as UTF-8 without a byte order mark. */
+export function* utf8Of(body: Buffer, reserve: BodyOptions['reserve']): Steps<Buffer> {
   // Windows PowerShell writes files as UTF-16 with a byte order mark.
-  if (body[0] === 0xff && body[1] === 0xfe) return body.toString('utf16le', 2);
+  if (body[0] === 0xff && body[1] === 0xfe) return yield* fromUtf16(body.subarray(2), reserve);
   if (!isUtf8(body)) throw new HttpError(400, 'OTTLA_INVALID_ARGUMENT', 'The body is not valid UTF-8.');
-  return body.toString().replace(/^\uFEFF/, '');
+  return body.toString('utf8', 0, 3) === '\uFEFF' ? body.subarray(3) : body;
+}
+
+function* fromUtf16(body: Buffer, reserve: BodyOptions['reserve']): Steps<Buffer> {
+  const decoder = new StringDecoder('utf16le');
+  const parts: Buffer[] = [];
+  for (let start = 0; start < body.length; start += BYTES_PER_STEP) {
+    const part = Buffer.from(decoder.write(body.subarray(start, start + BYTES_PER_STEP)));
+    reserve(part.length);
+    parts.push(part);
+    yield;
+  }
+  return Buffer.concat([...parts, Buffer.from(decoder.end())]);
 }
 
 function tooLarge(bytesMax: number): HttpError {

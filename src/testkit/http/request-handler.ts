@@ -1,31 +1,38 @@
 /**
  * Serves one HTTP request:
  *
- *     guards → login → route → limits → input → operation, as the client's principal → response
+ *     guards → login → route → permission → limits → input → operation, as the client's principal → response
  */
 import { runTimeSliced } from '../../base/steps.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { usesSasl, usesTls } from '../../config/listener-protocols.ts';
 import { loginDenied } from '../../net/refusal-events.ts';
 import type { SaslListener } from '../../security/sasl/sasl-session.ts';
+import { KafkaError } from '../../wire/errors.ts';
 import { TestkitError } from '../api/errors.ts';
-import type { OperationName, Output } from '../api/operations.ts';
-import type { RecordData } from '../api/records.ts';
+import { checkedInput } from '../checked-input.ts';
 import { timeSlices } from '../client/time-slices.ts';
 import { unlessAborted } from '../client/waiting.ts';
+import { exportedWithBytes } from '../copy/exported-snapshot.ts';
+import { exportableSnapshot } from '../copy/operations.ts';
+import { writeJson } from '../json/json-writer.ts';
 import type { Caller, TestkitNode } from '../link/cluster-links.ts';
-import { runOperation } from '../operations.ts';
-import { inSession, type SessionOptions } from '../session.ts';
+import { OPERATIONS, runOperation } from '../operations.ts';
+import { sizeOf } from '../reset/stored-snapshot.ts';
+import { inSession, type Session } from '../session.ts';
 import { BasicLogin } from './basic-login.ts';
-import { Capacity } from './capacity.ts';
+import { Capacity, type Share } from './capacity.ts';
 import { newDocuments } from './documents.ts';
 import { streamEvents, wantsEventStream } from './event-stream.ts';
 import { assertJsonType, assertSameSite } from './guards.ts';
 import type { Exchange } from './http-session.ts';
-import { recordsOfBody, sendRecords } from './record-bodies.ts';
-import { MIB, withBody } from './request-body.ts';
-import { assertNoQuery, inputOfBody, inputOfQuery } from './request-input.ts';
-import { HttpError, send, sendError, sendJson, startResponse } from './responses.ts';
+import { jsonPieces, sendPieces, streamJson } from './json-responses.ts';
+import { withEncodedBytes } from './path-segments.ts';
+import { recordsOfBody, writeRecords } from './record-bodies.ts';
+import { MIB, readBody, utf8Of } from './request-body.ts';
+import { assertNoQuery, inputOfBody, inputOfQuery, queryOf } from './request-input.ts';
+import { HttpError, send, sendError, startResponse } from './responses.ts';
+import { assertAccess } from './route-access.ts';
 import { matchRoute, type RouteMatch, wrongMethod } from './router.ts';
 
 export interface RequestHandlerOptions {
@@ -38,18 +45,22 @@ export interface RequestHandlerOptions {
 
 type HttpCaller = Exclude<Caller, 'owner'>;
 
-interface Call extends Pick<SessionOptions, 'onResultBytes'> {
+interface Call extends Exchange {
   readonly match: RouteMatch;
   readonly query: URLSearchParams;
   readonly caller: HttpCaller;
+  /** Ends the operation. */
+  readonly signal: AbortSignal;
+  /** The memory of the result, until the client has received it. */
+  readonly result: Share;
 }
 
 export const CALLS_MAX = 512;
 export const WAITS_MAX = 256;
 export const EVENT_STREAMS_MAX = 32;
-const RECORDS_BODY_BYTES_MAX = 32 * MIB;
-const OTHER_BODY_BYTES_MAX = MIB;
-const ALL_BODIES_BYTES_MAX = 128 * MIB;
+export const RECORDS_BODY_BYTES_MAX = 32 * MIB;
+export const OTHER_BODY_BYTES_MAX = MIB;
+const ALL_BODIES_BYTES_MAX = 256 * MIB;
 const ALL_RESULTS_BYTES_MAX = 512 * MIB;
 
 export class RequestHandler {
@@ -66,7 +77,7 @@ export class RequestHandler {
   readonly #bodies = new Capacity(ALL_BODIES_BYTES_MAX, `${ALL_BODIES_BYTES_MAX / MIB} MiB of request bodies`);
   readonly #results = new Capacity(
     ALL_RESULTS_BYTES_MAX,
-    `${ALL_RESULTS_BYTES_MAX / MIB} MiB of records in HTTP reads`,
+    `${ALL_RESULTS_BYTES_MAX / MIB} MiB of records and responses in HTTP calls`,
   );
 
   constructor(options: RequestHandlerOptions) {
@@ -82,7 +93,7 @@ export class RequestHandler {
     try {
       await this.#serve(exchange);
     } catch (thrown) {
-      const error = thrown instanceof TestkitError ? thrown : this.#unexpected(thrown);
+      const error = this.#errorOf(thrown);
       if (disconnected.aborted || response.headersSent) {
         response.destroy();
         return;
@@ -99,7 +110,7 @@ export class RequestHandler {
     const scheme = usesTls(peer.securityProtocol) ? 'https' : 'http';
     assertSameSite(request, { scheme, hostNames: this.#hostNames });
     const caller = await this.#callerOf(exchange);
-    const [, typedPath = '', search] = /^([^?]*)(.*)$/s.exec(request.url ?? '') ?? [];
+    const [, typedPath = '', search = ''] = /^([^?]*)(.*)$/s.exec(withEncodedBytes(request.url ?? '')) ?? [];
     const path = typedPath.startsWith('/api/') ? typedPath.replace(/\/$/, '') : typedPath;
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? '');
     const document = this.#documents.get(path);
@@ -120,13 +131,16 @@ export class RequestHandler {
     }
     const match = matchRoute(method, path);
     assertJsonType(request);
-    const query = new URLSearchParams(search);
+    assertAccess(this.#node.permissionsOf(caller), match);
+    const query = queryOf(search);
     if (match.name === 'events' && wantsEventStream(request)) {
       return this.#streams.during(() => this.#follow(exchange, inputOfQuery(match, query), caller));
     }
     const capacity = match.route.waits ? this.#waits : this.#calls;
+    // A change that is in flight at shutdown may finish, like a Kafka request.
+    const signal = match.route.waits ? exchange.interrupted : exchange.disconnected;
     return capacity.during(() =>
-      this.#results.withShare((onResultBytes) => this.#call(exchange, { match, query, caller, onResultBytes })),
+      this.#results.withShare((result) => this.#call({ ...exchange, match, query, caller, signal, result })),
     );
   }
 
@@ -145,40 +159,60 @@ export class RequestHandler {
     return { ...connection, principal };
   }
 
-  async #call(
-    { request, response, disconnected, interrupted }: Exchange,
-    { match, query, caller, onResultBytes }: Call,
-  ): Promise<void> {
-    const { name, route } = match;
+  async #call(call: Call): Promise<void> {
+    const { match, query, response, disconnected } = call;
+    const slices = { clock: this.#node.clock, timer: this.#node.timer, signal: disconnected };
+    if (match.name === 'records') {
+      const input = inputOfQuery(match, query);
+      const records = await this.#inSession(call, (session) => runOperation(session, 'records', input));
+      return streamJson(response, (output) => writeRecords(records, output), slices);
+    }
+    if (match.name === 'exportSnapshot') {
+      const { id } = checkedInput<'exportSnapshot'>(OPERATIONS.exportSnapshot, inputOfQuery(match, query));
+      const stored = await this.#inSession(call, (session) => exportableSnapshot(session, id));
+      call.result.resize(0);
+      // A download keeps its snapshot in memory even if the snapshot is deleted.
+      return this.#results.withCommon(stored, sizeOf(stored), () =>
+        streamJson(response, (output) => writeJson(exportedWithBytes(stored), output), slices),
+      );
+    }
+    const { status = 200, method, waits } = match.route;
+    // The response to a change is never refused, because the client would repeat the change.
+    const onBytes = method === 'GET' || waits ? call.result.resize : call.result.overdraw;
+    // No variable holds the output, so that only the pieces stay in memory during a slow download.
+    const pieces = await this.#bodies.withShare(async (body) =>
+      jsonPieces(await this.#outputOf(call, body), onBytes, slices),
+    );
+    if (status !== 204) return sendPieces(response, { status, pieces }, slices);
+    startResponse(response, status, {});
+    response.end();
+  }
+
+  async #outputOf(call: Call, { add: reserve }: Share): Promise<unknown> {
+    const { request, response, interrupted, match, query, signal } = call;
+    const { name, route, fields } = match;
     const { clock, timer } = this.#node;
-    // A change that is in flight at shutdown may finish, like a Kafka request.
-    const signal = route.waits ? interrupted : disconnected;
-    const run = (input: object) => this.#run(name, input, { caller, signal, onResultBytes });
-    let output: Output<OperationName>;
-    if (route.method === 'GET') output = await run(inputOfQuery(match, query));
-    else {
-      if (route.method === 'POST') assertNoQuery(query);
-      // A DELETE also waits for its body, so that a client knows that nothing has changed before "100 Continue".
-      const bytesMax = name === 'produce' ? RECORDS_BODY_BYTES_MAX : OTHER_BODY_BYTES_MAX;
-      const body = { request, response, bytesMax, memory: this.#bodies, timer, signal: interrupted };
-      output = await withBody(body, async (text) => {
-        if (name !== 'produce') return run({ ...inputOfQuery(match, query), ...inputOfBody(match, text) });
-        const records = await runTimeSliced(recordsOfBody(text), timeSlices({ clock, timer, signal }));
-        return run({ ...match.fields, records });
-      });
+    if (route.method === 'POST') assertNoQuery(query);
+    const ofQuery = inputOfQuery(match, query);
+    if (route.method === 'GET') return this.#inSession(call, (session) => runOperation(session, name, ofQuery));
+    // A DELETE also waits for its body, so that a client knows that nothing has changed before "100 Continue".
+    const bytesMax = name === 'produce' ? RECORDS_BODY_BYTES_MAX : OTHER_BODY_BYTES_MAX;
+    const bytes = await readBody({ request, response, bytesMax, reserve, timer, signal: interrupted });
+    const budget = timeSlices({ clock, timer, signal });
+    const body = await runTimeSliced(utf8Of(bytes, reserve), budget);
+    if (name === 'produce') {
+      // The parser has checked the records. The operation's schema would check all of them again without a pause.
+      const records = await runTimeSliced(recordsOfBody(body, reserve), budget);
+      return this.#inSession(call, (session) => OPERATIONS.produce.run(session, { topic: fields['topic']!, records }));
     }
-    if (name === 'records') await sendRecords(response, output as RecordData[], { clock, timer, signal: disconnected });
-    else if (route.status !== 204) sendJson(response, route.status ?? 200, output);
-    else {
-      startResponse(response, 204, {});
-      response.end();
-    }
+    const input = { ...ofQuery, ...(await runTimeSliced(inputOfBody(match, body), budget)) };
+    return this.#inSession(call, (session) => runOperation(session, name, input));
   }
 
   #follow(exchange: Exchange, input: object, caller: HttpCaller): Promise<void> {
     const { request, response, interrupted: signal } = exchange;
     const read = async (next: object) => {
-      const page = await this.#run('events', next, { caller, signal });
+      const page = await this.#inSession({ caller, signal }, (session) => runOperation(session, 'events', next));
       // The user may have been removed during the wait.
       await this.#callerOf(exchange);
       return page;
@@ -186,20 +220,19 @@ export class RequestHandler {
     return streamEvents({ request, response, input, read, timer: this.#node.timer, signal });
   }
 
-  async #run<Name extends OperationName>(
-    name: Name,
-    input: object,
-    { caller, signal, onResultBytes }: Pick<Call, 'caller' | 'onResultBytes'> & { signal: AbortSignal },
-  ): Promise<Output<Name>> {
+  async #inSession<T>(
+    { caller, signal, result }: Pick<Call, 'caller' | 'signal'> & { readonly result?: Share },
+    action: (session: Session) => Promise<T>,
+  ): Promise<T> {
     signal.throwIfAborted();
     const { cluster } = this.#node;
-    return unlessAborted(
-      inSession({ cluster, caller, signal, onResultBytes }, (session) => runOperation(session, name, input)),
-      signal,
-    );
+    return unlessAborted(inSession({ cluster, caller, signal, onResultBytes: result?.resize }, action), signal);
   }
 
-  #unexpected(error: unknown): HttpError {
+  #errorOf(error: unknown): TestkitError {
+    if (error instanceof TestkitError) return error;
+    // The authorizer throws this until it has loaded the ACLs.
+    if (error instanceof KafkaError) return new HttpError(503, 'OTTLA_NOT_RUNNING', error.message);
     this.#node.logger.error('an HTTP request failed', { error: error instanceof Error ? error.stack : String(error) });
     return new HttpError(500, 'OTTLA_REQUEST_FAILED', "The request failed unexpectedly. See the broker's log.");
   }

@@ -1,10 +1,35 @@
 /** Assembles an operation's input from the path, the query and the body. The operation validates it afterwards. */
 import * as v from 'valibot';
-import { errorMessage } from '../../base/error-text.ts';
+import { printable } from '../../base/printable.ts';
+import type { Steps } from '../../base/steps.ts';
 import { TestkitError } from '../api/errors.ts';
 import { inputSchema, quoted } from '../checked-input.ts';
+import { isWhitespace } from '../json/json-literals.ts';
+import { assertJson, JsonLimitError, JsonSyntaxError } from '../json/json-reader.ts';
 import { OPERATIONS } from '../operations.ts';
+import { HttpError } from './responses.ts';
 import type { RouteMatch } from './router.ts';
+
+export const QUERY_PARAMETERS_MAX = 100;
+/** The schemas build an object for every invalid value, so the limit on a body's size alone does not bound its cost. */
+export const BODY_LIMITS = { depthMax: 32, valuesMax: 5000 } as const;
+
+/** `search` is the part of the URL from the question mark on. */
+export function queryOf(search: string): URLSearchParams {
+  if (search.split('&', QUERY_PARAMETERS_MAX + 1).length > QUERY_PARAMETERS_MAX) {
+    const message = `The query has more than ${QUERY_PARAMETERS_MAX} parameters, which is the limit.`;
+    throw new HttpError(431, 'OTTLA_LIMIT_EXCEEDED', message);
+  }
+  // URLSearchParams would silently replace such bytes. A percent sign that begins no escape stands for itself.
+  for (const [escapes] of search.matchAll(/(%[\da-f]{2})+/gi)) {
+    try {
+      decodeURIComponent(escapes);
+    } catch {
+      throw invalid(`${quoted(escapes)} in the query is not valid percent-encoded UTF-8. Write "%" as "%25".`);
+    }
+  }
+  return new URLSearchParams(search);
+}
 
 export function inputOfQuery(match: RouteMatch, query: URLSearchParams): object {
   const { entries = {} } = inputSchema(OPERATIONS[match.name]) as { entries?: v.ObjectEntries };
@@ -25,13 +50,16 @@ export function assertNoQuery(query: URLSearchParams): void {
   throw invalid(`A POST request has no query parameters. Put ${quoted(field)} in the JSON body.`);
 }
 
-export function inputOfBody(match: RouteMatch, text: string): object {
-  let body: unknown;
+export function* inputOfBody(match: RouteMatch, bytes: Buffer): Steps<object> {
+  if (bytes.every(isWhitespace)) return withPathFields(match, {});
   try {
-    body = text.trim() === '' ? {} : JSON.parse(text);
+    yield* assertJson(bytes, BODY_LIMITS);
   } catch (error) {
-    throw invalid(`The body is not valid JSON: ${errorMessage(error)}.`);
+    if (error instanceof JsonSyntaxError) throw invalid(`The body is not valid JSON: ${printable(error.message)}.`);
+    if (!(error instanceof JsonLimitError)) throw error;
+    throw new HttpError(413, 'OTTLA_LIMIT_EXCEEDED', `The body has ${error.message}, which is the limit.`);
   }
+  const body: unknown = JSON.parse(bytes.toString());
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
     throw invalid('The body must be a JSON object.');
   }

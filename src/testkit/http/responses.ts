@@ -75,10 +75,6 @@ export function send(response: ServerResponse, status: number, body: string | Bu
   response.end(body);
 }
 
-export function sendJson(response: ServerResponse, status: number, value: unknown): void {
-  send(response, status, `${JSON.stringify(value)}\n`);
-}
-
 export function sendError(response: ServerResponse, error: TestkitError): void {
   send(response, statusOf(error), `${errorJson(error)}\n`, error instanceof HttpError ? error.headers : {});
 }
@@ -97,7 +93,11 @@ export function rawErrorResponse(error: TestkitError): string {
 }
 
 /** Writes one piece of a streamed response, and waits until there is room for the next. Disconnects a stalled reader. */
-export async function writePiece(response: ServerResponse, piece: string, { timer, signal }: Waits): Promise<void> {
+export async function writePiece(
+  response: ServerResponse,
+  piece: string | Buffer,
+  { timer, signal }: Waits,
+): Promise<void> {
   if (response.write(piece)) return;
   const deadline = timer.schedule(READ_TIMEOUT_MS, () => response.destroy());
   try {

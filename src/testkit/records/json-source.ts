@@ -1,13 +1,12 @@
 /**
- * Splits JSON text into the source text of its parts. JSON.parse rounds large integers and reorders numeric names, so a
- * record's bytes must come from the source. Every function here requires text that JSON.parse has accepted.
+ * Splits JSON text into the source text of its parts, because JSON.parse rounds large integers and reorders numeric
+ * names. It requires text that JSON.parse has accepted.
  */
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const COMMA = 0x2c;
 const COLON = 0x3a;
-const SPACE = 0x20;
 
 /** Returns the source of each element of an array. For an object, it returns names and values alternately. */
 export function partsOf(source: string): string[] {
@@ -28,33 +27,6 @@ export function partsOf(source: string): string[] {
     }
   }
   return parts;
-}
-
-/** Returns the name and the source of each member of an object, in their original order. */
-export function membersOf(source: string): [name: string, source: string][] {
-  const parts = partsOf(source);
-  const members: [string, string][] = [];
-  for (let index = 0; index < parts.length; index += 2) members.push([stringOf(parts[index]!), parts[index + 1]!]);
-  return members;
-}
-
-/** Returns the value of a string literal. */
-export function stringOf(source: string): string {
-  return source.includes('\\') ? JSON.parse(source) : source.slice(1, -1);
-}
-
-export function withoutWhitespace(source: string): string {
-  let result = '';
-  let start = 0;
-  for (let position = 0; position < source.length; position++) {
-    const code = source.charCodeAt(position);
-    if (code === QUOTE) position = closingQuote(source, position);
-    else if (code <= SPACE) {
-      result += source.slice(start, position);
-      start = position + 1;
-    }
-  }
-  return result + source.slice(start);
 }
 
 function closingQuote(source: string, opening: number): number {

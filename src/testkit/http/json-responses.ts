@@ -1,0 +1,56 @@
+/** Sends JSON of any size in pieces, so that neither a large result nor a slow client blocks or fills the broker. */
+import type { ServerResponse } from 'node:http';
+import type { Clock } from '../../base/clock.ts';
+import type { Steps } from '../../base/steps.ts';
+import { timeSlices } from '../client/time-slices.ts';
+import type { Waits } from '../client/waiting.ts';
+import { BYTES_PER_STEP } from '../json/json-literals.ts';
+import { type JsonOutput, writeJson } from '../json/json-writer.ts';
+import { JSON_TYPE, startResponse, writePiece } from './responses.ts';
+
+type Slices = Waits & { readonly clock: Clock };
+export type JsonWriter = (output: JsonOutput) => Steps<void>;
+
+/** Converts the next piece only when the client has read the previous one. The caller accounts for the source. */
+export async function streamJson(response: ServerResponse, write: JsonWriter, slices: Slices): Promise<void> {
+  startResponse(response, 200, { 'content-type': JSON_TYPE });
+  for await (const piece of piecesOf(write, slices)) await writePiece(response, piece, slices);
+  response.end();
+}
+
+/** Converts a value to the pieces of a body. `onBytes` receives their size so far, and may throw. */
+export async function jsonPieces(value: unknown, onBytes: (bytes: number) => void, slices: Slices): Promise<Buffer[]> {
+  const pieces: Buffer[] = [];
+  let bytes = 0;
+  for await (const piece of piecesOf((output) => writeJson(value, output), slices)) {
+    bytes += piece.length;
+    // A response of one piece is always possible, so that slow downloads do not block the other calls.
+    if (pieces.push(piece) > 1) onBytes(bytes);
+  }
+  return pieces;
+}
+
+export async function sendPieces(
+  response: ServerResponse,
+  { status, pieces }: { status: number; pieces: readonly Buffer[] },
+  waits: Waits,
+): Promise<void> {
+  const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+  startResponse(response, status, { 'content-type': JSON_TYPE, 'content-length': String(length) });
+  for (const piece of pieces) await writePiece(response, piece, waits);
+  response.end();
+}
+
+async function* piecesOf(write: JsonWriter, slices: Slices): AsyncGenerator<Buffer> {
+  const budget = timeSlices(slices);
+  const output = { text: '' };
+  for (const _step of write(output)) {
+    if (output.text.length >= BYTES_PER_STEP) {
+      const piece = Buffer.from(output.text);
+      output.text = '';
+      yield piece;
+    }
+    if (budget.isSpent()) await budget.nextIteration();
+  }
+  yield Buffer.from(`${output.text}\n`);
+}
