@@ -42,6 +42,7 @@ import {
   type ListOffsetQuery,
   listOffset,
 } from './partition-offsets.ts';
+import { RecentDeletions } from './recent-deletions.ts';
 import type { ActiveProducer, ReplicaLogs } from './replica-log.ts';
 import {
   endTransaction,
@@ -141,6 +142,7 @@ export class HostedPartitions implements PartitionLookup {
    * continue from there, because connected consumers still have their old positions.
    */
   readonly deletedEndOffsets = new Map<string, Offset>();
+  readonly recentDeletions: RecentDeletions;
   readonly #options: HostedPartitionsOptions;
   readonly #logger: Logger;
   readonly #topics = new Map<string, HostedTopic>();
@@ -164,6 +166,7 @@ export class HostedPartitions implements PartitionLookup {
   constructor(options: HostedPartitionsOptions) {
     this.#options = options;
     this.#logger = options.logger;
+    this.recentDeletions = new RecentDeletions(options.clock);
     this.#events = {
       storageFailed: (error) => this.failStorage(error),
       isrShouldChange: options.isrShouldChange,
@@ -429,8 +432,9 @@ export class HostedPartitions implements PartitionLookup {
   #applyPartition(hosted: HostedTopic, topic: TopicIdentity, index: number, state: PartitionState): void {
     const known = hosted.partitions.get(index);
     if (!state.replicas.includes(this.#options.brokerId)) {
-      if (known instanceof Partition) this.#deletePartition(known, 'NOT_LEADER_OR_FOLLOWER');
+      // Replace the entry first, because the waiting requests that are notified below look the partition up again.
       hosted.partitions.set(index, 'elsewhere');
+      if (known instanceof Partition) this.#deletePartition(known, 'NOT_LEADER_OR_FOLLOWER');
     } else if (known instanceof Partition) {
       this.#applyState(known, state);
     } else if (known === 'offline') {
@@ -562,6 +566,7 @@ export class HostedPartitions implements PartitionLookup {
     // Remove the topic first, so that the waiting requests that are notified below cannot look it up again.
     this.#topics.delete(name);
     this.topicMetrics.forget(name);
+    this.recentDeletions.add(name);
     for (const partition of hosted.partitions.values()) {
       if (!(partition instanceof Partition)) continue;
       this.#rememberEndOffset(partition);
@@ -579,8 +584,6 @@ export class HostedPartitions implements PartitionLookup {
   }
 
   #deletePartition(partition: Partition, error: ErrorName): void {
-    const hosted = this.#topics.get(partition.topic);
-    if (hosted?.partitions.get(partition.partition) === partition) hosted.partitions.delete(partition.partition);
     const led = partition.isLeader;
     this.#options.followers.unfollow(partition);
     partition.close(error);

@@ -211,6 +211,15 @@ describe('a fetch without enough data', () => {
     expect(await outcome(deleted)).toMatchObject([{ error: 'UNKNOWN_TOPIC_OR_PARTITION' }]);
   });
 
+  test('gets NOT_LEADER_OR_FOLLOWER when a reassignment removes the replica', async () => {
+    const hosted = await hostedWith(0);
+    const waiting = hosted.partitions.fetch(newFetch([{}]));
+    hosted.setTopic('t', [
+      newPartitionState({ leader: 2, leaderEpoch: 1, partitionEpoch: 1, replicas: [2], isr: [2] }),
+    ]);
+    expect(await outcome(waiting)).toMatchObject([{ error: 'NOT_LEADER_OR_FOLLOWER' }]);
+  });
+
   test('is answered with the first records after the log was cut', async () => {
     const hosted = new Hosted();
     const replicas = [1, 2];
