@@ -3,7 +3,7 @@
  *
  * Version 2 is flexible.
  * Errors: A partition can fail with UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION (for an internal topic),
- * NOT_LEADER_OR_FOLLOWER, POLICY_VIOLATION (if `cleanup.policy` does not include `delete`), OFFSET_OUT_OF_RANGE or
+ * NOT_LEADER_OR_FOLLOWER, POLICY_VIOLATION (if `cleanup.policy` is only `compact`), OFFSET_OUT_OF_RANGE or
  * KAFKA_STORAGE_ERROR. REQUEST_TIMED_OUT means that a follower has not advanced its log start offset yet.
  */
 

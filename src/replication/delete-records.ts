@@ -89,7 +89,8 @@ function begin(partitions: PartitionLookup, deletion: RecordDeletion): Begun {
   if (typeof partition === 'string') return failed(partition);
   const leadership = partition.checkLeadership(-1, true);
   if (leadership !== 'NONE') return failed(leadership);
-  if (!partition.log.config.cleanupPolicy.delete) return failed('POLICY_VIOLATION');
+  const { cleanupPolicy } = partition.log.config;
+  if (cleanupPolicy.compact && !cleanupPolicy.delete) return failed('POLICY_VIOLATION');
   const { highWatermark } = partition;
   const beforeOffset = deletion.beforeOffset === deleteBeforeHighWatermark ? highWatermark : deletion.beforeOffset;
   if (beforeOffset < 0 || beforeOffset > highWatermark) return failed('OFFSET_OUT_OF_RANGE');

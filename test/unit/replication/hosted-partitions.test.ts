@@ -381,6 +381,13 @@ describe('deleting records', () => {
     expect(await deleteBefore(hosted, -1)).toEqual({ error: 'NONE', lowWatermark: 5 });
   });
 
+  test('is allowed if cleanup.policy is empty', async () => {
+    const hosted = new Hosted();
+    hosted.log().config = { ...hosted.log().config, cleanupPolicy: { compact: false, delete: false } };
+    await hosted.produce(1, { records: 3 });
+    expect(await deleteBefore(hosted, 2)).toEqual({ error: 'NONE', lowWatermark: 2 });
+  });
+
   test('is refused for compacted and internal topics', async () => {
     const hosted = new Hosted();
     hosted.log().config = { ...hosted.log().config, cleanupPolicy: { compact: true, delete: false } };

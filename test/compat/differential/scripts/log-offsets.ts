@@ -127,6 +127,8 @@ const deleteRecords: Script = {
     createTopic('@t', { partitions: 2 }),
     createTopic('@compact', { configs: { 'cleanup.policy': 'compact' } }),
     createTopic('@both', { configs: { 'cleanup.policy': 'compact,delete' } }),
+    createTopic('@neither', { configs: { 'cleanup.policy': '' } }),
+    ...produce('@neither', 0, batch({ count: 2 })),
     ...produce('@t', 0, batch({ count: 2 }), batch({ count: 5 })),
     ...produce('@compact', 0, batch({ count: 2 })),
     ...produce('@both', 0, batch({ count: 2 })),
@@ -164,6 +166,10 @@ const deleteRecords: Script = {
     ...eachVersion('DeleteRecords', () => ({
       name: 'compacted and deleted',
       body: { topics: [cutAt('@both', { offset: 1 })], timeoutMs: 30_000 },
+    })),
+    ...eachVersion('DeleteRecords', () => ({
+      name: 'empty cleanup policy',
+      body: { topics: [cutAt('@neither', { offset: 1 })], timeoutMs: 30_000 },
     })),
     ...eachVersion('DeleteRecords', () => ({
       name: 'internal',
