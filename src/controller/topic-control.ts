@@ -469,6 +469,13 @@ export class TopicControl {
         'Partitions can only be added.';
       return failure('INVALID_PARTITIONS', message);
     }
+    const state = COORDINATOR_STATE.get(name);
+    if (state !== undefined) {
+      const message =
+        `Cannot add partitions to ${name}, because a hash of each id selects the partition with its state: ` +
+        `${state.loss}. To get more partitions, set ${state.setting} before the topic is created.`;
+      return failure('INVALID_PARTITIONS', message);
+    }
     const additional = count - present;
     if (!mutationQuota.take(additional)) return quotaExceeded;
     if (assignments !== null && assignments.length !== additional) {
@@ -542,6 +549,19 @@ export class TopicControl {
     return topic;
   }
 }
+
+/** What a change of each internal topic's partition count would cause, and the setting for its initial count. */
+const COORDINATOR_STATE = new Map([
+  ['__consumer_offsets', { loss: 'groups would lose their offsets', setting: 'offsets.topic.num.partitions' }],
+  [
+    '__transaction_state',
+    { loss: 'producers would lose their transactions', setting: 'transaction.state.log.num.partitions' },
+  ],
+  [
+    '__share_group_state',
+    { loss: 'share groups would lose their progress', setting: 'share.coordinator.state.topic.num.partitions' },
+  ],
+]);
 
 const quotaExceeded: ControlFailure = { error: 'THROTTLING_QUOTA_EXCEEDED', message: null };
 const tooManyRecords = failure('POLICY_VIOLATION', OPERATION_TOO_LARGE);

@@ -2,6 +2,7 @@
 
 import { type InternalTopicSettings, shareStateTopicConfigs } from '../apis/admin/internal-topic-creation.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { coordinatorPartitionCount } from '../coordinator/partition-count.ts';
 import {
   type ShareCoordinatorOptions,
   ShareCoordinatorService,
@@ -34,9 +35,11 @@ export function newShareState({ config, image, peers, createTopic, ...runtime }:
       coldSnapshotIntervalMs: config.number('share.coordinator.cold.partition.snapshot.interval.ms'),
       partitionExists: ({ topicId, partition }) => image().topicsById.get(topicId)?.partitions.has(partition) === true,
     },
-    partitionCount: () =>
-      image().topicsByName.get(SHARE_STATE_TOPIC)?.partitions.size ??
+    partitionCount: coordinatorPartitionCount(
+      image,
+      SHARE_STATE_TOPIC,
       config.number('share.coordinator.state.topic.num.partitions'),
+    ),
     pruneIntervalMs: config.number('share.coordinator.state.topic.prune.interval.ms'),
     loadBufferSize: config.number('share.coordinator.load.buffer.size'),
     writeTimeoutMs: config.number('share.coordinator.write.timeout.ms'),
