@@ -2,8 +2,9 @@
  * ConsumerGroupDescribe, key 69, versions 0-1 (KIP-848).
  *
  * Version 1 reports which protocol each member uses (KIP-1099).
- * Errors: A group can fail with INVALID_GROUP_ID, GROUP_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR. A group of another type also gets GROUP_ID_NOT_FOUND.
+ * Errors: A group can fail with UNSUPPORTED_VERSION (if the consumer protocol is disabled), INVALID_GROUP_ID,
+ * GROUP_ID_NOT_FOUND, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR. A group of another
+ * type also gets GROUP_ID_NOT_FOUND.
  */
 
 import type { SliceBudget } from '../base/steps.ts';
@@ -17,7 +18,7 @@ import { perItem } from './pipeline/access.ts';
 import { authorizedOperations, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 
 export interface ConsumerGroupDescribeServices {
-  readonly groups: Pick<GroupCoordinator, 'describeConsumerGroups'>;
+  readonly groups: Pick<GroupCoordinator, 'describeConsumerGroups' | 'isConsumerProtocolEnabled'>;
   /** The event-loop time budget for handling requests. A response about thousands of groups is time-sliced. */
   readonly timeBudget: SliceBudget;
 }
@@ -36,6 +37,12 @@ export function consumerGroupDescribeHandler(
     access: [perItem('DESCRIBE', 'GROUP'), perItem('DESCRIBE', 'TOPIC')],
 
     async handle(request, { usage, permissions }) {
+      // The Java admin client falls back to DescribeGroups after this error.
+      if (!services.groups.isConsumerProtocolEnabled()) {
+        return {
+          groups: request.groupIds.map((groupId) => ({ groupId, errorCode: errorCode('UNSUPPORTED_VERSION') })),
+        };
+      }
       const groups: ResponseGroup[] = [];
       const denied: ResponseGroup[] = [];
       for (const groupId of request.groupIds) {

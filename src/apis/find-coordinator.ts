@@ -6,8 +6,8 @@
  * Errors: A key can fail with COORDINATOR_NOT_AVAILABLE. An unknown coordinator type or a malformed share key gets
  * INVALID_REQUEST, which makes clients fail immediately and show the error message.
  *
- * The first request creates the coordinator's internal topic, and waits until the partition has a leader. Apache Kafka
- * instead returns COORDINATOR_NOT_AVAILABLE, and the client retries.
+ * The first request creates the coordinator's internal topic. All requests then wait until its leaders serve it. Apache
+ * Kafka instead returns COORDINATOR_NOT_AVAILABLE, and the client retries.
  */
 
 import { mapInSteps, runTimeSliced, runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
@@ -43,6 +43,8 @@ export interface FindCoordinatorServices {
     readonly share?: CoordinatorKind;
   };
   readonly internalTopics: InternalTopics;
+  /** Returns a promise while other brokers are opening their partitions of a new internal topic. */
+  readonly newLeaders: { untilOpen(topic: string): Promise<void> | undefined };
   readonly metadata: MetadataView;
   readonly timeBudget: SliceBudget;
 }
@@ -163,6 +165,7 @@ async function finderOf(
       return () => notAvailable;
     }
   }
+  await services.newLeaders.untilOpen(kind.topic);
   return (key) => find(services.metadata, kind, key, context);
 }
 

@@ -76,6 +76,7 @@ import { shareAcknowledgeHandler } from './share-acknowledge.ts';
 import { shareFetchHandler } from './share-fetch.ts';
 import { shareGroupDescribeHandler } from './share-group-describe.ts';
 import { shareGroupHeartbeatHandler } from './share-group-heartbeat.ts';
+import type { MetadataView } from './shared/metadata-view.ts';
 import type { QuorumServices } from './shared/quorum-replica.ts';
 import type { ShareStateServices } from './shared/share-state-requests.ts';
 import { forwardedTokenRequest, type TokenServices } from './shared/token-requests.ts';
@@ -100,6 +101,8 @@ type ServicesOf<Factory extends (services: never) => unknown> = Parameters<Facto
 export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
   readonly forwarding: Forwarding;
   readonly topicVisibility: TopicVisibility;
+  /** Like `metadata`, but without changes whose partitions this broker is still opening. */
+  readonly openedMetadata: MetadataView;
 } & QuorumServices &
   TokenServices &
   ShareStateServices &
@@ -163,8 +166,11 @@ export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
 
 export function createApiTable(services: ApiServices): ApiTable {
   const { telemetry, forwarding, topicVisibility, tokens } = services;
+  // Metadata, DescribeTopicPartitions and FindCoordinator direct clients to leaders, which must be ready for them.
+  const { openedMetadata: metadata, timeBudget, autoTopicCreation, limits } = services;
+  const { coordinators, internalTopics, newLeaders } = services;
   const table: ApiTable = apiTableOf([
-    apiOf(metadataHandler(services)),
+    apiOf(metadataHandler({ metadata, autoTopicCreation, timeBudget })),
     apiOf(
       apiVersionsHandler({
         apis: (): readonly Api[] => [...table.values()],
@@ -179,7 +185,7 @@ export function createApiTable(services: ApiServices): ApiTable {
     apiOf(forwarded(createPartitionsHandler(services), services.forwarding)),
     apiOf(describeClusterHandler(services)),
     apiOf(listConfigResourcesHandler(services)),
-    apiOf(describeTopicPartitionsHandler(services)),
+    apiOf(describeTopicPartitionsHandler({ metadata, limits })),
     apiOf(produceHandler(services)),
     apiOf(fetchHandler(services)),
     apiOf(shareFetchHandler(services)),
@@ -212,7 +218,7 @@ export function createApiTable(services: ApiServices): ApiTable {
       ),
     ),
     apiOf(describeDelegationTokenHandler(services)),
-    apiOf(findCoordinatorHandler(services)),
+    apiOf(findCoordinatorHandler({ metadata, coordinators, internalTopics, newLeaders, timeBudget })),
     apiOf(joinGroupHandler(services)),
     apiOf(syncGroupHandler(services)),
     apiOf(heartbeatHandler(services)),

@@ -38,6 +38,7 @@ import { missingTopicError } from './shared/topic-names.ts';
 export interface AutoTopicCreation {
   /** auto.create.topics.enable */
   readonly enabled: boolean;
+  wasJustDeleted(topic: string): boolean;
   /**
    * Creates the topics with the broker's defaults, or with their own settings if they are internal. Resolves when the
    * local image contains the created topics. If no controller responds, it resolves after only a short wait, because
@@ -70,12 +71,17 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
     requested: RequestedTopics,
   ): Response | Promise<Response> =>
     runTimeSliced(context.usage.charged(respondInSteps(request, requested, context, metadata)), timeBudget);
-  const createAndRespond = (request: MetadataRequest, context: RequestContext, requested: RequestedTopics) =>
-    requested.creatable.length === 0
+  const createAndRespond = async (request: MetadataRequest, context: RequestContext, requested: RequestedTopics) => {
+    const { creatable, justDeleted } = requested;
+    const refused = creatable.length === 0 ? new Set<string>() : await autoTopicCreation.create(creatable, context);
+    const response = withRefusals(await respond(request, context, requested), refused);
+    if (justDeleted.length > 0) void autoTopicCreation.create(justDeleted, context);
+    return response;
+  };
+  const serve = (request: MetadataRequest, context: RequestContext, requested: RequestedTopics) =>
+    requested.creatable.length + requested.justDeleted.length === 0
       ? respond(request, context, requested)
-      : autoTopicCreation
-          .create(requested.creatable, context)
-          .then(async (refused) => withRefusals(await respond(request, context, requested), refused));
+      : createAndRespond(request, context, requested);
   return {
     request: metadataRequest,
     response: metadataResponse,
@@ -87,8 +93,8 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
         timeBudget,
       );
       return requested instanceof Promise
-        ? requested.then((known) => createAndRespond(request, context, known))
-        : createAndRespond(request, context, requested);
+        ? requested.then((known) => serve(request, context, known))
+        : serve(request, context, requested);
     },
     failed: (request, error) => ({
       errorCode: errorCode(error),
@@ -147,6 +153,11 @@ interface RequestedTopics {
   /** The unknown topics to create before responding. */
   readonly creatable: readonly string[];
   /**
+   * The unknown topics to create after responding, as Kafka does with all of them. A client that has just deleted a
+   * topic may be checking that it is gone, as with kafka-go's `ReadPartitions`, and must not be shown a new one.
+   */
+  readonly justDeleted: readonly string[];
+  /**
    * The response entries for the topics that the client may not create, followed by the entries for the topics that it
    * may not describe.
    */
@@ -160,11 +171,12 @@ function* requestedTopicsInSteps(
 ): Steps<RequestedTopics> {
   const names: string[] = [];
   const creatable: string[] = [];
-  if (request.topics === null || requestsByTopicId(request)) return { names, creatable, denied: [] };
+  const justDeleted: string[] = [];
+  if (request.topics === null || requestsByTopicId(request)) return { names, creatable, justDeleted, denied: [] };
   // No name is null here, because `checkTopics` has already rejected such requests.
   const distinct = yield* distinctInSteps(request.topics.map(({ name }) => name!));
   const createsTopics = request.allowAutoTopicCreation && services.autoTopicCreation.enabled;
-  if (!createsTopics && !permissions.isEnforced) return { names: distinct, creatable, denied: [] };
+  if (!createsTopics && !permissions.isEnforced) return { names: distinct, creatable, justDeleted, denied: [] };
   const { topicsByName } = services.metadata.image;
   const uncreatable: ResponseTopic[] = [];
   const hidden: ResponseTopic[] = [];
@@ -174,11 +186,13 @@ function* requestedTopicsInSteps(
     else if (!createsTopics || topicsByName.has(name)) names.push(name);
     else if (holdsOnCluster(permissions, 'CREATE') || permissions.allows('CREATE', 'TOPIC', name)) {
       names.push(name);
-      if (topicNameProblem(name) === null && name !== CLUSTER_METADATA_TOPIC) creatable.push(name);
+      if (topicNameProblem(name) === null && name !== CLUSTER_METADATA_TOPIC) {
+        (services.autoTopicCreation.wasJustDeleted(name) ? justDeleted : creatable).push(name);
+      }
     } else uncreatable.push({ errorCode: DENIED, name, isInternal: isInternalTopic(name) });
     if (++count % CHEAP_ITEMS_PER_STEP === 0) yield;
   }
-  return { names, creatable, denied: uncreatable.concat(hidden) };
+  return { names, creatable, justDeleted, denied: uncreatable.concat(hidden) };
 }
 
 /** Builds the whole response from one metadata image, even if that takes several event-loop iterations. */

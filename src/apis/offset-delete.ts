@@ -48,13 +48,11 @@ export function offsetDeleteHandler(
         if (existing.length > 0) topics.push({ name, partitions: existing });
       }
       const result = await services.groups.deleteOffsets(request.groupId, topics);
+      if (result.error !== 'NONE') return { errorCode: errorCode(result.error) };
       for (const { name, partitions } of result.topics) {
         for (const { partition, error } of partitions) addResult(name, partition, error);
       }
-      return {
-        errorCode: errorCode(result.error),
-        topics: [...results].map(([name, partitions]) => ({ name, partitions })),
-      };
+      return { topics: [...results].map(([name, partitions]) => ({ name, partitions })) };
     },
 
     failed(_request, error) {

@@ -84,6 +84,8 @@ export interface BrokerApisOptions {
 
 export interface ServingParts {
   readonly image: () => MetadataImage;
+  /** The latest image whose partitions this broker has opened. */
+  readonly openedImage: () => MetadataImage;
   /** Sends the broker's own topic and config changes to the controller. */
   readonly changes: ClusterChanges;
   readonly forwarding: ForwardedRequests;
@@ -140,6 +142,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const metadata = metadataView(options, image);
   const table = createApiTable({
     metadata,
+    openedMetadata: metadataView(options, parts.openedImage),
     timeBudget: options.requestBudget,
     features: () => ({
       supported: supportedFeatureRanges,
@@ -162,6 +165,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       enabled: () => brokerConfig.current.boolean('auto.create.topics.enable'),
       changes,
       isInternal: isInternalTopic,
+      wasJustDeleted: (topic) => parts.partitions.recentDeletions.has(topic),
       quotas: options.quotas,
       createInternal: (topic) => internalTopics.create(topic),
       timer,
@@ -226,6 +230,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       share: coordinators.shareCoordinator.lookup,
     },
     internalTopics,
+    newLeaders: coordinators.newLeaders,
   });
   const shared = {
     authorizer: options.authorizer,

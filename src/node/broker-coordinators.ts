@@ -23,6 +23,7 @@ import { StreamsDescriptions } from '../coordinator/group/streams/description/st
 import type { StreamsGroupConfig } from '../coordinator/group/streams/streams-group-config.ts';
 import { StreamsHeartbeatService } from '../coordinator/group/streams/streams-heartbeat-service.ts';
 import { reportUnderMinIsr } from '../coordinator/internal-topic-warning.ts';
+import { coordinatorPartitionCount } from '../coordinator/partition-count.ts';
 import type { ShareCoordinatorService } from '../coordinator/share/share-coordinator-service.ts';
 import { SHARE_STATE_TOPIC, type ShareStateStore } from '../coordinator/share/share-state.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
@@ -34,6 +35,7 @@ import type { MetricSource } from '../metrics/metric-family.ts';
 import type { BrokerPeers } from '../peers/broker-peers.ts';
 import type { ControllerChannel } from '../peers/controller-channel.ts';
 import { EndOffsets } from '../peers/end-offsets.ts';
+import { NewLeaders } from '../peers/new-leaders.ts';
 import { RemoteMarkers } from '../peers/remote-markers.ts';
 import { TransactionMarkers } from '../peers/transaction-markers.ts';
 import { CoordinatorPartitions } from '../replication/coordinator-partitions.ts';
@@ -76,6 +78,8 @@ export class BrokerCoordinators {
   readonly markers: TransactionMarkers;
   readonly shareCoordinator: ShareCoordinatorService;
   readonly internalTopics: InternalTopicCreation;
+  /** Tracks the leaders of new internal topics, which are the coordinators. */
+  readonly newLeaders: NewLeaders;
   readonly #shareState: ReturnType<typeof newShareState>['store'];
   readonly #options: BrokerCoordinatorsOptions;
   readonly #partitions: HostedPartitions;
@@ -108,6 +112,7 @@ export class BrokerCoordinators {
       keepsDescriptions: options.config.textOrNull('group.streams.topology.description.plugin.class') !== null,
     });
     const endOffsets = new EndOffsets({ brokerId: options.config.nodeId, partitions, peers, image });
+    this.newLeaders = new NewLeaders({ brokerId: options.config.nodeId, peers, timer: options.timer });
     this.shareGroups = new ShareGroupService({
       shards: this.groups.shards,
       store,
@@ -170,6 +175,9 @@ export class BrokerCoordinators {
       ...changedPartitions.filter(({ previous }) => previous === null).map(({ topic }) => topic.name),
     ]);
     this.groups.topicsChanged([...changedTopics], createdTopics.length > 0 ? image.highestOffset : null);
+    for (const topic of createdTopics) {
+      if (this.#coordinatorOf(topic.name) !== null) this.newLeaders.topicCreated(topic);
+    }
     this.shareCoordinator.topicsDeleted(deletedTopics.map(({ topicId }) => topicId));
     this.groups.topicsDeleted(
       deletedTopics.map(({ name, topicId, partitions }) => ({ name, topicId, partitions: [...partitions.keys()] })),
@@ -227,9 +235,11 @@ export class BrokerCoordinators {
         ages: this.#options.ages,
       },
       maxTimeoutMs: config.number('transaction.max.timeout.ms'),
-      partitionCount: () =>
-        this.#image().topicsByName.get(TRANSACTION_STATE_TOPIC)?.partitions.size ??
+      partitionCount: coordinatorPartitionCount(
+        this.#image,
+        TRANSACTION_STATE_TOPIC,
         config.number('transaction.state.log.num.partitions'),
+      ),
       producerIds: new ProducerIds(() =>
         channel.allocateProducerIds({ brokerId: config.nodeId, brokerEpoch: this.#options.brokerEpoch() }),
       ),
@@ -263,9 +273,11 @@ export class BrokerCoordinators {
         share: shareGroupConfig(this.#options, this.#image),
         streams,
       },
-      partitionCount: () =>
-        this.#image().topicsByName.get(GROUP_METADATA_TOPIC)?.partitions.size ??
+      partitionCount: coordinatorPartitionCount(
+        this.#image,
+        GROUP_METADATA_TOPIC,
         config.number('offsets.topic.num.partitions'),
+      ),
       writer: this.#newWriter(),
       clock,
       timer,

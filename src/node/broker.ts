@@ -45,7 +45,7 @@ import { cleanerSettings } from './settings/cleaner-settings.ts';
 import { ReplicationThrottles } from './settings/replication-throttles.ts';
 import { shareDeliverySettings } from './settings/share-delivery-settings.ts';
 import { updateStoredSettings } from './settings/stored-settings.ts';
-import { TopicSettings } from './settings/topic-settings.ts';
+import { newTopicDefaults, TopicSettings } from './settings/topic-settings.ts';
 
 export interface BrokerOptions extends BrokerCoordinatorsOptions, BrokerTestkitOptions {
   readonly readBuffers: BufferPool | undefined;
@@ -88,6 +88,11 @@ export class BrokerParts {
   readonly #newTestkit: () => BrokerTestkit;
   #testkit: BrokerTestkit | null = null;
   #image: MetadataImage = emptyImage;
+  /**
+   * The latest image whose partitions are open. It lags behind `#image` while a large change is applied. Clients are
+   * directed to leaders and coordinators from this image, so that they do not arrive too early.
+   */
+  #openedImage: MetadataImage = emptyImage;
   #stopped = false;
 
   constructor(options: BrokerOptions) {
@@ -113,7 +118,14 @@ export class BrokerParts {
     const image = () => this.#image;
     const [partitions, moves, fetchSessions, peers] = [this.#partitions, this.#moves, this.#fetchSessions, this.#peers];
     const forwarding = new ForwardedRequests({ channel, clock, timer, timeoutMs });
-    const changes = new ClusterChanges({ forwarding, image, timer, events: options.events });
+    const openedImage = () => this.#openedImage;
+    const changes = new ClusterChanges({
+      forwarding,
+      image: openedImage,
+      timer,
+      events: options.events,
+      brokerDefaults: () => newTopicDefaults(options.brokerConfig.current),
+    });
     this.changes = changes;
     this.#coordinators = new BrokerCoordinators(options, { partitions, peers, image, changes });
     const coordinators = this.#coordinators;
@@ -124,6 +136,7 @@ export class BrokerParts {
     const unlistedApi = (apiKey: number) => (apiKey === LINK_API_KEY ? this.testkit.linkApi : undefined);
     const parts = {
       image,
+      openedImage,
       changes,
       forwarding,
       peers,
@@ -178,6 +191,7 @@ export class BrokerParts {
   /** Sets the image before the logs are loaded, because they need its configs. `start` then opens the partitions. */
   prepare(image: MetadataImage): void {
     this.#image = image;
+    this.#openedImage = image;
     this.#topicSettings.forgetAll();
     for (const name of image.configs.namesOf(configResourceType.CLIENT_METRICS)) this.#updateTelemetry(name);
     this.#updateBrokerConfig();
@@ -225,6 +239,7 @@ export class BrokerParts {
     // `apply` usually returns no promise, in which case the rest of this method runs synchronously.
     const applied = this.#partitions.apply(changes);
     if (applied !== undefined) await applied;
+    this.#openedImage = image;
     if (changes.changedBrokers.length > 0) {
       this.#fetchers.brokersChanged();
       this.#peers.brokersChanged();

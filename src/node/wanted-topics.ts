@@ -27,7 +27,7 @@ export async function createWantedTopics(
   const deadlineMs = clock.monotonicMs() + TIMEOUT_MS;
   for (;;) {
     try {
-      return await createMissingTopics(changes, topics);
+      return await createMissingTopics(changes, topics, { usesBrokerDefaults: true });
     } catch (error) {
       if (!isRetriable(error) || clock.monotonicMs() >= deadlineMs) {
         throw error instanceof TopicCreationError

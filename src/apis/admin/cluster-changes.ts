@@ -22,20 +22,30 @@ import type { IncrementalAlterConfigsController } from '../incremental-alter-con
 import type { ForwardedClient, ForwardedRequests } from '../pipeline/forwarded-requests.ts';
 import { type CreationOrigin, reportCreation } from '../pipeline/topic-events.ts';
 import type { AlterConfigsResult } from './alter-configs-preprocess.ts';
-import type { TopicController, TopicVisibility } from './topic-controller.ts';
+import type { CreatableTopic, TopicController, TopicVisibility } from './topic-controller.ts';
 
 const CREATE_TOPICS_VERSION = 7;
 const ALTER_CONFIGS_VERSION = 2;
 const INCREMENTAL_ALTER_CONFIGS_VERSION = 1;
+const USE_DEFAULT = -1;
 const IMAGE_CHECK_MS = 10;
 const IMAGE_WAIT_MS = 5_000;
 const TIMEOUT_MS = 30_000;
+
+/** A value is null if the broker does not set it. */
+export interface NewTopicDefaults {
+  /** `num.partitions` */
+  readonly numPartitions: number | null;
+  /** `default.replication.factor` */
+  readonly replicationFactor: number | null;
+}
 
 export interface ClusterChangesOptions {
   readonly forwarding: ForwardedRequests;
   readonly image: () => MetadataImage;
   readonly timer: Timer;
   readonly events?: EventSink;
+  readonly brokerDefaults: () => NewTopicDefaults;
 }
 
 type CreateTopics = TopicController['createTopics'];
@@ -48,6 +58,11 @@ interface CreateTopicsCommand extends Omit<Parameters<CreateTopics>[0], 'timeout
   readonly client?: ForwardedClient;
   /** How the event describes the client's part. The default is `implicit`, which means auto-creation. */
   readonly cause?: 'request' | 'implicit';
+  /**
+   * Whether the defaults that this broker sets take precedence over the controller's. In Kafka they do for auto-created
+   * topics, but not for CreateTopics requests, the topics of streams groups or dead-letter queues.
+   */
+  readonly usesBrokerDefaults?: boolean;
 }
 
 export class ClusterChanges implements TopicVisibility {
@@ -57,9 +72,17 @@ export class ClusterChanges implements TopicVisibility {
     this.#options = options;
   }
 
-  /** Resolves when this broker's metadata image contains every topic that was created successfully. */
-  async createTopics({ client, cause = 'implicit', ...command }: CreateTopicsCommand): ReturnType<CreateTopics> {
-    const { forwarding, events, image } = this.#options;
+  /** Resolves when this broker's metadata image contains every topic that was created or that already existed. */
+  async createTopics({
+    client,
+    cause = 'implicit',
+    usesBrokerDefaults,
+    ...requested
+  }: CreateTopicsCommand): ReturnType<CreateTopics> {
+    const { forwarding, events, image, brokerDefaults } = this.#options;
+    const command = usesBrokerDefaults
+      ? { ...requested, topics: withDefaults(requested.topics, brokerDefaults()) }
+      : requested;
     const here = (controller: Controller) => controller.createTopics(command);
     const elsewhere = async () => {
       const exchange = { request: createTopicsRequest, response: createTopicsResponse };
@@ -71,13 +94,17 @@ export class ClusterChanges implements TopicVisibility {
       if (topics.some(({ errorCode }) => errorName(errorCode) === 'NOT_CONTROLLER')) {
         throw new KafkaError('NOT_CONTROLLER');
       }
-      await this.untilVisible((image) => containsCreatedTopics(image, topics));
+      // Another broker may have created a topic a moment ago.
+      const existing = topics.filter(({ errorCode }) => errorName(errorCode) === 'TOPIC_ALREADY_EXISTS');
+      await this.untilVisible(
+        (image) => containsCreatedTopics(image, topics) && existing.every(({ name }) => image.topicsByName.has(name)),
+      );
       return topics;
     };
     const results = await forwarding.atActiveController({ here, elsewhere }, command.timeoutMs);
     if (events !== undefined && !command.validateOnly) {
       const origin: CreationOrigin = client === undefined ? { cause: 'broker' } : { cause, client };
-      reportCreation({ events, image }, command.topics, results, origin);
+      reportCreation({ events, image }, requested.topics, results, origin);
     }
     return results;
   }
@@ -119,6 +146,15 @@ export class ClusterChanges implements TopicVisibility {
       },
     });
   }
+}
+
+function withDefaults(topics: readonly CreatableTopic[], defaults: NewTopicDefaults): CreatableTopic[] {
+  const choose = (value: number, fallback: number | null) => (value === USE_DEFAULT ? (fallback ?? value) : value);
+  return topics.map((topic) => ({
+    ...topic,
+    numPartitions: choose(topic.numPartitions, defaults.numPartitions),
+    replicationFactor: choose(topic.replicationFactor, defaults.replicationFactor),
+  }));
 }
 
 function resultOf(response: {

@@ -44,6 +44,7 @@ export interface AutoTopicsOptions {
   readonly enabled: () => boolean;
   readonly changes: Pick<ClusterChanges, 'createTopics'>;
   readonly isInternal: (topic: string) => boolean;
+  readonly wasJustDeleted: (topic: string) => boolean;
   /** Creates an internal topic, which has its own settings instead of the broker's defaults. */
   readonly createInternal: (topic: string, context: RequestContext) => Promise<void>;
   readonly quotas: Pick<ClientQuotas, 'mutations'>;
@@ -68,6 +69,10 @@ export class AutoTopics implements AutoTopicCreation {
 
   get enabled(): boolean {
     return this.#options.enabled();
+  }
+
+  wasJustDeleted(topic: string): boolean {
+    return this.#options.wasJustDeleted(topic);
   }
 
   async create(topics: readonly string[], context: RequestContext): Promise<ReadonlySet<string>> {
@@ -95,7 +100,12 @@ export class AutoTopics implements AutoTopicCreation {
     for (const topic of internal) await createInternal(topic, context);
     if (plain.length === 0) return;
     const mutationQuota = quotas.mutations(context, true);
-    await createMissingTopics(changes, plain, { mutationQuota, client: context, timeoutMs: CREATION_TIMEOUT_MS });
+    await createMissingTopics(changes, plain, {
+      mutationQuota,
+      client: context,
+      timeoutMs: CREATION_TIMEOUT_MS,
+      usesBrokerDefaults: true,
+    });
   }
 }
 

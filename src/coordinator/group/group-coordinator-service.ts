@@ -285,6 +285,10 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     return outcome.kind === 'done' ? outcome.value : heartbeatFailure(toGroupError(outcome.error), null);
   }
 
+  isConsumerProtocolEnabled(): boolean {
+    return this.#options.config.consumer.enabled();
+  }
+
   async describeConsumerGroups(groupIds: readonly string[]): Promise<readonly DescribedConsumerGroup[]> {
     return groupIds.map((groupId) => {
       if (groupId === '') return { ...noConsumerGroup(groupId, null), error: 'INVALID_GROUP_ID' };

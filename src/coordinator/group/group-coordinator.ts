@@ -283,6 +283,8 @@ export interface GroupCoordinator {
     client: GroupClient,
     apiVersion: number,
   ): Promise<ConsumerGroupHeartbeatResult>;
+  /** Whether `group.version` and `group.coordinator.rebalance.protocols` allow KIP-848 groups. */
+  isConsumerProtocolEnabled(): boolean;
   describeConsumerGroups(groupIds: readonly string[]): Promise<readonly DescribedConsumerGroup[]>;
   commitOffsets(input: OffsetCommitInput): Promise<OffsetCommitResult>;
   /**

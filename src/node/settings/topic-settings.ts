@@ -2,6 +2,8 @@
  * Resolves each topic's log config from the topic's overrides and the broker's defaults. The result is cached until the
  * overrides or the defaults change.
  */
+import type { NewTopicDefaults } from '../../apis/admin/cluster-changes.ts';
+import type { BrokerSettings } from '../../config/broker-settings.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { resolveTopicConfig, type TopicConfig } from '../../config/topic-config.ts';
 import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-state.ts';
@@ -15,6 +17,13 @@ const SHARE_STATE_DEFAULTS = [
   ['retention.bytes', '-1'],
   ['retention.ms', '-1'],
 ] as const;
+
+/** Returns the defaults that this broker's configuration sets. As in Kafka, the controller supplies the others. */
+export function newTopicDefaults(broker: BrokerSettings): NewTopicDefaults {
+  const ifSet = (name: 'num.partitions' | 'default.replication.factor') =>
+    broker.isSet(name) ? broker.number(name) : null;
+  return { numPartitions: ifSet('num.partitions'), replicationFactor: ifSet('default.replication.factor') };
+}
 
 export class TopicSettings {
   readonly #brokerConfig: DynamicBrokerConfig;

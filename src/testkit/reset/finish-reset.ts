@@ -27,6 +27,8 @@ export const finishReset: NodeOperation<{ key: string; snapshotId: string; topic
     await allFinished([saveStartOffsets(node, topics), resetGroups(node, coordinated, { snapshot, topics })]);
     node.service(ClientHold).assertHeld(key);
     node.events.recent.clear();
+    // The next test's clients get their auto-created topics at once, as from a new broker.
+    node.partitions.recentDeletions.clear();
     return coordinated;
   },
 };

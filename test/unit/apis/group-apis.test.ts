@@ -327,7 +327,8 @@ describe('describing, listing and deleting', () => {
       groupId: 'g',
       topics: [{ name: 't', partitions: [{ partitionIndex: 0 }, { partitionIndex: 9 }] }],
     };
-    expect(errorOf(await call(handler, 0, request))).toBe('GROUP_ID_NOT_FOUND');
+    // A group error replaces the errors of the partitions.
+    expect(await call(handler, 0, request)).toMatchObject({ errorCode: errorCode('GROUP_ID_NOT_FOUND'), topics: [] });
     await fixture.commit(1);
     const response = await call(handler, 0, request);
     expect(response).toMatchObject({
@@ -349,6 +350,7 @@ describe('describing, listing and deleting', () => {
 describe('FindCoordinator', () => {
   const group = { topic: '__consumer_offsets', partitionFor: () => 0 };
   const offsetsTopic = topic('__consumer_offsets', topicIdB, [partition({ leader: 1 })]);
+  const noWaits = { timeBudget: neverSpent, newLeaders: { untilOpen: () => undefined } };
   const noCreation = { create: () => Promise.reject(new KafkaError('INVALID_REPLICATION_FACTOR')) };
 
   test.each([0, 1, 2, 3])('v%i tells the one coordinator', async (version) => {
@@ -357,7 +359,7 @@ describe('FindCoordinator', () => {
       internalTopics: noCreation,
       metadata: view([broker(1)], [offsetsTopic]),
     };
-    const response = await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), version, { key: 'g' });
+    const response = await call(findCoordinatorHandler({ ...services, ...noWaits }), version, { key: 'g' });
     expect(response).toMatchObject({ errorCode: 0, nodeId: 1 });
     expect(response.port).toBeGreaterThan(0);
     expect(response.errorMessage).toBe(version >= 1 ? 'NONE' : '');
@@ -369,7 +371,7 @@ describe('FindCoordinator', () => {
       internalTopics: noCreation,
       metadata: view([broker(1)], [offsetsTopic]),
     };
-    const response = await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), version, {
+    const response = await call(findCoordinatorHandler({ ...services, ...noWaits }), version, {
       coordinatorKeys: ['a', 'b'],
     });
     expect(response.coordinators).toMatchObject([
@@ -380,7 +382,7 @@ describe('FindCoordinator', () => {
 
   test('types without a coordinator fail at once, with a reason', async () => {
     const services = { coordinators: { group }, internalTopics: noCreation, metadata };
-    const response = await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), 4, {
+    const response = await call(findCoordinatorHandler({ ...services, ...noWaits }), 4, {
       keyType: 1,
       coordinatorKeys: ['x'],
     });
@@ -398,7 +400,7 @@ describe('FindCoordinator', () => {
       [6, 2],
       [6, 9],
     ] as const) {
-      const other = await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), version, {
+      const other = await call(findCoordinatorHandler({ ...services, ...noWaits }), version, {
         keyType,
         coordinatorKeys: ['x'],
       });
@@ -425,7 +427,7 @@ describe('FindCoordinator', () => {
         return image;
       },
     };
-    const handler = findCoordinatorHandler(Object.assign(services, { timeBudget: neverSpent }));
+    const handler = findCoordinatorHandler(Object.assign(services, noWaits));
     const answers = await Promise.all([call(handler, 3, { key: 'a' }), call(handler, 3, { key: 'b' })]);
     expect(answers.map((each) => each.nodeId)).toEqual([1, 1]);
     expect(created).toEqual([
@@ -445,7 +447,7 @@ describe('FindCoordinator', () => {
 
   test('where it cannot be created, or has no leader, clients try again', async () => {
     const none = { coordinators: { group }, internalTopics: noCreation, metadata: view([broker(1)], []) };
-    const response = await call(findCoordinatorHandler({ ...none, timeBudget: neverSpent }), 2, { key: 'g' });
+    const response = await call(findCoordinatorHandler({ ...none, ...noWaits }), 2, { key: 'g' });
     expect(response).toMatchObject({
       nodeId: -1,
       host: '',
@@ -455,7 +457,7 @@ describe('FindCoordinator', () => {
     expect(errorOf(response)).toBe('COORDINATOR_NOT_AVAILABLE');
     const leaderless = topic('__consumer_offsets', topicIdB, [partition({ leader: -1 })]);
     const services = { ...none, metadata: view([broker(1)], [leaderless]) };
-    expect(errorOf(await call(findCoordinatorHandler({ ...services, timeBudget: neverSpent }), 2, { key: 'g' }))).toBe(
+    expect(errorOf(await call(findCoordinatorHandler({ ...services, ...noWaits }), 2, { key: 'g' }))).toBe(
       'COORDINATOR_NOT_AVAILABLE',
     );
   });

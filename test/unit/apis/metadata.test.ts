@@ -23,6 +23,7 @@ function request(topics: readonly Asked[] | null, options: Partial<MetadataReque
 
 const noCreation: MetadataServices['autoTopicCreation'] = {
   enabled: false,
+  wasJustDeleted: () => false,
   create: () => Promise.reject(new Error('not asked for')),
 };
 
@@ -232,6 +233,7 @@ describe('Metadata', () => {
         },
         autoTopicCreation: {
           enabled: options.enabled ?? true,
+          wasJustDeleted: () => false,
           async create(topics) {
             created.push(...topics);
             await Promise.resolve();

@@ -40,7 +40,10 @@ test.each([
     'ConsumerGroupDescribe',
     (groupIds: readonly string[]) => {
       const members = [{ assignment: [{ partitions: many }], targetAssignment: [] }];
-      const groups = { describeConsumerGroups: async () => [fake({ error: 'NONE', members })] };
+      const groups = {
+        isConsumerProtocolEnabled: () => true,
+        describeConsumerGroups: async () => [fake({ error: 'NONE', members })],
+      };
       return consumerGroupDescribeHandler({ timeBudget, groups }).handle(fake({ groupIds }), contextOf(1));
     },
   ],

@@ -183,7 +183,12 @@ describe('a very large message', () => {
         },
       },
     ];
-    const api = apiOf(consumerGroupDescribeHandler({ groups: { describeConsumerGroups }, timeBudget: pieces }));
+    const api = apiOf(
+      consumerGroupDescribeHandler({
+        groups: { describeConsumerGroups, isConsumerProtocolEnabled: () => true },
+        timeBudget: pieces,
+      }),
+    );
     await ask(api, { api: 'ConsumerGroupDescribe', version: 1, body: { groupIds: namesOf(100) } });
     expect(pieces.largest).toBe(1);
   });
@@ -226,6 +231,7 @@ describe('a request with many items pauses between them', () => {
     const services = {
       coordinators: { group: { topic: 'o', partitionFor } },
       internalTopics: { create: async () => {} },
+      newLeaders: { untilOpen: () => undefined },
     };
     const api = apiOf(findCoordinatorHandler({ ...services, metadata: withTopic, timeBudget: pieces }));
     const body = await ask(api, { api: 'FindCoordinator', version: 4, body: { coordinatorKeys: names } });
@@ -263,7 +269,7 @@ describe('a request with many items pauses between them', () => {
     const timeBudget = new OneStepTurns();
     const handler = metadataHandler({
       metadata,
-      autoTopicCreation: { enabled: false, create: async () => new Set() },
+      autoTopicCreation: { enabled: false, wasJustDeleted: () => false, create: async () => new Set() },
       timeBudget,
     });
     const topics = range(150_000).map((index) => ({ name: `t${index}`, topicId: ZERO_UUID }));

@@ -32,8 +32,14 @@ test.each([
     metadata,
     autoTopicCreation: new AutoTopics({
       enabled: () => true,
-      changes: new ClusterChanges({ forwarding, image: () => metadata.image, timer: time }),
+      changes: new ClusterChanges({
+        forwarding,
+        image: () => metadata.image,
+        timer: time,
+        brokerDefaults: () => ({ numPartitions: null, replicationFactor: null }),
+      }),
       isInternal: () => false,
+      wasJustDeleted: () => false,
       createInternal: async () => {},
       quotas: noQuotas,
       timer: time,

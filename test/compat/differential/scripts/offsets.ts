@@ -234,6 +234,7 @@ const offsets: Script = {
 
     ask('live and subscribed', 'OffsetDelete', { groupId: '@live', topics: deleting('@t', 0, 1) }),
     ask('missing group', 'OffsetDelete', { groupId: '@missing', topics: deleting('@t', 0) }),
+    ask('missing group and topic', 'OffsetDelete', { groupId: '@missing', topics: deleting('@missing', 0) }),
     ask('no group', 'OffsetDelete', { groupId: '', topics: deleting('@t', 0) }),
     ask('nothing', 'OffsetDelete', { groupId: '@simple', topics: [] }),
     ask('missing topic', 'OffsetDelete', { groupId: '@simple', topics: deleting('@missing', 0) }),
