@@ -69,9 +69,12 @@ export function unsupportedAlgorithm(oid: string): never {
   );
 }
 
-/** PKCS12 includes the terminating null character in a password. */
-export function pkcs12Password(password: string): Buffer {
-  return utf16BigEndian(`${password}\0`);
+/**
+ * Returns the encodings to try for a password. PKCS12 includes the terminating null character. OpenSSL also has a NULL
+ * password, which has no bytes at all. As in Java, the empty password stands for both.
+ */
+export function pkcs12Passwords(password: string): Buffer[] {
+  return [utf16BigEndian(`${password}\0`), ...(password === '' ? [Buffer.alloc(0)] : [])];
 }
 
 /** Decrypts an EncryptedPrivateKeyInfo. Without a password, the empty one is tried. */
@@ -86,7 +89,15 @@ export async function decryptSequence(
   data: Buffer,
   password: string | null,
 ): Promise<DerElement> {
-  const { cipher, key, iv } = await deriveCipher(algorithm, password ?? '');
+  for await (const cipher of deriveCiphers(algorithm, password ?? '')) {
+    const sequence = tryDecrypt(cipher, data);
+    if (sequence !== null) return sequence;
+  }
+  throw new PasswordError();
+}
+
+/** Returns null if the key is wrong. */
+function tryDecrypt({ cipher, key, iv }: KeyedCipher, data: Buffer): DerElement | null {
   if (iv.length !== cipher.blockBytes || data.length === 0 || data.length % cipher.blockBytes !== 0) {
     throw new DerError('the encrypted data does not fit its cipher');
   }
@@ -102,7 +113,7 @@ export async function decryptSequence(
       if (!(error instanceof DerError)) throw error;
     }
   }
-  throw new PasswordError();
+  return null;
 }
 
 function decryptCbc({ cipher, key, iv }: KeyedCipher, data: Buffer): Buffer {
@@ -110,26 +121,29 @@ function decryptCbc({ cipher, key, iv }: KeyedCipher, data: Buffer): Buffer {
   return Buffer.concat([decipher.update(data), decipher.final()]);
 }
 
-async function deriveCipher(algorithm: DerElement | undefined, password: string): Promise<KeyedCipher> {
+/** Yields one key for each encoding of the password. */
+async function* deriveCiphers(algorithm: DerElement | undefined, password: string): AsyncGenerator<KeyedCipher> {
   const [id, parameters] = childrenOf(algorithm);
   const oid = oidOf(id);
-  if (oid === PBES2) return derivePbes2(parameters, password);
-
   const digest = PBES1_DIGESTS[oid];
-  if (digest !== undefined) {
+  if (oid === PBES2) {
+    yield await derivePbes2(parameters, password);
+  } else if (digest !== undefined) {
     const derived = await pbkdf1({ digest, password: Buffer.from(password), ...saltAndIterations(parameters) });
     // OpenSSL 3 disables single DES, so this uses Triple DES with three equal keys, which gives the same result.
     const key = Buffer.alloc(TRIPLE_DES.keyBytes, derived.subarray(0, 8));
-    return { cipher: TRIPLE_DES, key, iv: derived.subarray(8, 16) };
+    yield { cipher: TRIPLE_DES, key, iv: derived.subarray(8, 16) };
+  } else {
+    const cipher = PKCS12_CIPHERS[oid] ?? unsupportedAlgorithm(oid);
+    for (const encoded of pkcs12Passwords(password)) {
+      const derivation = { digest: SHA1, password: encoded, ...saltAndIterations(parameters) };
+      yield {
+        cipher,
+        key: await pkcs12Kdf(derivation, Purpose.KEY, cipher.keyBytes),
+        iv: await pkcs12Kdf(derivation, Purpose.IV, cipher.blockBytes),
+      };
+    }
   }
-
-  const cipher = PKCS12_CIPHERS[oid] ?? unsupportedAlgorithm(oid);
-  const derivation = { digest: SHA1, password: pkcs12Password(password), ...saltAndIterations(parameters) };
-  return {
-    cipher,
-    key: await pkcs12Kdf(derivation, Purpose.KEY, cipher.keyBytes),
-    iv: await pkcs12Kdf(derivation, Purpose.IV, cipher.blockBytes),
-  };
 }
 
 async function derivePbes2(parameters: DerElement | undefined, password: string): Promise<KeyedCipher> {

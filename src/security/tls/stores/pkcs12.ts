@@ -15,7 +15,7 @@ import {
   SHA384,
   SHA512,
 } from './key-derivation.ts';
-import { decryptPrivateKey, decryptSequence, pkcs12Password, unsupportedAlgorithm } from './password-encryption.ts';
+import { decryptPrivateKey, decryptSequence, pkcs12Passwords, unsupportedAlgorithm } from './password-encryption.ts';
 import {
   checkEntryCount,
   type KeyEntry,
@@ -100,11 +100,14 @@ async function checkMac(mac: DerElement, content: Buffer, password: string): Pro
   const oid = oidOf(childrenOf(algorithm)[0]);
   const digest = MAC_DIGESTS[oid] ?? unsupportedAlgorithm(oid);
   const iterations = count === undefined ? 1 : iterationsOf(count);
-  const derivation = { digest, password: pkcs12Password(password), salt: octetsOf(salt), iterations };
-  const key = await pkcs12Kdf(derivation, Purpose.MAC, hash(digest.name, '', 'buffer').length);
-  const actual = createHmac(digest.name, key).update(content).digest();
   const expected = octetsOf(value);
-  if (expected.length !== actual.length || !timingSafeEqual(expected, actual)) throw new PasswordError();
+  for (const encoded of pkcs12Passwords(password)) {
+    const derivation = { digest, password: encoded, salt: octetsOf(salt), iterations };
+    const key = await pkcs12Kdf(derivation, Purpose.MAC, hash(digest.name, '', 'buffer').length);
+    const actual = createHmac(digest.name, key).update(content).digest();
+    if (expected.length === actual.length && timingSafeEqual(expected, actual)) return;
+  }
+  throw new PasswordError();
 }
 
 /** Returns the section's sequence of bags. */

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Writes the files in fixtures/ with OpenSSL 3 and the keytool of Java 17. The keys protect nothing but these tests.
+# Writes the files in fixtures/ with OpenSSL 3, Python and the keytool of Java 17. The keys protect nothing but these tests.
 set -euo pipefail
 cd "$(dirname "$0")"
 rm -rf fixtures && mkdir fixtures && cd fixtures
@@ -39,6 +39,23 @@ pkcs12 openssl-unicode-password.p12 -passout pass:pässwörd€ -certpbe PBE-SHA
 pkcs12 openssl-unencrypted.p12 -passout pass: -keypbe NONE -certpbe NONE -nomac
 pkcs12 openssl-one-iteration.p12 -passout pass:$store -legacy -noiter -nomaciter
 openssl pkcs12 -export -nokeys -in root.crt -passout pass:$store -out openssl-truststore.p12
+
+# Only OpenSSL's library can write a store whose password is NULL instead of empty. 146 is PBE-SHA1-3DES, and 0 is the default.
+python3 - <<'END'
+import ctypes, ctypes.util
+crypto = ctypes.CDLL(ctypes.util.find_library('crypto'))
+def call(name, *args):
+    function = getattr(crypto, name)
+    function.restype = ctypes.c_void_p
+    return ctypes.c_void_p(function(*args))
+key, certificate, issuers = ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_void_p()
+source = call('d2i_PKCS12_bio', call('BIO_new_file', b'openssl-empty-password.p12', b'rb'), None)
+call('PKCS12_parse', source, b'', *map(ctypes.byref, (key, certificate, issuers)))
+for name, scheme in (b'openssl-null-password.p12', 0), (b'openssl-null-password-legacy.p12', 146):
+    file = call('BIO_new_file', name, b'wb')
+    call('i2d_PKCS12_bio', file, call('PKCS12_create', None, b'rsa', key, certificate, issuers, scheme, scheme, 0, 0, 0))
+    call('BIO_free', file)
+END
 
 # Key stores from keytool. The legacy property selects the algorithms and iteration counts of Java 8.
 keytool() { command keytool -J-XX:TieredStopAtLevel=1 -noprompt "$@"; }

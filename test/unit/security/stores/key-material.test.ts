@@ -46,6 +46,8 @@ describe('a key store', () => {
     ['openssl-rare-ciphers.p12', {}],
     ['openssl-one-iteration.p12', {}],
     ['openssl-empty-password.p12', { 'ssl.keystore.password': '' }],
+    ['openssl-null-password.p12', { 'ssl.keystore.password': '' }],
+    ['openssl-null-password-legacy.p12', { 'ssl.keystore.password': '' }],
     ['openssl-unencrypted.p12', { 'ssl.keystore.password': '' }],
     ['openssl-unicode-password.p12', { 'ssl.keystore.password': 'pässwörd€' }],
   ])('%s yields its key and its chain in order with %j', async (name, extra) => {
