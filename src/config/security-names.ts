@@ -10,10 +10,13 @@ import { type ConfigFindings, type GivenSettings, spelledLike } from './given-se
 import { assertLowerCasePrefix } from './listener-prefixes.ts';
 import type { Listener, SecurityProtocol } from './listeners.ts';
 
+/** Kafka defines this setting only for clients, but a broker reads it too when it logs in to other nodes. */
+export const URLENCODE_SETTING = 'sasl.oauthbearer.header.urlencode';
+
 /** Matches `[listener.name.<listener>.[<mechanism>.]]<key>`. */
 const SECURITY_NAME =
   /^(?:listener\.name\.([^.]*)\.(?:([^.]*)\.)??)?((?:ssl\.|sasl\.|authorizer\.|super\.|allow\.everyone).*)$/i;
-const SECURITY_KEYS = [...Object.keys(brokerConfigs), ...AUTHORIZER_SETTING_NAMES].filter((name) =>
+const SECURITY_KEYS = [...Object.keys(brokerConfigs), ...AUTHORIZER_SETTING_NAMES, URLENCODE_SETTING].filter((name) =>
   SECURITY_NAME.test(name),
 );
 /**

@@ -4,7 +4,7 @@ import { AUTHORIZER_SETTING_NAMES } from './authorizer-settings.ts';
 import { brokerConfigs } from './broker-configs.ts';
 import { findKey } from './config-key.ts';
 import { ottlaConfigs } from './ottla-configs.ts';
-import { securityCorrection } from './security-names.ts';
+import { securityCorrection, URLENCODE_SETTING } from './security-names.ts';
 import { topicConfigSynonyms } from './topic-configs.ts';
 
 const listenerMechanismConfigs = [
@@ -30,8 +30,11 @@ export function isProviderSetting(name: string): boolean {
 
 /** Whether Kafka's brokers have the setting. */
 export function isKnown(name: string): boolean {
+  // Every OAUTHBEARER setting of a listener may also have the prefix of that mechanism.
+  const key = baseName(name.replace(/^(listener\.name\.[^.]*\.)oauthbearer\.(?=sasl\.)/, '$1'));
   return (
-    findKey(brokerConfigs, baseName(name)) !== undefined ||
+    findKey(brokerConfigs, key) !== undefined ||
+    key === URLENCODE_SETTING ||
     AUTHORIZER_SETTING_NAMES.includes(name) ||
     isProviderSetting(name)
   );

@@ -1,13 +1,50 @@
-/** Downloads a small document, such as an identity provider's keys. Redirects are not followed. */
+/** Downloads a small document, such as an identity provider's keys. */
 import type { KeyMaterial } from '../security/tls/key-material.ts';
 
 const BODY_BYTES_MAX = 1024 * 1024;
+/** The limit for a whole download, including its redirects. */
 const TIMEOUT_MS = 10_000;
+/** The same limit as in Java. */
+const REDIRECTS_MAX = 20;
+const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 
-/** Rejects unless the status is 200. No error contains the path or the credentials of the URL. */
-export function httpGet(url: URL, { keyPem, chainPem, trustedPem }: KeyMaterial, stop: AbortSignal): Promise<Buffer> {
+interface Download {
+  readonly stores: KeyMaterial;
+  readonly stop: AbortSignal;
+  readonly timeout: AbortSignal;
+}
+
+/**
+ * Follows redirects, but never from HTTPS to HTTP. Rejects unless the last status is 200. No error contains the path or
+ * the credentials of a URL.
+ */
+export async function httpGet(firstUrl: URL, stores: KeyMaterial, stop: AbortSignal): Promise<Buffer> {
+  const download = { stores, stop, timeout: AbortSignal.timeout(TIMEOUT_MS) };
+  let url = firstUrl;
+  for (let count = 0; count <= REDIRECTS_MAX; count++) {
+    const response = await getOnce(url, download);
+    if ('body' in response) return response.body;
+    url = redirectTarget(url, response.location);
+  }
+  throw new Error(`${firstUrl.host} leads to more than ${REDIRECTS_MAX} redirects`);
+}
+
+function redirectTarget(from: URL, location: string): URL {
+  const to = URL.canParse(location, from.href) ? new URL(location, from) : null;
+  if (to?.protocol !== 'https:' && to?.protocol !== 'http:') {
+    throw new Error(`${from.host} redirects to a location that is not an HTTP URL`);
+  }
+  if (from.protocol === 'https:' && to.protocol === 'http:') {
+    throw new Error(`${from.host} redirects from HTTPS to HTTP (${to.host}), where the response could be forged`);
+  }
+  // The credentials of a URL are sent only to its own origin.
+  if (to.origin === from.origin) [to.username, to.password] = [from.username, from.password];
+  return to;
+}
+
+function getOnce(url: URL, { stores, stop, timeout }: Download): Promise<{ body: Buffer } | { location: string }> {
   const { get } = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
-  const timeout = AbortSignal.timeout(TIMEOUT_MS);
+  const { keyPem, chainPem, trustedPem } = stores;
   const options = {
     agent: false,
     signal: stop,
@@ -23,7 +60,12 @@ export function httpGet(url: URL, { keyPem, chainPem, trustedPem }: KeyMaterial,
       request.destroy();
     };
     const request = get(url, options, (response) => {
-      if (response.statusCode !== 200) return fail(`${url.host} responded with status ${response.statusCode}`);
+      const { statusCode = 0, headers } = response;
+      if (REDIRECT_STATUSES.includes(statusCode) && headers.location !== undefined) {
+        resolve({ location: headers.location });
+        return void request.destroy();
+      }
+      if (statusCode !== 200) return fail(`${url.host} responded with status ${statusCode}`);
       const chunks: Buffer[] = [];
       let bytes = 0;
       response.on('data', (chunk: Buffer) => {
@@ -31,7 +73,7 @@ export function httpGet(url: URL, { keyPem, chainPem, trustedPem }: KeyMaterial,
         bytes += chunk.length;
         if (bytes > BODY_BYTES_MAX) fail(`the response of ${url.host} is longer than ${BODY_BYTES_MAX} bytes`);
       });
-      response.on('end', () => resolve(Buffer.concat(chunks)));
+      response.on('end', () => resolve({ body: Buffer.concat(chunks) }));
       response.on('error', () => fail(`${url.host} closed the connection during its response`));
     });
     // If the host has several addresses, the error has a code but no message.

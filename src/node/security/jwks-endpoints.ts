@@ -6,7 +6,8 @@ import { ConfigError } from '../../config/config-key.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import { httpGet } from '../../net/http-get.ts';
 import type { LoginModule } from '../../security/sasl/jaas.ts';
-import { JsonWebKeys } from '../../security/sasl/json-web-keys.ts';
+import { JsonWebKeyFile } from '../../security/sasl/json-web-key-file.ts';
+import { JsonWebKeys, type KeySet } from '../../security/sasl/json-web-keys.ts';
 import { loadKeyMaterial } from '../../security/tls/key-material.ts';
 import type { Platform } from '../platform.ts';
 import { readSettingFile } from './setting-files.ts';
@@ -16,7 +17,7 @@ const URL_SETTING = 'sasl.oauthbearer.jwks.endpoint.url';
 export class JwksEndpoints {
   readonly #platform: Platform;
   readonly #logger: Logger;
-  readonly #keySets = new Map<string, JsonWebKeys>();
+  readonly #keySets = new Map<string, KeySet>();
   #downloads: AbortController | null = null;
 
   constructor(platform: Platform, logger: Logger) {
@@ -25,7 +26,7 @@ export class JwksEndpoints {
   }
 
   /** Returns the listener's key set without loading it. Throws ConfigError if the URL is invalid. */
-  keysOf(settings: ListenerSettings, module: LoginModule): JsonWebKeys {
+  keysOf(settings: ListenerSettings, module: LoginModule): KeySet {
     const { clock, timer } = this.#platform;
     const settingName = settings.nameAsSet(URL_SETTING);
     const location = locationOf(settings.text(URL_SETTING), settingName);
@@ -35,21 +36,22 @@ export class JwksEndpoints {
     const id = JSON.stringify([location, refreshMs, tlsOptions]);
     const known = this.#keySets.get(id);
     if (known !== undefined) return known;
-    const isFile = typeof location === 'string';
-    const keys = new JsonWebKeys({
-      settingName,
-      read: async () => (isFile ? readSettingFile(location) : await this.#download(location, settings, tlsOptions)),
-      refreshMs,
-      backoff: isFile
-        ? null
-        : {
-            firstMs: settings.number('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
-            maxMs: settings.number('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
-          },
-      clock,
-      timer,
-      logger: this.#logger,
-    });
+    const logger = this.#logger;
+    const keys =
+      typeof location === 'string'
+        ? new JsonWebKeyFile({ settingName, read: () => readSettingFile(location), logger })
+        : new JsonWebKeys({
+            settingName,
+            read: () => this.#download(location, settings, tlsOptions),
+            refreshMs,
+            backoff: {
+              firstMs: settings.number('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
+              maxMs: settings.number('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
+            },
+            clock,
+            timer,
+            logger,
+          });
     this.#keySets.set(id, keys);
     return keys;
   }

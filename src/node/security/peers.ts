@@ -123,7 +123,7 @@ export class NodePeers {
       );
     }
     try {
-      const module = findLoginModules(settings, mechanism, jaasFile())[0]!;
+      const module = findLoginModules(settings, mechanism, jaasFile)[0]!;
       const postTo = (url: URL) => this.#tokenPoster(url, module, settings);
       const login = await configuredLogin({ mechanism, module, settings, postTo, ...platform });
       this.#logins.set(listener, { login, source: module.source });

@@ -13,7 +13,7 @@ import { ListenerSettings } from '../../config/listener-settings.ts';
 import { readFailure } from '../../config/read-failure.ts';
 import type { MetricSource } from '../../metrics/metric-family.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
-import { type JaasFile, jaasSettingName, parseJaasFile } from '../../security/sasl/jaas.ts';
+import { type JaasFile, jaasSettingName, kerberosModules, parseJaasFile } from '../../security/sasl/jaas.ts';
 import { listenerMechanisms } from '../../security/sasl/listener-mechanisms.ts';
 import type { ServerMechanism } from '../../security/sasl/mechanism.ts';
 import { SaslCounters, type SaslListener } from '../../security/sasl/sasl-session.ts';
@@ -83,6 +83,7 @@ export class NodeSasl {
     if (this.#listenerNames.length === 0) return;
     brokerConfig.addCheck((next) => this.#check(next));
     for (const name of unprefixedJaasNames(settings)) logger.warn(unprefixedProblem(name));
+    this.#reviewJaasFile();
     await this.#jwks.load();
   }
 
@@ -159,7 +160,7 @@ export class NodeSasl {
     const { clock, random } = this.#options.platform;
     const tokens = newDelegationTokens(settings);
     return listenerMechanisms(settings, listenerName, {
-      jaasFile: this.jaasFile,
+      jaasFile: () => this.jaasFile,
       image: () => this.#metadata!.image,
       bootstrapCredentials: () => this.#readBootstrapCredentials(),
       tokens: (tokenId) => tokens.loginOf(this.#metadata!.image.delegationTokens.get(tokenId)),
@@ -175,6 +176,20 @@ export class NodeSasl {
       .map(decodeMetadataRecord)
       .flatMap((record) => (record.type === 'UserScramCredentialRecord' ? [record.value] : []));
     return this.#bootstrapCredentials;
+  }
+
+  /** Warns about the parts of the JAAS file that cannot be used. A listener that needs them has already failed. */
+  #reviewJaasFile(): void {
+    const { logger } = this.#options;
+    try {
+      const file = this.jaasFile;
+      for (const { source, className } of file === null ? [] : kerberosModules(file)) {
+        logger.warn(`${source} has ${className}, which is not used because Ottla does not support GSSAPI (Kerberos)`);
+      }
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      logger.warn(`the JAAS file is not used, because every listener has its own sasl.jaas.config: ${error.message}`);
+    }
   }
 
   #readJaasFile(): JaasFile | null {

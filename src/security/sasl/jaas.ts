@@ -31,6 +31,7 @@ export interface JaasFile {
 }
 
 const SERVER_SECTION = 'KafkaServer';
+const KERBEROS_MODULE = /^com\.(sun|ibm)\.security\.auth\.module\.Krb5LoginModule$/;
 const FLAGS = ['required', 'requisite', 'sufficient', 'optional'];
 
 export function isSaslMechanism(name: string): name is SaslMechanismName {
@@ -69,12 +70,13 @@ export function parseJaasFile(bytes: Buffer, path: string): JaasFile {
 /**
  * Returns the login modules for a mechanism, of which there is at least one. They come from
  * `listener.name.<listener>.<mechanism>.sasl.jaas.config`, or else from the section `<listener>.KafkaServer` or
- * `KafkaServer` of the file. As in Kafka, a `sasl.jaas.config` without both prefixes does not count. Throws ConfigError.
+ * `KafkaServer` of the file. As in Kafka, a `sasl.jaas.config` without both prefixes does not count, and the file is
+ * read only if it is needed. Throws ConfigError.
  */
 export function findLoginModules(
   { listenerName, settings }: Pick<ListenerSettings, 'listenerName' | 'settings'>,
   mechanism: SaslMechanismName,
-  file: JaasFile | null,
+  readFile: () => JaasFile | null,
 ): readonly LoginModule[] {
   const className = LOGIN_MODULE_CLASSES[mechanism];
   const name = jaasSettingName(listenerName, mechanism);
@@ -84,6 +86,7 @@ export function findLoginModules(
     if (module.className === className) return [module];
     throw new ConfigError(`${name} names the login module ${module.className}, but ${mechanism} needs ${className}.`);
   }
+  const file = readFile();
   const section =
     file?.sections.get(`${listenerName.toLowerCase()}.${SERVER_SECTION}`) ?? file?.sections.get(SERVER_SECTION);
   if (section === undefined || section.length === 0) {
@@ -99,6 +102,7 @@ export function findLoginModules(
   }
   for (const module of section) assertSupported(module);
   const matching = section.filter((module) => module.className === className);
+  for (const module of matching) assertNoPlaceholder(module);
   if (matching.length > 0) return matching;
   throw new ConfigError(
     `${section[0]!.source} has no login module for ${mechanism}, which listener ${listenerName} enables. ` +
@@ -110,15 +114,27 @@ export function jaasSettingName(listenerName: string, mechanism: string): string
   return `listener.name.${listenerName}.${mechanism}.sasl.jaas.config`.toLowerCase();
 }
 
-function assertSupported({ className, options, source }: LoginModule): void {
+/** Returns the Kerberos modules of the brokers' sections. Only GSSAPI would use them, and it cannot be enabled. */
+export function kerberosModules({ sections }: JaasFile): LoginModule[] {
+  return [...sections]
+    .filter(([name]) => name.split('.').at(-1) === SERVER_SECTION)
+    .flatMap(([, modules]) => modules.filter(({ className }) => KERBEROS_MODULE.test(className)));
+}
+
+function assertSupported({ className, source }: LoginModule): void {
   const known = [...new Set(Object.values(LOGIN_MODULE_CLASSES))];
-  if (!known.includes(className)) {
+  if (!known.includes(className) && !KERBEROS_MODULE.test(className)) {
     throw new ConfigError(
       `${source} names the login module ${className}. Ottla runs no Java classes, and has only these built in: ${known.join(', ')}.`,
     );
   }
-  // Java replaces `${name}` with a system property, but Ottla does not. Such a value is refused, because the
-  // placeholder itself could otherwise become a password.
+}
+
+/**
+ * Java replaces `${name}` with a system property, but Ottla does not. Such a value is refused, because the placeholder
+ * itself could otherwise become a password.
+ */
+function assertNoPlaceholder({ options, source }: LoginModule): void {
   for (const [key, value] of options) {
     const start = value.indexOf('${');
     if (start < 0 || !value.includes('}', start)) continue;

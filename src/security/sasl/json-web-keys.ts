@@ -1,5 +1,5 @@
 /**
- * An identity provider's public keys (a JWKS), from a file or a URL. They are reloaded by the first login after the
+ * An identity provider's public keys (a JWKS), from an HTTP URL. They are reloaded by the first login after the
  * refresh interval, and when a token names an unknown key. Clients cannot cause more than one reload in
  * RELOAD_INTERVAL_MS. If a reload fails, the previous keys stay in use.
  */
@@ -9,25 +9,33 @@ import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { sleep } from '../../base/sleep.ts';
 import { ConfigError } from '../../config/config-key.ts';
+import { decodeUtf16 } from '../../config/properties-encoding.ts';
 import { jose } from './jose.ts';
+
+export interface KeySet {
+  /** Loads the keys at startup. Rejects with ConfigError. */
+  load(): Promise<void>;
+  /** Finds the key for a token's header. */
+  readonly resolve: JWTVerifyGetKey;
+}
 
 export interface JsonWebKeysOptions {
   /** The setting that holds the URL, for messages. The URL itself may contain a secret. */
   readonly settingName: string;
   readonly read: () => Promise<Buffer>;
   readonly refreshMs: number;
-  /**
-   * The initial pause between the attempts of `load` and the total time to keep trying, or null for a single attempt.
-   */
-  readonly backoff: { readonly firstMs: number; readonly maxMs: number } | null;
+  /** The initial pause between the attempts of `load`, and the total time to keep trying. */
+  readonly backoff: { readonly firstMs: number; readonly maxMs: number };
   readonly clock: Clock;
   readonly timer: Timer;
   readonly logger: Logger;
 }
 
 const RELOAD_INTERVAL_MS = 10_000;
+/** For this long after a failed reload, the provider is assumed to be still down. */
+const OUTAGE_MS = 60_000;
 
-export class JsonWebKeys {
+export class JsonWebKeys implements KeySet {
   readonly #options: JsonWebKeysOptions;
   #keys: JWTVerifyGetKey | null = null;
   #loadedMs = Number.NEGATIVE_INFINITY;
@@ -43,8 +51,8 @@ export class JsonWebKeys {
   async load(): Promise<void> {
     const { settingName, backoff, clock, timer } = this.#options;
     jose();
-    const endMs = clock.monotonicMs() + (backoff?.maxMs ?? 0);
-    for (let pauseMs = Math.max(1, backoff?.firstMs ?? 0); ; pauseMs *= 2) {
+    const endMs = clock.monotonicMs() + backoff.maxMs;
+    for (let pauseMs = Math.max(1, backoff.firstMs); ; pauseMs *= 2) {
       try {
         return await this.#read();
       } catch (error) {
@@ -55,13 +63,13 @@ export class JsonWebKeys {
     }
   }
 
-  /** Finds the key for a token's header. */
   readonly resolve: JWTVerifyGetKey = async (header, token) => {
     const { refreshMs, clock } = this.#options;
     if (clock.monotonicMs() - this.#loadedMs >= refreshMs) {
       const reloading = this.#reload(Math.min(refreshMs, RELOAD_INTERVAL_MS));
-      // If the last reload failed, the provider may be down, so the login uses the cached keys without waiting.
-      if (!this.#isFailing || this.#keys === null) await reloading;
+      // While the provider is down, the login uses the cached keys without waiting.
+      const isDown = this.#isFailing && clock.monotonicMs() - this.#reloadedMs < OUTAGE_MS;
+      if (!isDown || this.#keys === null) await reloading;
     }
     const { JWKSNoMatchingKey } = jose().errors;
     const find = async (): Promise<Awaited<ReturnType<JWTVerifyGetKey>>> => {
@@ -96,13 +104,18 @@ export class JsonWebKeys {
   }
 
   async #read(): Promise<void> {
-    const text = (await this.#options.read()).toString().replace(/^\ufeff/, '');
-    try {
-      this.#keys = jose().createLocalJWKSet(JSON.parse(text));
-    } catch {
-      throw new Error('the content is not a JSON Web Key Set, such as {"keys":[…]}');
-    }
+    this.#keys = parseKeySet(await this.#options.read());
     this.#loadedMs = this.#options.clock.monotonicMs();
     this.#isFailing = false;
+  }
+}
+
+/** Throws an error that quotes none of the content. */
+export function parseKeySet(content: Buffer): JWTVerifyGetKey {
+  const text = (decodeUtf16(content) ?? content.toString()).replace(/^\ufeff/, '');
+  try {
+    return jose().createLocalJWKSet(JSON.parse(text));
+  } catch {
+    throw new Error('the content is not a JSON Web Key Set, such as {"keys":[…]}');
   }
 }

@@ -23,7 +23,7 @@ import { signedTokenValidator } from './signed-tokens.ts';
 import { unsecuredTokenValidator } from './unsecured-tokens.ts';
 
 export interface MechanismSources extends ScramSources {
-  readonly jaasFile: JaasFile | null;
+  readonly jaasFile: () => JaasFile | null;
   /** Returns the keys at the listener's JWKS URL. The login module may hold the TLS settings for that URL. */
   readonly keysOf: (settings: ListenerSettings, module: LoginModule) => JWTVerifyGetKey;
   readonly warn: (message: string) => void;

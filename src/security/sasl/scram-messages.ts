@@ -52,7 +52,7 @@ export function parseClientFirst(bytes: Buffer): ClientFirst {
   const [binding, authorization] = [message.take(''), message.take('')];
   // With "y", the client supports channel binding but assumes that the server does not.
   if (binding !== 'n' && binding !== 'y') throw message.malformed();
-  if (authorization !== '' && !authorization.startsWith('a=')) throw message.malformed();
+  if (authorization !== '' && !/^a=./s.test(authorization)) throw message.malformed();
   const gs2Header = `${binding},${authorization},`;
   const authorizationId = unescapeSaslName(authorization.slice('a='.length));
   const userName = unescapeSaslName(message.take('n='));
@@ -151,7 +151,8 @@ class Attributes {
     const extensions = new Map<string, string>();
     while (this.#index < this.#parts.length - keptCount) {
       const match = /^([A-Za-z]+)=(.+)$/s.exec(this.take(''));
-      if (match === null) throw this.malformed();
+      // The attribute "m" is reserved for mandatory extensions, none of which exists.
+      if (match === null || match[1] === 'm') throw this.malformed();
       extensions.set(match[1]!, match[2]!);
     }
     return extensions;

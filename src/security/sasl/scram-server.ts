@@ -19,7 +19,14 @@ export function scramExchange(mechanism: ScramMechanism, accounts: ScramAccounts
   let finish: SaslExchange | null = null;
 
   const start = async (firstMessage: Buffer): Promise<SaslStep> => {
-    const { userName, authorizationId, extensions, nonce: clientNonce, bare } = parseClientFirst(firstMessage);
+    const {
+      gs2Header,
+      userName,
+      authorizationId,
+      extensions,
+      nonce: clientNonce,
+      bare,
+    } = parseClientFirst(firstMessage);
     if (authorizationId !== '' && authorizationId !== userName) throw foreignAuthorizationId(userName);
     const isToken = extensions.get(TOKEN_EXTENSION)?.toLowerCase() === 'true';
     const findAccount = () => (isToken ? accounts.token(userName) : accounts.user(userName));
@@ -28,9 +35,17 @@ export function scramExchange(mechanism: ScramMechanism, accounts: ScramAccounts
     const serverFirst = formatServerFirst({ nonce, salt: credential.salt, iterations: credential.iterations });
 
     finish = async (finalMessage) => {
-      const { nonce: repeatedNonce, proof, withoutProof } = parseClientFinal(finalMessage);
+      const { gs2Header: repeatedHeader, nonce: repeatedNonce, proof, withoutProof } = parseClientFinal(finalMessage);
+      // The proof covers only this copy of the header, so a difference means that the first message was altered.
+      if (repeatedHeader !== gs2Header) {
+        throw new SaslError(
+          'the channel binding (c=) of the SCRAM client-final message differs from the first message',
+        );
+      }
       // librdkafka before 2.6.1 repeats the client nonce in front of the combined nonce.
-      if (!repeatedNonce.endsWith(nonce)) throw new SaslError('the SCRAM client-final message has the wrong nonce');
+      if (repeatedNonce !== nonce && repeatedNonce !== clientNonce + nonce) {
+        throw new SaslError('the SCRAM client-final message has the wrong nonce');
+      }
       const transcript = { clientFirstBare: bare, serverFirst, clientFinalWithoutProof: withoutProof };
       // The account is looked up again, because a re-authentication has no deadline. A client could otherwise delay its
       // final message, and log in long after its credential was changed or deleted.

@@ -8,7 +8,7 @@ import { scopesOf, subjectOf, TokenError, type TokenValidator } from './oauthbea
 const ALGORITHMS = ['RS', 'PS', 'ES'].flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`));
 
 export function signedTokenValidator(settings: ListenerSettings, keys: JWTVerifyGetKey, clock: Clock): TokenValidator {
-  const issuer = settings.textOrNull('sasl.oauthbearer.expected.issuer');
+  const issuer = settings.textOrNull('sasl.oauthbearer.expected.issuer') || null;
   const audience = [...settings.list('sasl.oauthbearer.expected.audience')];
   const allowsAnyAudience = settings.boolean('sasl.oauthbearer.allow.unverified.audience');
   const subjectClaim = settings.text('sasl.oauthbearer.sub.claim.name');
@@ -26,7 +26,7 @@ export function signedTokenValidator(settings: ListenerSettings, keys: JWTVerify
     try {
       claims = await verify(token, keys, { ...options, currentDate: new Date(clock.nowMs()) });
     } catch (error) {
-      throw new TokenError(causeOf(error));
+      throw error instanceof TokenError ? error : new TokenError(causeOf(error));
     }
     // RFC 7519 requires a recipient to reject a token whose audience does not include it.
     if (audience.length === 0 && !allowsAnyAudience && claims.aud !== undefined) {

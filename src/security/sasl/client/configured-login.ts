@@ -5,7 +5,9 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Random } from '../../../base/random.ts';
 import { ConfigError } from '../../../config/config-key.ts';
+import { parseType } from '../../../config/config-value.ts';
 import type { ListenerSettings } from '../../../config/listener-settings.ts';
+import { URLENCODE_SETTING } from '../../../config/security-names.ts';
 import { scramMechanisms } from '../../../metadata/scram-credential.ts';
 import type { LoginModule, SaslMechanismName } from '../jaas.ts';
 import { TOKEN_EXTENSION } from '../scram-messages.ts';
@@ -80,6 +82,8 @@ async function tokenEndpoint({ module, settings, postTo, clock }: LoginOptions):
     post: await postTo(url),
     clientId,
     clientSecret,
+    encodesCredential:
+      parseType(URLENCODE_SETTING, 'BOOLEAN', settings.settings.get(URLENCODE_SETTING) ?? 'false').value === true,
     scope: (settings.textOrNull('sasl.oauthbearer.scope') ?? options.get('scope'))?.trim() || null,
     refreshFactor: settings.number('sasl.login.refresh.window.factor'),
     retryBackoffMs: settings.number('sasl.login.retry.backoff.ms'),

@@ -19,6 +19,8 @@ export interface TokenEndpointOptions {
   readonly post: PostTokenRequest;
   readonly clientId: string;
   readonly clientSecret: string;
+  /** Whether the id and the secret are form-encoded in the header, which only some providers expect (RFC 6749, 2.3.1). */
+  readonly encodesCredential: boolean;
   readonly scope: string | null;
   /** The fraction of a token's lifetime after which it is replaced. */
   readonly refreshFactor: number;
@@ -84,12 +86,13 @@ export class TokenEndpoint {
   }
 
   async #request(): Promise<CachedToken> {
-    const { post, clientId, clientSecret, scope, refreshFactor, clock } = this.#options;
+    const { post, clientId, clientSecret, encodesCredential, scope, refreshFactor, clock } = this.#options;
+    const credential = [clientId, clientSecret].map((part) => (encodesCredential ? formEncoded(part) : part));
     const startMs = clock.nowMs();
     const { status, body } = await post({
       headers: {
         accept: 'application/json',
-        authorization: `Basic ${Buffer.from(`${clientId}:${clientSecret}`).toString('base64')}`,
+        authorization: `Basic ${Buffer.from(credential.join(':')).toString('base64')}`,
         'content-type': 'application/x-www-form-urlencoded',
       },
       body: `grant_type=client_credentials${scope === null ? '' : `&scope=${encodeURIComponent(scope)}`}`,
@@ -111,6 +114,10 @@ export class TokenEndpoint {
       expiresAtMs: startMs + lifetimeMs,
     };
   }
+}
+
+function formEncoded(text: string): string {
+  return new URLSearchParams({ '': text }).toString().slice('='.length);
 }
 
 /**

@@ -1,9 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { systemRandom } from '../../../../src/base/system.ts';
+import { ListenerSettings } from '../../../../src/config/listener-settings.ts';
+import { loadNodeConfig } from '../../../../src/config/node-config.ts';
 import { scramMechanisms } from '../../../../src/metadata/scram-credential.ts';
 import { bearerLogin } from '../../../../src/security/sasl/client/bearer-login.ts';
+import { configuredLogin } from '../../../../src/security/sasl/client/configured-login.ts';
 import { ScramLogin } from '../../../../src/security/sasl/client/scram-login.ts';
 import { TokenEndpoint } from '../../../../src/security/sasl/client/token-endpoint.ts';
+import { parseJaas } from '../../../../src/security/sasl/jaas.ts';
 import { FakeTime } from '../../replication/fakes.ts';
 
 describe('SCRAM', () => {
@@ -43,7 +47,7 @@ describe('a token endpoint', () => {
   function endpointWith(respond: (count: number) => { status: number; body: string }) {
     const time = new FakeTime();
     const state = { count: 0 };
-    const credential = { clientId: 'id', clientSecret: 'secret', scope: null };
+    const credential = { clientId: 'id', clientSecret: 'secret', scope: null, encodesCredential: false };
     const timing = { refreshFactor: 0.8, retryBackoffMs: 100, retryBackoffMaxMs: 1000, clock: time };
     const endpoint = new TokenEndpoint({ ...credential, ...timing, post: async () => respond(++state.count) });
     return { time, state, token: () => endpoint.token() };
@@ -77,4 +81,49 @@ describe('a token endpoint', () => {
       await expect(endpointWith(() => ({ status: 200, body })).token()).rejects.toThrow('no valid access_token');
     },
   );
+});
+
+describe('sasl.oauthbearer.header.urlencode', () => {
+  const NAME = 'sasl.oauthbearer.header.urlencode';
+
+  async function credentialWith(settings: Record<string, string>): Promise<string> {
+    const config = loadNodeConfig({
+      overrides: new Map([
+        [
+          'sasl.login.callback.handler.class',
+          'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler',
+        ],
+        ['sasl.oauthbearer.token.endpoint.url', 'http://127.0.0.1/token'],
+        ...Object.entries(settings),
+      ]),
+    });
+    expect(config.unknownNames).toEqual([]);
+    let credential = '';
+    const login = await configuredLogin({
+      mechanism: 'OAUTHBEARER',
+      module: parseJaas('M required clientId="my app:ü~*" clientSecret="a+b/c=";', 'test'),
+      settings: new ListenerSettings(config, 'PLAINTEXT', 'OAUTHBEARER'),
+      postTo:
+        async () =>
+        async ({ headers }) => {
+          credential = Buffer.from(headers['authorization']!.slice('Basic '.length), 'base64').toString();
+          return { status: 200, body: '{"access_token":"t"}' };
+        },
+      clock: new FakeTime(),
+      random: systemRandom,
+    });
+    await login.authenticate(async () => Buffer.alloc(0));
+    return credential;
+  }
+
+  test('encodes the client id and the secret as Java does', async () => {
+    const encoded = 'my+app%3A%C3%BC%7E*:a%2Bb%2Fc%3D';
+    expect(await credentialWith({ [NAME]: 'true' })).toBe(encoded);
+    expect(await credentialWith({ [`listener.name.plaintext.oauthbearer.${NAME}`]: 'TRUE' })).toBe(encoded);
+  });
+
+  test('is off by default, and must be a boolean', async () => {
+    expect(await credentialWith({})).toBe('my app:ü~*:a+b/c=');
+    await expect(credentialWith({ [NAME]: 'yes' })).rejects.toThrow(NAME);
+  });
 });

@@ -206,10 +206,23 @@ describe('SCRAM', () => {
     expect(await scram(256, 'carol', 'new-secret')).toMatchObject(SUCCESS);
   });
 
-  test("the final nonce must end with the server's", async () => {
+  test("the final nonce must be the server's, or follow the client's as in old librdkafka releases", async () => {
     const login = (nonceOf: (nonce: string) => string) => scram(256, 'a=2Cb=3Dc', 'odd-secret', { nonceOf });
     expect(await login((nonce) => `abc${nonce}`)).toMatchObject(SUCCESS);
     expect(await login(() => 'abc')).toMatchObject({ errorCode: 58 });
+    expect(await login((nonce) => `xyz${nonce}`)).toMatchObject({ errorCode: 58 });
+  });
+
+  test.each([
+    ['y,,', 'y,,', 0],
+    ['n,a=a=2Cb=3Dc,', 'n,a=a=2Cb=3Dc,', 0],
+    ['n,,', 'y,,', 58],
+    ['y,,', 'n,,', 58],
+    ['n,,', 'n,a=admin,', 58],
+    ['n,,', 'n,,data', 58],
+    ['n,,', '', 58],
+  ])('the header %j with the channel binding %j gives the error code %i', async (header, binding, errorCode) => {
+    expect(await scram(256, 'a=2Cb=3Dc', 'odd-secret', { header, binding })).toMatchObject({ errorCode });
   });
 
   test('a delegation token logs in only with the extension, and its session ends with it', async () => {
@@ -307,6 +320,40 @@ describe('settings', () => {
     onTestFinished(() => broker.broker.stop());
     await loggedIn(broker);
     expect(await (await broker.connect()).plain('bob')).toMatchObject(WRONG);
+  });
+
+  test.each([
+    ['is missing', null],
+    ['is not in JAAS syntax', 'users: none'],
+  ])('a JAAS file that %s causes only a warning if no listener needs it', async (_problem, text) => {
+    const folder = temporaryFolder('sasl');
+    onTestFinished(folder.remove);
+    const path = join(folder.path, 'jaas.conf');
+    if (text !== null) writeFileSync(path, text);
+    const broker = await startSaslBroker({ ...PLAIN_SETTINGS, 'ottla.sasl.jaas.file': path });
+    onTestFinished(() => broker.broker.stop());
+    await loggedIn(broker);
+    expect(broker.lines.filter((line) => line.includes(path))).toEqual([expect.stringContaining('not used')]);
+  });
+
+  test('the modules of a JAAS file that belong to other mechanisms are skipped, Kerberos with a warning', async () => {
+    const folder = temporaryFolder('sasl');
+    onTestFinished(folder.remove);
+    const path = join(folder.path, 'jaas.conf');
+    writeFileSync(
+      path,
+      `KafkaServer {
+        com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="\${user.home}/kafka.keytab";
+        ${LOGIN_MODULE_CLASSES.OAUTHBEARER} required clientSecret="\${secret}";
+        ${LOGIN_MODULE_CLASSES.PLAIN} required user_alice="alice-secret";
+        ${LOGIN_MODULE_CLASSES['SCRAM-SHA-256']} required;
+      };`,
+    );
+    const mechanisms = { 'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256' };
+    const broker = await startSaslBroker({ ...mechanisms, 'ottla.sasl.jaas.file': path });
+    onTestFinished(() => broker.broker.stop());
+    await loggedIn(broker);
+    expect(broker.lines.filter((line) => line.includes('Krb5LoginModule'))).toHaveLength(1);
   });
 
   const handler = (mechanism: string, className: string): Settings => ({

@@ -27,7 +27,9 @@ const BEARER = 'n,a=x=2Cy,\x01auth=Bearer a.b.c\x01trace=1\x01\x01';
 
 function usersIn(bytes: Buffer | string): object {
   const file = parseJaasFile(Buffer.from(bytes), 'jaas.conf');
-  return Object.fromEntries(findLoginModules({ listenerName: 'A', settings: new Map() }, 'PLAIN', file)[0]!.options);
+  return Object.fromEntries(
+    findLoginModules({ listenerName: 'A', settings: new Map() }, 'PLAIN', () => file)[0]!.options,
+  );
 }
 
 function validatorWith(options: string) {
@@ -85,6 +87,12 @@ test.each(['p=tls-unique,,n=a,r=b', 'n,,m=x,n=a,r=b', 'n,,n=,r=b', 'n,,n=a=b,r=b
   'the client-first message %s is refused',
   (text) => expect(() => scram.parseClientFirst(Buffer.from(text))).toThrow(SaslError),
 );
+
+test('an empty authorization id and the reserved SCRAM attribute "m" are refused', () => {
+  expect(() => scram.parseClientFirst(Buffer.from('n,a=,n=a,r=b'))).toThrow(SaslError);
+  expect(() => scram.parseClientFirst(Buffer.from(`${CLIENT_FIRST},m=x`))).toThrow(SaslError);
+  expect(() => scram.parseClientFinal(Buffer.from(CLIENT_FINAL.replace(',p=', ',m=x,p=')))).toThrow(SaslError);
+});
 
 test('an OAUTHBEARER message has exactly one bearer token', () => {
   expect(parseBearerMessage(Buffer.from(BEARER))).toEqual({ authorizationId: 'x,y', token: 'a.b.c' });

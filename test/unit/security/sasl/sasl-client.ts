@@ -108,18 +108,24 @@ export class SaslClient {
     bits: 256 | 512,
     user: string,
     password: string,
-    { extensions = '', nonceOf = (nonce: string) => nonce, beforeFinal = async (): Promise<void> => {} } = {},
+    {
+      extensions = '',
+      header = 'n,,',
+      binding = 'n,,',
+      nonceOf = (nonce: string) => nonce,
+      beforeFinal = async (): Promise<void> => {},
+    } = {},
   ): Promise<Body | null> {
     const hash = `sha${bits}`;
     await this.send(handshake(`SCRAM-SHA-${bits}`));
     const bare = `n=${user},r=abc${extensions}`;
-    const first = await this.send(authenticate(`n,,${bare}`));
+    const first = await this.send(authenticate(header + bare));
     if (first?.['errorCode'] !== 0) return first;
     const serverFirst = String(first['authBytes']);
     const [, nonce = '', salt = '', iterations] = /^r=(abc.+),s=(.+),i=(\d+)$/.exec(serverFirst) ?? [];
     const salted = pbkdf2Sync(password, Buffer.from(salt, 'base64'), Number(iterations), bits / 8, hash);
     const hmac = (key: Buffer, text: string): Buffer => createHmac(hash, key).update(text).digest();
-    const withoutProof = `c=biws,r=${nonceOf(nonce)}`;
+    const withoutProof = `c=${Buffer.from(binding).toString('base64')},r=${nonceOf(nonce)}`;
     const signed = `${bare},${serverFirst},${withoutProof}`;
     const clientKey = hmac(salted, 'Client Key');
     const signature = hmac(createHash(hash).update(clientKey).digest(), signed);

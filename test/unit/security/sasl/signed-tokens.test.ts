@@ -1,6 +1,7 @@
 /** OAUTHBEARER with signed JWTs: the checks of a token, and the loading of the keys. */
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpServer, type RequestListener } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -38,7 +39,8 @@ async function start(settings: Settings = EXPECTED, keys = [one.jwk]) {
     if (provider.isDown) throw new Error('down');
     return Buffer.from(JSON.stringify({ keys: provider.keys }));
   };
-  const options = { settingName: 'url', read, refreshMs: 60_000, backoff: null, clock: time, timer: time, logger };
+  const backoff = { firstMs: 0, maxMs: 0 };
+  const options = { settingName: 'url', read, refreshMs: 60_000, backoff, clock: time, timer: time, logger };
   const keySet = new JsonWebKeys(options);
   await keySet.load();
   const broker = new BrokerSettings(
@@ -102,6 +104,104 @@ test('a withdrawn key stops working after the refresh interval, but a failed rel
   await expect(healthy.validate(token)).rejects.toThrow('no key with its key id');
 });
 
+test('a login waits for the keys again once the last failure of the provider is no longer recent', async () => {
+  const { time, provider, validate } = await start();
+  const token = await sign();
+  provider.isDown = true;
+  time.advance(60_000);
+  await validate(token);
+  Object.assign(provider, { isDown: false, keys: [two.jwk] });
+  time.advance(600_000);
+  await expect(validate(token)).rejects.toThrow('no key with its key id');
+});
+
+test('an empty expected issuer counts as not set', async () => {
+  const { validate } = await start({ ...EXPECTED, 'sasl.oauthbearer.expected.issuer': '' });
+  expect(await validate(await sign())).toMatchObject({ subject: 'alice' });
+});
+
+/** Starts a broker with the keys at `url`, and returns a function that tries a token signed with a key. */
+async function startWithKeys(url: string, moduleOptions = '') {
+  const { broker, lines, connect } = await startSaslBroker({
+    ...EXPECTED,
+    ...moduleSetting('OAUTHBEARER', moduleOptions),
+    'sasl.enabled.mechanisms': 'OAUTHBEARER',
+    'listener.name.clients.oauthbearer.sasl.oauthbearer.jwks.endpoint.url': url,
+    'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': '0',
+    'listener.name.clients.oauthbearer.sasl.server.callback.handler.class':
+      'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler',
+  });
+  onTestFinished(() => broker.stop());
+  const accepts = async (key: typeof one): Promise<boolean> => {
+    const client = await connect();
+    await client.bearer(await sign({ exp: Date.now() / 1000 + 600 }, key));
+    return await client.isServed();
+  };
+  return { lines, accepts };
+}
+
+test('every change to a JWKS file applies to the next login', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-jwks-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const path = join(folder, 'keys.json');
+  const save = (content: string | Buffer): void => {
+    writeFileSync(path, content);
+    // Tools such as `cp -p` and image builders keep the modification time.
+    utimesSync(path, 1, 1);
+  };
+  const replacement = newKey('one');
+  save(JSON.stringify({ keys: [one.jwk] }));
+  const { lines, accepts } = await startWithKeys(pathToFileURL(path).href);
+  const accepted = async () => [await accepts(one), await accepts(replacement), await accepts(two)];
+  expect(await accepted()).toEqual([true, false, false]);
+  save(JSON.stringify({ keys: [replacement.jwk] }));
+  expect(await accepted()).toEqual([false, true, false]);
+  save('');
+  expect(await accepted()).toEqual([false, false, false]);
+  save(Buffer.from(`\ufeff${JSON.stringify({ keys: [one.jwk, two.jwk] })}`, 'utf16le'));
+  expect(await accepted()).toEqual([true, false, true]);
+  rmSync(path);
+  expect(await accepted()).toEqual([false, false, false]);
+  expect(lines.filter((line) => line.includes('cannot reload the keys'))).toHaveLength(2);
+  expect(lines.join()).not.toMatch(/unknown settings|is ignored/);
+});
+
+test('a JWKS URL may redirect, but not from HTTPS to HTTP, to a file, or endlessly', async () => {
+  const certificates = await sharedCertificates();
+  const requests: string[] = [];
+  const respond: RequestListener = ({ url = '', headers }, response) => {
+    requests.push(`${url} ${headers.authorization === undefined ? 'anonymous' : 'login'}`);
+    const [status, location] = redirects[url] ?? [200];
+    response.writeHead(status, location === undefined ? {} : { location }).end(JSON.stringify({ keys: [one.jwk] }));
+  };
+  const tls = { key: certificates.keyPem, cert: certificates.certificatePem };
+  const [plain, secure] = await Promise.all(
+    [createHttpServer(respond), createServer(tls, respond)].map(async (server) => {
+      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+      onTestFinished(() => void server.close());
+      return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    }),
+  );
+  const redirects: Record<string, [number, string?]> = {
+    '/old': [301, `http://${plain}/moved`],
+    '/moved': [302, `https://${secure}/secure`],
+    '/secure': [308, 'keys'],
+    '/downgrade': [307, `http://${plain}/keys`],
+    '/file': [302, 'file:///no-such.json'],
+    '/loop': [303, '/loop'],
+    '/nowhere': [302],
+  };
+  const trust = Object.entries(trustSettings(certificates)).map(([name, value]) => `${name}="${value}"`);
+  const startAt = (url: string) => startWithKeys(url, trust.join(' '));
+  expect(await (await startAt(`http://user:secret@${plain}/old`)).accepts(one)).toBe(true);
+  expect(requests.splice(0)).toEqual(['/old login', '/moved login', '/secure anonymous', '/keys anonymous']);
+  await expect(startAt(`https://${secure}/downgrade`)).rejects.toThrow('redirects from HTTPS to HTTP');
+  expect(requests).toEqual(['/downgrade anonymous']);
+  await expect(startAt(`http://${plain}/file`)).rejects.toThrow('not an HTTP URL');
+  await expect(startAt(`http://${plain}/loop`)).rejects.toThrow('more than 20 redirects');
+  await expect(startAt(`http://${plain}/nowhere`)).rejects.toThrow('status 302');
+});
+
 test("a broker downloads the keys with retries, trusting the login module's trust store", async () => {
   const certificates = await sharedCertificates();
   let requestCount = 0;
@@ -157,7 +257,9 @@ test('a broker reads the keys from a file, and limits the size of that file and 
 
   truncateSync(path, 5 * 1024 * 1024);
   await expect(startSaslBroker(settings)).rejects.toThrow(/Cannot load the keys.*EFBIG/);
-  await expect(startSaslBroker({ ...settings, 'ottla.sasl.jaas.file': path })).rejects.toThrow(/JAAS file.*too large/);
+  await expect(startSaslBroker({ 'sasl.enabled.mechanisms': 'PLAIN', 'ottla.sasl.jaas.file': path })).rejects.toThrow(
+    /JAAS file.*too large/,
+  );
 });
 
 test('a claim without an expected value stops the start only if it is explicitly required to be verified', async () => {
