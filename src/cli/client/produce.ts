@@ -9,12 +9,21 @@ import { Producer } from '../../testkit/records/producer.ts';
 import { addExamples, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { collectPair, INT32_MAX, keySeparator, separator, timeMs, wholeNumber } from './flag-values.ts';
+import { asUtf8 } from './input-encoding.ts';
+import { splitJson } from './json-input.ts';
 import { counted, OutputClosedError } from './output.ts';
 import { type InputFlags, type RecordParser, recordParser } from './record-input.ts';
 import { splitInput, textLines } from './split-input.ts';
 
 interface ProduceFlags extends InputFlags {
   delimiter?: string;
+}
+
+interface Input {
+  /** One piece per record, in the groups in which they arrive. */
+  readonly pieces: AsyncIterable<Buffer[]>;
+  /** Names the piece at this position of the input, such as "line 3". */
+  readonly nameOf: (index: number) => string;
 }
 
 /** This much input is read while a request is in flight, and becomes the next request. */
@@ -49,7 +58,7 @@ export function defineProduce(produce: Command, select: Select): void {
         new Option('--delimiter <text>', "split the input at this text, such as '\\0'; with '', do not split it"),
       ).argParser(separator),
     )
-    .option('--json', 'read records as JSON Lines, and print their positions as JSON Lines')
+    .option('--json', 'read records as JSON Lines or a JSON array, and print their positions as JSON Lines')
     .option('--keep-partitions', 'with --json, write each record of "ottla consume --json" to its original partition')
     .action((topic: string, values: string[], flags: ProduceFlags) => {
       if (flags.keepPartitions === true && flags.json !== true) produce.error('error: --keep-partitions needs --json.');
@@ -80,12 +89,14 @@ async function writeAll(
   // This reports a wrong address or topic before the command waits for input.
   await producer.check([{ topic, records: [] }]);
   const parse = recordParser(flags);
-  const unit = values.length > 0 ? 'value' : flags.delimiter === undefined ? 'line' : 'record';
-  const input = values.length > 0 ? [values.map((value) => Buffer.from(value))] : readInput(context, flags);
+  const input =
+    values.length > 0
+      ? { pieces: [values.map((value) => Buffer.from(value))], nameOf: numbered('value') }
+      : await splitStandardInput(context, flags);
   let [read, written] = [0, 0];
   try {
-    for await (const pieces of input) {
-      const { records, names, failure } = parseAll(pieces, parse, (index) => `${unit} ${read + index + 1}`);
+    for await (const pieces of input.pieces) {
+      const { records, names, failure } = parseAll(pieces, parse, (index) => input.nameOf(read + index));
       read += pieces.length;
       const positions =
         records.length === 0 ? [] : await producer.send({ topic, records, nameOf: (index) => names[index]! });
@@ -101,15 +112,24 @@ async function writeAll(
   if (!output.isJson) await output.done(null, `Wrote ${counted(written, 'record')} to ${quoted(topic)}.`);
 }
 
-async function* readInput({ input, output }: Context, { delimiter }: ProduceFlags): AsyncGenerator<Buffer[]> {
+const numbered = (unit: string) => (index: number) => `${unit} ${index + 1}`;
+
+async function splitStandardInput(context: Context, { delimiter, json }: ProduceFlags): Promise<Input> {
+  const bytes = delimiter === '' ? readInput(context) : asUtf8(readInput(context), { isJson: json === true });
+  if (delimiter !== undefined) return { pieces: splitInput(bytes, Buffer.from(delimiter)), nameOf: numbered('record') };
+  if (json !== true) return { pieces: textLines(bytes), nameOf: numbered('line') };
+  const { pieces, isArray } = await splitJson(bytes);
+  return { pieces, nameOf: isArray ? (index) => `records[${index}]` : numbered('line') };
+}
+
+async function* readInput({ input, output }: Context): AsyncGenerator<Buffer> {
   const stdin = input();
   if (stdin.isTTY === true) output.hint('Type one record per line. Press Ctrl-D to finish.');
   // A failure of standard input destroys the buffer, whose iterator then throws it.
   const buffered = pipeline(stdin, new PassThrough({ readableHighWaterMark: READ_AHEAD_BYTES }), () => undefined);
   try {
-    yield* delimiter === undefined ? textLines(buffered) : splitInput(buffered, Buffer.from(delimiter));
+    yield* buffered;
   } catch (cause) {
-    if (cause instanceof TestkitError) throw cause;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot read standard input: ${errorMessage(cause)}.`, { cause });
   }
 }

@@ -55,8 +55,10 @@ function textParser(flags: InputFlags): (piece: Buffer, name: string) => Pick<En
 
 function jsonRecord(piece: Buffer, name: string, keepsPartition: boolean): EncodedRecord | null {
   if (!isUtf8(piece)) throw invalid(name, 'this is not UTF-8 text. Put binary data in "valueBase64".');
-  const text = piece.toString();
-  return text.trim() === '' ? null : newRecordFromJson(text, name, { keepsPartition });
+  // This also removes a byte order mark, which is at the start of a later line if files were concatenated.
+  const text = piece.toString().trim();
+  if (text === '{') throw invalid(name, 'a record must be on one line. "jq -c ." converts such input.');
+  return text === '' ? null : newRecordFromJson(text, name, { keepsPartition });
 }
 
 function bytesOf(text: string | undefined): Buffer | undefined {

@@ -2,7 +2,7 @@
 import { TestkitError } from '../../testkit/api/errors.ts';
 
 /** This is more than the 100 MiB that a broker accepts in a request by default. */
-const PIECE_BYTES_MAX = 128 * 1024 * 1024;
+export const PIECE_BYTES_MAX = 128 * 1024 * 1024;
 const CARRIAGE_RETURN = 0x0d;
 
 /**
@@ -35,19 +35,16 @@ export async function* splitInput(
     tail = chunk.subarray(tailStart);
     if (pieces.length > 0) yield pieces;
     if (partBytes > pieceBytesMax) {
-      const message = `The input has a record of more than ${pieceBytesMax} bytes. Check its line endings and --delimiter.`;
+      const message = `The input has a record of more than ${pieceBytesMax} bytes, which is the limit. Check its line endings and --delimiter.`;
       throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
     }
   }
   if (partBytes + tail.length > 0) yield [Buffer.concat([...parts, tail])];
 }
 
-/** Yields the lines of a text file as editors save it, without a byte order mark or the CR of a CRLF. */
+/** Yields the lines of a text file without the CR of a CRLF. */
 export async function* textLines(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
-  let isFirst = true;
   for await (const lines of splitInput(input, Buffer.from('\n'))) {
-    if (isFirst && lines[0]!.toString('utf8', 0, 3) === '\ufeff') lines[0] = lines[0]!.subarray(3);
-    isFirst = false;
     yield lines.map((line) => (line[line.length - 1] === CARRIAGE_RETURN ? line.subarray(0, -1) : line));
   }
 }

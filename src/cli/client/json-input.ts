@@ -1,0 +1,96 @@
+/** Splits the input of `ottla produce --json` into records. Like a seed file, it has one per line or is one array. */
+import { TestkitError } from '../../testkit/api/errors.ts';
+import { peek } from './input-encoding.ts';
+import { PIECE_BYTES_MAX, textLines } from './split-input.ts';
+
+/** Input that begins with more whitespace than this is read line by line. */
+const LEADING_WHITESPACE_MAX = 64 * 1024;
+const [QUOTE, BACKSLASH, COMMA, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = Buffer.from('"\\,[]{}');
+const [CARRIAGE_RETURN, DOS_END_OF_FILE] = [0x0d, 0x1a];
+
+export interface JsonInput {
+  readonly isArray: boolean;
+  /** The pieces that each chunk of the input completes. */
+  readonly pieces: AsyncIterable<Buffer[]>;
+}
+
+export async function splitJson(input: AsyncIterable<Buffer>): Promise<JsonInput> {
+  const { head, all } = await peek(input, (bytes) => !bytes.every(isBlank) || bytes.length > LEADING_WHITESPACE_MAX);
+  const isArray = head.find((byte) => !isBlank(byte)) === OPEN_ARRAY;
+  return { isArray, pieces: isArray ? arrayElements(all) : jsonLines(all) };
+}
+
+function isBlank(byte: number): boolean {
+  return byte === 0x20 || byte === 0x0a || byte === CARRIAGE_RETURN || byte === 0x09 || byte === DOS_END_OF_FILE;
+}
+
+/** A carriage return cannot be part of a JSON string, so it ends a line too. */
+async function* jsonLines(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
+  for await (const lines of textLines(input)) {
+    const pieces: Buffer[] = [];
+    for (const line of lines) {
+      let end = line.length;
+      while (line[end - 1] === CARRIAGE_RETURN || line[end - 1] === DOS_END_OF_FILE) end--;
+      let start = 0;
+      for (let at = line.indexOf(CARRIAGE_RETURN); at >= 0 && at < end; at = line.indexOf(CARRIAGE_RETURN, start)) {
+        pieces.push(line.subarray(start, at));
+        start = at + 1;
+      }
+      pieces.push(line.subarray(start, end));
+    }
+    yield pieces;
+  }
+}
+
+/** Holds only one chunk and one unfinished element in memory. The caller checks that each element is valid JSON. */
+async function* arrayElements(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
+  const scanner = new ArrayScanner();
+  for await (const chunk of input) {
+    const elements: Buffer[] = [];
+    const problem = scanner.scan(chunk, elements);
+    if (elements.length > 0) yield elements;
+    if (problem !== null) throw new TestkitError('OTTLA_INVALID_ARGUMENT', problem);
+  }
+  if (!scanner.isClosed) throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'The JSON array is not closed by "]".');
+}
+
+class ArrayScanner {
+  isClosed = false;
+  #depth = 0;
+  #isInString = false;
+  #isEscaped = false;
+  #count = 0;
+  /** The start of the current element, from earlier chunks. */
+  #parts: Buffer[] = [];
+  #partBytes = 0;
+
+  /** Adds the elements that `chunk` completes to `elements`. Returns the problem that stopped the scan, or null. */
+  scan(chunk: Buffer, elements: Buffer[]): string | null {
+    let start = 0;
+    for (let at = 0; at < chunk.length; at++) {
+      const byte = chunk[at]!;
+      if (this.isClosed) {
+        if (!isBlank(byte)) return 'There is text after the JSON array. Give one array, or one record per line.';
+      } else if (this.#isInString) {
+        this.#isInString = this.#isEscaped || byte !== QUOTE;
+        this.#isEscaped = !this.#isEscaped && byte === BACKSLASH;
+      } else if (byte === QUOTE) this.#isInString = true;
+      else if (byte === OPEN_ARRAY || byte === OPEN_OBJECT) {
+        if (this.#depth++ === 0) start = at + 1;
+      } else if (this.#depth === 1 && (byte === COMMA || byte === CLOSE_ARRAY)) {
+        const element = Buffer.concat([...this.#parts, chunk.subarray(start, at)]);
+        [this.#parts, this.#partBytes, start] = [[], 0, at + 1];
+        this.isClosed = byte === CLOSE_ARRAY;
+        if (!element.every(isBlank)) elements.push(element);
+        else if (this.#count > 0 || !this.isClosed)
+          return `records[${this.#count}] is missing. Remove the extra comma.`;
+        this.#count++;
+      } else if (this.#depth > 1 && (byte === CLOSE_ARRAY || byte === CLOSE_OBJECT)) this.#depth--;
+    }
+    if (this.#depth === 0 || this.isClosed) return null;
+    this.#parts.push(chunk.subarray(start));
+    this.#partBytes += chunk.length - start;
+    if (this.#partBytes <= PIECE_BYTES_MAX) return null;
+    return `records[${this.#count}] is larger than the limit of ${PIECE_BYTES_MAX} bytes. Check its quotes and brackets.`;
+  }
+}
