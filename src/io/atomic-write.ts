@@ -43,6 +43,7 @@ export class ReplacedFile {
   readonly #fileSystem: FileSystem;
   readonly #path: string;
   #lastWrite = 0;
+  #syncsInFlight = 0;
 
   constructor(fileSystem: FileSystem, path: string) {
     this.#fileSystem = fileSystem;
@@ -54,9 +55,11 @@ export class ReplacedFile {
     const write = ++this.#lastWrite;
     const temporary = temporaryOf(this.#path);
     const handle = openWith(this.#fileSystem, temporary, data);
+    this.#syncsInFlight++;
     try {
       await handle.sync();
     } finally {
+      this.#syncsInFlight--;
       handle.close();
     }
     if (write !== this.#lastWrite) return false;
@@ -67,7 +70,14 @@ export class ReplacedFile {
 
   writeNow(data: string): void {
     this.cancel();
-    atomicWriteFile(this.#fileSystem, this.#path, data);
+    const fileSystem = this.#fileSystem;
+    // A write in flight has the temporary file open. If that file were renamed into place, Windows would refuse to
+    // replace it the next time, so a second temporary file is used.
+    const isTemporaryOpen = this.#syncsInFlight > 0 && fileSystem.protectsOpenFiles === true;
+    const temporary = temporaryOf(isTemporaryOpen ? temporaryOf(this.#path) : this.#path);
+    writeSynced(fileSystem, temporary, data);
+    fileSystem.rename(temporary, this.#path);
+    fileSystem.syncDirectory(directoryOf(this.#path));
   }
 
   /** Prevents in-flight writes from replacing the file. */

@@ -8,6 +8,11 @@
  * Errors are Node's (`code` ENOENT, ENOSPC, EIO, …) in every implementation.
  */
 export interface FileSystem {
+  /**
+   * True on Windows. An open file can be renamed and removed there too, but it cannot be replaced, its folder cannot be
+   * renamed, and after a removal its name may stay in use until it is closed.
+   */
+  readonly protectsOpenFiles?: boolean;
   open(path: string, mode: OpenMode): FileHandle;
   exists(path: string): boolean;
   /** Returns the sorted names in a directory. Throws ENOENT. */
@@ -56,6 +61,8 @@ export interface FileStat {
   size: number;
   modifiedMs: number;
   isDirectory: boolean;
+  /** True if the path is a symbolic link. The other fields then describe its target. */
+  isLink?: boolean;
 }
 
 export interface FileLock {

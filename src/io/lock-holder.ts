@@ -104,7 +104,11 @@ export function refusalOf(path: string, text: string): LockRefusal | null {
   const kafkaPid = posixLockHolder(path);
   if (kafkaPid !== null) return { holder: `Apache Kafka (process ${kafkaPid})`, isCertain: true };
   const holder = parseLockHolder(text);
-  if (holder === null) return null;
+  if (holder === null) {
+    // Apache Kafka leaves the file empty, and a power loss can leave a part of Ottla's record or zeros.
+    const isFromBroker = text.trim() === '' || text.includes('\0') || '{"pid":'.startsWith(text.slice(0, 7));
+    return isFromBroker ? null : { holder: 'a program other than Ottla or Apache Kafka', isCertain: false };
+  }
   const here = thisPlace(dirname(path));
   const state = stateOf(holder, path, here);
   return state === 'gone' ? null : { holder: describe(holder, here), isCertain: state === 'running' };

@@ -39,6 +39,8 @@ export function retryWhileHeld(action: () => void): void {
 }
 
 export class NodeFileSystem implements FileSystem {
+  readonly protectsOpenFiles = process.platform === 'win32';
+
   open(path: string, mode: OpenMode): FileHandle {
     const flags = mode === 'read' ? fs.constants.O_RDONLY : fs.constants.O_RDWR | fs.constants.O_CREAT;
     return new NodeFileHandle(path, fs.openSync(path, flags, 0o644));
@@ -53,8 +55,10 @@ export class NodeFileSystem implements FileSystem {
   }
 
   stat(path: string): FileStat {
-    const stat = fs.statSync(path);
-    return { size: stat.size, modifiedMs: stat.mtimeMs, isDirectory: stat.isDirectory() };
+    const entry = fs.lstatSync(path);
+    const isLink = entry.isSymbolicLink();
+    const stat = isLink ? fs.statSync(path) : entry;
+    return { size: stat.size, modifiedMs: stat.mtimeMs, isDirectory: stat.isDirectory(), isLink };
   }
 
   readFile(path: string): Buffer {
@@ -71,7 +75,8 @@ export class NodeFileSystem implements FileSystem {
 
   rename(from: string, to: string, freeing?: Freeing): void {
     if (freeing === 'later') freeLater(to, () => this.rename(from, to));
-    else if (process.platform === 'win32') retryWhileHeld(() => fs.renameSync(from, to));
+    // A folder is usually held by the broker's own I/O, which cannot end while the event loop is blocked.
+    else if (this.protectsOpenFiles && !this.stat(from).isDirectory) retryWhileHeld(() => fs.renameSync(from, to));
     else fs.renameSync(from, to);
   }
 

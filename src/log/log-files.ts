@@ -51,13 +51,25 @@ export class SegmentPlace {
 
 /** The offset in a name such as `00000000000000000042.index`, `….log.deleted` or `….snapshot`; null for other names. */
 export function offsetOfFileName(name: string): Offset | null {
-  const match = /^(\d{1,20})\./.exec(name);
+  const match = /^(\d{20})\./.exec(name);
   return match === null ? null : Number(match[1]);
 }
 
-/** Whether `name` is exactly `<digits><suffix>`. This excludes the raft log's `<offset>-<epoch>.checkpoint` files. */
+/** Whether `name` is exactly `<20 digits><suffix>`. This excludes the raft log's `<offset>-<epoch>.checkpoint` files. */
 export function isSegmentFile(name: string, suffix: string): boolean {
-  return name.endsWith(suffix) && /^\d{1,20}$/.test(name.slice(0, -suffix.length));
+  return name.endsWith(suffix) && /^\d{20}$/.test(name.slice(0, -suffix.length));
+}
+
+const LOG_FOLDER_FILES = [
+  /^\d{20}\.(log|index|timeindex|txnindex|snapshot)(\.(cleaned|swap|tmp)|(\.\d+)?\.deleted)*$/,
+  /^(leader-epoch-checkpoint|partition\.metadata|quorum-state|remote_log_snapshot)(\.tmp)?$/,
+  // Snapshots of the metadata log. Apache Kafka appends random digits to the epoch of an unfinished one.
+  /^\d{20}-\d{10,}\.checkpoint(\.part|\.deleted)?$/,
+];
+
+/** Whether Ottla or Apache Kafka writes a file of this name into a log's folder. No other file there may be touched. */
+export function isLogFolderFile(name: string): boolean {
+  return LOG_FOLDER_FILES.some((pattern) => pattern.test(name));
 }
 
 /** Whether a folder with these file names holds a log, rather than just being named like a partition. */
@@ -91,7 +103,7 @@ export type DirectoryName =
 
 /** Parses a folder name. Topic names may contain dots, dashes and digits, so the last dash ends the topic. */
 export function parseDirectoryName(name: string): DirectoryName {
-  const renamed = /^(\S+)-(\d+)\.(\S+)-(delete|stray|future)$/.exec(name);
+  const renamed = /^(\S+)-(\d+)\.([0-9a-f]{32})-(delete|stray|future)$/.exec(name);
   if (renamed) {
     return {
       kind: renamed[4] as 'delete' | 'stray' | 'future', // the regular expression allows only these

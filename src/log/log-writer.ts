@@ -429,6 +429,8 @@ export class LogWriter {
         // The file was deleted in the meantime.
         if (!fileSystem.exists(path)) continue;
         if (fileSystem.stat(path).isDirectory) hasDirectories = true;
+        // These small files may be replaced at any time, which Windows refuses while they are open.
+        else if (fileSystem.protectsOpenFiles === true) files.sync(path);
         else opened.push(files.open(path));
       }
       for (const segment of segments) syncs.push(this.#syncSegment(segment));

@@ -34,6 +34,12 @@ export function isHandleShortage(error: unknown): boolean {
   return code === 'EMFILE' || code === 'ENFILE';
 }
 
+/** Whether access was denied. Windows reports this while a file is open, so the refusal may be temporary. */
+export function isHeld(error: unknown): boolean {
+  const code = codeOf(error);
+  return code === 'EPERM' || code === 'EACCES' || code === 'EBUSY';
+}
+
 const codeOf = (error: unknown) => (error instanceof Error && 'code' in error ? error.code : undefined);
 
 /** Whether an operation failed for lack of disk space or file descriptors, changed nothing, and can be retried. */

@@ -57,7 +57,7 @@ const EXAMPLES_MAX = 3;
 
 /** Whether the entry `name` of `directory` is one that a broker writes. */
 export function isBrokerEntry(fileSystem: FileSystem, directory: string, name: string): boolean {
-  if (BROKER_FILES.has(name.replace(/\.tmp$/, '')) || name === LOCK_FILE || name.startsWith(`${LOCK_FILE}.`)) {
+  if (BROKER_FILES.has(name.replace(/(\.tmp)+$/, '')) || name === LOCK_FILE || name.startsWith(`${LOCK_FILE}.`)) {
     return true;
   }
   const parsed = parseDirectoryName(name);

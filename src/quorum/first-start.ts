@@ -12,6 +12,7 @@ import { type FileLock, type FileSystem, isRefusal } from '../io/file-system.ts'
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { removeEmptyDirectory } from '../io/remove-empty-directory.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
+import { folderContent, removeLogFolder } from '../log/directory/log-folders.ts';
 import { isSegmentFile, LOCK_FILE, LOG_SUFFIX, parseDirectoryName } from '../log/log-files.ts';
 import { CLUSTER_FILE, isBrokerEntry } from './directory-contents.ts';
 
@@ -89,7 +90,7 @@ export class FirstStart {
       const parsed = parseDirectoryName(name);
       if (parsed.kind === 'other' || parsed.topic === CLUSTER_METADATA_TOPIC) return false;
       const path = `${directory}/${name}`;
-      if (!fileSystem.stat(path).isDirectory) return false;
+      if (folderContent(fileSystem, path) !== 'log') return false;
       const segments = fileSystem.list(path).filter((file) => isSegmentFile(file, LOG_SUFFIX));
       return segments.some((file) => fileSystem.stat(`${path}/${file}`).size > 0);
     });
@@ -106,7 +107,7 @@ export class FirstStart {
       // Keep stray logs. They existed before startup, and look new only because the broker renamed them.
       if (parseDirectoryName(name).kind === 'stray' || !isBrokerEntry(fileSystem, directory, name)) continue;
       const path = `${directory}/${name}`;
-      if (fileSystem.stat(path).isDirectory) fileSystem.removeDirectory(path);
+      if (fileSystem.stat(path).isDirectory) removeLogFolder(fileSystem, path);
       else fileSystem.remove(path);
     }
     this.#removeTemporaryLockFiles(directory, before);

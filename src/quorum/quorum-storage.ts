@@ -83,7 +83,7 @@ export class PartitionQuorumLog implements QuorumLog {
     for (const name of fileSystem.list(directory)) {
       const id = parseSnapshotFileName(name);
       if (id !== null) snapshotIds.push(id);
-      else if (/\.checkpoint\.(part|deleted)$/.test(name)) fileSystem.remove(`${directory}/${name}`);
+      else if (/^\d{20}-\d+\.checkpoint\.(part|deleted)$/.test(name)) fileSystem.remove(`${directory}/${name}`);
     }
     snapshotIds.sort(newestFirst);
     const newest = snapshotIds[0];

@@ -396,9 +396,12 @@ export class SimulatedDisk implements FileSystem {
 
   writeFile(path: string, data: Uint8Array | string): void {
     const handle = this.open(path, 'write');
-    if (handle.size() > 0) handle.truncate(0);
-    if (data.length > 0) handle.writevSync([typeof data === 'string' ? Buffer.from(data) : data], 0);
-    handle.close();
+    try {
+      if (handle.size() > 0) handle.truncate(0);
+      if (data.length > 0) handle.writevSync([typeof data === 'string' ? Buffer.from(data) : data], 0);
+    } finally {
+      handle.close();
+    }
   }
 
   makeDirectory(path: string): void {

@@ -23,7 +23,7 @@ import { isInternalTopic } from '../../base/topic-name.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import { readOffsetCheckpoint, writeOffsetCheckpoint } from '../directory/checkpoint-file.ts';
 import type { LogConfig } from '../log-config.ts';
-import { CLEANED_SUFFIX, CLEANER_OFFSET_CHECKPOINT, partitionDirectoryName } from '../log-files.ts';
+import { CLEANED_SUFFIX, CLEANER_OFFSET_CHECKPOINT, isLogFolderFile, partitionDirectoryName } from '../log-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { CorruptFileError, causeOf, isDiskError, isShortage } from '../storage-error.ts';
 import type { CleanablePart } from './cleanable-part.ts';
@@ -336,7 +336,7 @@ export class LogCleaner {
     if (log.directory !== directory || !fileSystem.exists(directory)) return;
     try {
       for (const name of fileSystem.list(directory)) {
-        if (name.endsWith(CLEANED_SUFFIX)) fileSystem.remove(`${directory}/${name}`);
+        if (name.endsWith(CLEANED_SUFFIX) && isLogFolderFile(name)) fileSystem.remove(`${directory}/${name}`);
       }
     } catch (error) {
       if (!isShortage(error)) throw error;

@@ -1,9 +1,9 @@
 /** Prevents a new log from being created in a folder that belongs to something else. */
 import type { Uuid } from '../../base/uuid.ts';
 import type { FileSystem } from '../../io/file-system.ts';
-import { holdsLog } from '../log-files.ts';
-import { StorageError } from '../storage-error.ts';
+import { isShortage, StorageError } from '../storage-error.ts';
 import { META_PROPERTIES, readPartitionMetadata } from './directory-files.ts';
+import { type FolderContent, folderContent } from './log-folders.ts';
 
 /**
  * A partition's folder name is already used by something else. Only that partition is affected, and only until the
@@ -18,10 +18,20 @@ export function ignoresCase(fileSystem: FileSystem, directory: string): boolean 
   return fileSystem.exists(`${directory}/${META_PROPERTIES.toUpperCase()}`);
 }
 
-/** Returns whether the folder `name` exists. Throws FolderTakenError if it exists but cannot hold this topic's log. */
-export function checkFolder(fileSystem: FileSystem, directory: string, name: string, topicId: Uuid): boolean {
+/**
+ * Returns what is at the folder `name`, where `log` means this topic's log. Throws FolderTakenError if the name is taken
+ * by another topic's log, or by something that cannot be read and may therefore hide this topic's log.
+ */
+export function checkFolder(
+  fileSystem: FileSystem,
+  directory: string,
+  name: string,
+  topicId: Uuid,
+): 'missing' | Exclude<FolderContent, 'unusable'> {
   const path = `${directory}/${name}`;
-  if (!fileSystem.exists(path)) return false;
+  if (!fileSystem.exists(path)) return 'missing';
+  const content = folderContent(fileSystem, path);
+  if (content === 'foreign') return content;
   const names = fileSystem.list(directory);
   if (!names.includes(name)) {
     // The existing folder's name differs from `name` only in letter case. The folder cannot be used, because the next
@@ -32,11 +42,28 @@ export function checkFolder(fileSystem: FileSystem, directory: string, name: str
         'Delete one of the two topics, or use a case-sensitive file system.',
     );
   }
-  if (!fileSystem.stat(path).isDirectory) {
-    throw new FolderTakenError(`${path} is a file, but the partition needs a folder of that name. Move the file away.`);
+  if (content === 'unusable') {
+    throw new FolderTakenError(
+      fileSystem.stat(path).isDirectory
+        ? `${path} cannot be read, but the partition needs a folder of that name. Check its permissions, or move it away.`
+        : `${path} is a file, but the partition needs a folder of that name. Move the file away.`,
+    );
   }
-  if (holdsLog(fileSystem.list(path)) && readPartitionMetadata(fileSystem, path) !== topicId) {
+  if (content === 'log' && readPartitionMetadata(fileSystem, path) !== topicId) {
     throw new FolderTakenError(`${path} holds the log of a topic other than ${topicId}. Move the folder away.`);
   }
-  return true;
+  return content;
+}
+
+/** Creates the folder `name` if it is missing. Throws FolderTakenError if a broken link has that name. */
+export function makeFolder(fileSystem: FileSystem, directory: string, name: string): void {
+  const path = `${directory}/${name}`;
+  try {
+    fileSystem.makeDirectory(path);
+  } catch (error) {
+    if (isShortage(error) || fileSystem.exists(path) || !fileSystem.list(directory).includes(name)) throw error;
+    throw new FolderTakenError(
+      `${path} is a link to a folder that does not exist. Mount its disk, or remove the link.`,
+    );
+  }
 }

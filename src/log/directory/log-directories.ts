@@ -186,6 +186,7 @@ export class LogDirectories {
     const assignedOf = ({ topicPartition: { topic, partition }, topicId }: PartitionLog): Uuid =>
       wantedOf({ topic, partition, topicId, isFuture: false })?.directoryId ?? ZERO_UUID;
     this.#resolveDuplicateLogs(assignedOf);
+    this.#adoptMoveSources(assignedOf);
     for (const directory of this.live) {
       for (const future of [...directory.futureLogs()]) this.#settleFuture(directory, future, assignedOf(future));
     }
@@ -223,6 +224,25 @@ export class LogDirectories {
   }
 
   /**
+   * A current log can have a future log's name (see `renameToCurrent`). If its move was interrupted, the partition has two
+   * future logs and no current one. The one that is further ahead then becomes the current log.
+   */
+  #adoptMoveSources(assignedOf: (log: PartitionLog) => Uuid): void {
+    for (const directory of this.live) {
+      for (const future of [...directory.futureLogs()]) {
+        const { topic, partition } = future.topicPartition;
+        const rivals = this.live.filter((other) => other !== directory && other.futureLog(topic, partition));
+        if (rivals.length === 0 || this.log(topic, partition) !== undefined) continue;
+        const isBetter = (other: LogDirectory): boolean => {
+          const rival = other.futureLog(topic, partition)!;
+          return isBehind(future, rival) || (!isBehind(rival, future) && other.directoryId === assignedOf(rival));
+        };
+        if (!rivals.some(isBetter)) directory.renameToCurrent(directory.adoptFutureLog(topic, partition));
+      }
+    }
+  }
+
+  /**
    * Handles a future log that was found at start-up. It becomes the current log if the metadata already assigns the
    * replica to its directory and the current log is not ahead of it. Otherwise the move resumes when the partition is
    * served.
@@ -239,16 +259,17 @@ export class LogDirectories {
     const current = this.log(topic, partition);
     if (assigned !== directory.directoryId) return;
     if (current !== undefined && isBehind(future, current)) return;
-    this.#options.logger.warn('completed an interrupted move between log directories', {
-      log: name,
-      directory: directory.path,
-    });
     const before = this.#holder(topic, partition);
     if (current !== undefined && future.advanceLogStartOffset(Math.min(current.logStartOffset, future.logEndOffset))) {
       directory.checkpoint();
     }
     directory.renameToCurrent(directory.adoptFutureLog(topic, partition));
     before?.deleteLog(topic, partition);
+    if (before === undefined && future.directory !== `${directory.path}/${name}`) return;
+    this.#options.logger.warn('completed an interrupted move between log directories', {
+      log: name,
+      directory: directory.path,
+    });
   }
 
   /** The combined counters of all cleaners since start-up. */

@@ -33,7 +33,7 @@ import { MemoryRetention } from '../cleaner/memory-retention.ts';
 import { RetentionChecks, type RetentionOptions } from '../cleaner/retention-checks.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
-import { holdsLog, LOCK_FILE, parseDirectoryName, partitionDirectoryName, renamedDirectoryName } from '../log-files.ts';
+import { LOCK_FILE, parseDirectoryName, partitionDirectoryName, renamedDirectoryName } from '../log-files.ts';
 import { TailBudget } from '../log-tail.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { AppendAdmission, type IncomingBatch } from '../producers/append-admission.ts';
@@ -46,6 +46,8 @@ import {
   asStorageError,
   isDiskError,
   isFailedSync,
+  isHandleShortage,
+  isHeld,
   isShortage,
   LogDirectoryLockedError,
   StorageError,
@@ -58,7 +60,9 @@ import {
   writeCleanShutdownMarker,
   writePartitionMetadata,
 } from './directory-files.ts';
-import { checkFolder, FolderTakenError } from './folder-claim.ts';
+import { checkFolder, FolderTakenError, makeFolder } from './folder-claim.ts';
+import { FolderRetries } from './folder-retries.ts';
+import { folderContent, isLink, moveLogAway, removeEmptiedFolder, removeLogFolder } from './log-folders.ts';
 import type { MemoryLimit } from './memory-limit.ts';
 import { PendingRemovals } from './pending-removals.ts';
 import { APPEND_RESERVE_FRACTION, DiskSpaceGuard } from './reserved-space.ts';
@@ -154,6 +158,7 @@ export class LogDirectory {
   readonly #heldLogs = new Map<string, string>();
   readonly #checkpoints: DirectoryCheckpoints;
   readonly #pendingRemovals: PendingRemovals;
+  readonly #retries: FolderRetries;
   /** Null until `loadLogs` is called. */
   #opener: LogOpener | null = null;
   #retention: RetentionChecks | null = null;
@@ -180,6 +185,7 @@ export class LogDirectory {
       onFailure: (error) => this.#goOffline(error),
     });
     this.#pendingRemovals = new PendingRemovals({ ...options, skipsDelay: options.memoryLimit !== undefined });
+    this.#retries = new FolderRetries(options.timer);
     const writes = new SegmentWrites(options);
     this.#admission = new AppendAdmission({
       path: options.path,
@@ -320,31 +326,26 @@ export class LogDirectory {
   }
 
   #findLog(name: string, configOf: (log: FoundLog) => LogConfig | null): FoundFolder | null {
-    const { fileSystem, logger, random } = this.#options;
+    const { fileSystem } = this.#options;
     const parsed = parseDirectoryName(name);
     if (parsed.kind === 'other' || parsed.kind === 'stray' || parsed.topic === CLUSTER_METADATA_TOPIC) return null;
     const directory = `${this.path}/${name}`;
-    if (!fileSystem.stat(directory).isDirectory) return null;
+    const content = folderContent(fileSystem, directory);
+    if (content === 'unusable') return null;
     if (parsed.kind === 'delete') {
       // The folder was marked for deletion before the restart, so it is removed without a further delay.
       this.#pendingRemovals.removeDirectoryLater(directory, 0);
       return null;
     }
+    // Other programs may share the directory, so ignore a folder that is named like a partition (`app-2`) but holds no
+    // log.
+    if (content !== 'log') return null;
     const { topic, partition } = parsed;
     const isFuture = parsed.kind === 'future';
     const topicId = readPartitionMetadata(fileSystem, directory) ?? ZERO_UUID;
     const config = configOf({ topic, partition, topicId, isFuture });
     if (config === null) {
-      // Other programs may share the directory, so ignore a folder that is named like a partition (`app-2`) but holds
-      // no log.
-      if (!holdsLog(fileSystem.list(directory))) return null;
-      const strayName = renamedDirectoryName(topic, partition, random.bytes(16).toString('hex'), 'stray');
-      logger.warn('marked a log as stray: it is not in the cluster metadata', {
-        directory,
-        topicId,
-        renamedTo: strayName,
-      });
-      fileSystem.rename(directory, `${this.path}/${strayName}`);
+      this.#markStray(directory, { topic, partition, topicId, isFuture });
       return null;
     }
     const found = { topic, partition, topicId, config };
@@ -360,6 +361,21 @@ export class LogDirectory {
         logs.set(key, this.#newLog(directory, found, loaded));
       },
     };
+  }
+
+  #markStray(directory: string, { topic, partition, topicId }: FoundLog): void {
+    const { fileSystem, logger } = this.#options;
+    if (isLink(fileSystem, directory)) {
+      logger.warn('ignoring a link to a log that is not in the cluster metadata', { directory, topicId });
+      return;
+    }
+    const renamedTo = this.#uniqueName({ topic, partition }, 'stray');
+    logger.warn('marked a log as stray: it is not in the cluster metadata', { directory, topicId, renamedTo });
+    moveLogAway(fileSystem, directory, `${this.path}/${renamedTo}`);
+  }
+
+  #uniqueName({ topic, partition }: TopicPartition, suffix: 'delete' | 'stray' | 'future'): string {
+    return renamedDirectoryName(topic, partition, this.#options.random.bytes(16).toString('hex'), suffix);
   }
 
   /**
@@ -496,40 +512,63 @@ export class LogDirectory {
     // deleted while its log was being moved to a directory that failed.
     const released = this.#releasedLogs.get(name);
     if (released !== undefined) this.discard(released);
-    return this.#create(options, this.#logs, name);
+    return this.#create(options, this.#logs);
   }
 
   /** Creates an empty future log, which replaces a log in another directory once it has caught up. */
   createFutureLog(options: CreateLogOptions): PartitionLog {
-    const { topic, partition } = options;
-    const unique = this.#options.random.bytes(16).toString('hex');
-    return this.#create(options, this.#futureLogs, renamedDirectoryName(topic, partition, unique, 'future'));
+    return this.#create(options, this.#futureLogs);
   }
 
-  #create(options: CreateLogOptions, logs: Map<string, PartitionLog>, folder: string): PartitionLog {
+  #create(options: CreateLogOptions, logs: Map<string, PartitionLog>): PartitionLog {
+    const { fileSystem } = this.#options;
     const name = partitionDirectoryName(options.topic, options.partition);
     if (this.#failure !== null) throw this.#failure;
     if (logs.has(name)) throw new Error(`log ${name} already exists in ${this.path}`);
-    const directory = `${this.path}/${folder}`;
-    let existed = true;
+    if (this.#retries.has(`${this.path}/${name}`)) {
+      throw new FolderTakenError(`${this.path}/${name} is still being deleted. Close the program that uses its files.`);
+    }
+    let created: string | null = null;
     try {
       // Check the folder name without the `-future` suffix, because a future log is renamed to it after catching up.
-      const hasFinalName = checkFolder(this.#options.fileSystem, this.path, name, options.topicId);
-      existed = hasFinalName && folder === name;
+      const content = checkFolder(fileSystem, this.path, name, options.topicId);
+      // If the user has a folder of that name, the log lives under a future log's name, which a start also recognises.
+      const folder = logs === this.#logs && content !== 'foreign' ? name : this.#uniqueName(options, 'future');
+      const directory = `${this.path}/${folder}`;
+      if (folder !== name && content === 'foreign') this.#checkNameLength(options, folder);
+      if (folder !== name || content === 'missing') created = directory;
       this.#checkpoints.forget(name);
-      this.#options.fileSystem.makeDirectory(directory);
+      makeFolder(fileSystem, this.path, folder);
       this.#foldersCreated++;
-      writePartitionMetadata(this.#options.fileSystem, directory, options.topicId);
+      writePartitionMetadata(fileSystem, directory, options.topicId);
       const log = this.#load(directory, options, true);
       log.created();
       logs.set(name, log);
+      if (logs === this.#logs && folder !== name) this.#warnOfTakenName(log);
       return log;
     } catch (error) {
       if (error instanceof FolderTakenError) throw error;
       if (!isShortage(error)) throw this.#goOffline(error);
-      if (!existed) this.#removeNow(directory);
+      if (created !== null) this.#removeNow(created);
       throw asStorageError(error);
     }
+  }
+
+  /** A start could not find a log whose folder has only a part of the topic's name. */
+  #checkNameLength({ topic, partition }: TopicPartition, folder: string): void {
+    const name = partitionDirectoryName(topic, partition);
+    if (folder.startsWith(`${name}.`)) return;
+    throw new FolderTakenError(`${this.path}/${name} holds files that no broker wrote. Move the folder away.`);
+  }
+
+  #warnOfTakenName({ topicPartition: { topic, partition }, directory }: PartitionLog): void {
+    this.#options.logger.warn(
+      "a partition's folder name is taken by files that no broker wrote; using another folder",
+      {
+        taken: `${this.path}/${partitionDirectoryName(topic, partition)}`,
+        directory,
+      },
+    );
   }
 
   #syncFolders(): void {
@@ -541,9 +580,10 @@ export class LogDirectory {
 
   #removeNow(directory: string): void {
     try {
-      this.#options.fileSystem.removeDirectory(directory);
+      removeLogFolder(this.#options.fileSystem, directory);
     } catch (error) {
-      this.#goOffline(error);
+      if (isHeld(error) || isHandleShortage(error)) this.#retries.later(directory, () => this.#removeNow(directory));
+      else this.#goOffline(error);
     }
   }
 
@@ -581,19 +621,20 @@ export class LogDirectory {
   /** Stops a log that has been unregistered, and schedules the removal of its folder. */
   discard(log: PartitionLog): void {
     const { topic, partition } = log.topicPartition;
-    const { fileSystem, random } = this.#options;
+    const { fileSystem } = this.#options;
     const name = partitionDirectoryName(topic, partition);
     if (this.#releasedLogs.get(name) === log) this.#releasedLogs.delete(name);
-    // Close the files first, because Windows cannot rename a folder that contains an open file.
     log.stop(new StorageError(`${name} was deleted`));
     if (this.#failure !== null) return;
-    const directory = `${this.path}/${renamedDirectoryName(topic, partition, random.bytes(16).toString('hex'), 'delete')}`;
+    const directory = `${this.path}/${this.#uniqueName(log.topicPartition, 'delete')}`;
     try {
-      fileSystem.rename(log.directory, directory);
+      moveLogAway(fileSystem, log.directory, directory);
     } catch (error) {
-      // A rename can fail on a full disk. Delete the folder immediately instead, which also frees space.
-      if (isShortage(error)) this.#removeNow(log.directory);
-      else this.#goOffline(error);
+      // A rename fails on a full disk, while another program holds a file on Windows, and if the folder is a link to
+      // another disk. Delete the files immediately instead, which also frees space.
+      if (isShortage(error) || isHeld(error) || (error as NodeJS.ErrnoException).code === 'EXDEV') {
+        for (const folder of [log.directory, directory]) this.#removeNow(folder);
+      } else this.#goOffline(error);
       return;
     }
     log.moveTo(directory);
@@ -617,17 +658,28 @@ export class LogDirectory {
     return log;
   }
 
-  /** Renames the folder of an adopted future log to its final name. */
+  /**
+   * Renames the folder of an adopted future log to its final name. If the user has a folder of that name, the log stays
+   * where it is until the next start. If Windows refuses because a file is open, the rename is retried. The log is
+   * durable under either name.
+   */
   renameToCurrent(log: PartitionLog): void {
     const { topic, partition } = log.topicPartition;
     if (this.#failure !== null) throw this.#failure;
     const directory = `${this.path}/${partitionDirectoryName(topic, partition)}`;
+    const { fileSystem } = this.#options;
     try {
+      if (fileSystem.exists(directory) && !removeEmptiedFolder(fileSystem, directory)) {
+        this.#warnOfTakenName(log);
+        return;
+      }
       log.closeFiles();
-      this.#options.fileSystem.rename(log.directory, directory);
+      fileSystem.rename(log.directory, directory);
       log.moveTo(directory);
     } catch (error) {
-      throw this.#goOffline(error);
+      if (!isHeld(error) && !isHandleShortage(error)) throw this.#goOffline(error);
+      this.#retries.later(log.directory, () => this.#retryRename(log));
+      return;
     }
     this.#foldersCreated++;
     log.created();
@@ -639,6 +691,19 @@ export class LogDirectory {
       // metadata names, and the next start adopts that log.
       if (!isShortage(error) || isFailedSync(error)) throw this.#goOffline(error);
     }
+  }
+
+  #retryRename(log: PartitionLog): void {
+    const { topic, partition } = log.topicPartition;
+    if (this.log(topic, partition) !== log) return;
+    // The log cleaner refers to files by path.
+    log.pauseCleaning();
+    try {
+      this.renameToCurrent(log);
+    } catch (error) {
+      this.#goOffline(error);
+    }
+    log.resumeCleaning();
   }
 
   /** Returns the offset at which the log's last compaction ended, or null if it was never compacted. */
@@ -676,6 +741,7 @@ export class LogDirectory {
     this.#retention?.stop();
     this.#memoryRetention?.stop();
     this.#pendingRemovals.cancel();
+    this.#retries.stop();
   }
 
   /** Starts the log cleaner, which runs until `close`. */

@@ -5,6 +5,7 @@
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { FileSystem } from '../../io/file-system.ts';
+import { folderContent, logFileNames, removeEmptiedFolder } from './log-folders.ts';
 
 export interface PendingRemovalsOptions {
   readonly fileSystem: FileSystem;
@@ -38,12 +39,16 @@ export class PendingRemovals {
     if (paths.length > 0) this.#later(delayMs, () => this.#removeFiles(paths));
   }
 
-  /** Removes a log's folder after the delay. The folder must contain only files. */
+  /** Removes a log's folder after the delay. Files that no broker wrote are kept, and so is their folder. */
   removeDirectoryLater(path: string, delayMs: number): void {
     this.#later(delayMs, async () => {
       try {
-        await this.#removeFiles(this.#fileSystem.list(path).map((name) => `${path}/${name}`));
-        if (!this.#cancelled) this.#fileSystem.removeDirectory(path);
+        await this.#removeFiles(logFileNames(this.#fileSystem, path).map((name) => `${path}/${name}`));
+        if (this.#cancelled || removeEmptiedFolder(this.#fileSystem, path)) return;
+        if (folderContent(this.#fileSystem, path) !== 'foreign') return;
+        this.#logger.warn('kept the folder of a deleted log: it is a link or holds files that no broker wrote', {
+          path,
+        });
       } catch (error) {
         this.#failed(path, error);
       }

@@ -25,6 +25,7 @@ import {
   CLEANED_SUFFIX,
   DELETED_SUFFIX,
   INDEX_SUFFIX,
+  isLogFolderFile,
   isSegmentFile,
   LEADER_EPOCH_CHECKPOINT,
   LOG_SUFFIX,
@@ -250,6 +251,7 @@ class LogLoader {
     let firstCleanedOffset = Number.POSITIVE_INFINITY;
     let changed = false;
     for (const name of this.#names) {
+      if (!isLogFolderFile(name)) continue;
       // `….checkpoint.deleted` files are metadata snapshots, which the quorum manages.
       if (name.endsWith(DELETED_SUFFIX) && !name.includes('.checkpoint')) {
         fileSystem.remove(`${directory}/${name}`);

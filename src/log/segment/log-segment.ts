@@ -440,9 +440,7 @@ export class LogSegment {
 
   /** Removes the segment's four files immediately. */
   remove(): void {
-    this.closeFile();
-    this.file.removed = true;
-    this.#fileSystem.remove(this.file.path);
+    this.#files.remove(this.file);
     this.#fileSystem.remove(this.offsetIndex.path);
     this.#fileSystem.remove(this.timeIndex.path);
     this.#fileSystem.remove(this.transactionIndex.path);

@@ -3,7 +3,7 @@
  * descriptors. A LogFile is opened on first use and closed when it is evicted.
  */
 import type { FileHandle, FileSystem } from '../../io/file-system.ts';
-import { LOG_SUFFIX, type SegmentPlace } from '../log-files.ts';
+import { DELETED_SUFFIX, LOG_SUFFIX, type SegmentPlace } from '../log-files.ts';
 import { isFailedSync, isHandleShortage } from '../storage-error.ts';
 
 export class LogFile {
@@ -32,6 +32,7 @@ export class OpenFiles {
   readonly fileSystem: FileSystem;
   readonly #openMax: number;
   readonly #open = new Set<LogFile>();
+  #removedWhileOpen = 0;
 
   constructor(fileSystem: FileSystem, openMax: number) {
     this.fileSystem = withHandleRetry(fileSystem, () => this.#closeOne(null));
@@ -90,6 +91,18 @@ export class OpenFiles {
     this.#open.delete(file);
   }
 
+  /** Closes and removes the file. Its name can be used again at once, even while reads are in flight. */
+  remove(file: LogFile): void {
+    this.close(file);
+    file.removed = true;
+    let { path } = file;
+    if (file.handle !== null && this.fileSystem.protectsOpenFiles === true) {
+      path = `${path}.${++this.#removedWhileOpen}${DELETED_SUFFIX}`;
+      this.fileSystem.rename(file.path, path);
+    }
+    this.fileSystem.remove(path);
+  }
+
   /** Evicts one idle file using the second-chance algorithm. Returns false if no file can be closed. */
   #closeOne(except: LogFile | null): boolean {
     for (let attempts = 2 * this.#open.size; attempts > 0; attempts--) {
@@ -118,6 +131,7 @@ function withHandleRetry(fileSystem: FileSystem, closeIdleFile: () => boolean): 
     }
   };
   return {
+    protectsOpenFiles: fileSystem.protectsOpenFiles === true,
     open: (path, mode) => retrying(() => fileSystem.open(path, mode)),
     list: (path) => retrying(() => fileSystem.list(path)),
     readFile: (path) => retrying(() => fileSystem.readFile(path)),

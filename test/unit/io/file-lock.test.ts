@@ -99,6 +99,12 @@ describe('a file lock', () => {
     take().release();
   });
 
+  test('that another program wrote is not replaced', () => {
+    writeFileSync(path, 'importer 4711');
+    expect(take).toThrow('a program other than Ottla');
+    expect(readFileSync(path, 'utf8')).toBe('importer 4711');
+  });
+
   test('of a dead process is taken over on a full disk, too', () => {
     const { pid } = spawnSync('true');
     writeFileSync(path, JSON.stringify({ pid, startTime: 'long ago'.repeat(20), nonce: 0 }));

@@ -219,6 +219,14 @@ describe('a log in two directories', () => {
     expect(disk.list('/a').filter((name) => name.startsWith('t-0'))).toEqual([expect.stringMatching(/-delete$/)]);
   });
 
+  test("is the one that is further ahead, if both have a future log's name", async () => {
+    const disk = await twins();
+    for (const path of ['/a', '/b']) disk.rename(`${path}/t-0`, `${path}/t-0.${'0'.repeat(32)}-future`);
+    const directories = await new Directories(disk).load({ 't-0': ids['/b'] });
+    expect(directories.all.log('t', 0)?.logEndOffset).toBe(3);
+    expect(directories.all.future('t', 0)?.directory.path).toBe('/b');
+  });
+
   test('is not the one beside which a copy lies, whatever the metadata names already', async () => {
     const disk = await twins();
     const moving = new Directories(disk, ['/b']);
