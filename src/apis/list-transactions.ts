@@ -6,9 +6,9 @@
  * loading), COORDINATOR_NOT_AVAILABLE or INVALID_REGULAR_EXPRESSION.
  */
 
-import { errorMessage } from '../base/error-text.ts';
-import { PackageLoadError } from '../base/packages.ts';
-import { compileExpression } from '../base/re2.ts';
+import { shortened } from '../base/phrases.ts';
+import { compileExpression, ExpressionError } from '../base/re2.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../wire/schema/list-transactions.ts';
@@ -18,6 +18,7 @@ import { visibleItems } from './shared/item-access.ts';
 
 export interface ListTransactionsServices {
   readonly transactions: Pick<TransactionCoordinator, 'listTransactions'>;
+  readonly timeBudget: SliceBudget;
 }
 
 export function listTransactionsHandler(
@@ -33,13 +34,14 @@ export function listTransactionsHandler(
         states: request.stateFilters,
         producerIds: request.producerIdFilters,
         durationMs: request.durationFilter,
-        matches: matcherOf(request.transactionalIdPattern),
       });
       const visible = visibleItems(permissions, 'TRANSACTIONAL_ID', transactions, (each) => each.transactionalId);
+      const pattern = request.transactionalIdPattern ?? '';
+      const listed = pattern === '' ? visible : await runTimeSliced(matching(visible, pattern), services.timeBudget);
       return {
         errorCode: errorCode(error),
         unknownStateFilters: unknownStates,
-        transactionStates: visible.map(({ transactionalId, producerId, state }) => ({
+        transactionStates: listed.map(({ transactionalId, producerId, state }) => ({
           transactionalId,
           producerId,
           transactionState: state,
@@ -51,14 +53,22 @@ export function listTransactionsHandler(
   };
 }
 
-/** The pattern must match the whole id. A null or empty pattern matches every id. */
-function matcherOf(pattern: string | null): ((transactionalId: string) => boolean) | null {
-  if (pattern === null || pattern === '') return null;
+/** The pattern must match the whole id. Its cost is unknown, so each id is a step of its own. */
+function* matching<Item extends { readonly transactionalId: string }>(
+  items: readonly Item[],
+  pattern: string,
+): Steps<Item[]> {
   try {
-    return compileExpression(pattern);
+    const matches = compileExpression(pattern);
+    const found: Item[] = [];
+    for (const item of items) {
+      yield;
+      if (matches(item.transactionalId)) found.push(item);
+    }
+    return found;
   } catch (error) {
-    if (error instanceof PackageLoadError) throw error;
-    const reason = errorMessage(error);
-    throw new KafkaError('INVALID_REGULAR_EXPRESSION', `Transactional id pattern \`${pattern}\`: ${reason}`);
+    if (!(error instanceof ExpressionError)) throw error;
+    const message = `Transactional id pattern \`${shortened(pattern)}\`: ${error.message}`;
+    throw new KafkaError('INVALID_REGULAR_EXPRESSION', message);
   }
 }

@@ -16,6 +16,11 @@ export function abbreviatedList(items: readonly string[]): string {
   return items.length > 3 ? `${shown} and ${items.length - 3} more` : shown;
 }
 
+/** Cuts a client's text short, so that a message which quotes it stays readable and fits in a protocol string. */
+export function shortened(text: string, lengthMax = 200): string {
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}…`;
+}
+
 /** Returns the first sentence of an error message, without its full stop. */
 export function firstSentence(text: string): string {
   return text.split(/\.(?: (?=[A-Z])|$)/, 1)[0]!;

@@ -1,10 +1,11 @@
 /**
  * Regular expressions in RE2 syntax. They match in linear time, so an expression from a client cannot block the event
- * loop through backtracking. However, matching time also grows with the size of the compiled program, and counted
- * repetitions such as `a{100}` are expanded in that program. An expression of 120 characters can compile to 48,000
- * instructions and take 300 ms to match one name. The program size is therefore limited.
+ * loop through backtracking. However, a short expression can still be slow: `(.?){1000}` keeps thousands of instructions
+ * active at every character, and parsing `(?i)[B-\x{1E942}]` visits 125,000 code points. An expression is therefore
+ * checked against three limits before it is compiled (re2-cost.ts).
  */
 import { loadPackage } from './packages.ts';
+import { type ExpressionCost, estimateCost } from './re2-cost.ts';
 import { requireFrom } from './require.ts';
 
 type Re2 = typeof import('re2js');
@@ -19,66 +20,80 @@ let loaded: Re2 | null = null;
  * left for the states that it caches between matches.
  */
 const PROGRAM_SIZE_MAX = 20_000;
+const PARSING_MAX = 25_000;
+/** `.*(a|b|…)` with 500 topic names has a width of about 1,500. */
+const WIDTH_MAX = 2500;
+/** Any accepted expression can be matched against any topic name, which has at most 249 characters. */
+const MATCH_COST_MAX = PROGRAM_SIZE_MAX + 250 * WIDTH_MAX;
 /**
- * Matches an escape, a counted repetition or one character. Every token is short, so that scanning a long expression
- * stays fast.
+ * An alternative that never matches. It keeps RE2JS from building a one-pass program for an expression that starts with
+ * `^`, which takes cubic time: half a second for 600 characters.
  */
-const tokens = /\\.|\{(\d{1,4})(?:,(\d{0,4}))?\}|./gs;
+const NEVER = String.raw`\b\B|`;
 
 /** An invalid or oversized expression. The message holds only the reason, not the expression. */
 export class ExpressionError extends Error {
   override name = 'ExpressionError';
 }
 
-/** Returns a function that tests whether a whole string matches. Throws ExpressionError or PackageLoadError. */
+/**
+ * Returns a function that tests whether a whole string matches. Throws ExpressionError or PackageLoadError. The function
+ * throws an ExpressionError if the string is too long for this expression, which a topic name never is.
+ */
 export function compileExpression(expression: string): (text: string) => boolean {
-  const pattern = compilePattern(expression);
-  return (text) => pattern.matches(text);
+  const cost = checkedCost(expression);
+  const pattern = compile(NEVER + expression);
+  return (text) => {
+    if (matchCost(cost, text) <= MATCH_COST_MAX) return pattern.matches(text);
+    const lengthMax = Math.floor((MATCH_COST_MAX - cost.size) / cost.width);
+    throw new ExpressionError(`an expression this complex is limited to texts of ${lengthMax} characters`);
+  };
 }
 
 /** Returns the compiled expression, for a caller that needs its groups. Throws ExpressionError or PackageLoadError. */
 export function compilePattern(expression: string): Pattern {
+  checkedCost(expression);
+  return compile(expression);
+}
+
+/** An upper bound on the instructions that matching `text` runs. */
+export function matchCost({ size, width }: ExpressionCost, text: string): number {
+  return size + width * text.length;
+}
+
+function checkedCost(expression: string): ExpressionCost {
+  const cost = estimateCost(expression);
+  if (cost.size > PROGRAM_SIZE_MAX) throw tooLarge();
+  if (cost.parsing > PARSING_MAX) {
+    throw new ExpressionError(
+      `expression too large: the limit is the parsing time of ${PARSING_MAX} literal characters, and Unicode classes, ` +
+        'wide case-insensitive ranges and deep nesting each take the time of many',
+    );
+  }
+  if (cost.width > WIDTH_MAX) {
+    throw new ExpressionError(
+      `expression too large: the limit is ${WIDTH_MAX} RE2 instructions in or after optional and repeated parts`,
+    );
+  }
+  return cost;
+}
+
+function compile(expression: string): Pattern {
   // The library is loaded on first use, because most brokers never see a regular expression.
   loaded ??= loadPackage(
     { name: 're2js', consequence: 'regular expressions in subscriptions and filters cannot be used' },
     () => requireFrom(import.meta.url)('re2js') as Re2, // the package's own type
   );
   const { RE2JS, RE2JSSyntaxException } = loaded;
-  // Reject an oversized expression before compiling it, because compiling a large program is as slow as running it.
-  if (estimatedSize(expression) > PROGRAM_SIZE_MAX) throw new ExpressionError('expression too large');
   try {
     const compiled = RE2JS.compile(expression);
-    if (compiled.programSize() > PROGRAM_SIZE_MAX) throw new ExpressionError('expression too large');
+    if (compiled.programSize() > PROGRAM_SIZE_MAX) throw tooLarge();
     return compiled;
   } catch (error) {
     throw error instanceof RE2JSSyntaxException ? new ExpressionError(error.getDescription()) : error;
   }
 }
 
-/**
- * Estimates the program size. A character, class or escape counts as 1, a group adds 2, and a counted repetition
- * multiplies its operand.
- */
-function estimatedSize(expression: string): number {
-  /** The sizes of the open groups, outermost first. */
-  const sizes = [0];
-  /** The size of the previous item, to which a repetition would apply. */
-  let last = 0;
-  let inClass = false;
-  for (const [token, least, most] of expression.matchAll(tokens)) {
-    if (inClass) {
-      inClass = token !== ']';
-      continue;
-    }
-    if (token === '(') {
-      sizes.push(2);
-      continue;
-    }
-    inClass = token === '[';
-    if (token === ')') last = sizes.length > 1 ? sizes.pop()! : 0;
-    else if (least === undefined) last = 1;
-    else last *= Math.max(1, Number(most || least)) - 1;
-    sizes[sizes.length - 1]! += last;
-  }
-  return sizes.reduce((total, size) => total + size);
+function tooLarge(): ExpressionError {
+  return new ExpressionError(`expression too large: the limit is ${PROGRAM_SIZE_MAX} RE2 instructions`);
 }

@@ -1,6 +1,8 @@
 /** Client metrics subscriptions (KIP-714): effective values and validation. */
 import { javaSplit } from '../base/java-split.ts';
+import { shortened } from '../base/phrases.ts';
 import { compileExpression, ExpressionError } from '../base/re2.ts';
+import { estimateCost } from '../base/re2-cost.ts';
 import { clientMetricsConfigs } from './client-metrics-configs.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import type { ConfigProblem } from './config-problem.ts';
@@ -22,6 +24,9 @@ export const matchParameters = [
   'client_source_port',
 ] as const;
 export type MatchParameter = (typeof matchParameters)[number];
+
+/** A `match` config may list any number of patterns, and each is compiled. */
+const MATCH_WORK_MAX = 20_000;
 
 export function validateClientMetricsConfigs(
   subscription: string,
@@ -79,11 +84,19 @@ export function clientMetricsSubscription(configs: Configs): {
  */
 export function parseMatch(text: string): Map<MatchParameter, (value: string) => boolean> {
   const patterns = new Map<MatchParameter, (value: string) => boolean>();
+  let work = 0;
   for (const pattern of elementsOf(text)) {
+    const { size, parsing } = estimateCost(pattern);
+    if (work > MATCH_WORK_MAX) {
+      throw new ConfigError(
+        `The match patterns exceed the limit of ${MATCH_WORK_MAX} RE2 instructions in total. Use fewer or simpler ones.`,
+      );
+    }
+    work += Math.max(size, parsing);
     const parsed = parsePattern(pattern);
     if (parsed === null) {
       throw new ConfigError(
-        `The match pattern "${pattern}" is not valid. Write attribute=regex, where the attribute is one of ${matchParameters.join(', ')}.`,
+        `The match pattern "${shortened(pattern)}" is not valid. Write attribute=regex, where the attribute is one of ${matchParameters.join(', ')}.`,
       );
     }
     patterns.set(parsed.parameter, parsed.matches);
@@ -103,9 +116,20 @@ function parsePattern(
   const parameter = matchParameters.find((known) => known === parts[0]!.trim());
   if (parameter === undefined) return null;
   try {
-    return { parameter, matches: compileExpression(parts[1]!.trim()) };
+    const matches = compileExpression(parts[1]!.trim());
+    return { parameter, matches: (value) => matchesUnlessTooLong(matches, value) };
   } catch (error) {
-    if (error instanceof ExpressionError) return null;
+    if (!(error instanceof ExpressionError)) throw error;
+    throw new ConfigError(`The match pattern "${shortened(pattern)}" is not valid: ${error.message}. Use RE2 syntax.`);
+  }
+}
+
+/** A client whose attribute is too long for the pattern is left out of the subscription. */
+function matchesUnlessTooLong(matches: (value: string) => boolean, value: string): boolean {
+  try {
+    return matches(value);
+  } catch (error) {
+    if (error instanceof ExpressionError) return false;
     throw error;
   }
 }

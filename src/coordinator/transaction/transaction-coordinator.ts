@@ -58,8 +58,6 @@ export interface TransactionFilters {
   readonly producerIds: readonly number[];
   /** Matches only transactions that have run for longer than this. -1 matches all. */
   readonly durationMs: number;
-  /** `null` matches all transactional ids. */
-  readonly matches: ((transactionalId: string) => boolean) | null;
 }
 
 export interface ListedTransaction {

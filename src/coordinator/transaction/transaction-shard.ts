@@ -514,7 +514,6 @@ export class TransactionShard
       if (producerIds.size > 0 && !producerIds.has(producerId)) continue;
       if (states.size > 0 && !states.has(state)) continue;
       if (filters.durationMs >= 0 && nowMs - startTimestampMs <= filters.durationMs) continue;
-      if (filters.matches !== null && !filters.matches(transactionalId)) continue;
       found.push({ transactionalId, producerId, state });
     }
     return found;

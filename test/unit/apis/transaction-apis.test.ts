@@ -280,13 +280,14 @@ describe('administration (KIP-664)', () => {
   test('ListTransactions hands its filters on; a pattern matches the whole id', async () => {
     const asked: TransactionFilters[] = [];
     const handler = listTransactionsHandler({
+      timeBudget: neverSpent,
       transactions: {
         listTransactions: async (filters) => {
           asked.push(filters);
           return {
             error: 'NONE',
             unknownStates: ['Odd'],
-            transactions: [{ transactionalId: 'x', producerId: 7, state: 'Ongoing' }],
+            transactions: ['abc', 'bac'].map((id) => ({ transactionalId: id, producerId: 7, state: 'Ongoing' })),
           };
         },
       },
@@ -296,14 +297,24 @@ describe('administration (KIP-664)', () => {
     expect(answer).toMatchObject({
       errorCode: 0,
       unknownStateFilters: ['Odd'],
-      transactionStates: [{ transactionalId: 'x' }],
+      transactionStates: [{ transactionalId: 'abc' }],
     });
     expect(asked[0]).toMatchObject({ states: ['Ongoing', 'Odd'], producerIds: [7], durationMs: 10 });
-    expect([asked[0]!.matches!('abc'), asked[0]!.matches!('bac')]).toEqual([true, false]);
     await ask(handler, 0, {});
-    expect(asked[1]).toEqual({ states: [], producerIds: [], durationMs: -1, matches: null });
+    expect(asked[1]).toEqual({ states: [], producerIds: [], durationMs: -1 });
     const bad = await ask(handler, 2, { transactionalIdPattern: '(' });
     expect(errorName(bad.errorCode)).toBe('INVALID_REGULAR_EXPRESSION');
+  });
+
+  test('ListTransactions lets other requests run between two matches', async () => {
+    let slices = 0;
+    const transactions = ['a', 'b', 'c'].map((id) => ({ transactionalId: id, producerId: 7, state: 'Empty' }) as const);
+    const handler = listTransactionsHandler({
+      timeBudget: { isSpent: () => true, nextIteration: async () => void slices++ },
+      transactions: { listTransactions: async () => ({ error: 'NONE', unknownStates: [], transactions }) },
+    });
+    expect((await ask(handler, 2, { transactionalIdPattern: '[ac]' })).transactionStates).toHaveLength(2);
+    expect(slices).toBe(3);
   });
 
   test('DescribeTransactions describes one id after the other', async () => {

@@ -24,21 +24,61 @@ test('what cannot be read is told why', () => {
   expect(() => compileExpression('(')).toThrow(new ExpressionError('missing closing )'));
 });
 
-test('what would hold the event loop is refused, and not even compiled where that would', () => {
-  const compile = vi.spyOn(RE2JS, 'compile');
-  const compiledCount = (expression: string) => {
-    compile.mockClear();
-    expect(() => compileExpression(expression)).toThrow(new ExpressionError('expression too large'));
-    return compile.mock.calls.length;
-  };
-  expect(compiledCount('.{0,1000}'.repeat(15))).toBe(1);
-  expect(compiledCount('(.?){1000}'.repeat(12))).toBe(0);
-  expect(compiledCount('.?'.repeat(100_000))).toBe(0);
-  expect(compiledCount('('.repeat(100_000))).toBe(0);
-  compile.mockRestore();
+const repeated = (count: number, item: (index: number) => string) => Array.from({ length: count }, (_, i) => item(i));
+const HEAVY = '(.?){1000}'.repeat(12);
+
+test.each([
+  ['counted repetitions', '.{0,1000}'.repeat(15)],
+  ['repeated groups', HEAVY],
+  ['a long expression', '.?'.repeat(100_000)],
+  ['unclosed groups', '('.repeat(100_000)],
+  ['unclosed classes', '['.repeat(1_000_000)],
+  ['wide ranges with case folding', `(?i)${String.raw`[B-\x{1E942}]`.repeat(2500)}`],
+  ['the same ranges without escapes', `(?si:${'[B-\u{1E942}]'.repeat(100)})`],
+  ['the same ranges with leading zeros', `(?i)${String.raw`[\102-\x{${'0'.repeat(99)}1E942}]`.repeat(100)}`],
+  ['the same ranges in one class', `(?i)[${String.raw`B-\x{1E942}`.repeat(100)}]`],
+  ['Unicode classes', `[${String.raw`\pL\p{Lu}`.repeat(2000)}]`],
+  ['folded Perl classes', `(?i)${String.raw`\W`.repeat(15_000)}`],
+  ['unclosed named classes', `[${'[:'.repeat(16_000)}x]`],
+  ['deep nesting', `${'(?:'.repeat(3000)}a${'b.)'.repeat(3000)}`],
+  ['many optional parts', '.?'.repeat(9000)],
+  ['many empty alternatives', '(?:a|b|)'.repeat(3000)],
+  ['long tails after a star', repeated(75, (i) => `[ab${i}]*a.{249}`).join('|')],
+  ['self-overlapping literals after a star', repeated(75, (i) => `[a${i}]*${'a'.repeat(249)}`).join('|')],
+  ['repetitions after a quoted bracket', String.raw`\Q[\E${HEAVY}`],
+  ['repetitions after a class that starts with a bracket', `[][]${HEAVY}`],
+  ['repetitions after a negated class that starts with a bracket', `[^][]${HEAVY}`],
+  ['repetitions after a named class', `[[:alpha:][]${HEAVY}`],
+  ['repetitions after flags', `(${'a'.repeat(100)})(?s){1000}`],
+  ['repetitions after an empty quotation', String.raw`(${'a'.repeat(100)})\Q\E{1000}`],
+])('refuses %s before compiling, and names the limit', (_name, expression) => {
+  const compile = vi.spyOn(RE2JS, 'compile').mockClear();
+  expect(() => compileExpression(expression)).toThrow(/^expression too large: the limit is .*\d+/);
+  expect(compile).not.toHaveBeenCalled();
 });
 
-test('a long text that is no expression is refused as soon as a short one', () => {
-  // Looking for the end of each class anew would take days.
-  expect(() => compileExpression('['.repeat(1_000_000))).toThrow(new ExpressionError('missing closing ]'));
+test.each([
+  [String.raw`(?i)[\x00-\x{10FFFF}]+[а-я]\pL{1,249}`, 'aЯb'],
+  [String.raw`\Q(.?){1000}[\E[]a]`, '(.?){1000}[]'],
+  [`.*(${repeated(500, (i) => `team${i}\\.payments`).join('|')})`, 'eu.team7.payments'],
+  [repeated(500, (i) => `team${i}.payments.*`).join('|'), 'team7.payments.eu'],
+  [repeated(3000, (i) => `t${i}`).join('|'), 't2999'],
+  ['^.{0,1000}$', 'orders'],
+  ['', ''],
+])('accepts the practical expression %#', (expression, text) => {
+  expect(compileExpression(expression)(text)).toBe(true);
+});
+
+test('an anchored expression gets no one-pass program, which takes cubic time to build', () => {
+  const compile = vi.spyOn(RE2JS, 'compile').mockClear();
+  expect(['ab', 'ba', ''].map(compileExpression('^a?b?$'))).toEqual([true, false, true]);
+  expect(compile.mock.results[0]!.value.re2().onepass).toBeNull();
+  expect(() => compileExpression('*a')).toThrow(new ExpressionError('missing argument to repetition operator'));
+});
+
+test('only a complex expression refuses a very long text', () => {
+  const text = 'a'.repeat(32_767);
+  expect(compileExpression('.*(orders|payments).*')(text)).toBe(false);
+  expect(compileExpression('.{0,1000}')(text.slice(0, 249))).toBe(true);
+  expect(() => compileExpression('.{0,1000}')(text)).toThrow(/limited to texts of \d+ characters/);
 });

@@ -494,7 +494,10 @@ export class ConsumerGroups {
 
   resolveRegexes(groupId: string, mayDescribe: GroupClient['mayDescribe'], decision: DecisionBuilder): void {
     const group = this.get(groupId);
-    if (group === undefined) return;
+    if (group === undefined) {
+      this.#regexes.abandon(groupId);
+      return;
+    }
     const epoch = this.#regexes.resolve(group, mayDescribe, decision);
     if (epoch === null) return;
     this.#refreshed.set(groupId, epoch);

@@ -4,7 +4,7 @@
  *
  * Expressions are resolved again when a member subscribes with a new expression, when topics are created, and after
  * `group.consumer.regex.refresh.interval.ms`. Resolution scans all topics, so it runs at most once every ten seconds
- * for each group.
+ * for each group. If it is too much work for one command, the command schedules itself again until it is done.
  *
  * As in Kafka, resolution uses the permissions of the client whose request triggered it. An expression matches only the
  * topics that this client may describe.
@@ -12,12 +12,15 @@
 
 import { errorMessage } from '../../../base/error-text.ts';
 import { PackageLoadError } from '../../../base/packages.ts';
+import { shortened } from '../../../base/phrases.ts';
+import type { Steps } from '../../../base/steps.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { DecisionBuilder } from '../commands.ts';
 import type { GroupClient } from '../group-coordinator.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { groupMetadataHash } from './metadata-hash.ts';
+import { matchInSteps, type RegexMatches } from './regex-matches.ts';
 
 /** The minimum time between two resolutions of a group's expressions. Kafka uses the same fixed value. */
 const REFRESH_INTERVAL_MS_MIN = 10_000;
@@ -35,12 +38,23 @@ interface MemberChange {
   readonly updated: ConsumerMember;
 }
 
-const regexKey = (groupId: string) => `consumer regex ${groupId}`;
+interface Resolution {
+  /** The offset of the metadata image whose topics are being matched. */
+  readonly version: number;
+  readonly steps: Steps<RegexMatches>;
+}
+
+function scheduleResolution(groupId: string, mayDescribe: GroupClient['mayDescribe'], decision: DecisionBuilder): void {
+  const command = { kind: 'resolveConsumerRegexes', groupId } as const;
+  decision.schedule(`consumer regex ${groupId}`, 0, mayDescribe === undefined ? command : { ...command, mayDescribe });
+}
 
 export class ConsumerRegexes {
   readonly #config: ConsumerGroupConfig;
   /** The offset of the most recent metadata image in which a topic was created. */
   #newestTopicsVersion = -1;
+  /** The unfinished resolutions by group id. They are not persisted, so a new coordinator starts them again. */
+  readonly #resolutions = new Map<string, Resolution>();
 
   constructor(config: ConsumerGroupConfig) {
     this.#config = config;
@@ -84,40 +98,46 @@ export class ConsumerRegexes {
       subscribed.size !== regexes.size ||
       version < this.#newestTopicsVersion ||
       decision.nowMs > resolvedAtMs + this.#config.regexRefreshIntervalMs;
-    if (required && subscribed.size > 0) {
-      const { mayDescribe } = client;
-      const command = { kind: 'resolveConsumerRegexes', groupId } as const;
-      decision.schedule(regexKey(groupId), 0, mayDescribe === undefined ? command : { ...command, mayDescribe });
-    }
+    if (required && subscribed.size > 0) scheduleResolution(groupId, client.mayDescribe, decision);
     return status;
   }
 
+  /** Drops the unfinished resolution of a group that no longer exists. */
+  abandon(groupId: string): void {
+    this.#resolutions.delete(groupId);
+  }
+
   /**
-   * Writes a record with the topics that each expression matches. Returns the new group epoch if the matched topics
-   * changed, and otherwise null.
+   * Continues the group's resolution. When it is done, writes a record with the topics that each expression matches.
+   * Returns the new group epoch if the matched topics changed, and otherwise null.
    */
   resolve(group: ConsumerGroup, mayDescribe: GroupClient['mayDescribe'], decision: DecisionBuilder): number | null {
     const { groupId } = group;
     const image = this.#config.image();
+    const { version, steps } = this.#resolutions.get(groupId) ?? {
+      version: image.highestOffset,
+      steps: matchInSteps(subscribedRegexes(group, null), [...image.topicsByName.keys()], this.#config.compileRegex),
+    };
+    this.#resolutions.delete(groupId);
+    const step = steps.next();
+    if (step.done !== true) {
+      this.#resolutions.set(groupId, { version, steps });
+      scheduleResolution(groupId, mayDescribe, decision);
+      return null;
+    }
     const regexes = new Map(group.regexes());
     let changed = false;
-    for (const regularExpression of subscribedRegexes(group, null)) {
+    // Members and topics may have changed between two slices. A later heartbeat starts a resolution for what is missing.
+    for (const [regularExpression, matched] of step.value) {
+      if (group.regexSubscriberCount(regularExpression) === 0) continue;
       const before = regexes.get(regularExpression)?.topics;
-      let topics: string[] = [];
-      try {
-        const matches = this.#config.compileRegex(regularExpression);
-        topics = [...image.topicsByName.keys()].filter(matches).sort();
-      } catch (error) {
-        // If the regex package cannot be loaded, the members keep their topics. Any other error means that the
-        // expression was stored by a release with different syntax rules. Such an expression matches no topics.
-        if (error instanceof PackageLoadError)
-          topics = [...(before ?? [])].filter((name) => image.topicsByName.has(name));
-      }
+      // If the regex package cannot be loaded, the members keep their topics.
+      let topics = [...(matched ?? before ?? [])].filter((name) => image.topicsByName.has(name));
       if (mayDescribe !== undefined) topics = topics.filter(mayDescribe);
       // A new expression that matches nothing needs a new epoch only if its subscribers have partitions to revoke.
       if (before === undefined && topics.length === 0) changed ||= isAnythingAssignedTo(group, regularExpression);
       else if (before?.size !== topics.length || topics.some((topic) => !before.has(topic))) changed = true;
-      const value = { topics, version: image.highestOffset, timestamp: decision.nowMs };
+      const value = { topics, version, timestamp: decision.nowMs };
       decision.records.push({ kind: 'consumerRegex', groupId, regularExpression, value });
       regexes.set(regularExpression, {
         topics: new Set(topics),
@@ -148,7 +168,7 @@ export class ConsumerRegexes {
       const reason = errorMessage(error);
       throw new KafkaError(
         'INVALID_REGULAR_EXPRESSION',
-        `Cannot compile SubscribedTopicRegex \`${expression}\`: ${reason}. Use RE2 syntax.`,
+        `Cannot compile SubscribedTopicRegex \`${shortened(expression)}\`: ${reason}. Use RE2 syntax.`,
       );
     }
   }

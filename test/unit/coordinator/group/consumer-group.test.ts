@@ -296,6 +296,21 @@ describe('subscriptions', () => {
     expect(brief(f)).toContain('consumerRegex tombstone');
   });
 
+  test('an expensive expression is resolved over several commands, while the group keeps working', () => {
+    const topics = Array.from({ length: 20 }, (_, index) => ({ name: `t${index + 10}`.repeat(50), partitionCount: 1 }));
+    const f = new ConsumerGroupFixture(imageOf(...topics));
+    f.joins('m', [], { subscribedTopicNames: null, subscribedTopicRegex: 't29.{0,500}' });
+    f.written.length = 0;
+    let commands = 0;
+    for (; f.written.length === 0 && commands < 100; commands++) {
+      // A heartbeat schedules the resolution too, which must not start it again.
+      expect(f.beat({ memberId: 'm', memberEpoch: 1 }).error).toBe('NONE');
+      f.fire('consumer regex g');
+    }
+    expect(commands).toBeGreaterThan(5);
+    expect(brief(f)).toEqual([`regex t29.{0,500} ${'t29'.repeat(50)}`, 'group epoch 2']);
+  });
+
   test('expressions with a timestamp in the future do not delay a new one', () => {
     const f = new ConsumerGroupFixture(imageOf({ name: 'a1', partitionCount: 1 }, { name: 'b1', partitionCount: 1 }));
     f.nowMs = 7_200_000;

@@ -39,7 +39,7 @@ test('each transactional id is in the state that official clients saw', async ()
     log.logEndOffset = log.batches.length === 0 ? 0 : lastOffset(log.batches.at(-1)!, 0) + 1;
     log.highWatermark = log.logEndOffset;
     const { service } = await new ServiceFixture({ log }).load(1);
-    const all = { states: [], producerIds: [], durationMs: -1, matches: null };
+    const all = { states: [], producerIds: [], durationMs: -1 };
     for (const { transactionalId, state } of (await service.listTransactions(all)).transactions)
       states.set(transactionalId, state);
   }

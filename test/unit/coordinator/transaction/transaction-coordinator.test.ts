@@ -554,20 +554,23 @@ describe('listing', () => {
     const { transactions } = await fixture.service.listTransactions({
       states: [],
       producerIds: [],
-      durationMs: -1,
-      matches: () => ++matched > 0,
+      // The filter is read once for each transaction.
+      get durationMs() {
+        matched++;
+        return -1;
+      },
     });
     expect(transactions.map(({ transactionalId }) => transactionalId)).toEqual(ids);
     expect(matchedBeforeOthers).toSatisfy((count) => count > 0 && count < ids.length);
   });
 
-  test('filters by state, producer id, duration and pattern', async () => {
+  test('filters by state, producer id and duration', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0);
     await fixture.init({}, 'y');
     await fixture.time.pass(5000);
-    const none = { states: [], producerIds: [], durationMs: -1, matches: null };
+    const none = { states: [], producerIds: [], durationMs: -1 };
     const ids = async (filters: Partial<Parameters<typeof fixture.service.listTransactions>[0]>) =>
       (await fixture.service.listTransactions({ ...none, ...filters })).transactions.map(
         ({ transactionalId }) => transactionalId,
@@ -577,7 +580,6 @@ describe('listing', () => {
     expect(await ids({ producerIds: [101] })).toEqual(['y']);
     expect(await ids({ states: ['Ongoing'], durationMs: 4999 })).toEqual(['x']);
     expect(await ids({ states: ['Ongoing'], durationMs: 5000 })).toEqual([]);
-    expect(await ids({ matches: (id) => id === 'y' })).toEqual(['y']);
     expect(await fixture.service.listTransactions({ ...none, states: ['Ongoing', 'Nonsense'] })).toMatchObject({
       error: 'NONE',
       unknownStates: ['Nonsense'],
@@ -595,9 +597,9 @@ describe('listing', () => {
       open = resolve;
     });
     const loading = fixture.load(1);
-    expect(
-      (await fixture.service.listTransactions({ states: [], producerIds: [], durationMs: -1, matches: null })).error,
-    ).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+    expect((await fixture.service.listTransactions({ states: [], producerIds: [], durationMs: -1 })).error).toBe(
+      'COORDINATOR_LOAD_IN_PROGRESS',
+    );
     open();
     await loading;
     expect(fixture.state()).toBe('TRANSACTIONAL_ID_NOT_FOUND');
