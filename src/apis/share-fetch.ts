@@ -8,8 +8,10 @@
  * UNKNOWN_SERVER_ERROR (if the group has no state for it). Its acknowledgements fail as in ShareAcknowledge.
  *
  * The fetch runs while the request's acknowledgements are being written, and the response waits for both. On every
- * request, the broker checks the ACLs for all partitions of the share session.
+ * request, the broker checks the ACLs for all partitions of the share session. Unlike in Kafka, a request waits even if it
+ * has no partition that can be read, because share consumers fetch again without a backoff.
  */
+import { CHEAP_ITEMS_PER_STEP, runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import { noRecords } from '../replication/fetch-records.ts';
 import { ACQUIRE_MODES } from '../share/acquisition.ts';
 import { emptyResult, type ShareFetchResult } from '../share/share-fetch.ts';
@@ -41,6 +43,7 @@ import {
 export interface ShareFetchServices extends ShareServices {
   /** `fetch.max.bytes`, or less while many responses are unsent. */
   readonly fetchMaxBytes: () => number;
+  readonly timeBudget: SliceBudget;
   readonly quotas: Pick<ClientQuotas, 'chargeFetched' | 'fetchBytesMax'>;
 }
 
@@ -60,20 +63,19 @@ export function shareFetchHandler(
       const epoch = request.shareSessionEpoch;
       const acknowledges = hasAcknowledgements(request);
       checkRequest(request, acknowledges);
-      const session =
-        epoch === OPEN_EPOCH
-          ? shares.sessions.open(groupId, memberId, context.connection)
-          : shares.sessions.resume(groupId, memberId, epoch);
-      if (session === null) {
+      let session: ShareSession;
+      try {
+        session =
+          epoch === OPEN_EPOCH
+            ? shares.sessions.open(groupId, memberId, context.connection)
+            : shares.sessions.resume(groupId, memberId, epoch);
+        const updating = runTimeSliced(updateSession(services, session, request), services.timeBudget);
+        if (updating instanceof Promise) await updating;
+      } catch (error) {
         // Clients retry at once, so the delay is their only backoff.
-        await shares.delay(request.maxWaitMs);
-        throw new KafkaError(
-          'SHARE_SESSION_LIMIT_REACHED',
-          'This broker has too many share sessions. Raise group.share.max.share.sessions, or close some consumers.',
-        );
-      }
-      if (epoch !== CLOSE_EPOCH) {
-        shares.sessions.update(session, listedPartitions(request), epoch === OPEN_EPOCH ? [] : forgotten(request));
+        const isAtLimit = error instanceof KafkaError && error.error === 'SHARE_SESSION_LIMIT_REACHED';
+        if (isAtLimit) await shares.delay(request.maxWaitMs);
+        throw error;
       }
       const [acknowledged, fetched] = await Promise.all([
         acknowledges ? acknowledgeAll(services, session, request, context) : [],
@@ -108,15 +110,26 @@ function checkRequest(request: ShareFetchRequest, acknowledges: boolean): void {
   }
 }
 
-function* listedPartitions({ topics }: ShareFetchRequest): Iterable<PartitionId> {
+function* updateSession(
+  { shares: { sessions }, metadata }: ShareFetchServices,
+  session: ShareSession,
+  { shareSessionEpoch, topics, forgottenTopicsData }: ShareFetchRequest,
+): Steps<void> {
+  if (shareSessionEpoch === CLOSE_EPOCH) return;
+  let count = 0;
   for (const { topicId, partitions } of topics) {
-    for (const { partitionIndex } of partitions) yield { topicId, partition: partitionIndex };
+    const existing = metadata.image.topicsById.get(topicId)?.partitions;
+    for (const { partitionIndex: partition } of partitions) {
+      sessions.add(session, { topicId, partition }, existing?.has(partition) === true);
+      if (++count % CHEAP_ITEMS_PER_STEP === 0) yield;
+    }
   }
-}
-
-function* forgotten({ forgottenTopicsData }: ShareFetchRequest): Iterable<PartitionId> {
+  if (shareSessionEpoch === OPEN_EPOCH) return;
   for (const { topicId, partitions } of forgottenTopicsData) {
-    for (const partition of partitions) yield { topicId, partition };
+    for (const partition of partitions) {
+      sessions.forget(session, { topicId, partition });
+      if (++count % CHEAP_ITEMS_PER_STEP === 0) yield;
+    }
   }
 }
 
@@ -134,17 +147,19 @@ async function fetch(
     const topic = topicsById.get(partition.topicId);
     partition.topic ??= topic?.name ?? null;
     const name = partition.topic;
+    const exists = topic?.partitions.has(partition.partition) === true;
+    if (exists) services.shares.sessions.markKnown(session, partition);
     if (name !== null && !isAllowed.has(name)) isAllowed.set(name, context.permissions.allows('READ', 'TOPIC', name));
     let error: ErrorName = 'NONE';
     if (name === null) error = 'UNKNOWN_TOPIC_ID';
     else if (!isAllowed.get(name)) error = 'TOPIC_AUTHORIZATION_FAILED';
-    else if (!topic?.partitions.has(partition.partition)) error = 'UNKNOWN_TOPIC_OR_PARTITION';
+    else if (!exists) error = 'UNKNOWN_TOPIC_OR_PARTITION';
     else error = context.injectedErrors?.(name, partition.partition)?.error ?? 'NONE';
     if (error === 'NONE') partitions.push(partition);
     else failed.push(emptyResult(partition, error));
   }
   const { maxRecords, batchSize, maxWaitMs } = request;
-  if (partitions.length === 0 || maxRecords <= 0 || request.maxBytes <= 0) return failed;
+  if (maxRecords <= 0 || request.maxBytes <= 0) return failed;
   // One batch is always returned, so even the smallest quota lets the consumer make progress.
   const quotaBytes = Math.max(1, services.quotas.fetchBytesMax(context));
   const maxBytes = Math.min(request.maxBytes, services.fetchMaxBytes(), quotaBytes);
@@ -182,6 +197,7 @@ function respond(
     if (fetched.records.length > 0) shares.sessions.rotate(session, partition);
     else if (!hasFailed && !partition.mustRespond) continue;
     partition.mustRespond = hasFailed;
+    partition.wasRedirected = fetched.error === 'NOT_LEADER_OR_FOLLOWER';
     bytes += fetched.records.length;
     listed.set(partition.key, { topicId: partition.topicId, partition: partition.partition, fetched });
   }

@@ -122,12 +122,9 @@ export class ShareFetch {
     target.share = share;
   }
 
-  /** A client should learn of a new leader at once. Other errors wait, so that they do not make the client spin. */
+  /** A client should learn of a new leader at once. Other errors, and repeats, wait so that the client does not spin. */
   #mustReportErrors(): boolean {
-    return (
-      this.#targets.some(({ error }) => error === 'NOT_LEADER_OR_FOLLOWER') ||
-      this.#targets.every(({ error }) => error !== 'NONE')
-    );
+    return this.#targets.some(({ error, partition }) => error === 'NOT_LEADER_OR_FOLLOWER' && !partition.wasRedirected);
   }
 
   async #acquire(): Promise<ShareFetchResult[]> {

@@ -81,8 +81,8 @@ class Scene {
   }
 
   open(memberId: string): ShareSession {
-    const session = this.shares.sessions.open('g', memberId, {} as ConnectionContext)!;
-    this.shares.sessions.update(session, [key], []);
+    const session = this.shares.sessions.open('g', memberId, {} as ConnectionContext);
+    this.shares.sessions.add(session, key, true);
     for (const partition of session.partitions.values()) partition.topic = 't';
     return session;
   }
@@ -485,7 +485,10 @@ describe('the cache', () => {
     await scene.produce(1);
     scene.hosted.log().offsetForTimestamp = () => Promise.reject(new Error('the codec cannot be loaded'));
     const a = scene.open('a');
-    expect(await outcome(scene.fetch(a))).toBe('UNKNOWN_SERVER_ERROR');
+    const fetching = scene.fetch(a, { maxWaitMs: 500 });
+    expect(await outcome(fetching)).toBe('waiting');
+    scene.time.advance(500);
+    expect(await fetching).toBe('UNKNOWN_SERVER_ERROR');
     scene.settings = { ...scene.settings, offsetReset: 'earliest' };
     expect(await scene.fetch(a)).toBe('0-0#1');
   });

@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
+import { UNKNOWN_PARTITIONS_MAX } from '../../../src/share/share-sessions.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import { errorOf, first, until } from '../../support/plain-client.ts';
 import type { Body } from '../../support/raw-client.ts';
@@ -44,6 +45,39 @@ describe('one broker', () => {
     const body = await client.plain.send('DescribeShareGroupOffsets', 1, { groups: [{ groupId, topics: null }] });
     return first(body, 'groups', 'topics', 'partitions')['lag'];
   }
+
+  test('a fetch waits although its topic is deleted or its session is empty', async () => {
+    const client = await joined('deleted');
+    await client.fetch(briefly);
+    await broker.deleteTopic('deleted');
+    const other = await connect(broker.bootstrapServers, 'deleted', 'a');
+    /** Returns whether the fetch outlasts several requests of another client. Closing its session ends the wait. */
+    const waits = async (fields: Body) => {
+      let isAnswered = false;
+      const fetching = client.fetch({ fields: { maxWaitMs: 60_000, ...fields } }).finally(() => (isAnswered = true));
+      for (let count = 0; count < 20; count++) await other.plain.send('ApiVersions', 0, {});
+      const wasWaiting = !isAnswered;
+      await other.closeSession();
+      await fetching;
+      return wasWaiting;
+    };
+    expect((await client.fetch(briefly)).partitions).toMatchObject([{ error: 'UNKNOWN_TOPIC_OR_PARTITION' }]);
+    expect(await waits({})).toBe(true);
+    expect(await waits({ shareSessionEpoch: 0 })).toBe(true);
+    expect(await waits({ shareSessionEpoch: 0, topics: [] })).toBe(true);
+  });
+
+  test('a client that lists too many unknown partitions is refused, and others are served', async () => {
+    const client = await joined('crowded');
+    await broker.produce('crowded', values(1));
+    const greedy = await connect(broker.bootstrapServers, 'crowded', 'b');
+    const partitions = Array.from({ length: UNKNOWN_PARTITIONS_MAX + 1 }, (_, index) => index + 1);
+    const { error, body } = await greedy.fetch({ ...briefly, partitions });
+    expect(error).toBe('SHARE_SESSION_LIMIT_REACHED');
+    expect(body['errorMessage']).toContain(`${UNKNOWN_PARTITIONS_MAX} partitions that do not exist`);
+    expect((await greedy.fetch({ ...briefly, partitions: partitions.slice(1) })).error).toBe('NONE');
+    expect((await client.fetch()).acquired).toEqual([[0, 0, 1]]);
+  });
 
   test('a share consumer that uses the id of a consumer group is reported as an event', async () => {
     await broker.createTopic('taken');

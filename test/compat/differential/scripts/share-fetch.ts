@@ -113,7 +113,7 @@ function sessions(): Script {
       a.fetch('no bytes wanted', { maxBytes: 0 }),
       a.fetch('opening again', at(0, { maxBytes: 1, ...about([], 1) })),
       a.acknowledge('a lock from the replaced session', at(1, acknowledging([0, 1, 'accept']))),
-      a.fetch('a group without state', at(0, { groupId: '@unknown' })),
+      a.fetch('a group without state', at(0, { ...briefly, groupId: '@unknown' })),
       a.fetch('an unknown acquire mode', at(0, { shareAcquireMode: 2 })),
     ],
   };
