@@ -30,18 +30,25 @@ export type Listen = (
  */
 const SOCKET_HIGH_WATER_MARK = 64 * 1024;
 
-/**
- * Whether a server accepts connections at this address. The check detects another server that listens on the wildcard
- * address with the same port. On Linux, binding a specific address then fails. Other systems allow the bind, so without
- * this check the new listener would take over the other server's clients.
- */
+const WILDCARD_HOSTS: ReadonlySet<string> = new Set(['', '0.0.0.0', '::']);
+/** A port of this machine responds at once, unless a firewall drops the packets. */
+const CONNECT_TIMEOUT_MS = 1000;
+
+/** Whether a server accepts connections at this address of this machine. */
 export function isServed(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port });
-    socket.once('error', () => resolve(false));
-    socket.once('connect', () => {
+    const socket = connect({ host: WILDCARD_HOSTS.has(host) ? '127.0.0.1' : host, port, timeout: CONNECT_TIMEOUT_MS });
+    const finish = (served: boolean): void => {
       socket.destroy();
-      resolve(true);
+      resolve(served);
+    };
+    socket.once('error', () => finish(false));
+    socket.once('timeout', () => finish(false));
+    socket.once('connect', () => {
+      // If the kernel picks the same port for the client's end, the socket connects to itself. A reset frees that port.
+      const isItself = socket.localPort === port;
+      if (isItself) socket.resetAndDestroy();
+      finish(!isItself);
     });
   });
 }
@@ -49,6 +56,8 @@ export function isServed(host: string, port: number): Promise<boolean> {
 /** Listens on a real TCP port. */
 export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
   const isLoopback = host === '127.0.0.1' || host === '::1';
+  // Another server may listen on the wildcard address with the same port. On Linux, binding a specific address then
+  // fails. Other systems allow the bind, so without this check the new listener would take over that server's clients.
   if (process.platform !== 'linux' && isLoopback && port !== 0 && (await isServed(host, port))) {
     throw Object.assign(new Error(`address already in use ${host}:${port}`), { code: 'EADDRINUSE' });
   }

@@ -23,7 +23,13 @@ import { AcceptQueue, discard } from './accept-queue.ts';
 import { Connection, type Dispatch } from './connection.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import type { HttpService } from './http-connection.ts';
-import { type ClientSocket, type Listen, type ListeningSocket, listenTcp } from './listening-socket.ts';
+import {
+  type ClientSocket,
+  isServed as isServedOverTcp,
+  type Listen,
+  type ListeningSocket,
+  listenTcp,
+} from './listening-socket.ts';
 import { PendingHandshakes } from './pending-handshakes.ts';
 import { type EventRecorder, loginDenied } from './refusal-events.ts';
 import type { ServerMemory } from './server-memory.ts';
@@ -74,6 +80,8 @@ export interface SocketServerOptions {
   readonly http?: HttpService | undefined;
   /** Defaults to TCP. */
   readonly listen?: Listen;
+  /** Whether a server accepts connections at an address of this machine. It belongs to the same network as `listen`. */
+  readonly isServed?: (host: string, port: number) => Promise<boolean>;
   /** The pool to which response buffers are returned once they have been written to the kernel. */
   readonly buffers?: BufferPool | undefined;
   /** Called when a connection has closed. */
@@ -142,15 +150,24 @@ export class SocketServer {
     }));
   }
 
-  /** Binds the listeners with port 0, and checks that the ports of the others are available. Throws BindError. */
+  /**
+   * Binds the listeners with port 0, and checks that the others can be bound later. The check does not listen on a free
+   * port, because a health check would take the open port for a broker that is ready. Throws BindError.
+   */
   async reserve(): Promise<BoundListener[]> {
-    const { listeners } = this.#options;
+    const { listeners, isServed = isServedOverTcp } = this.#options;
+    const early: ListenerOptions[] = [];
     for (const listener of listeners) {
-      if (listener.port === 0) continue;
-      const { servers } = await this.#bindListener(listener, discard);
-      await closeAll(servers);
+      if (listener.port !== 0) {
+        const { servers, addresses } = await this.#bindListener(listener, discard, 0);
+        await closeAll(servers);
+        const served = await Promise.all(addresses.map((address) => isServed(address, listener.port)));
+        // If another server responds on the port, binding it now fails with the reason.
+        if (!served.includes(true)) continue;
+      }
+      early.push(listener);
     }
-    return this.#bindAll(listeners.filter(({ port }) => port === 0));
+    return this.#bindAll(early);
   }
 
   /** Binds every listener that is not bound yet. If one fails, this closes all listeners and throws BindError. */
@@ -222,11 +239,12 @@ export class SocketServer {
   async #bindListener(
     listener: ListenerOptions,
     connected: (socket: ClientSocket) => void,
+    wantedPort = listener.port,
   ): Promise<BoundListener & { readonly servers: readonly ListeningSocket[] }> {
     for (let attempt = 1; ; attempt++) {
       const servers: ListeningSocket[] = [];
       const addresses: string[] = [];
-      let port = listener.port;
+      let port = wantedPort;
       try {
         for (const address of listener.addresses) {
           let server: ListeningSocket;
@@ -248,13 +266,14 @@ export class SocketServer {
       } catch (error) {
         await closeAll(servers);
         // The port that the kernel picked for one address may be in use on the next address, so retry with a new port.
-        if (listener.port === 0 && servers.length > 0 && attempt < FREE_PORT_ATTEMPTS && isInUse(error)) continue;
+        if (wantedPort === 0 && servers.length > 0 && attempt < FREE_PORT_ATTEMPTS && isInUse(error)) continue;
         const { fallbackAddress, ...rest } = listener;
-        if (fallbackAddress === undefined || !isForeignHost(error)) throw bindError(listener, port, error);
+        if (fallbackAddress === undefined || !isForeignHost(error))
+          throw bindError(listener, listener.port || port, error);
         this.#options.logger.warn(
           `listener ${listener.name} cannot be bound to ${listener.addresses[0]}, which is not this machine; using ${fallbackAddress} instead`,
         );
-        return this.#bindListener({ ...rest, addresses: [fallbackAddress] }, connected);
+        return this.#bindListener({ ...rest, addresses: [fallbackAddress] }, connected, wantedPort);
       }
       return { name: listener.name, securityProtocol: listener.securityProtocol, addresses, port, servers };
     }

@@ -77,6 +77,7 @@ export class NodeSockets {
       sasl: (listenerName) => this.#options.sasl.listener(listenerName),
       http,
       listen: platform.listen,
+      isServed: platform.isServed ?? (async () => false),
       buffers: platform.readBuffers,
       dispatch,
       onDisconnected: (peer) => {

@@ -7,7 +7,7 @@ import { nextIteration, systemClock, systemRandom, systemTimer } from '../base/s
 import { watchDiskBacklog } from '../io/disk-backlog.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
-import { type Listen, listenTcp } from '../net/listening-socket.ts';
+import { isServed, type Listen, listenTcp } from '../net/listening-socket.ts';
 import { type NodeSocketFactory, openNodeSocket } from '../net/node-socket.ts';
 
 /** The capacity of the read buffer pool, which is enough for a few 1 MiB responses in flight at once. */
@@ -23,6 +23,8 @@ export interface Platform {
   /** Whether a write to `fileSystem` may block on earlier writes right now. Omitted if that cannot be measured. */
   readonly hasDiskBacklog?: () => boolean;
   readonly listen: Listen;
+  /** Whether a server accepts connections at an address of this machine. Omitted if that cannot be checked. */
+  readonly isServed?: (host: string, port: number) => Promise<boolean>;
   readonly openSocket: NodeSocketFactory;
   /**
    * A pool of buffers for records that are read from a log only to be sent over a socket. Omit the pool if the
@@ -48,6 +50,7 @@ export const systemPlatform: Platform = {
   fileSystem: new NodeFileSystem(),
   hasDiskBacklog: watchDiskBacklog(systemClock),
   listen: listenTcp,
+  isServed,
   openSocket: openNodeSocket,
   readBuffers: new BufferPool(READ_BUFFERS_BYTES_MAX),
   hostname,

@@ -4,6 +4,7 @@ import { systemRandom, systemTimer } from '../../../src/base/system.ts';
 import type { Dispatch } from '../../../src/net/connection.ts';
 import { unlimitedConnections } from '../../../src/net/connection-limits.ts';
 import { FreePorts } from '../../../src/net/free-ports.ts';
+import { listenTcp } from '../../../src/net/listening-socket.ts';
 import { SocketServer, type SocketServerOptions } from '../../../src/net/socket-server.ts';
 import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 import { budgetOf } from '../../support/budgets.ts';
@@ -29,9 +30,10 @@ function listener(addresses: string[], port = 0, name = 'PLAINTEXT') {
 }
 
 /** Not bound yet. */
-function newServer(listeners: SocketServerOptions['listeners'], dispatch = echo): SocketServer {
+function newServer(listeners: SocketServerOptions['listeners'], dispatch = echo, listen = listenTcp): SocketServer {
   return new SocketServer({
     listeners,
+    listen,
     frameSizeMax: 1000,
     connectionsMaxIdleMs: -1,
     limits: limitsOf({}),
@@ -124,6 +126,19 @@ describe('listeners', () => {
       expect(textOf((await client.receive())!)).toBe('in');
     }
     await server.stop(100);
+  });
+
+  it('never open a configured port only to close it again', async () => {
+    const [port] = await new FreePorts(systemRandom).take(1);
+    const listened: number[] = [];
+    const server = newServer([listener(['127.0.0.1'], port)], echo, (address, events) => {
+      listened.push(address.port);
+      return listenTcp(address, events);
+    });
+    await server.reserve();
+    await server.bind();
+    await server.stop(0);
+    expect(listened.filter((each) => each === port)).toHaveLength(1);
   });
 
   it('let early clients wait until the broker serves', async () => {
