@@ -49,7 +49,7 @@ import { noOpRecord } from '../wire/schema/no-op-record.ts';
 import { ControllerRegistrations } from './controller-registration.ts';
 import { readBootstrapRecords } from './format.ts';
 import { SnapshotSchedule, type SnapshotSettings } from './metadata-snapshots.ts';
-import { PartitionQuorumLog, QuorumStateFile } from './quorum-storage.ts';
+import { PartitionQuorumLog, QuorumStateFile, QuorumStorageError } from './quorum-storage.ts';
 import { NodeRaftTransport } from './raft-transport.ts';
 
 export interface MetadataQuorumOptions {
@@ -322,16 +322,19 @@ export class MetadataQuorum {
       sender: { clusterId, endpoints, fetchMaxWaitMs: FETCH_MAX_WAIT_MS, fetchMaxBytes, fetchSnapshotMaxBytes },
       requestTimeoutMs,
     });
+    const stateStore = new QuorumStateFile(fileSystem, metadataLog.directory);
+    const storedVoterIds = staticVoters === null ? stateStore.staticVoterIds() : [];
     this.#driver = await RaftDriver.open({
       self: { replicaId: nodeId, directoryId },
-      staticVoters: staticVoters === null ? null : staticVoterSet(staticVoters),
+      staticVoters:
+        staticVoters === null ? this.#soleStoredVoter(storedVoterIds, endpoints) : staticVoterSet(staticVoters),
       endpoints,
       listenerName: this.#options.controllerListenerName,
       bootstrapServers: this.#options.bootstrapServers,
       requestTimeoutMs,
       autoJoin: this.#options.autoJoin,
       log,
-      stateStore: new QuorumStateFile(fileSystem, metadataLog.directory),
+      stateStore,
       timeouts: this.#options.timeouts,
       transport: this.#transport,
       listener: {
@@ -353,6 +356,7 @@ export class MetadataQuorum {
       this.#registrations.check();
     });
     if (!this.isSoleVoter) {
+      this.#refuseUnreachableQuorum(storedVoterIds);
       driver.start();
       return;
     }
@@ -360,6 +364,32 @@ export class MetadataQuorum {
       this.#activation = { resolve, reject };
       driver.start();
     });
+  }
+
+  /** The only voter of a static quorum needs no address, so it can start without `controller.quorum.voters`. */
+  #soleStoredVoter(storedVoterIds: readonly number[], endpoints: readonly VoterEndpoint[]): VoterSet | null {
+    const { nodeId, isController } = this.#options;
+    if (!isController || storedVoterIds.length !== 1 || storedVoterIds[0] !== nodeId) return null;
+    return new VoterSet([{ voterId: nodeId, directoryId: ZERO_UUID, endpoints, kraftVersions: { min: 0, max: 0 } }]);
+  }
+
+  /** Throws if the settings leave this node no way to reach the other voters, so that waiting for them is pointless. */
+  #refuseUnreachableQuorum(storedVoterIds: readonly number[]): void {
+    const { directory, bootstrapServers, isController, controllerListeners } = this.#options;
+    const { voterIds } = this.#driver.voters;
+    if (voterIds.length === 0 && bootstrapServers.length === 0) {
+      const voters = storedVoterIds.length === 0 ? '' : ` of the voters ${storedVoterIds.join(', ')}`;
+      throw new QuorumStorageError(
+        `${directory} belongs to a static quorum${voters}, but controller.quorum.voters is not set. Start the node with ` +
+          'the properties file or the variables that it was set up with.',
+      );
+    }
+    if (voterIds.length > 0 && isController && controllerListeners.length === 0) {
+      throw new QuorumStorageError(
+        `${directory} belongs to a quorum of the voters ${voterIds.join(', ')}, but listeners has no controller ` +
+          'listener. Start the node with the properties file or the variables that it was set up with.',
+      );
+    }
   }
 
   #kraft(): KraftVersion {

@@ -229,6 +229,13 @@ export class QuorumStateFile implements QuorumStateStore {
     return { leaderEpoch, leaderId, votedId, votedDirectoryId };
   }
 
+  /** Returns the ids of a static quorum's voters at the last write, or no ids if the file does not list any. */
+  staticVoterIds(): number[] {
+    if (!this.#fileSystem.exists(this.#path)) return [];
+    const voters = parseObject(this.#fileSystem.readFile(this.#path).toString('utf8'))?.['currentVoters'];
+    return Array.isArray(voters) ? voters.map((voter) => voter?.voterId).filter(isInteger) : [];
+  }
+
   write(
     { leaderEpoch, leaderId, votedId, votedDirectoryId }: QuorumState,
     { kraftVersion, voterIds }: { readonly kraftVersion: number; readonly voterIds: readonly number[] },
