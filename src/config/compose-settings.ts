@@ -8,7 +8,7 @@
  */
 import { bitnamiSettings, developerSettings, type Profile, withDefaults } from './developer-profile.ts';
 import { checkDirectories, type IsFormatted, warnOfDataLeftBehind } from './directory-settings.ts';
-import { type Environment, givenInEnvironment, isBitnami } from './environment.ts';
+import { type Environment, givenInEnvironment, isBitnami, warnOfOverriddenVariables } from './environment.ts';
 import { ConfigFindings, type GivenSettings } from './given-settings.ts';
 import { applyImageSecurity, checkPlaintextAllowed } from './image-security.ts';
 import { readImageVariables, type StartTopic } from './image-variables.ts';
@@ -69,6 +69,7 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   for (const [name, text] of sources.overrides ?? [])
     given.set(name, { text, source: 'override', typed: name, place: null });
   const findings = new ConfigFindings(given);
+  warnOfOverriddenVariables(environment, variables, findings);
   const resolved = resolveGiven(given, sources.providerAccess, findings);
 
   // Only variables that name a broker setting affect the choice of profile. Variables such as KAFKA_HOME or

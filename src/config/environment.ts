@@ -3,7 +3,7 @@
  * dot, `__` for an underscore and `___` for a dash. For example, both `KAFKA_LOG_RETENTION_MS=1` and Bitnami's
  * `KAFKA_CFG_LOG_RETENTION_MS=1` set `log.retention.ms=1`.
  */
-import type { GivenSettings } from './given-settings.ts';
+import type { ConfigFindings, GivenSettings } from './given-settings.ts';
 import { isImageVariable } from './image-variables.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -22,6 +22,22 @@ export function givenInEnvironment(environment: Environment): GivenSettings {
     given.set(name, { text, source: 'environment', typed: variable, place: variable });
   }
   return given;
+}
+
+/** Warns about each variable that loses against another spelling of the same setting with a different value. */
+export function warnOfOverriddenVariables(
+  environment: Environment,
+  given: GivenSettings,
+  findings: ConfigFindings,
+): void {
+  for (const [variable, text] of Object.entries(environment)) {
+    if (text === undefined || !variable.startsWith(PREFIX) || isImageVariable(variable)) continue;
+    const name = settingName(variable);
+    const winner = given.get(name);
+    if (winner === undefined || winner.text.trim() === text.trim()) continue;
+    // The values are left out, because they may be secret.
+    findings.warn(`${variable} is ignored, because ${winner.typed} sets ${name} too, to a different value`);
+  }
 }
 
 export function settingName(variable: string): string {

@@ -175,6 +175,21 @@ describe('addresses', () => {
 });
 
 describe("the images' variables", () => {
+  test.each([
+    [{ KAFKA_NUM_PARTITIONS: '1', KAFKA_CFG_NUM_PARTITIONS: '3' }, 'KAFKA_CFG_NUM_PARTITIONS'],
+    [{ KAFKA_CFG_NUM_PARTITIONS: '3', KAFKA_NUM_PARTITIONS: '1' }, 'KAFKA_CFG_NUM_PARTITIONS'],
+    [{ KAFKA_NUM_PARTITIONS: '1', KAFKA_num_partitions: '3' }, 'KAFKA_num_partitions'],
+  ])('a warning names both of two variables that disagree: %j', (variables, winner) => {
+    const config = fromEnvironment(variables);
+    expect(config.number('num.partitions')).toBe(3);
+    expect(notesOf(config)).toContain(`KAFKA_NUM_PARTITIONS is ignored, because ${winner} sets num.partitions too`);
+  });
+
+  test('two variables that agree cause no warning', () => {
+    const config = fromEnvironment({ KAFKA_NUM_PARTITIONS: '3', KAFKA_CFG_NUM_PARTITIONS: '3' });
+    expect(notesOf(config)).not.toContain('NUM_PARTITIONS');
+  });
+
   test("Bitnami's spelling wins, and brings one replica for internal topics", () => {
     const config = fromEnvironment({ KAFKA_CFG_NUM_PARTITIONS: '3', KAFKA_NUM_PARTITIONS: '2' }, { file: KRAFT });
     expect([config.number('num.partitions'), config.number('offsets.topic.replication.factor')]).toEqual([3, 1]);
