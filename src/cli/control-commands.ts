@@ -95,6 +95,12 @@ async function outcomeOf(command: StatusCommand | StopCommand, selected: readonl
 
 async function noneFound({ kind, selector }: StatusCommand | StopCommand): Promise<Outcome> {
   const occupant = await occupantOf(selector);
+  // On Windows no broker publishes a record. Only a port or a directory that was named can be checked.
+  if (process.platform === 'win32' && (occupant !== null || selector.kind === 'default')) {
+    const found = occupant ?? 'To check whether a broker runs, give its --port or --data-dir';
+    const message = `On Windows, this command cannot find or stop a broker's process. ${found}. Stop a broker with Ctrl-C.`;
+    return { exitCode: exitCodes.unmanaged, state: 'unmanaged', message, instances: [] };
+  }
   if (occupant !== null) {
     const message =
       `${occupant}, but that is not a process that this command controls. It may be a broker embedded in a program, one broker of a ` +

@@ -4,7 +4,7 @@
  */
 import * as fs from 'node:fs';
 import { createServer } from 'node:net';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { removeFile } from './remove-file.ts';
 
 /**
@@ -98,11 +98,22 @@ export function probe(path: string): SocketState {
 }
 
 /**
- * Calls `use` with a path that is short enough for a socket. A long path is replaced with a path through /proc/self/fd.
- * That directory exists only on Linux, so a long path fails with ENOENT on other systems.
+ * Calls `use` with a path that is short enough for a socket. A long path is replaced with a path through /proc/self/fd
+ * on Linux, and through a temporary symbolic link elsewhere.
  */
 function withShortPath<Result>(path: string, use: (short: string) => Result): Result {
   if (Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX) return use(path);
+  if (process.platform !== 'linux') {
+    // $TMPDIR is not used, because on macOS it takes up half of a socket's path.
+    const folder = fs.mkdtempSync('/tmp/ottla-');
+    try {
+      fs.symlinkSync(resolve(dirname(path)), `${folder}/d`);
+      return use(`${folder}/d/${basename(path)}`);
+    } finally {
+      removeFile(`${folder}/d`);
+      fs.rmdirSync(folder);
+    }
+  }
   const directory = fs.openSync(dirname(path), fs.constants.O_RDONLY);
   try {
     return use(`/proc/self/fd/${directory}/${basename(path)}`);
