@@ -89,8 +89,8 @@ export class ShareDelivery {
   }
 
   /** Drops all cached partitions with their locks. Sessions stay open, and their fetches load the state again. */
-  dropPartitions(): void {
-    for (const partition of this.#partitions()) partition.close();
+  dropPartitions(keptTopics: readonly string[] = []): void {
+    for (const partition of this.#partitions()) if (!keptTopics.includes(partition.name.topic)) partition.close();
   }
 
   /** Until `resume`, fetches acquire nothing and load no state. They still end when their wait is over. */

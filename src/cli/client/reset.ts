@@ -1,5 +1,6 @@
 /** `ottla reset` */
 import type { Command } from 'commander';
+import type { ResetOptions } from '../../testkit/api/snapshots.ts';
 import { addExamples, type Select } from './client-command.ts';
 import { given } from './flag-values.ts';
 
@@ -7,9 +8,10 @@ export function defineReset(reset: Command, select: Select): void {
   reset
     .argument('[snapshot]', 'an ID that "ottla snapshot" printed (default: the state at startup)')
     .option('--delete-topics', 'delete the topics that were created since, instead of emptying them')
-    .action((snapshot: string | undefined, { deleteTopics }: { deleteTopics?: boolean }) =>
+    .option('--keep-topics <topic,…>', 'leave these topics alone, besides _schemas; repeatable', collectTopics)
+    .action((snapshot: string | undefined, { deleteTopics, keepTopics }: ResetOptions) =>
       select(async ({ http, output }) => {
-        await http('reset', given({ snapshot, deleteTopics }));
+        await http('reset', given({ snapshot, deleteTopics, keepTopics }));
         const target = snapshot === undefined ? 'the state at startup' : `snapshot ${snapshot}`;
         await output.done({ reset: true, snapshot: snapshot ?? null }, `Reset to ${target}.`);
       }),
@@ -19,7 +21,12 @@ export function defineReset(reset: Command, select: Select): void {
     [
       ['ottla reset', 'to the topics and seeds given at startup'],
       ['ottla reset "$seeded"', 'to the result of seeded=$(ottla snapshot)'],
+      ['ottla reset --keep-topics jobs,users', 'without touching these two topics'],
     ],
     'This deletes records, so the broker must be ephemeral or have ottla.reset.enable=true. Clients stay connected.',
   );
+}
+
+function collectTopics(text: string, topics: readonly string[] = []): string[] {
+  return [...topics, ...text.split(',')];
 }

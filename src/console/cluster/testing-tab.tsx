@@ -144,9 +144,11 @@ function ResetSection({ isEnabled }: { isEnabled: boolean }): JSX.Element {
 
 function ResetDialog({ snapshot, onClose }: { snapshot?: string; onClose: () => void }): JSX.Element {
   const [deleteTopics, setDeleteTopics] = useState(false);
+  const [keptText, setKeptText] = useState('');
   const target = snapshot === undefined ? 'the state at startup' : `snapshot ${snapshot}`;
   const reset = async (): Promise<void> => {
-    await call('reset', { deleteTopics, ...(snapshot === undefined ? {} : { snapshot }) });
+    const keepTopics = keptText.split(/[\s,]+/).filter((name) => name !== '');
+    await call('reset', { deleteTopics, keepTopics, ...(snapshot === undefined ? {} : { snapshot }) });
     toast(`Reset to ${target}.`);
   };
   return (
@@ -163,6 +165,14 @@ function ResetDialog({ snapshot, onClose }: { snapshot?: string; onClose: () => 
         />
         Delete newer topics instead of emptying them
       </label>
+      <Field label="Topics to keep" hint="Separate the names with commas. _schemas is always kept.">
+        <input
+          spellcheck={false}
+          autocapitalize="off"
+          value={keptText}
+          onInput={(event) => setKeptText(event.currentTarget.value)}
+        />
+      </Field>
     </Dialog>
   );
 }

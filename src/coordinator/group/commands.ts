@@ -115,6 +115,8 @@ export interface GroupReset {
   readonly topics: ReadonlyMap<string, { readonly topicId: Uuid; readonly startOffsets: readonly Offset[] }>;
   /** The offsets to commit, by group id. They belong to `topics`. */
   readonly offsets: ReadonlyMap<string, readonly RestoredOffset[]>;
+  /** The topics that were left alone, whose committed offsets stay as they are. */
+  readonly keptTopics: ReadonlySet<string>;
 }
 
 export type GroupCommand =

@@ -17,4 +17,9 @@ export interface ExportedSnapshot {
 export interface ResetOptions {
   /** Deletes the topics that the snapshot does not have. By default they are emptied, which is safe for consumers. */
   readonly deleteTopics?: boolean;
+  /**
+   * The topics to leave alone, with their configs and committed offsets, such as those in which Kafka Connect keeps its
+   * state. `_schemas` is always left alone. A name has no effect if its topic does not exist.
+   */
+  readonly keepTopics?: readonly string[];
 }

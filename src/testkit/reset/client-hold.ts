@@ -22,13 +22,13 @@ export class ClientHold {
     this.#node = node;
   }
 
-  /** With `hidesRecords`, consumers receive none of the existing records from now on. */
-  lock(key: string, hidesRecords: boolean): void {
+  /** With `hidesRecords`, consumers receive none of the existing records from now on, except those of `keepTopics`. */
+  lock(key: string, hidesRecords: boolean, keepTopics?: readonly string[]): void {
     if (this.#lease !== null) throw notReady('Another reset or snapshot is in progress. Try again when it is done.');
     this.#extend(key, false);
     // A share consumer must not acquire a restored record either, until its group's state has been replaced.
     if (hidesRecords) this.#node.shares.pause();
-    for (const partition of hidesRecords ? userPartitions(this.#node) : []) {
+    for (const partition of hidesRecords ? userPartitions(this.#node, keepTopics) : []) {
       this.#hidden.set(partition, partition.resetOffset);
       partition.resetOffset = partition.highWatermark;
     }
@@ -89,10 +89,10 @@ export const checkResetEnabled: NodeOperation<null, null> = {
   },
 };
 
-export const lockBroker: NodeOperation<{ key: string; hidesRecords: boolean }, null> = {
+export const lockBroker: NodeOperation<{ key: string; hidesRecords: boolean; keepTopics: readonly string[] }, null> = {
   name: 'reset.lock',
-  run(node, { key, hidesRecords }) {
-    node.service(ClientHold).lock(key, hidesRecords);
+  run(node, { key, hidesRecords, keepTopics }) {
+    node.service(ClientHold).lock(key, hidesRecords, keepTopics);
     return null;
   },
 };

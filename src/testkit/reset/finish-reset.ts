@@ -17,14 +17,24 @@ export interface RestoredTopic {
   readonly logs: readonly RestoredLog[];
 }
 
+export interface FinishReset {
+  readonly key: string;
+  readonly snapshotId: string;
+  readonly topics: readonly RestoredTopic[];
+  readonly keptTopics: readonly string[];
+}
+
 /** Returns the partitions of `__consumer_offsets` whose groups were reset. */
-export const finishReset: NodeOperation<{ key: string; snapshotId: string; topics: RestoredTopic[] }, number[]> = {
+export const finishReset: NodeOperation<FinishReset, number[]> = {
   name: 'reset.finish',
-  async run(node, { key, snapshotId, topics }) {
+  async run(node, { key, snapshotId, topics, keptTopics }) {
     node.service(ClientHold).assertHeld(key);
     const coordinated = coordinatedPartitions(node);
     const snapshot = storedIn(node, snapshotId);
-    await allFinished([saveStartOffsets(node, topics), resetGroups(node, coordinated, { snapshot, topics })]);
+    await allFinished([
+      saveStartOffsets(node, topics),
+      resetGroups(node, coordinated, { snapshot, topics, keptTopics }),
+    ]);
     node.service(ClientHold).assertHeld(key);
     node.events.recent.clear();
     // The next test's clients get their auto-created topics at once, as from a new broker.
@@ -63,7 +73,7 @@ async function saveStartOffsets(node: TestkitNode, topics: readonly RestoredTopi
 async function resetGroups(
   node: TestkitNode,
   partitions: readonly number[],
-  { snapshot, topics }: { readonly snapshot: StoredSnapshot; readonly topics: readonly RestoredTopic[] },
+  { snapshot, topics, keptTopics }: Pick<FinishReset, 'topics' | 'keptTopics'> & { readonly snapshot: StoredSnapshot },
 ): Promise<void> {
   const translated = offsetTranslation(snapshot, topics);
   const reset: GroupReset = {
@@ -71,14 +81,15 @@ async function resetGroups(
       topics.map(({ name, topicId, logs }) => [name, { topicId, startOffsets: logs.map((log) => log.startOffset) }]),
     ),
     offsets: new Map(snapshot.groups.map(({ groupId, offsets }) => [groupId, translated(offsets)])),
+    keptTopics: new Set(keptTopics),
   };
-  const kept = await deleteEmptyShareGroups(node);
+  const kept = await deleteEmptyShareGroups(node, reset.keptTopics);
   const error = await node.groups.resetGroups(partitions, reset);
   if (error !== 'NONE') throw notReady(`The group coordinator of broker ${node.nodeId} failed with ${error}.`);
   const restored = (snapshot.shareGroups ?? [])
     .filter(({ groupId }) => partitions.includes(node.groups.partitionFor(groupId)))
     .map(({ groupId, offsets }) => ({ groupId, offsets: translated(offsets) }));
-  await restoreShareGroups(node, kept, { restored, topics: reset.topics });
+  await restoreShareGroups(node, kept, { ...reset, restored });
 }
 
 /** Returns a function that moves a snapshot's offsets to the restored records. It leaves the offset -1 as it is. */

@@ -35,12 +35,13 @@ export class HeldCluster {
     this.brokerIds = links.brokerIds().filter((nodeId) => brokers.get(nodeId)?.fenced === false);
   }
 
-  async hold(removesFaults: boolean): Promise<void> {
+  async hold(removesFaults: boolean, keepTopics: readonly string[] = []): Promise<void> {
     this.#assertLeaders();
     // A consumer can skip hidden records for good, so every broker must allow the reset before any broker hides one.
     if (removesFaults) await this.callAll(checkResetEnabled, null);
     this.#scheduleRenewal();
-    const lock = (nodeId: number) => this.call(nodeId, lockBroker, { key: this.key, hidesRecords: removesFaults });
+    const lock = (nodeId: number) =>
+      this.call(nodeId, lockBroker, { key: this.key, hidesRecords: removesFaults, keepTopics });
     // Competing calls meet at the first broker, so that they cannot each lock a part of the cluster.
     await lock(this.brokerIds[0]!);
     await allFinished(this.brokerIds.slice(1).map(lock));
@@ -87,17 +88,25 @@ export class HeldCluster {
   }
 }
 
-/** `action` completes the sentence "Could not …". `attempt` must be safe to repeat after it has failed midway. */
+interface HoldOptions {
+  /** Completes the sentence "Could not …". */
+  readonly action: string;
+  readonly removesFaults: boolean;
+  /** The topics whose records stay visible to consumers. */
+  readonly keepTopics?: readonly string[];
+}
+
+/** `attempt` must be safe to repeat after it has failed midway. */
 export async function whileHeld<T>(
   session: Session,
-  { action, removesFaults }: { readonly action: string; readonly removesFaults: boolean },
+  { action, removesFaults, keepTopics }: HoldOptions,
   attempt: (cluster: HeldCluster) => Promise<T>,
 ): Promise<T> {
   const deadlineMs = session.clock.monotonicMs() + ATTEMPTS_TIMEOUT_MS;
   for (let backoffMs = 1; ; backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX_MS)) {
     const cluster = new HeldCluster(session.cluster);
     try {
-      await cluster.hold(removesFaults);
+      await cluster.hold(removesFaults, keepTopics);
       return await attempt(cluster);
     } catch (cause) {
       session.signal.throwIfAborted();

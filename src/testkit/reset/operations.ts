@@ -4,6 +4,7 @@ import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
 import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
 import { finishReset } from './finish-reset.ts';
+import { KEEP_TOPICS_MAX } from './kept-topics.ts';
 import { prepareReset, resetCluster } from './reset-cluster.ts';
 import { restoreLogs } from './restore-logs.ts';
 import { dropSnapshot, getSnapshot, putSnapshot, SnapshotStore, unknownSnapshot } from './snapshot-store.ts';
@@ -37,6 +38,12 @@ export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'del
         snapshot: v.optional(described(v.string(), 'The ID of a snapshot. The default is the state at startup.')),
         deleteTopics: v.optional(
           described(v.boolean(), 'Deletes the topics that the snapshot does not have, instead of emptying them.'),
+        ),
+        keepTopics: v.optional(
+          described(
+            v.pipe(v.array(v.string()), v.maxLength(KEEP_TOPICS_MAX, `must list at most ${KEEP_TOPICS_MAX} topics`)),
+            'The topics to leave alone, with their configs and committed offsets. _schemas is always left alone.',
+          ),
         ),
       }),
     clusterAccess: 'ALTER',

@@ -14,8 +14,9 @@ import { inSession, type Session } from '../session.ts';
 import { assertResetEnabled } from './client-hold.ts';
 import { finishReset } from './finish-reset.ts';
 import { assertAllCoordinated, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
+import { topicsToKeep } from './kept-topics.ts';
 import { restoreLogs } from './restore-logs.ts';
-import { restoreMetadata } from './restore-metadata.ts';
+import { restoreMetadata, type TopicChoices } from './restore-metadata.ts';
 import {
   findSnapshot,
   putSnapshot,
@@ -32,13 +33,17 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   const { snapshot: id = STARTUP_ID, deleteTopics = false } = input;
   const links = session.cluster;
   assertResetEnabled(links.home);
+  const keepTopics = topicsToKeep(input.keepTopics);
+  let keptTopics: string[] | undefined;
   const found = await findSnapshot(links, id);
   if (found === undefined && id !== STARTUP_ID) throw unknownSnapshot(id);
   // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
   await inSession({ cluster: links, caller: 'owner' }, (own) =>
-    whileHeld(own, { action: 'reset the cluster', removesFaults: true }, async (cluster) => {
+    whileHeld(own, { action: 'reset the cluster', removesFaults: true, keepTopics }, async (cluster) => {
       const snapshot = found ?? (await startupSnapshot(cluster));
-      await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics });
+      // A topic that is missing is restored like any other, even if an attempt that failed has recreated it.
+      keptTopics ??= keepTopics.filter((name) => cluster.home.image().topicsByName.has(name));
+      await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics, keptTopics });
       report(cluster.home, session, id);
     }),
   );
@@ -60,7 +65,7 @@ async function restore(
   { client }: Session,
   cluster: HeldCluster,
   snapshot: StoredSnapshot,
-  { snapshotId, deleteTopics }: { readonly snapshotId: string; readonly deleteTopics: boolean },
+  { snapshotId, deleteTopics, keptTopics }: TopicChoices & { readonly snapshotId: string },
 ): Promise<void> {
   const { home, key, brokerIds } = cluster;
   const prepared = await cluster.callAll(prepareReset, snapshotId);
@@ -68,7 +73,7 @@ async function restore(
   const stored = { id: snapshotId, snapshot: new SnapshotInTransit(snapshot) };
   await allFinished(lacking.map((nodeId) => cluster.call(nodeId, putSnapshot, stored)));
 
-  await restoreMetadata({ home, client }, snapshot, { deleteTopics });
+  await restoreMetadata({ home, client }, snapshot, { deleteTopics, keptTopics });
   const image = home.image();
   // The brokers build a Map from these entries, in which the largest offset of a topic wins.
   const deletedEndOffsets = prepared
@@ -77,15 +82,16 @@ async function restore(
     .sort((a, b) => a[1] - b[1]);
 
   const metadataOffset = image.highestOffset;
-  const logs = (await cluster.callAll(restoreLogs, { key, snapshotId, metadataOffset, deletedEndOffsets })).flat();
+  const step = { key, snapshotId, keptTopics };
+  const logs = (await cluster.callAll(restoreLogs, { ...step, metadataOffset, deletedEndOffsets })).flat();
   const missed = logs.flatMap(({ isr }) => isr).find((nodeId) => !brokerIds.includes(nodeId));
   if (missed !== undefined) throw notReady(`Broker ${missed} is an in-sync replica, but cannot be reached.`);
   const byTopic = groupedBy(logs, ({ topic }) => topic);
   const topics = [...image.topicsByName.values()]
-    .filter(({ name }) => !isInternalTopic(name))
+    .filter(({ name }) => !isInternalTopic(name) && !keptTopics.includes(name))
     .map((topic) => ({ name: topic.name, topicId: topic.topicId, logs: resultsOf(topic, byTopic.get(topic.name)) }));
 
-  assertAllCoordinated(image, (await cluster.callAll(finishReset, { key, snapshotId, topics })).flat());
+  assertAllCoordinated(image, (await cluster.callAll(finishReset, { ...step, topics })).flat());
 }
 
 function report({ events }: TestkitNode, { caller }: Session, id: string): void {

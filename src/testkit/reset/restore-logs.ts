@@ -21,6 +21,7 @@ export interface RestoredLog {
 export interface RestoreLogs {
   readonly key: string;
   readonly snapshotId: string;
+  readonly keptTopics: readonly string[];
   readonly metadataOffset: number;
   /** For topics that were deleted, the offset that their consumers may have reached. */
   readonly deletedEndOffsets: readonly (readonly [topic: string, offset: number])[];
@@ -28,15 +29,15 @@ export interface RestoreLogs {
 
 export const restoreLogs: NodeOperation<RestoreLogs, RestoredLog[]> = {
   name: 'reset.logs',
-  async run(node, { key, snapshotId, metadataOffset, deletedEndOffsets }) {
+  async run(node, { key, snapshotId, keptTopics, metadataOffset, deletedEndOffsets }) {
     await untilCurrent(node, metadataOffset);
     const saved = new Map(storedIn(node, snapshotId).topics.map(({ name, partitions }) => [name, partitions]));
     const offsetsMin = new Map(deletedEndOffsets);
     const restoring: Promise<RestoredLog>[] = [];
     node.service(ClientHold).assertHeld(key);
-    node.shares.dropPartitions();
+    node.shares.dropPartitions(keptTopics);
     await abortPendingOffsets(node);
-    for (const partition of userPartitions(node)) {
+    for (const partition of userPartitions(node, keptTopics)) {
       if (node.timeBudget.isSpent()) await node.timeBudget.nextIteration();
       if (!partition.isLeader) {
         // The restored records then begin a new segment, so that the next step can free the old ones.

@@ -24,12 +24,19 @@ const SET = 0;
 const DELETE = 1;
 const timeoutMs = STEP_TIMEOUT_MS;
 
+export interface TopicChoices {
+  readonly deleteTopics: boolean;
+  readonly keptTopics: readonly string[];
+}
+
 /** Resolves when the home broker's metadata shows the result. */
 export async function restoreMetadata(
   { home, client }: { readonly home: TestkitNode; readonly client: ClusterClient },
-  snapshot: StoredSnapshot,
-  { deleteTopics }: { readonly deleteTopics: boolean },
+  whole: StoredSnapshot,
+  { deleteTopics, keptTopics }: TopicChoices,
 ): Promise<void> {
+  const isRestored = (name: string): boolean => !keptTopics.includes(name);
+  const snapshot = { ...whole, topics: whole.topics.filter(({ name }) => isRestored(name)) };
   /** Sends the changes that `find` returns, and waits until it returns none. */
   const apply = async <Change>(
     find: (image: MetadataImage, snapshot: StoredSnapshot) => Change[],
@@ -43,7 +50,7 @@ export async function restoreMetadata(
   };
   // Configs come first, because they may decide whether topics can be created or deleted.
   await apply(changedConfigs, alterConfigs);
-  if (deleteTopics) await apply(addedTopics, removeTopics);
+  if (deleteTopics) await apply((image) => addedTopics(image, snapshot).filter(isRestored), removeTopics);
   await apply(missingTopics, createTopics);
   await apply(smallerTopics, createPartitions);
 }
@@ -91,8 +98,8 @@ async function alterConfigs(client: ClusterClient, changes: ReturnType<typeof ch
 }
 
 function addedTopics(image: MetadataImage, snapshot: StoredSnapshot): string[] {
-  const kept = new Set(snapshot.topics.map(({ name }) => name));
-  return [...image.topicsByName.keys()].filter((name) => !isInternalTopic(name) && !kept.has(name));
+  const saved = new Set(snapshot.topics.map(({ name }) => name));
+  return [...image.topicsByName.keys()].filter((name) => !isInternalTopic(name) && !saved.has(name));
 }
 
 async function removeTopics(client: ClusterClient, names: string[]): Promise<void> {

@@ -14,7 +14,7 @@ import type { StoredShareGroup, StoredStartOffset } from './stored-snapshot.ts';
 
 const GROUPS_IN_FLIGHT_MAX = 64;
 
-/** For each share group with members, the topics that they subscribe to. */
+/** For each share group that a reset keeps, the topics that its members subscribe to. */
 export type ShareSubscriptions = ReadonlyMap<string, ReadonlySet<string>>;
 
 /** Reads the share groups that the broker coordinates. */
@@ -25,12 +25,16 @@ export async function readShareGroups(node: TestkitNode): Promise<StoredShareGro
   }));
 }
 
-/** Deletes the broker's share groups that have no members, together with their state, and returns the others. */
-export async function deleteEmptyShareGroups(node: TestkitNode): Promise<ShareSubscriptions> {
+/** Deletes the broker's share groups that have neither members nor state of a kept topic, and returns the others. */
+export async function deleteEmptyShareGroups(
+  node: TestkitNode,
+  keptTopics: GroupReset['keptTopics'],
+): Promise<ShareSubscriptions> {
   const kept = new Map<string, ReadonlySet<string>>();
   await forEachGroup(await shareGroupIds(node), async (groupId) => {
     const { members } = resultOf(groupId, node.shareGroups.describe(groupId));
-    if (members.length > 0) {
+    const withState = resultOf(groupId, node.shareGroups.offsets.partitionsOf(groupId));
+    if (members.length > 0 || withState.some(({ topicName }) => keptTopics.has(topicName))) {
       kept.set(groupId, new Set(members.flatMap((member) => member.subscribedTopicNames)));
       return;
     }
@@ -48,7 +52,7 @@ export async function deleteEmptyShareGroups(node: TestkitNode): Promise<ShareSu
 export async function restoreShareGroups(
   node: TestkitNode,
   kept: ShareSubscriptions,
-  { restored, topics }: { readonly restored: readonly StoredShareGroup[]; readonly topics: GroupReset['topics'] },
+  { restored, topics, keptTopics }: Omit<GroupReset, 'offsets'> & { readonly restored: readonly StoredShareGroup[] },
 ): Promise<void> {
   const saved = new Map(restored.map(({ groupId, offsets }) => [groupId, offsets]));
   await forEachGroup([...new Set([...kept.keys(), ...saved.keys()])], async (groupId) => {
@@ -61,7 +65,7 @@ export async function restoreShareGroups(
       for (const { partition, offset } of offsets) startOffsets.set(partition, offset);
       return [{ topicId: topic.topicId, topicName, partitions: [...startOffsets.keys()], startOffsets }];
     });
-    const result = await node.shareGroups.offsets.replace(groupId, wanted);
+    const result = await node.shareGroups.offsets.replace(groupId, wanted, keptTopics);
     // A group of another type has taken the id, and is kept because it has members.
     if (result.kind === 'failed' && result.error === 'GROUP_ID_NOT_FOUND') return;
     resultOf(groupId, result);

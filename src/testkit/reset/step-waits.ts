@@ -57,9 +57,10 @@ export function untilCurrent(node: TestkitNode, metadataOffset: number): Promise
   });
 }
 
-/** The broker's replicas of the topics that are not internal. */
-export function userPartitions(node: TestkitNode): Partition[] {
-  return [...node.partitions.online()].filter(({ topic }) => !isInternalTopic(topic));
+/** The broker's replicas of the topics that are neither internal nor kept. */
+export function userPartitions(node: TestkitNode, keptTopics: readonly string[] = []): Partition[] {
+  const kept = new Set(keptTopics);
+  return [...node.partitions.online()].filter(({ topic }) => !isInternalTopic(topic) && !kept.has(topic));
 }
 
 /** Like `Promise.all`, but rejects only after all promises have settled, so that no work outlives a failed step. */

@@ -5,24 +5,28 @@ import { newOffsetCommitRecord, newOffsetCommitTombstone } from '../group-record
 import type { OffsetStore } from './offset-store.ts';
 
 /**
- * Deletes the group unless it has members, and commits its restored offsets. For the topics that its members subscribe
- * to, it commits the log start offset instead, because a connected consumer resumes there. A later offset would hide the
- * records that the consumer has yet to process from the lag. Without a committed offset, a member with
- * `auto.offset.reset=latest` would skip the records that arrive before it has a position, as during a rebalance.
+ * Deletes the group unless it has members or offsets of a kept topic, and commits its restored offsets.
+ *
+ * For the topics that its members subscribe to, it commits the log start offset instead, because a connected consumer
+ * resumes there. A later offset would hide the records that the consumer has yet to process from the lag. Without a
+ * committed offset, a member with `auto.offset.reset=latest` would skip the records that arrive before it has a
+ * position, as during a rebalance.
  */
 export function resetGroup(
   { groupId, group, store }: { groupId: string; group: GroupOperations | undefined; store: OffsetStore },
-  { topics, offsets }: GroupReset,
+  { topics, offsets, keptTopics }: GroupReset,
   decision: DecisionBuilder,
 ): void {
-  const isKept = group !== undefined && group.checkDelete() !== 'NONE';
-  if (isKept && !group.hasOffsets) return;
+  // A share group is reset separately, because its state is in the share coordinator.
+  if (group?.hasOffsets === false) return;
+  const committed = [...store.all(groupId)];
+  const hasMembers = group !== undefined && group.checkDelete() !== 'NONE';
+  const isKept = hasMembers || committed.some(({ topic }) => keptTopics.has(topic));
   const wanted = new Map<string, RestoredOffset>();
   const want = (offset: RestoredOffset): void => void wanted.set(`${offset.partition} ${offset.topic}`, offset);
-  const committed = [...store.all(groupId)];
   const restored = offsets.get(groupId) ?? [];
   for (const offset of restored) want(offset);
-  if (isKept) {
+  if (hasMembers) {
     // A group whose subscription is unknown claims every topic, even one with an illegal name.
     const candidates = group.isSubscribedTo('')
       ? new Set([...committed, ...restored].map(({ topic }) => topic))
@@ -36,7 +40,7 @@ export function resetGroup(
   }
 
   for (const { topic, partition } of committed) {
-    if (isKept && wanted.has(`${partition} ${topic}`)) continue;
+    if (keptTopics.has(topic) || (isKept && wanted.has(`${partition} ${topic}`))) continue;
     decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
   }
   if (!isKept && group !== undefined) decision.records.push(...group.tombstones());

@@ -127,12 +127,18 @@ export class ShareGroupOffsets {
     return state.kind === 'failed' ? state : { kind: 'done', value: firstIncompleteOffset(state.value) };
   }
 
-  /** Makes `topics` the group's only state, even if it has members. This serves the control API's reset. */
-  async replace(groupId: string, topics: readonly TopicStartOffsets[]): Promise<ShareResult<null>> {
+  /** Makes `topics` the group's only state besides that of `keptTopics`, even if it has members. This serves a reset. */
+  async replace(
+    groupId: string,
+    topics: readonly TopicStartOffsets[],
+    keptTopics: ReadonlySet<string>,
+  ): Promise<ShareResult<null>> {
     const current = this.partitionsOf(groupId);
     if (current.kind === 'failed') return current;
     const wanted = new Set(topics.map(({ topicId }) => topicId));
-    const unwanted = current.value.map(({ topicId }) => topicId).filter((topicId) => !wanted.has(topicId));
+    const unwanted = current.value
+      .filter(({ topicId, topicName }) => !wanted.has(topicId) && !keptTopics.has(topicName))
+      .map(({ topicId }) => topicId);
     const options = { allowsMembers: true };
     const results = await Promise.all([
       ...(unwanted.length > 0 ? [this.#driver.deleteTopics(groupId, unwanted, options)] : []),

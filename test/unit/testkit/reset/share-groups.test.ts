@@ -72,6 +72,18 @@ describe.each(['broker', 'cluster'] as const)('share groups on a %s', (kind) => 
     expect(first(described, 'groups', 'topics', 'partitions')).toMatchObject({ startOffset: -1 });
   });
 
+  it('keeps the locks and the position of a group in a kept topic, even after its members have left', async () => {
+    const { member, session, base } = await consume('accepted', 'held');
+    await session.acknowledge([[base, base, 'accept']]);
+    await kafka.reset({ keepTopics: ['jobs'] });
+    expect(await session.acknowledge([[base + 1, base + 1, 'release']])).toBe('NONE');
+    expect((await session.fetch()).acquired).toEqual([[base + 1, base + 1, 2]]);
+    await session.closeSession();
+    await member.heartbeat(-1);
+    await kafka.reset({ keepTopics: ['jobs'] });
+    expect(await offsetsOf(kafka)).toEqual([`jobs-0 ${base + 1} 1`]);
+  });
+
   it('accepts the acknowledgement of a record from before the reset, and never delivers it again', async () => {
     const { member, session, base } = await consume('released', 'held', 'accepted');
     expect(await session.acknowledge([[base, base, 'release']])).toBe('NONE');
