@@ -16,7 +16,8 @@ import { formatNode } from './cli/format-command.ts';
 import { createLogger, openOutput, STDERR, STDOUT } from './cli/logger.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
-import { hidePasswords, saveEphemeralClientFiles } from './cli/security-arguments.ts';
+import { hideSecrets } from './cli/secret-arguments.ts';
+import { saveEphemeralClientFiles } from './cli/security-arguments.ts';
 import { readSeeds, withSeedTopics } from './cli/seed-arguments.ts';
 import {
   bootstrapProtocol,
@@ -45,7 +46,6 @@ const STARTING_GRACE_MS = 2000;
 const DEFERRED_INIT_DELAY_MS = 50;
 
 async function start(command: StartCommand): Promise<void> {
-  hidePasswords(command.security);
   try {
     await (command.brokers > 1 ? startCluster(command) : startBroker(command));
   } catch (error) {
@@ -186,7 +186,9 @@ async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
 
 /** Runs the command that `process.argv` specifies. */
 export async function runCommandLine(): Promise<void> {
-  const command = parseCommandLine(process.argv.slice(2), version, process.env);
+  const args = process.argv.slice(2);
+  hideSecrets(args);
+  const command = parseCommandLine(args, version, process.env);
   switch (command.kind) {
     case 'start':
       return start(command);

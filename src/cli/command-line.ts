@@ -20,6 +20,7 @@ import { parseSecurityArguments, type SecurityArguments } from './security-argum
 import { collectSeed, type SeedArgument } from './seed-arguments.ts';
 import {
   adviceForArgument,
+  adviceForStraySecret,
   COMMAND_NAMES,
   type Flag,
   flagsSwallowedByNpm,
@@ -173,7 +174,7 @@ export function parseCommandLine(
     .action((propertiesFile: string | undefined, flags: StartFlags) => {
       const security = parseSecurityArguments(flags);
       if (typeof security === 'string') return program.error(`error: ${security}`);
-      if (propertiesFile !== undefined && args[0] !== 'start') refuseMistypedArgument(propertiesFile);
+      if (propertiesFile !== undefined) refuseMistypedArgument(propertiesFile);
       command = {
         kind: 'start',
         propertiesFile: propertiesFile ?? null,
@@ -198,7 +199,8 @@ export function parseCommandLine(
       };
     });
   const refuseMistypedArgument = (word: string): void => {
-    const advice = adviceForArgument(word, flagsOf(startCommand));
+    const advice =
+      adviceForStraySecret(word, args) ?? (args[0] === 'start' ? null : adviceForArgument(word, flagsOf(startCommand)));
     if (advice !== null) program.error(`error: ${advice}`);
   };
   withSelection(program.command('status').description('report whether a broker or cluster is running')).action(

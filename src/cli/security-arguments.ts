@@ -25,16 +25,6 @@ export function parseSecurityArguments(given: SecurityArguments): SecurityOption
   return securityOptionsProblem(options) ?? options;
 }
 
-/** Overwrites the arguments that `ps` shows to every user of the machine. */
-export function hidePasswords({ users }: SecurityOptions): void {
-  if (users.length === 0) return;
-  const args = process.argv.slice(2).map((argument, index, all) => {
-    const isUser = argument.startsWith('--user=') || all[index - 1] === '--user';
-    return isUser ? argument.replace(/:.*/s, ':*') : argument;
-  });
-  process.title = ['ottla', ...args].join(' ');
-}
-
 /**
  * Writes the files that clients need to connect. An ephemeral broker has no data directory, so they go into a temporary
  * directory that lasts only as long as the process.

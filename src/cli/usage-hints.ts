@@ -5,6 +5,7 @@ import { printable } from '../base/printable.ts';
 import { CLIENT_COMMANDS, isClientCommand } from './client/command-names.ts';
 import { clientFlagAdvice, clientFlagNote } from './client/flag-hints.ts';
 import { shellWord } from './invocation.ts';
+import { hasSecrets, maskedArguments, maskedValue } from './secret-arguments.ts';
 
 const BROKER_COMMANDS = ['start', 'status', 'stop', 'format'];
 export const COMMAND_NAMES = [...BROKER_COMMANDS, ...Object.keys(CLIENT_COMMANDS), 'help'];
@@ -35,20 +36,37 @@ export interface Flag {
 }
 
 /**
+ * Returns advice that does not repeat `word`, if it is given in place of the properties file but may hold a secret.
+ * Returns null for any other word.
+ */
+export function adviceForStraySecret(word: string, args: readonly string[]): string | null {
+  if (kindOfPath(word) !== 'missing' || COMMAND_NAMES.includes(word) || /^[a-z]:[\\/]/i.test(word)) return null;
+  const isBesideSecret = hasSecrets(args);
+  // A second user is often given without repeating --user. Digits are otherwise taken for a port.
+  if (/^[\w.@+-]+:/.test(word) && (isBesideSecret || !/^[^:]+:\d+$/.test(word))) {
+    return 'an argument of the form name:value needs an option before it, such as --user or --topic.';
+  }
+  const name = /^([\w.-]+)=/.exec(word)?.[1];
+  if (
+    name !== undefined &&
+    (SECRET_NAME.test(name) || isBesideSecret || (name.includes('.') && maskedValue('--override', word) !== word))
+  ) {
+    const meant = name === 'user' ? '--user name:password' : `--override ${name}=<value>`;
+    return `'${name}=…' is neither a command nor a properties file. Did you mean: ottla ${meant}`;
+  }
+  if (!isBesideSecret || /\.(properties|conf|config|cfg)$/.test(word)) return null;
+  return (
+    `argument ${args.lastIndexOf(word) + 1} is neither an option nor a properties file. It is not shown, because it may ` +
+    'be part of a password. Put quotes around a value that contains spaces.'
+  );
+}
+
+/**
  * Returns advice for a first argument that is not a command, and would therefore be read as the path of a properties
  * file. Returns null if the argument is a file or looks like a file name, because any problem with the file is reported
  * when it is read.
  */
 export function adviceForArgument(word: string, flags: readonly Flag[]): string | null {
-  // The argument looks like `name:password`, as when a second user is given without repeating --user.
-  if (/^[\w.@+-]{2,}:(?!\d+$)/.test(word) && kindOfPath(word) === 'missing') {
-    return 'an argument of the form name:value needs an option before it, such as --user or --topic.';
-  }
-  const secretName = SECRET_NAME.exec(word)?.[0];
-  if (secretName !== undefined && word.startsWith(`${secretName}=`) && kindOfPath(word) === 'missing') {
-    const meant = secretName === 'user' ? '--user name:password' : `--override ${secretName}=<value>`;
-    return `'${secretName}=…' is neither a command nor a properties file. Did you mean: ottla ${meant}`;
-  }
   const shown = printable(word);
   if (COMMAND_NAMES.includes(word)) {
     return `the command must come before its options: ottla ${word} [options]. To read a file of that name, use: ottla start ${word}`;
@@ -101,8 +119,10 @@ const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
 /** Adds advice to an error message of the option parser, and makes it safe for a terminal. */
 export function withAdvice(message: string, args: readonly string[]): string {
   // The value of an unknown option or of --override is removed from the message, because it may be a password.
-  const withoutValue = message
-    .replace(/^(error: unknown option '[^'=]*)=.*'/s, "$1'")
+  const withoutValue = withoutSecrets(message, args)
+    .replace(/^(error: unknown option '-[uS])(?!ser)\w*[:=].*'/s, "$1'")
+    .replace(/^(error: unknown option '[\w.-]*)=.*'/s, "$1'")
+    .replace(/^(error: unknown option '[\w.-]*)[:\s].*'/s, "$1 …'")
     .replace(/^(error: option '--override [^']*' argument) '.*' (is invalid)/s, '$1 $2');
   const [first = '', ...rest] = withoutValue.trimEnd().split('\n');
   const unknownFlag = /^error: unknown option '([^'=]*)/.exec(first)?.[1];
@@ -115,6 +135,14 @@ export function withAdvice(message: string, args: readonly string[]): string {
   }
   const advice = meant === undefined ? clientFlagNote(command, unknownFlag) : `Did you mean: ${meant}`;
   return `${[first, ...(advice === undefined ? rest : [advice])].map(printable).join('\n')}\n`;
+}
+
+/** The parser quotes an invalid value, which may be a whole `--user=…` after a missing value, or an address with a login. */
+function withoutSecrets(message: string, args: readonly string[]): string {
+  return args.reduce((text, argument) => {
+    const masked = maskedArguments([argument])[0]!.replace(/^((?:\w+:\/\/)?[\w.+-]+):[^/].*@/s, '$1:*@');
+    return text.replaceAll(argument, () => masked);
+  }, message);
 }
 
 /** A pipe, as in `ottla <(…)`, counts as a file, and so does a path that cannot be examined. */
@@ -158,14 +186,14 @@ export function flagsSwallowedByNpm(
     if (value === undefined || isNegation !== (value === '' || value === 'false')) return [];
     if (args.some((argument) => argument === `--${name}` || argument.startsWith(`--${name}=`))) return [];
     if (name === 'user') return [{ name, value: 'name:password' }];
-    return [{ name, value: takesValue && value === 'true' ? null : takesValue ? shellWord(value) : '' }];
+    return [{ name, value: takesValue && value === 'true' ? null : takesValue ? shownValue(name, value) : '' }];
   });
   if (swallowed.length === 0) return null;
   // npm does not keep the order of flags. A value can therefore be paired with its flag only if exactly one flag lacks
   // a value and exactly one argument was passed on.
   const isOneValue = passedOn.length === 1 && swallowed.filter(({ value }) => value === null).length === 1;
   const typed = swallowed.map(({ name, value }) =>
-    `--${name} ${value ?? (isOneValue ? shellWord(passedOn[0]!) : '<value>')}`.trim(),
+    `--${name} ${value ?? (isOneValue ? shownValue(name, passedOn[0]!) : '<value>')}`.trim(),
   );
   const run = event === 'npx' ? 'npm exec ottla' : event === 'start' ? 'npm start' : `npm run ${event}`;
   const names = swallowed.map(({ name }) => `--${name}`).join(', ');
@@ -174,4 +202,8 @@ export function flagsSwallowedByNpm(
     isCertain:
       event === 'start' || event === 'npx' || (passedOn.length > 0 && swallowed.some(({ value }) => value === null)),
   };
+}
+
+function shownValue(flagName: string, value: string): string {
+  return shellWord(maskedValue(`--${flagName}`, value));
 }

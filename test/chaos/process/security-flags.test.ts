@@ -42,6 +42,17 @@ test('a cluster restarts a killed broker, and shows no password', async () => {
   expect([status, shown, cluster.output()].join('\n')).not.toContain('hunter2');
 });
 
+test('a secret in --override is in the arguments of no process of a cluster', async () => {
+  const [project, port] = [new UserProject(), await freePortRow(2)];
+  const args = ['--ephemeral', '--brokers', '2', '--port', `${port}`, '--log-level', 'debug'];
+  const cluster = await project.start([...args, '--override', 'delegation.token.secret.key=hunter2']);
+  const status = await ottla('status', '--port', `${port}`, '--json');
+  const pids: number[] = JSON.parse(status).instances[0].brokers.map(({ pid }: { pid: number }) => pid);
+  const shown = await runOrThrow('ps', ['-ww', '-o', 'args=', '-p', [cluster.pid, ...pids].join(',')]);
+  expect(shown).toContain('--override delegation.token.secret.key=*');
+  expect([status, shown, cluster.output()].join('\n')).not.toContain('hunter2');
+});
+
 test.each([
   [['--acl'], /--acl needs --user/],
   [['--user', 'hunter2'], /--user takes name:password/],

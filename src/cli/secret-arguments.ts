@@ -1,0 +1,42 @@
+/** Keeps the secrets on a command line out of the process title and out of error messages. */
+import { AUTHORIZER_SETTING_NAMES } from '../config/authorizer-settings.ts';
+import { brokerConfigs } from '../config/broker-configs.ts';
+import { findKey } from '../config/config-key.ts';
+import { ottlaConfigs } from '../config/ottla-configs.ts';
+import { baseName } from '../config/setting-names.ts';
+
+const MASK = '*';
+
+/** Returns the arguments with an asterisk in place of everything that may be a secret. */
+export function maskedArguments(args: readonly string[]): string[] {
+  return args.map((argument, index) => {
+    const [, flag = '', separator = '', value = ''] = /^(--[\w-]+(?=[=\s])|-S(?=.))([=\s]?)(.*)$/s.exec(argument) ?? [];
+    const masked = maskedValue(flag, value);
+    return masked === value ? maskedValue(args[index - 1] ?? '', argument) : flag + separator + masked;
+  });
+}
+
+export function maskedValue(flag: string, value: string): string {
+  if (flag === '--user') return value.replace(/:.*/s, `:${MASK}`);
+  if (flag === '--add-scram' || flag === '-S') return value.replace(/=.*/s, `=${MASK}`);
+  if (flag !== '--override') return value;
+  const [, name = '', text] = /^\s*([\w.-]*)\s*(?:=(.*))?/s.exec(value) ?? [];
+  if (text === undefined || !isPublic(name)) return `${name}=${MASK}`;
+  // The URL of an identity provider can carry a login or an access key.
+  return name.endsWith('.url') ? value.replace(/\/\/.*@/s, `//${MASK}@`).replace(/\?.*/s, `?${MASK}`) : value;
+}
+
+/** An unknown name is not public, because it may be a misspelled password setting or a config provider's parameter. */
+function isPublic(name: string): boolean {
+  const configKey = findKey(brokerConfigs, baseName(name)) ?? findKey(ottlaConfigs, name);
+  return configKey === undefined ? AUTHORIZER_SETTING_NAMES.includes(name) : configKey.type !== 'PASSWORD';
+}
+
+export function hasSecrets(args: readonly string[]): boolean {
+  return maskedArguments(args).some((masked, index) => masked !== args[index]);
+}
+
+/** Overwrites the arguments that `ps` shows to every user of the machine. */
+export function hideSecrets(args: readonly string[]): void {
+  if (hasSecrets(args)) process.title = ['ottla', ...maskedArguments(args)].join(' ');
+}
