@@ -45,6 +45,7 @@ import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import type { RequestMonitor } from './pipeline/request-monitor.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
+import type { StaleFetchWatch } from './shared/stale-fetch-watch.ts';
 
 export interface FetchServices {
   readonly partitions: Pick<HostedPartitions, 'fetch'>;
@@ -61,6 +62,7 @@ export interface FetchServices {
   readonly monitor?: Pick<RequestMonitor, 'alsoAs'>;
   /** Called for each partition for which a consumer receives OFFSET_OUT_OF_RANGE. */
   readonly onOffsetOutOfRange?: (fetch: FetchResult['request'], context: RequestContext) => void;
+  readonly staleFetches?: Pick<StaleFetchWatch, 'failed'>;
 }
 
 /** Returns the preferred read replica for a consumer with this rack and listener, or null for the leader. */
@@ -330,12 +332,12 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
   let last: (typeof responses)[number] | null = null;
   for (const result of selected.results) {
     const { topic, topicId } = result.request;
-    if (
-      result.error === 'OFFSET_OUT_OF_RANGE' &&
-      !fromFollower &&
-      !context.injectedErrors?.(topic, result.request.partition)
-    ) {
-      services.onOffsetOutOfRange?.(result.request, context);
+    const { error } = result;
+    if (error !== 'NONE' && !fromFollower && !context.injectedErrors?.(topic, result.request.partition)) {
+      if (error === 'OFFSET_OUT_OF_RANGE') services.onOffsetOutOfRange?.(result.request, context);
+      if (error === 'UNKNOWN_LEADER_EPOCH' || (error === 'UNKNOWN_TOPIC_ID' && responses.at(-1)?.topicId !== topicId)) {
+        services.staleFetches?.failed(result.request, error, context);
+      }
     }
     // Consecutive partitions of a topic share a response entry, as in Kafka. A fetch session rotates the order of its
     // partitions, so one topic may have several entries.

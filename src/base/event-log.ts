@@ -10,6 +10,7 @@
  * it suppresses.
  */
 import type { Clock, Timer, TimerHandle } from './clock.ts';
+import { EventText, type NamedResource, unchecked } from './event-text.ts';
 import type { Logger } from './logger.ts';
 import { RecentEvents } from './recent-events.ts';
 
@@ -29,6 +30,8 @@ const KINDS = {
   'dead-letter-failed': ['apis', 'warn'],
   'transaction-aborted': ['coordinator', 'info'],
   'producer-fenced': ['coordinator', 'warn'],
+  'transactional-id-expired': ['coordinator', 'info'],
+  'offsets-expired': ['coordinator', 'info'],
   'leader-changed': ['controller', 'info'],
   'login-denied': ['net', 'warn'],
   'access-denied': ['apis', 'warn'],
@@ -50,8 +53,11 @@ export interface BrokerEvent {
   readonly level?: 'debug' | 'warn' | 'error';
   /** The text of the log line. It leaves names and numbers to `fields`, so that it is easy to search for. */
   readonly message: string;
-  /** One sentence that says what happened and why, with the names and numbers in it. The default is `message`. */
-  readonly explanation?: string;
+  /**
+   * One sentence that says what happened and why, with the names and numbers in it. The default is `message`. A string
+   * may name anything, so it is hidden from a caller whose permissions are restricted.
+   */
+  readonly explanation?: EventText | string;
   /**
    * The fields of the log line. Fields that are null, undefined or empty are left out. `error` must be the name of a
    * Kafka error, because each distinct value gets its own rate limit.
@@ -67,6 +73,10 @@ export interface BrokerEvent {
 /** The content of an event in `EventLog.recent`. */
 export interface RecordedEvent {
   readonly explanation: string;
+  /** The resources that the explanation names. */
+  readonly resources?: readonly NamedResource[];
+  /** The ranges of the explanation that may name other resources. */
+  readonly unchecked?: readonly (readonly [start: number, end: number])[];
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
@@ -135,7 +145,7 @@ export class EventLog implements EventSink {
   /** Adds an event to `recent` without logging it. This is for a caller that writes the log line itself. */
   record(event: BrokerEvent): RecordedEvent {
     const { kind, message, explanation = message, fields } = event;
-    const recorded = { explanation: truncated(explanation, EXPLANATION_LENGTH_MAX), fields: loggable(fields) };
+    const recorded = { ...recordedText(explanation), fields: loggable(fields) };
     const repeatKey = repeatKeyOf(event);
     const origin = `${fields.error} ${recorded.fields['clientId']}`;
     this.recent.add(kind, recorded, repeatKey === undefined ? undefined : `${origin} ${repeatKey}`);
@@ -206,6 +216,23 @@ export class EventLog implements EventSink {
     this.#windows.set(key, window);
     return window;
   }
+}
+
+function recordedText(explanation: EventText | string): Omit<RecordedEvent, 'fields'> {
+  const resources: NamedResource[] = [];
+  const ranges: [start: number, end: number][] = [];
+  let whole = '';
+  for (const part of (explanation instanceof EventText ? explanation : unchecked(explanation)).parts) {
+    if (whole.length > EXPLANATION_LENGTH_MAX) break;
+    if (part.resource !== undefined) resources.push([part.resource[0], fieldText(part.resource[1])]);
+    if (part.isUnchecked) ranges.push([whole.length, whole.length + part.text.length]);
+    whole += part.text;
+  }
+  return {
+    explanation: truncated(whole, EXPLANATION_LENGTH_MAX),
+    ...(resources.length > 0 && { resources }),
+    ...(ranges.length > 0 && { unchecked: ranges }),
+  };
 }
 
 function repeatKeyOf({ repeatKey }: BrokerEvent): string | undefined {

@@ -1,5 +1,7 @@
 /** Explains to the user why a coordinator cannot write: the ISR of its partition is below `min.insync.replicas`. */
+
 import type { EventSink } from '../base/event-log.ts';
+import { plain, text, topicName } from '../base/event-text.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { SHARE_STATE_TOPIC } from './share/share-state.ts';
 import { TRANSACTION_STATE_TOPIC } from './transaction/transaction-coordinator.ts';
@@ -31,11 +33,11 @@ export function reportUnderMinIsr(
   // The setting is copied into the topic's config when the topic is created. Changing the setting later has no effect,
   // so the message suggests it only for a new cluster.
   const forNewCluster = own === undefined ? '' : ` (${own.setting}=${isrSize} for a new cluster)`;
+  const explanation = text`${plain(users)} cannot work: ${topicName(topic)} needs ${effectiveMinInsyncReplicas} in-sync replicas, but has ${isrSize}. Start the missing brokers, or set min.insync.replicas=${isrSize} on the topic${plain(forNewCluster)}`;
   events.report({
     kind: 'internal-topic-unavailable',
-    message:
-      `${users} cannot work: ${topic} needs ${effectiveMinInsyncReplicas} in-sync replicas, but has ${isrSize}. ` +
-      `Start the missing brokers, or set min.insync.replicas=${isrSize} on the topic${forNewCluster}`,
+    message: String(explanation),
+    explanation,
     fields: { topic, partition, error: 'NOT_ENOUGH_REPLICAS', setting: 'min.insync.replicas' },
     repeatKey: topic,
   });

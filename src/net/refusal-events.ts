@@ -2,7 +2,9 @@
  * The events for connections that the broker closes because of what the client sent. The caller writes the log line,
  * because every failed login is logged, whereas the event log would suppress repeats.
  */
+
 import type { BrokerEvent } from '../base/event-log.ts';
+import { plain, text, unchecked } from '../base/event-text.ts';
 import { clientPhrase } from '../base/phrases.ts';
 import type { LoginAttempt } from '../security/sasl/sasl-session.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
@@ -28,7 +30,7 @@ export function requestRefused(peer: ConnectionContext, cause: string, setting: 
   return {
     kind: 'request-rejected',
     message: cause,
-    explanation: `the connection of ${clientPhrase(null, clientAddress)} was closed: ${cause}`,
+    explanation: text`the connection of ${plain(clientPhrase(null, clientAddress))} was closed: ${unchecked(cause)}`,
     fields: { setting, listener, clientAddress },
     repeatKey: `${listener} ${clientAddress} ${setting ?? cause}`,
   };

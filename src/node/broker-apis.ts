@@ -22,6 +22,7 @@ import { waitForNewTopics } from '../apis/shared/new-topic-wait.ts';
 import { reportRejectedBatch } from '../apis/shared/produce-events.ts';
 import { ProduceVerification } from '../apis/shared/produce-verification.ts';
 import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
+import { StaleFetchWatch } from '../apis/shared/stale-fetch-watch.ts';
 import type { AssertionError } from '../base/assert.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventLog } from '../base/event-log.ts';
@@ -186,6 +187,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       ),
     onBatchRejected: (batch, client) => reportRejectedBatch(eventServices, batch, client),
     onOffsetOutOfRange: (fetch, client) => reportOffsetOutOfRange(eventServices, fetch, client),
+    staleFetches: new StaleFetchWatch(events, clock),
     waitForNewTopics: (entries) =>
       waitForNewTopics(
         { partitions: parts.partitions, timer: options.timer, hasPeers: () => image().brokers.size > 1 },
@@ -239,7 +241,13 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       ...topicObservers({ events, image }),
       metadataObserver(events, () => brokerConfig.current.boolean('auto.create.topics.enable')),
       ...producerObservers(eventServices),
-      ...rejectionObservers({ ...eventServices, limitOf: (setting) => config.number(setting) }),
+      ...rejectionObservers({
+        ...eventServices,
+        groups,
+        admitsClassicMembers:
+          String(config.parsed('group.consumer.migration.policy').value).toLowerCase() !== 'disabled',
+        limitOf: (setting) => config.number(setting),
+      }),
     ]),
     clock,
     quotas: options.quotas,

@@ -2,14 +2,16 @@
  * Reports changes of partition leaders. Every broker sees each change, but only one reports it: the new leader, or the
  * active broker with the lowest id if the partition has no leader.
  */
+
 import type { BrokerEvent, EventSink } from '../base/event-log.ts';
-import { counted } from '../base/phrases.ts';
+import { partitionName, plain, text, topicName } from '../base/event-text.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';
 import { type MetadataImage, NO_LEADER, type PartitionImage } from '../metadata/metadata-image.ts';
 
 type Cause =
   | 'broker-stopped'
   | 'broker-fenced'
+  | 'broker-unregistered'
   | 'replica-offline'
   | 'replica-returned'
   | 'reassignment'
@@ -71,21 +73,25 @@ function causeOf(previous: PartitionImage, current: PartitionImage, image: Metad
   if (previous.leader === NO_LEADER) return 'replica-returned';
   const broker = image.brokers.get(previous.leader);
   if (broker?.inControlledShutdown === true) return 'broker-stopped';
-  return broker === undefined || broker.fenced ? 'broker-fenced' : 'replica-offline';
+  if (broker === undefined) return 'broker-unregistered';
+  return broker.fenced ? 'broker-fenced' : 'replica-offline';
 }
 
 function eventOf(change: Change): BrokerEvent {
   const { topic, previousLeader, leader, cause, partitions } = change;
   const what =
-    partitions.length === 1 ? `${topic}-${partitions[0]}` : `${counted(partitions.length, 'partition')} of ${topic}`;
-  const outcome = leader === NO_LEADER ? `no broker leads ${what}` : `broker ${leader} became the leader of ${what}`;
+    partitions.length === 1
+      ? partitionName(topic, partitions[0]!)
+      : text`${partitions.length} partitions of ${topicName(topic)}`;
+  const outcome =
+    leader === NO_LEADER ? text`no broker leads ${what}` : text`broker ${leader} became the leader of ${what}`;
   // Starting or stopping a cluster moves every leader, which would fill the log.
   const isRoutine = cause === 'broker-stopped' || cause === 'replica-returned';
   return {
     kind: 'leader-changed',
     ...(isRoutine ? { level: 'debug' } : {}),
     message: 'leader changed',
-    explanation: `${outcome} because ${reasonOf(change)}`,
+    explanation: text`${outcome} because ${plain(reasonOf(change))}`,
     fields: {
       topic,
       partitions: partitions.slice(0, LISTED_PARTITIONS_MAX),
@@ -104,6 +110,8 @@ function reasonOf({ cause, previousLeader }: Change): string {
       return `broker ${previousLeader} is shutting down`;
     case 'broker-fenced':
       return `broker ${previousLeader} stopped responding and was fenced`;
+    case 'broker-unregistered':
+      return `broker ${previousLeader} was unregistered`;
     case 'replica-offline':
       return `the replica on broker ${previousLeader} went offline`;
     case 'replica-returned':

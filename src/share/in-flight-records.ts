@@ -141,7 +141,7 @@ export class InFlightRecords {
     if (last === undefined) return choice;
     // As in Kafka, the window always ends at the end of a record batch.
     const { lastOffset } = batches.find((batch) => batch.lastOffset >= last.lastOffset)!;
-    const lock = { memberId: request.memberId, deadlineMs: nowMs + rules.lockDurationMs };
+    const lock = newLock(request.memberId, nowMs, rules.lockDurationMs);
     this.#runs = mapRanges(this.#runsThrough(lastOffset), choice.ranges, (run, { deliveryCount, batch }) => ({
       ...run,
       state: 'acquired',
@@ -165,7 +165,7 @@ export class InFlightRecords {
     const ranges = acknowledgements.filter(({ lastOffset }) => lastOffset >= this.#startOffset);
     const failure = this.#checkHeld(memberId, ranges, rules);
     if (failure !== null) return failure;
-    const renewed: AcquisitionLock = { memberId, deadlineMs: nowMs + rules.lockDurationMs };
+    const renewed = newLock(memberId, nowMs, rules.lockDurationMs);
     this.#runs = mapRanges(this.#runs, ranges, (run, { type }) =>
       type === 'renew' ? { ...run, lock: renewed } : acknowledged(run, type, rules),
     );
@@ -367,4 +367,8 @@ function storedRuns(startOffset: Offset, stateBatches: readonly StateBatch[]): R
     nextOffset = stored.lastOffset + 1;
   }
   return runs;
+}
+
+function newLock(memberId: string, nowMs: number, durationMs: number): AcquisitionLock {
+  return { memberId, deadlineMs: nowMs + durationMs, durationMs };
 }

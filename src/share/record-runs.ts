@@ -16,6 +16,8 @@ export interface AcquisitionLock {
   readonly memberId: string;
   /** On the monotonic clock. */
   readonly deadlineMs: number;
+  /** The group's lock duration when the lock was acquired or renewed. */
+  readonly durationMs: number;
 }
 
 /** Records that were first delivered as one range, and are redelivered together. It is compared by identity. */

@@ -1,5 +1,7 @@
 /** The events and counters of the delivery to share consumers. */
+
 import type { BrokerEvent } from '../base/event-log.ts';
+import { groupName, partitionName, plain, text } from '../base/event-text.ts';
 import { counted } from '../base/phrases.ts';
 import type { AcknowledgeType } from './acknowledgements.ts';
 import { type OffsetRange, type Run, sizeOf } from './record-runs.ts';
@@ -21,21 +23,15 @@ function offsetsPhrase({ firstOffset, lastOffset }: OffsetRange): string {
   return firstOffset === lastOffset ? `offset ${firstOffset}` : `offsets ${firstOffset} to ${lastOffset}`;
 }
 
-/** `runs` are the expired runs of one member, in offset order. */
-export function lockExpired(
-  { groupId, topic, partition }: SharePartitionName,
-  memberId: string,
-  runs: readonly Run[],
-  timeoutMs: number,
-): BrokerEvent {
+/** `runs` are the expired runs of one member whose locks had one duration, in offset order. */
+export function lockExpired({ groupId, topic, partition }: SharePartitionName, runs: readonly Run[]): BrokerEvent {
+  const { memberId, durationMs: timeoutMs } = runs[0]!.lock!;
   const range = { firstOffset: runs[0]!.firstOffset, lastOffset: runs.at(-1)!.lastOffset };
   const recordCount = runs.reduce((sum, run) => sum + sizeOf(run), 0);
   return {
     kind: 'lock-expired',
     message: 'released records that a share consumer did not acknowledge in time',
-    explanation:
-      `Member ${memberId} of share group ${groupId} lost ${counted(recordCount, 'record')} of ${topic}-${partition} ` +
-      `(${offsetsPhrase(range)}), because it sent no acknowledgement within ${timeoutMs} ms.`,
+    explanation: text`Member ${plain(memberId)} of share group ${groupName(groupId)} lost ${plain(counted(recordCount, 'record'))} of ${partitionName(topic, partition)} (${plain(offsetsPhrase(range))}), because it sent no acknowledgement within ${timeoutMs} ms.`,
     fields: {
       group: groupId,
       topic,
@@ -55,9 +51,7 @@ export function deliveryLimitReached({ groupId, topic, partition }: SharePartiti
   return {
     kind: 'record-archived',
     message: 'archived records that reached the delivery limit of a share group',
-    explanation:
-      `Share group ${groupId} ${isDeadLettered ? 'dead-lettered' : 'gave up on'} ${offsetsPhrase(run)} of ` +
-      `${topic}-${partition}, because none of ${deliveryCount} deliveries was accepted.`,
+    explanation: text`Share group ${groupName(groupId)} ${isDeadLettered ? 'dead-lettered' : 'gave up on'} ${plain(offsetsPhrase(run))} of ${partitionName(topic, partition)}, because none of ${deliveryCount} deliveries was accepted.`,
     fields: {
       group: groupId,
       topic,

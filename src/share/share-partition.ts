@@ -356,8 +356,8 @@ export class SharePartition {
     const rules = this.#rules();
     const expired = this.#records?.release(({ deadlineMs }) => deadlineMs <= nowMs, rules) ?? [];
     for (const run of expired) this.#owner.counters.lockTimeouts += sizeOf(run);
-    for (const [memberId, runs] of groupedBy(expired, ({ lock }) => lock!.memberId)) {
-      events.report(lockExpired(this.name, memberId, runs, rules.lockDurationMs));
+    for (const runs of groupedBy(expired, ({ lock }) => `${lock!.durationMs} ${lock!.memberId}`).values()) {
+      events.report(lockExpired(this.name, runs));
     }
     if (nowMs >= this.#lastUsedMs + IDLE_MS_MAX) {
       if (this.waiters.size === 0 && this.#isAtRest) this.close();

@@ -3,8 +3,10 @@
  * The heartbeat does not wait for the controller. A failure is therefore remembered, and reported in the status of the
  * following heartbeats until the creation is retried.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import { type EventSink, fieldText } from '../../base/event-log.ts';
+import { groupName, text, topicName, unchecked } from '../../base/event-text.ts';
 import { abbreviatedList } from '../../base/phrases.ts';
 import type { InternalTopic } from '../../coordinator/group/streams/topology/topology.ts';
 import { STREAMS_STATUS, type StreamsStatus } from '../../coordinator/group/streams/topology/topology-status.ts';
@@ -124,7 +126,7 @@ export class StreamsTopicCreation {
     this.#options.events.report({
       kind: 'internal-topic-unavailable',
       message: 'an internal topic of a streams group cannot be created',
-      explanation: `streams group ${group} gets no tasks, because its topic ${topic} cannot be created: ${reason}`,
+      explanation: text`streams group ${groupName(group)} gets no tasks, because its topic ${topicName(topic)} cannot be created: ${unchecked(reason)}`,
       fields,
       repeatKey: `${group} ${topic}`,
     });

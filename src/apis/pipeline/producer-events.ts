@@ -1,5 +1,7 @@
 /** Reports what happens to transactional producers in response to their own requests: aborts, fencing and rejections. */
 import type { EventSink } from '../../base/event-log.ts';
+import { text, transactionName } from '../../base/event-text.ts';
+import type { ProducerOfTransaction } from '../../coordinator/transaction/transaction-coordinator.ts';
 import type { TransactionCoordinatorService } from '../../coordinator/transaction/transaction-coordinator-service.ts';
 import { type ErrorName, errorName } from '../../wire/errors.ts';
 import { addOffsetsToTxnRequest, addOffsetsToTxnResponse } from '../../wire/schema/add-offsets-to-txn.ts';
@@ -14,31 +16,27 @@ import {
   type ResponseObserver,
   rejectionEvent,
 } from './response-observer.ts';
+import { explainStale, type StaleExplanation } from './stale-producer.ts';
 
 export interface ProducerEventServices {
   readonly events: EventSink;
-  readonly transactions: Pick<TransactionCoordinatorService, 'describeTransaction' | 'isPastTimeout'>;
+  readonly transactions: Pick<TransactionCoordinatorService, 'describeTransaction' | 'explainStaleProducer'>;
   /** `transaction.max.timeout.ms` */
   readonly maxTimeoutMs: number;
-}
-
-interface Producer {
-  readonly transactionalId: string;
-  readonly producerEpoch: number;
 }
 
 export function producerObservers(services: ProducerEventServices): (readonly [number, ResponseObserver])[] {
   const { events, maxTimeoutMs: limit } = services;
   return [
     observerOf(initProducerIdRequest, initProducerIdResponse, (request, { errorCode = 0 }, client) => {
-      const { transactionalId, transactionTimeoutMs: requested, producerEpoch } = request;
+      const { transactionalId, transactionTimeoutMs: requested } = request;
       if (transactionalId === null) return;
       const error = errorName(errorCode);
-      reportIfFenced(services, { transactionalId, producerEpoch }, error, client);
+      reportIfFenced(services, { ...request, transactionalId }, error, client);
       if (error !== 'INVALID_TRANSACTION_TIMEOUT') return;
       const setting = 'transaction.max.timeout.ms';
       const message = 'producer rejected: its transaction timeout is out of range';
-      const predicate = `could not use the transactional id ${transactionalId} because its transaction.timeout.ms of ${requested} is not between 1 and ${setting} (${limit})`;
+      const predicate = text`could not use the transactional id ${transactionName(transactionalId)} because its transaction.timeout.ms of ${requested} is not between 1 and ${setting} (${limit})`;
       const details = { requested, setting, limit };
       events.report(rejectionEvent({ message, predicate, error, subject: { transactionalId }, details }, client));
     }),
@@ -47,21 +45,24 @@ export function producerObservers(services: ProducerEventServices): (readonly [n
       const errorCode = response.resultsByTopicV3AndBelow?.[0]?.resultsByPartition?.[0]?.partitionErrorCode ?? 0;
       const producer = {
         transactionalId: request.v3AndBelowTransactionalId,
+        producerId: request.v3AndBelowProducerId,
         producerEpoch: request.v3AndBelowProducerEpoch,
       };
-      reportIfFenced(services, producer, errorName(errorCode), client);
+      reportIfRefused(services, producer, errorName(errorCode), client);
     }),
     observerOf(addOffsetsToTxnRequest, addOffsetsToTxnResponse, (request, { errorCode = 0 }, client) =>
-      reportIfFenced(services, request, errorName(errorCode), client),
+      reportIfRefused(services, request, errorName(errorCode), client),
     ),
     observerOf(endTxnRequest, endTxnResponse, (request, { errorCode = 0 }, client) => {
       const { transactionalId, committed } = request;
       const error = errorName(errorCode);
       if (error === 'NONE' && !committed) reportAbort(events, transactionalId, client);
+      reportIfRefused(services, request, error, client);
       if (!isFencing(error)) return;
-      reportIfFenced(services, request, error, client);
-      const message = 'producer fenced: its transaction timed out, or another producer uses its transactional id';
-      const predicate = `could not ${committed ? 'commit' : 'abort'} the transaction of ${transactionalId} because it is fenced`;
+      // Flink commits a transaction again after a restore, and nothing is lost if that fails.
+      if (committed && services.transactions.explainStaleProducer(request).cause === 'committed') return;
+      const message = 'transaction not ended: its producer is fenced';
+      const predicate = text`could not ${committed ? 'commit' : 'abort'} the transaction of ${transactionName(transactionalId)} because it is fenced`;
       events.report(rejectionEvent({ message, predicate, error, subject: { transactionalId } }, client));
     }),
   ];
@@ -75,48 +76,53 @@ function reportAbort(events: EventSink, transactionalId: string, client: Client)
   events.report({
     kind: 'transaction-aborted',
     message: 'transaction aborted by its producer',
-    explanation: `${clientName(client)} aborted its transaction of ${transactionalId}`,
+    explanation: text`${clientName(client)} aborted its transaction of ${transactionName(transactionalId)}`,
     fields: { transactionalId, cause: 'producer', ...clientFields(client) },
     repeatKey: `producer ${transactionalId}`,
   });
 }
 
+/** Returns null unless the error says that the producer's id or epoch is not the current one. */
+export function explainIfStale(
+  { transactions }: ProducerEventServices,
+  producer: ProducerOfTransaction,
+  error: ErrorName,
+): StaleExplanation | null {
+  if (!isFencing(error) && error !== 'INVALID_PRODUCER_ID_MAPPING') return null;
+  return explainStale(transactions.explainStaleProducer(producer), error);
+}
+
 export function reportIfFenced(
-  { events, transactions }: ProducerEventServices,
-  { transactionalId, producerEpoch }: Producer,
+  services: ProducerEventServices,
+  producer: Omit<ProducerOfTransaction, 'producerId'>,
   error: ErrorName,
   client: Client,
 ): void {
   if (!isFencing(error)) return;
-  const [why, details] = fencingCause(transactions, { transactionalId, producerEpoch });
-  events.report({
+  const { transactionalId, producerEpoch } = producer;
+  const { producerId } = services.transactions.describeTransaction(transactionalId);
+  const { why, details } = explainIfStale(services, { producerId, ...producer }, error)!;
+  services.events.report({
     kind: 'producer-fenced',
     message: 'producer fenced',
-    explanation: `${clientName(client)} was fenced at epoch ${producerEpoch} of ${transactionalId} because ${why}`,
+    explanation: text`${clientName(client)} was fenced at epoch ${producerEpoch} of ${transactionName(transactionalId)} because ${why}`,
     fields: { transactionalId, error, producerEpoch, ...details, ...clientFields(client) },
     repeatKey: `${producerEpoch} ${transactionalId}`,
   });
 }
 
-function fencingCause(
-  transactions: ProducerEventServices['transactions'],
-  { transactionalId, producerEpoch }: Producer,
-): readonly [why: string, details: object] {
-  const current = transactions.describeTransaction(transactionalId);
-  // A Produce request may reach a broker that is not the transaction's coordinator.
-  if (current.error !== 'NONE') {
-    return ['its transaction timed out, or another producer uses the same transactional.id', { cause: 'unknown' }];
-  }
-  const { state, timeoutMs: limit, producerEpoch: currentEpoch } = current;
-  // An abort after a timeout raises the epoch by one. A new producer raises it once more after it has caused an abort.
-  const wasAborted = (state === 'PrepareAbort' || state === 'CompleteAbort') && currentEpoch === producerEpoch + 1;
-  if (wasAborted && transactions.isPastTimeout(transactionalId)) {
-    const setting = 'transaction.timeout.ms';
-    return [
-      `its transaction exceeded its ${setting} of ${limit} ms`,
-      { cause: 'timeout', setting, limit, currentEpoch },
-    ];
-  }
-  const details = { cause: 'new-producer', setting: 'transactional.id', currentEpoch };
-  return [`another producer uses the same transactional.id, at epoch ${currentEpoch}`, details];
+/** Reports a producer that is fenced, or whose producer id the coordinator does not know. */
+export function reportIfRefused(
+  services: ProducerEventServices,
+  producer: ProducerOfTransaction,
+  error: ErrorName,
+  client: Client,
+): void {
+  reportIfFenced(services, producer, error, client);
+  if (error !== 'INVALID_PRODUCER_ID_MAPPING') return;
+  const { transactionalId } = producer;
+  const { why, details } = explainIfStale(services, producer, error)!;
+  const message = 'producer rejected: the coordinator does not know its producer id';
+  const predicate = text`could not use the transactional id ${transactionName(transactionalId)} because ${why}`;
+  services.events.report(rejectionEvent({ message, predicate, error, subject: { transactionalId }, details }, client));
 }

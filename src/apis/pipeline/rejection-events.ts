@@ -3,8 +3,10 @@
  * setting. Errors that are part of normal protocol operation, such as MEMBER_ID_REQUIRED or NOT_COORDINATOR, are not
  * logged.
  */
+import { type EventText, groupName, joined, plain, resourceName, text, unchecked } from '../../base/event-text.ts';
 import { firstSentence } from '../../base/phrases.ts';
 import { configResourceType } from '../../config/config-resource.ts';
+import type { GroupCoordinatorService } from '../../coordinator/group/group-coordinator-service.ts';
 import { type ErrorName, errorCode, errorName } from '../../wire/errors.ts';
 import { alterConfigsRequest, alterConfigsResponse } from '../../wire/schema/alter-configs.ts';
 import {
@@ -25,10 +27,13 @@ import {
 } from '../../wire/schema/streams-group-heartbeat.ts';
 import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../wire/schema/txn-offset-commit.ts';
 import type { InputOf } from '../../wire/schema.ts';
-import { type ProducerEventServices, reportIfFenced } from './producer-events.ts';
-import { because, type Client, observerOf, type ResponseObserver, rejectionEvent } from './response-observer.ts';
+import { type ProducerEventServices, reportIfRefused } from './producer-events.ts';
+import { type Client, failureClause, observerOf, type ResponseObserver, rejectionEvent } from './response-observer.ts';
 
 export interface RejectionServices extends ProducerEventServices {
+  readonly groups: Pick<GroupCoordinatorService, 'groupType'>;
+  /** False if `group.consumer.migration.policy` is disabled. */
+  readonly admitsClassicMembers: boolean;
   /** The value of a numeric broker setting. */
   readonly limitOf: (setting: LimitSetting) => number;
 }
@@ -63,12 +68,12 @@ interface Details {
 }
 
 export function rejectionObservers(services: RejectionServices): (readonly [number, ResponseObserver])[] {
-  const { events, limitOf } = services;
+  const { events, groups, limitOf } = services;
   const limit = (setting: LimitSetting) => ({ setting, limit: limitOf(setting) });
   const joinRejected = (group: string, error: ErrorName, explanation: Explanation | null, client: Client): void => {
     if (explanation === null) return;
     const [why, details] = explanation;
-    const predicate = `could not join group ${group} because ${why}${factsOf(details)}`;
+    const predicate = text`could not join group ${groupName(group)} because ${plain(why)}${factsOf(details)}`;
     events.report(
       rejectionEvent({ message: `member rejected: ${why}`, predicate, error, subject: { group }, details }, client),
     );
@@ -94,7 +99,7 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
     if (!topics.some(({ partitions = [] }) => partitions.some((partition) => partition.errorCode === code))) return;
     const message = 'offset commit rejected: its metadata is too large';
     const details = limit('offset.metadata.max.bytes');
-    const predicate = `could not commit an offset of group ${group} because its metadata is too large${factsOf(details)}`;
+    const predicate = text`could not commit an offset of group ${groupName(group)} because its metadata is too large${factsOf(details)}`;
     events.report(rejectionEvent({ message, predicate, error, subject: { group }, details }, client));
   };
   const configsAltered = (
@@ -103,15 +108,18 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
     client: Client,
   ): void => {
     if (validateOnly) return;
-    for (const { resourceName: resource, resourceType: type, errorCode = 0, errorMessage: reason } of responses) {
+    for (const { resourceName: resource = '', resourceType: type, errorCode = 0, errorMessage: reason } of responses) {
       const error = errorName(errorCode);
       if (error !== 'INVALID_CONFIG' && error !== 'INVALID_REQUEST' && error !== 'POLICY_VIOLATION') continue;
       const message = 'configuration change rejected';
-      const predicate = `could not change the configuration of ${resource || 'the cluster'}${because(error, reason)}`;
-      const details = {
-        reason,
-        resourceType: type === configResourceType.TOPIC ? 'TOPIC' : type === configResourceType.GROUP ? 'GROUP' : null,
-      };
+      const resourceType =
+        type === configResourceType.TOPIC ? 'TOPIC' : type === configResourceType.GROUP ? 'GROUP' : null;
+      const named =
+        resourceType === null || resource === ''
+          ? plain(resource || 'the cluster')
+          : resourceName([resourceType, resource]);
+      const predicate = text`could not change the configuration of ${named}${failureClause(error, reason)}`;
+      const details = { reason, resourceType };
       events.report(rejectionEvent({ message, predicate, error, subject: { resource }, details }, client));
     }
   };
@@ -119,8 +127,19 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
     observerOf(joinGroupRequest, joinGroupResponse, (request, { errorCode = 0 }, client) => {
       const error = errorName(errorCode);
       const explain = (): Explanation | null => {
-        if (error === 'GROUP_MAX_SIZE_REACHED') return ['the group is full', limit('group.max.size')];
+        if (error === 'GROUP_MAX_SIZE_REACHED') {
+          // A classic member can also join a KIP-848 group, which has a limit of its own.
+          const isClassic = groups.groupType(request.groupId) !== 'consumer';
+          return ['the group is full', limit(isClassic ? 'group.max.size' : 'group.consumer.max.size')];
+        }
         if (error === 'INCONSISTENT_GROUP_PROTOCOL') {
+          const groupType = groups.groupType(request.groupId);
+          if (groupType === 'share' || groupType === 'streams') {
+            return [`the id belongs to a ${groupType} group`, { setting: 'group.id' }];
+          }
+          if (groupType === 'consumer' && !services.admitsClassicMembers) {
+            return ['the group admits no classic members', { setting: 'group.consumer.migration.policy' }];
+          }
           const protocols = request.protocols.slice(0, LOGGED_PROTOCOLS_MAX).map(({ name }) => name);
           const details = { setting: 'partition.assignment.strategy', protocolType: request.protocolType, protocols };
           return ['it has no protocol or assignor in common with the group', details];
@@ -139,14 +158,14 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
     observerOf(offsetCommitRequest, offsetCommitResponse, offsetsCommitted),
     observerOf(txnOffsetCommitRequest, txnOffsetCommitResponse, (request, response, client) => {
       offsetsCommitted(request, response, client);
-      reportIfFenced(services, request, errorName(response.topics?.[0]?.partitions?.[0]?.errorCode ?? 0), client);
+      reportIfRefused(services, request, errorName(response.topics?.[0]?.partitions?.[0]?.errorCode ?? 0), client);
     }),
     observerOf(saslHandshakeRequest, saslHandshakeResponse, ({ mechanism }, _response, client) => {
       const protocol = client.connection.securityProtocol;
       const isRepeat = protocol.startsWith('SASL_');
       const predicate = isRepeat
-        ? 'repeated the SASL handshake, but its session has no lifetime or was renewed within the last second'
-        : `asked for SASL, but the listener is ${protocol}; set its security.protocol to ${protocol}`;
+        ? text`repeated the SASL handshake, but its session has no lifetime or was renewed within the last second`
+        : text`asked for SASL, but the listener is ${protocol}; set its security.protocol to ${protocol}`;
       const message = `a client ${predicate}`;
       const details = { setting: isRepeat ? 'connections.max.reauth.ms' : 'security.protocol' };
       events.report(
@@ -161,13 +180,13 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
 const LOGGED_PROTOCOLS_MAX = 10;
 
 /** Returns the numbers and the setting behind a rejection, in parentheses after a space. */
-function factsOf({ requested, setting, limit, reason }: Details = {}): string {
+function factsOf({ requested, setting, limit, reason }: Details = {}): EventText {
   const facts = [
-    ...(reason ? [firstSentence(reason)] : []),
-    ...(requested === undefined ? [] : [`it asked for ${requested} ms`]),
-    ...(setting === undefined ? [] : [limit === undefined ? `see ${setting}` : `${setting} is ${limit}`]),
+    ...(reason ? [unchecked(firstSentence(reason))] : []),
+    ...(requested === undefined ? [] : [text`it asked for ${requested} ms`]),
+    ...(setting === undefined ? [] : [plain(limit === undefined ? `see ${setting}` : `${setting} is ${limit}`)]),
   ];
-  return facts.length === 0 ? '' : ` (${facts.join('; ')})`;
+  return facts.length === 0 ? text`` : text` (${joined(facts, '; ')})`;
 }
 
 function explainHeartbeat(error: ErrorName, reason: Details['reason'], request: HeartbeatRequest): Explanation | null {

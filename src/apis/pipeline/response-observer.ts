@@ -2,7 +2,9 @@
  * An observer sees a request together with its response, in order to log events. Observers run only on the node that
  * the client is connected to, so each event is logged once per cluster.
  */
+
 import type { BrokerEvent } from '../../base/event-log.ts';
+import { type EventText, plain, text, unchecked } from '../../base/event-text.ts';
 import { clientPhrase, firstSentence } from '../../base/phrases.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
@@ -30,19 +32,23 @@ export function clientFields({ clientId, connection }: Client): Readonly<Record<
   return { clientId, clientAddress: connection.clientAddress };
 }
 
-export function clientName({ clientId, connection }: Client): string {
-  return clientPhrase(clientId, connection.clientAddress);
+export function clientName({ clientId, connection }: Client): EventText {
+  return plain(clientPhrase(clientId, connection.clientAddress));
 }
 
 /** Ends a predicate with the error message that the client received, or else with the name of the error. */
+export function failureClause(error: ErrorName, reason: string | null | undefined): EventText {
+  return reason ? text`: ${unchecked(firstSentence(reason))}` : text` because of ${error}`;
+}
+
 export function because(error: ErrorName, reason: string | null | undefined): string {
-  return reason ? `: ${firstSentence(reason)}` : ` because of ${error}`;
+  return String(failureClause(error, reason));
 }
 
 export interface Rejection {
   readonly message: string;
   /** The event's explanation without its subject, which is the client: "could not join group g because …". */
-  readonly predicate: string;
+  readonly predicate: EventText | string;
   readonly error: ErrorName;
   /** The log field that names the topic, group or transactional id. */
   readonly subject: Readonly<Record<string, unknown>>;
@@ -58,7 +64,7 @@ export function rejectionEvent(
   return {
     kind,
     message,
-    explanation: `${clientName(client)} ${predicate}`,
+    explanation: text`${clientName(client)} ${typeof predicate === 'string' ? unchecked(predicate) : predicate}`,
     fields: { ...subject, error, ...details, ...clientFields(client) },
     repeatKey: `${message} ${Object.values(subject).join()} ${client.clientId}`,
   };

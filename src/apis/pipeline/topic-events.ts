@@ -1,5 +1,7 @@
 /** Reports topics that were created or deleted, and requests about topics that were rejected. */
+
 import type { EventSink } from '../../base/event-log.ts';
+import { type EventText, joined, plain, text, topicName } from '../../base/event-text.ts';
 import { counted } from '../../base/phrases.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
@@ -10,10 +12,10 @@ import { deleteTopicsRequest, deleteTopicsResponse } from '../../wire/schema/del
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
 import type { CreatableTopic, CreatableTopicResult } from '../admin/topic-controller.ts';
 import {
-  because,
   type Client,
   clientFields,
   clientName,
+  failureClause,
   observerOf,
   type ResponseObserver,
   rejectionEvent,
@@ -52,18 +54,19 @@ export function topicObservers(services: TopicEventServices): (readonly [number,
       if (!request.validateOnly) reportCreation(services, request.topics, topics, { cause: 'request', client });
     }),
     observerOf(deleteTopicsRequest, deleteTopicsResponse, (_request, { responses = [] }, client) => {
-      for (const { name: topic, errorCode = 0, errorMessage: reason } of responses) {
+      for (const { name, errorCode = 0, errorMessage: reason } of responses) {
+        const topic = name ?? '';
         const error = errorName(errorCode);
         if (error === 'NONE') {
           events.report({
             kind: 'topic-deleted',
             message: 'topic deleted',
-            explanation: `${clientName(client)} deleted topic ${topic}`,
+            explanation: text`${clientName(client)} deleted topic ${topicName(topic)}`,
             fields: { topic, ...clientFields(client) },
           });
         } else if (!routineErrors.has(error)) {
           const setting = error === 'TOPIC_DELETION_DISABLED' ? 'delete.topic.enable' : null;
-          const predicate = `could not delete topic ${topic}${setting === null ? because(error, reason) : ` because ${setting} is false`}`;
+          const predicate = text`could not delete topic ${topicName(topic)}${setting === null ? failureClause(error, reason) : text` because ${setting} is false`}`;
           const details = { reason, setting };
           events.report(
             rejectionEvent({ message: 'topic not deleted', predicate, error, subject: { topic }, details }, client),
@@ -73,11 +76,11 @@ export function topicObservers(services: TopicEventServices): (readonly [number,
     }),
     observerOf(createPartitionsRequest, createPartitionsResponse, (request, { results = [] }, client) => {
       if (request.validateOnly) return;
-      for (const { name: topic, errorCode = 0, errorMessage: reason } of results) {
+      for (const { name: topic = '', errorCode = 0, errorMessage: reason } of results) {
         const error = errorName(errorCode);
         if (error === 'NONE' || routineErrors.has(error)) continue;
         const message = 'partitions not added';
-        const predicate = `could not add partitions to topic ${topic}${because(error, reason)}`;
+        const predicate = text`could not add partitions to topic ${topicName(topic)}${failureClause(error, reason)}`;
         events.report(rejectionEvent({ message, predicate, error, subject: { topic }, details: { reason } }, client));
       }
     }),
@@ -95,21 +98,21 @@ export function metadataObserver(
     const report = (
       error: ErrorName,
       message: string,
-      why: string,
+      why: EventText,
       details?: Readonly<Record<string, unknown>>,
     ): void => {
       const code = errorCode(error);
       const failed = (response.topics ?? []).filter((topic) => topic.errorCode === code);
       if (failed.length === 0) return;
-      const topics = failed.slice(0, LOGGED_TOPICS_MAX).map(({ name }) => name);
-      const predicate = `asked for ${topics.length === 1 ? 'topic' : 'topics'} ${topics.join(', ')}, which ${why}`;
+      const topics = failed.slice(0, LOGGED_TOPICS_MAX).map(({ name }) => name ?? '');
+      const predicate = text`asked for ${topics.length === 1 ? 'topic' : 'topics'} ${joined(topics.map(topicName), ', ')}, which ${why}`;
       events.report(rejectionEvent({ message, predicate, error, subject: { topics }, details }, client));
     };
-    report('INVALID_TOPIC_EXCEPTION', 'topic name is invalid', 'cannot be created under that name');
+    report('INVALID_TOPIC_EXCEPTION', 'topic name is invalid', text`cannot be created under that name`);
     if (isAutoCreationEnabled()) return;
     const setting = 'auto.create.topics.enable';
     const message = 'topic does not exist, and automatic topic creation is off';
-    report('UNKNOWN_TOPIC_OR_PARTITION', message, `cannot be found or created because ${setting} is false`, {
+    report('UNKNOWN_TOPIC_OR_PARTITION', message, text`cannot be found or created because ${setting} is false`, {
       setting,
     });
   });
@@ -142,7 +145,7 @@ export function reportCreation(
     } else if (!routineErrors.has(error)) {
       const usesDefault = error === 'INVALID_REPLICATION_FACTOR' && factors.get(topic) === BROKER_DEFAULT;
       const details = { reason, setting: usesDefault ? 'default.replication.factor' : null };
-      const predicate = `could not create topic ${topic}${because(error, reason)}`;
+      const predicate = text`could not create topic ${topicName(topic)}${failureClause(error, reason)}`;
       events.report(
         rejectionEvent({ message: 'topic not created', predicate, error, subject: { topic }, details }, origin.client),
       );
@@ -155,26 +158,38 @@ function reportCreated({ events, image }: TopicEventServices, topic: string, ori
   const partitions = image().topicsByName.get(topic)?.partitions;
   const replicationFactor = partitions?.get(0)?.replicas.length;
   const implicit = origin.cause === 'implicit';
-  const layout =
+  const layout = plain(
     partitions === undefined
       ? ''
-      : ` with ${counted(partitions.size, 'partition')} and a replication factor of ${replicationFactor}`;
+      : ` with ${counted(partitions.size, 'partition')} and a replication factor of ${replicationFactor}`,
+  );
+  const isLost = origin.cause === 'implicit' && isInternalTopicOfStreams(topic, origin.client);
+  const consequence = isLost
+    ? '; Kafka Streams has lost this internal topic, and fails if it needs other partitions, so delete the topic and restart the application'
+    : '';
   const creator = origin.cause === 'broker' ? 'the broker' : clientName(origin.client);
   events.report({
     kind: 'topic-created',
+    ...(isLost && { level: 'warn' }),
     message: 'topic created',
     explanation: implicit
-      ? `topic ${topic} was created implicitly${layout} because ${creator} asked for it and auto.create.topics.enable is true`
-      : `${creator} created topic ${topic}${layout}`,
+      ? text`topic ${topicName(topic)} was created implicitly${layout} because ${creator} asked for it and auto.create.topics.enable is true${consequence}`
+      : text`${creator} created topic ${topicName(topic)}${layout}`,
     fields: {
       topic,
       partitions: partitions?.size,
       replicationFactor,
       implicit,
+      cause: isLost ? 'streams-topic-lost' : null,
       setting: implicit ? 'auto.create.topics.enable' : null,
       ...(origin.cause === 'broker' ? {} : clientFields(origin.client)),
     },
   });
+}
+
+/** Kafka Streams creates its internal topics with CreateTopics, so its producer only asks for one that has disappeared. */
+function isInternalTopicOfStreams(topic: string, { clientId }: Client): boolean {
+  return /-(?:repartition|changelog)$/.test(topic) && /-StreamThread-\d+-producer$/.test(clientId ?? '');
 }
 
 function reportTooFewBrokers({ events, image }: TopicEventServices, topic: string, replicationFactor: number): void {
@@ -182,11 +197,11 @@ function reportTooFewBrokers({ events, image }: TopicEventServices, topic: strin
   const brokers = image().brokers.size;
   if (known === undefined || brokers === 0 || replicationFactor <= brokers) return;
   const { setting, users } = known;
+  const explanation = text`${plain(users)} cannot work: ${topicName(topic)} needs ${replicationFactor} replicas, but the cluster has ${plain(counted(brokers, 'broker'))}. Add ${plain(setting)}=${brokers} to the configuration, or start more brokers`;
   events.report({
     kind: 'internal-topic-unavailable',
-    message:
-      `${users} cannot work: ${topic} needs ${replicationFactor} replicas, but the cluster has ${brokers} ` +
-      `${brokers === 1 ? 'broker' : 'brokers'}. Add ${setting}=${brokers} to the configuration, or start more brokers`,
+    message: String(explanation),
+    explanation,
     fields: { topic, error: 'INVALID_REPLICATION_FACTOR', setting },
     repeatKey: topic,
   });

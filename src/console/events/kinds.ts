@@ -22,6 +22,8 @@ export const KINDS: Readonly<Record<EventKind, readonly [label: string, severity
   'lock-expired': ['Lock expired', 'warn'],
   'record-archived': ['Record archived', 'warn'],
   'transaction-aborted': ['Transaction aborted', 'neutral'],
+  'transactional-id-expired': ['Transactional ID expired', 'neutral'],
+  'offsets-expired': ['Offsets expired', 'neutral'],
   'leader-changed': ['Leader changed', 'neutral'],
   rebalance: ['Rebalance', 'neutral'],
   'member-joined': ['Member joined', 'neutral'],

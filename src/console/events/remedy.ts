@@ -56,6 +56,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   MESSAGE_TOO_LARGE: 'Send smaller batches.',
   OUT_OF_ORDER_SEQUENCE_NUMBER: 'Create a new producer if the error persists.',
   UNKNOWN_PRODUCER_ID: 'Create a new producer if the error persists.',
+  INVALID_PRODUCER_ID_MAPPING: 'Close the producer, and create a new one.',
   PRODUCER_FENCED: 'Close the producer, and give each instance its own transactional.id.',
   INVALID_PRODUCER_EPOCH:
     'Abort the transaction or close the producer, and give each instance its own transactional.id.',
@@ -77,7 +78,9 @@ function settingRemedy(setting: string, { kind, topic, nodeId }: KafkaEvent): Re
   return { type: 'broker', setting, nodeId };
 }
 
-function adviceOf({ kind, error }: KafkaEvent): string | undefined {
+function adviceOf({ kind, error, details }: KafkaEvent): string | undefined {
+  if (kind === 'producer-fenced' && details['cause'] === 'committed')
+    return 'The records are committed; do not resend them.';
   switch (kind) {
     case 'access-denied':
       return 'Allow this operation for the principal in the ACLs or in the authorizer function.';

@@ -289,6 +289,12 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     return this.#options.config.consumer.enabled();
   }
 
+  /** Returns null unless this broker coordinates such a group. */
+  groupType(groupId: string): ReturnType<GroupShard['groupType']> {
+    const outcome = this.#active ? this.#read(groupId, (shard) => shard.groupType(groupId)) : null;
+    return outcome?.kind === 'done' ? outcome.value : null;
+  }
+
   async describeConsumerGroups(groupIds: readonly string[]): Promise<readonly DescribedConsumerGroup[]> {
     return groupIds.map((groupId) => {
       if (groupId === '') return { ...noConsumerGroup(groupId, null), error: 'INVALID_GROUP_ID' };

@@ -1,6 +1,8 @@
 /** The events that a group shard reports to the broker's event log. All types of group use the same events. */
+
 import type { BrokerEvent } from '../../base/event-log.ts';
-import { clientPhrase } from '../../base/phrases.ts';
+import { type EventText, groupName, joined, plain, text, topicName, unchecked } from '../../base/event-text.ts';
+import { clientPhrase, counted } from '../../base/phrases.ts';
 
 export type LeaveCause = 'left' | 'session-timeout' | 'rebalance-timeout';
 
@@ -46,18 +48,20 @@ interface Member {
   readonly groupInstanceId?: string | null;
   readonly instanceId?: string | null;
   readonly classic?: object | null;
+  /** A classic member whose first JoinGroup is waiting has the coordinator's fixed timeout instead of its own. */
+  readonly isNew?: boolean;
   /** The members of classic and KIP-848 groups omit this field. */
   readonly protocol?: 'share' | 'streams';
 }
 
 export function memberJoined(groupId: string, member: Member, replaces: string | null = null): BrokerEvent {
   const protocol = protocolOf(member);
+  const replacement =
+    replaces === null ? '' : text`, and replaced member ${plain(replaces)}, which had the same group.instance.id`;
   return {
     kind: 'member-joined',
     message: 'member joined',
-    explanation:
-      `member ${member.memberId} of ${clientPhrase(member.clientId)} joined group ${groupId} with the ${protocol} protocol` +
-      (replaces === null ? '' : `, and replaced member ${replaces}, which had the same group.instance.id`),
+    explanation: text`member ${plain(member.memberId)} of ${plain(clientPhrase(member.clientId))} joined group ${groupName(groupId)} with the ${protocol} protocol${replacement}`,
     fields: { ...memberFields(groupId, member), protocol, replaces },
   };
 }
@@ -65,13 +69,13 @@ export function memberJoined(groupId: string, member: Member, replaces: string |
 export function memberLeft(groupId: string, member: Member, { cause, timeoutMs, reason }: Departure): BrokerEvent {
   const fields = { ...memberFields(groupId, member), cause, reason };
   if (cause === 'left') {
-    const explanation = `member ${member.memberId} left group ${groupId}${givenReason(reason)}`;
+    const explanation = text`member ${plain(member.memberId)} left group ${groupName(groupId)}${givenReason(reason)}`;
     return { kind: 'member-left', message: 'member left', explanation, fields };
   }
   return {
     kind: 'member-timed-out',
     message: `member removed: it missed its ${cause === 'session-timeout' ? 'session' : 'rebalance'} timeout`,
-    explanation: `member ${member.memberId} ${missed(cause, timeoutMs)}, and was removed from group ${groupId}`,
+    explanation: text`member ${plain(member.memberId)} ${plain(missed(cause, member, timeoutMs))}, and was removed from group ${groupName(groupId)}`,
     fields: { ...fields, setting: timeoutSetting(cause, member), limit: timeoutMs },
   };
 }
@@ -81,7 +85,7 @@ export function rebalanceStarted(groupId: string, trigger: RebalanceTrigger): Br
   return {
     kind: 'rebalance',
     message: 'group is rebalancing',
-    explanation: `group ${groupId} is rebalancing because ${causeOf(trigger)}${givenReason(reason)}`,
+    explanation: text`group ${groupName(groupId)} is rebalancing because ${plain(causeOf(trigger))}${givenReason(reason)}`,
     fields: {
       group: groupId,
       cause,
@@ -91,6 +95,23 @@ export function rebalanceStarted(groupId: string, trigger: RebalanceTrigger): Br
       setting: settingOf(trigger),
       limit: timeoutMs,
     },
+  };
+}
+
+const LISTED_TOPICS_MAX = 10;
+
+/** `topics` has one element for each partition whose offset has expired. */
+export function offsetsExpired(groupId: string, topics: readonly string[], retentionMs: number): BrokerEvent {
+  const distinct = [...new Set(topics)];
+  const listed = distinct.slice(0, LISTED_TOPICS_MAX);
+  const others = distinct.length > listed.length ? text` and ${distinct.length - listed.length} more` : '';
+  const setting = 'offsets.retention.minutes';
+  const limit = retentionMs / 60_000;
+  return {
+    kind: 'offsets-expired',
+    message: 'committed offsets expired',
+    explanation: text`group ${groupName(groupId)} lost ${plain(counted(topics.length, 'committed offset'))} of ${joined(listed.map(topicName), ', ')}${others} after ${setting} (${limit}), so auto.offset.reset decides where its consumers continue`,
+    fields: { group: groupId, topics: listed, partitionCount: topics.length, setting, limit },
   };
 }
 
@@ -105,7 +126,7 @@ function causeOf({ cause, member, timeoutMs }: RebalanceTrigger): string {
       return `${who} joined again`;
     case 'session-timeout':
     case 'rebalance-timeout':
-      return `${who} ${missed(cause, timeoutMs)}`;
+      return `${who} ${missed(cause, member, timeoutMs)}`;
     case 'subscription-changed':
       return `${who} changed its subscription`;
     case 'member-changed':
@@ -138,25 +159,27 @@ function settingOf({ cause, member }: RebalanceTrigger): string | null {
   return cause === 'session-timeout' || cause === 'rebalance-timeout' ? timeoutSetting(cause, member) : null;
 }
 
-function missed(cause: Exclude<LeaveCause, 'left'>, timeoutMs: number | undefined): string {
+function missed(cause: Exclude<LeaveCause, 'left'>, member: Member | undefined, timeoutMs: number | undefined): string {
+  if (cause === 'session-timeout' && member?.isNew) return `was still waiting to join at the limit of ${timeoutMs} ms`;
   const length = timeoutMs === undefined ? '' : ` of ${timeoutMs} ms`;
   return `missed its ${cause === 'session-timeout' ? 'session' : 'rebalance'} timeout${length}`;
 }
 
-function timeoutSetting(cause: Exclude<LeaveCause, 'left'>, member: Member): string {
+function timeoutSetting(cause: Exclude<LeaveCause, 'left'>, member: Member): string | null {
   if (cause === 'rebalance-timeout') return 'max.poll.interval.ms';
+  if (member.isNew) return null;
   return speaksClassic(member) ? 'session.timeout.ms' : `group.${protocolOf(member)}.session.timeout.ms`;
 }
 
-function givenReason(reason: string | null | undefined): string {
-  return reason ? ` (the client's reason: ${reason})` : '';
+function givenReason(reason: string | null | undefined): EventText {
+  return reason ? text` (the client's reason: ${unchecked(reason)})` : text``;
 }
 
 function speaksClassic(member: Member): boolean {
   return protocolOf(member) === 'classic';
 }
 
-function protocolOf(member: Member): string {
+function protocolOf(member: Member): 'classic' | 'consumer' | 'share' | 'streams' {
   return member.protocol ?? (member.classic === null ? 'consumer' : 'classic');
 }
 

@@ -347,6 +347,11 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return group?.kind === 'streams' ? group : groupNotFoundMessage(groupId, 'streams', group !== undefined);
   }
 
+  /** Returns null if there is no such group. */
+  groupType(groupId: string): 'classic' | 'consumer' | 'share' | 'streams' | null {
+    return this.#groups.get(groupId)?.kind ?? null;
+  }
+
   groupIds(committedOffset: Offset): string[] {
     return [...this.#groups.groupIds(committedOffset)];
   }

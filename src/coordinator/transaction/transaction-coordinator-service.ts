@@ -25,6 +25,7 @@ import type {
   TransactionResponse,
   TransactionResponses,
 } from './commands.ts';
+import type { StaleProducer } from './producer-history.ts';
 import {
   type AddPartitionsInput,
   type DecidedTransaction,
@@ -216,13 +217,13 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     return { error, unknownStates: filters.states.filter((state) => !known.includes(state)), transactions };
   }
 
-  /** Whether the latest transaction of the id began longer ago than its timeout. */
-  isPastTimeout(transactionalId: string): boolean {
-    const nowMs = this.#options.clock.nowMs();
-    const outcome = this.#runtime.read(this.partitionFor(transactionalId), (shard) =>
-      shard.isPastTimeout(transactionalId, nowMs),
+  /** The cause is unknown on a broker that is not the producer's coordinator, such as one that got a Produce request. */
+  explainStaleProducer(producer: ProducerOfTransaction): StaleProducer {
+    if (!this.#active) return { cause: 'unknown' };
+    const outcome = this.#runtime.read(this.partitionFor(producer.transactionalId), (shard) =>
+      shard.explainStaleProducer(producer),
     );
-    return outcome.kind === 'done' && outcome.value;
+    return outcome.kind === 'done' ? outcome.value : { cause: 'unknown' };
   }
 
   describeTransaction(transactionalId: string): DescribedTransaction {

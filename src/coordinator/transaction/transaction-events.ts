@@ -1,5 +1,6 @@
-/** The events for transactions that the coordinator aborts without a request from their producer. */
+/** The events for transactions that the coordinator aborts without an EndTxn request, and for ids that it expires. */
 import type { BrokerEvent } from '../../base/event-log.ts';
+import { plain, text, transactionName } from '../../base/event-text.ts';
 import { clientPhrase } from '../../base/phrases.ts';
 import type { TransactionMetadata } from './transaction-metadata.ts';
 
@@ -11,7 +12,7 @@ export function transactionTimedOut(transactionalId: string, open: TransactionMe
     kind: 'transaction-aborted',
     level: 'warn',
     message: 'transaction aborted: it timed out',
-    explanation: `the transaction of ${transactionalId} was aborted because it was open for longer than its ${setting} of ${open.timeoutMs} ms`,
+    explanation: text`the transaction of ${transactionName(transactionalId)} was aborted because it was open for longer than its ${setting} of ${open.timeoutMs} ms`,
     fields: { ...transactionFields(transactionalId, open), cause: 'timeout', setting, limit: open.timeoutMs },
     repeatKey: `timeout ${transactionalId}`,
   };
@@ -26,7 +27,7 @@ export function transactionTakenOver(
   return {
     kind: 'transaction-aborted',
     message: 'transaction aborted: a producer initialized its transactional id',
-    explanation: `the open transaction of ${transactionalId} was aborted because ${clientPhrase(clientId)} initialized a producer with the same transactional.id`,
+    explanation: text`the open transaction of ${transactionName(transactionalId)} was aborted because ${plain(clientPhrase(clientId))} initialized a producer with the same transactional.id`,
     fields: {
       ...transactionFields(transactionalId, open),
       cause: 'new-producer',
@@ -34,6 +35,31 @@ export function transactionTakenOver(
       clientId,
     },
     repeatKey: `new-producer ${transactionalId}`,
+  };
+}
+
+/** A producer initializes itself again to recover from an error (KIP-360). */
+export function transactionAbandoned(
+  transactionalId: string,
+  open: TransactionMetadata,
+  clientId: string | null | undefined,
+): BrokerEvent {
+  return {
+    kind: 'transaction-aborted',
+    message: 'transaction aborted: its producer initialized itself again',
+    explanation: text`the open transaction of ${transactionName(transactionalId)} was aborted because its own producer, ${plain(clientPhrase(clientId))}, asked for a new epoch`,
+    fields: { ...transactionFields(transactionalId, open), cause: 'producer', clientId },
+    repeatKey: `producer ${transactionalId}`,
+  };
+}
+
+export function transactionalIdExpired(transactionalId: string, limit: number): BrokerEvent {
+  const setting = 'transactional.id.expiration.ms';
+  return {
+    kind: 'transactional-id-expired',
+    message: 'transactional id expired',
+    explanation: text`the transactional id ${transactionName(transactionalId)} expired because it was unused for ${setting} (${limit}), so a producer that still has it must be replaced`,
+    fields: { transactionalId, setting, limit },
   };
 }
 

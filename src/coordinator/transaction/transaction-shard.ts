@@ -22,6 +22,7 @@ import type {
   TransactionReply,
   TransactionResponse,
 } from './commands.ts';
+import { ProducerHistory, type StaleProducer } from './producer-history.ts';
 import type {
   AddPartitionsInput,
   DecidedTransaction,
@@ -34,7 +35,12 @@ import type {
   TransactionFilters,
   VerifyPartitionsInput,
 } from './transaction-coordinator.ts';
-import { transactionTakenOver, transactionTimedOut } from './transaction-events.ts';
+import {
+  transactionAbandoned,
+  transactionalIdExpired,
+  transactionTakenOver,
+  transactionTimedOut,
+} from './transaction-events.ts';
 import {
   completed,
   containsAll,
@@ -79,6 +85,7 @@ export class TransactionShard
   readonly #config: TransactionConfig;
   readonly #statePartition: number;
   readonly #transactions: TimelineMap<string, TransactionMetadata>;
+  readonly #history: ProducerHistory;
   /** The ids that the current expiry pass has yet to check, or null between passes. */
   #expiring: ExpiryPass | null = null;
   /** The same for the pass that `removeExpiredNow` runs. */
@@ -88,6 +95,7 @@ export class TransactionShard
     this.#config = config;
     this.#statePartition = statePartition;
     this.#transactions = new TimelineMap(registry);
+    this.#history = new ProducerHistory(config.transactionalIdExpirationMs);
   }
 
   handle(command: TransactionCommand, nowMs: number): TransactionDecision {
@@ -141,10 +149,12 @@ export class TransactionShard
     }
     const same = { producerId: metadata.producerId, timeoutMs, nowMs };
     if (!expects) {
+      this.#history.initialized(metadata, false);
       const bumped = { ...same, producerEpoch: producerEpoch + 1, lastProducerEpoch: NO_PRODUCER_EPOCH };
       return this.#initialise(transactionalId, initialised(metadata, bumped));
     }
     if (input.producerEpoch === producerEpoch) {
+      this.#history.initialized(metadata, true);
       const bumped = { ...same, producerEpoch: producerEpoch + 1, lastProducerEpoch: producerEpoch };
       return this.#initialise(transactionalId, initialised(metadata, bumped));
     }
@@ -170,7 +180,7 @@ export class TransactionShard
    * InitProducerId until the abort has completed.
    */
   #fenceOngoing(
-    { transactionalId, clientId }: InitCommand['input'],
+    { transactionalId, clientId, producerId, producerEpoch }: InitCommand['input'],
     metadata: TransactionMetadata,
     newProducerId: number | null,
     nowMs: number,
@@ -180,7 +190,9 @@ export class TransactionShard
     if (rotates && newProducerId === null) return respond('needsProducerId');
     const nextProducerId = rotates ? newProducerId! : NO_PRODUCER_ID;
     const next = fenced(metadata, { transactionVersion, nextProducerId, nowMs });
-    const events = [transactionTakenOver(transactionalId, metadata, clientId)];
+    const isByOwner = producerId === metadata.producerId && producerEpoch === metadata.producerEpoch;
+    this.#history.initialized(metadata, isByOwner);
+    const events = [(isByOwner ? transactionAbandoned : transactionTakenOver)(transactionalId, metadata, clientId)];
     return { ...this.#decide([[transactionalId, next]], producerFailure('CONCURRENT_TRANSACTIONS')), events };
   }
 
@@ -375,6 +387,7 @@ export class TransactionShard
       }
       const next = fenced(metadata, { transactionVersion, nextProducerId: NO_PRODUCER_ID, nowMs });
       decisions.push([transactionalId, next]);
+      this.#history.timedOut(metadata);
       events.push(transactionTimedOut(transactionalId, metadata));
     }
     effects.push(this.#schedule(ABORT_KEY, this.#config.abortTimedOutIntervalMs, { kind: 'abortAllTimedOut' }));
@@ -388,6 +401,7 @@ export class TransactionShard
     if (checkProducer(metadata, producer) !== 'NONE') return respond(null);
     const transactionVersion = this.#config.transactionVersion();
     const next = fenced(metadata, { transactionVersion, nextProducerId: newProducerId, nowMs });
+    this.#history.timedOut(metadata);
     const events = [transactionTimedOut(producer.transactionalId, metadata)];
     return { ...this.#decide([[producer.transactionalId, next]], null), events };
   }
@@ -400,10 +414,8 @@ export class TransactionShard
     return nowMs - sinceMs + (this.#config.ages?.ofTime(sinceMs) ?? 0);
   }
 
-  /** Whether the latest transaction of the id began longer ago than its timeout, even if it has ended since. */
-  isPastTimeout(transactionalId: string, nowMs: number): boolean {
-    const metadata = this.#transactions.get(transactionalId);
-    return metadata !== undefined && this.#elapsedMs(metadata.startTimestampMs, nowMs) > metadata.timeoutMs;
+  explainStaleProducer(producer: ProducerOfTransaction): StaleProducer {
+    return this.#history.explain(producer, this.#transactions.get(producer.transactionalId));
   }
 
   /** Whether a transaction has timed out or is being aborted, and so may still block consumers. */
@@ -415,34 +427,42 @@ export class TransactionShard
 
   #removeExpired(nowMs: number): TransactionDecision {
     this.#expiring ??= this.#transactions.entries();
-    const { records, isLast } = this.#expireSlice(this.#expiring, nowMs);
+    const { records, events, isLast } = this.#expireSlice(this.#expiring, nowMs);
     if (isLast) this.#expiring = null;
     const timer = this.#scheduleExpiry(isLast ? this.#config.removeExpiredIntervalMs : 0);
-    return { records, response: null, effects: [timer], divisible: true };
+    return { records, response: null, effects: [timer], events, divisible: true };
   }
 
   #removeExpiredNow(isFirstSlice: boolean, nowMs: number): TransactionDecision {
     if (isFirstSlice || this.#expiringNow === null) this.#expiringNow = this.#transactions.entries();
-    const { records, isLast } = this.#expireSlice(this.#expiringNow, nowMs);
-    return { records, response: isLast, effects: [], divisible: true };
+    const { records, events, isLast } = this.#expireSlice(this.#expiringNow, nowMs);
+    return { records, response: isLast, effects: [], events, divisible: true };
   }
 
   /**
    * Runs one slice of the pass that removes transactional ids that have not been used for
    * `transactional.id.expiration.ms`. An id with an open transaction never expires.
    */
-  #expireSlice(pass: ExpiryPass, nowMs: number): { records: TransactionLogRecord[]; isLast: boolean } {
+  #expireSlice(
+    pass: ExpiryPass,
+    nowMs: number,
+  ): { records: TransactionLogRecord[]; events: BrokerEvent[]; isLast: boolean } {
     const records: TransactionLogRecord[] = [];
+    const events: BrokerEvent[] = [];
+    const expirationMs = this.#config.transactionalIdExpirationMs;
     for (let budget = EXPIRY_SLICE_COST_MAX; budget > 0; budget--) {
       const next = pass.next();
-      if (next.done === true) return { records, isLast: true };
-      const [transactionalId, { state, lastUpdateTimestampMs }] = next.value;
+      if (next.done === true) return { records, events, isLast: true };
+      const [transactionalId, metadata] = next.value;
+      const { state, lastUpdateTimestampMs } = metadata;
       if (state !== 'Empty' && state !== 'CompleteCommit' && state !== 'CompleteAbort') continue;
-      if (this.#elapsedMs(lastUpdateTimestampMs, nowMs) < this.#config.transactionalIdExpirationMs) continue;
+      if (this.#elapsedMs(lastUpdateTimestampMs, nowMs) < expirationMs) continue;
       records.push(newTransactionTombstone(transactionalId));
+      events.push(transactionalIdExpired(transactionalId, expirationMs));
+      this.#history.expired(metadata);
       budget -= EXPIRY_TOMBSTONE_COST;
     }
-    return { records, isLast: false };
+    return { records, events, isLast: false };
   }
 
   #scheduleExpiry(delayMs: number): TransactionEffect {

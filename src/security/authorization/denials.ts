@@ -2,7 +2,9 @@
  * Logs and counts denied operations. If ACLs caused a denial, the log line includes the `kafka-acls.sh` command that
  * would allow the operation.
  */
+
 import type { EventSink } from '../../base/event-log.ts';
+import { type EventText, plain, resourceName, text, unchecked } from '../../base/event-text.ts';
 import { type AclBinding, ALL_OPERATIONS, PATTERN_TYPES } from '../../metadata/acl-binding.ts';
 import type { MetricCollection } from '../../metrics/metric-family.ts';
 import { entryOf } from './acl-index.ts';
@@ -75,7 +77,8 @@ export class Denials {
       kind: 'access-denied',
       ...(level === undefined ? {} : { level }),
       message: `access denied: ${reason}`,
-      explanation: `${caller.principal} was denied ${displayName(operation)} on ${resourceName(type, name)} in a ${caller.apiName} request because ${reason}`,
+      // The failure of an authorizer function comes with that function's own words.
+      explanation: text`${plain(caller.principal)} was denied ${plain(displayName(operation))} on ${resourcePhrase(type, name)} in a ${plain(caller.apiName)} request because ${level === 'error' ? unchecked(reason) : plain(reason)}`,
       fields: {
         ...callerFields(caller),
         operation,
@@ -93,7 +96,7 @@ export class Denials {
       kind: 'access-denied',
       message:
         'request rejected: only super users are served until the ACLs are loaded; list every node in super.users',
-      explanation: `${caller.principal} was denied a ${caller.apiName} request because only super.users are served until the ACLs are loaded`,
+      explanation: text`${plain(caller.principal)} was denied a ${plain(caller.apiName)} request because only super.users are served until the ACLs are loaded`,
       fields: { ...callerFields(caller), setting: 'super.users' },
       repeatKey: `${caller.clientAddress} ${caller.principal}`,
     });
@@ -112,8 +115,10 @@ function callerFields({ principal, clientAddress, listenerName, apiName, clientI
   return { principal, host: javaHost(clientAddress), listener: listenerName, api: apiName, clientId };
 }
 
-function resourceName(type: ResourceType, name: string): string {
-  return type === 'CLUSTER' ? 'the cluster' : `${type.toLowerCase().replace('_', ' ')} ${name}`;
+function resourcePhrase(type: ResourceType, name: string): EventText {
+  if (type === 'CLUSTER') return text`the cluster`;
+  const named = type === 'USER' || type === 'DELEGATION_TOKEN' ? plain(name) : resourceName([type, name]);
+  return text`${plain(type.toLowerCase().replace('_', ' '))} ${named}`;
 }
 
 function addCommand({ principal, apiName }: Caller, action: Action): string {

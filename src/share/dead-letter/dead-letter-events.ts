@@ -1,5 +1,7 @@
 /** The events that explain why a dead-letter queue lacks records. */
+
 import type { BrokerEvent } from '../../base/event-log.ts';
+import { groupName, namingTopics, partitionName, plain, text, topicName, unchecked } from '../../base/event-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { counted } from '../../base/phrases.ts';
 import { DEAD_LETTER_QUEUES_SHARE_VERSION, needsFeatureLevel, SHARE_VERSION } from '../../metadata/features.ts';
@@ -7,11 +9,12 @@ import type { DeadLetterRange } from '../dead-letters.ts';
 import type { QueueProblem, QueueSettings } from './queue-settings.ts';
 
 export function featureLevelTooLow(groupId: string, topic: string): BrokerEvent {
-  const subject = `The dead-letter queue ${topic} of share group ${groupId}`;
+  const subject = text`The dead-letter queue ${topicName(topic)} of share group ${groupName(groupId)}`;
+  const predicate = plain(needsFeatureLevel('', SHARE_VERSION, DEAD_LETTER_QUEUES_SHARE_VERSION));
   return {
     kind: 'dead-letter-failed',
     message: needsFeatureLevel('A dead-letter queue', SHARE_VERSION, DEAD_LETTER_QUEUES_SHARE_VERSION),
-    explanation: `${needsFeatureLevel(subject, SHARE_VERSION, DEAD_LETTER_QUEUES_SHARE_VERSION)} Until then, it gets no records.`,
+    explanation: text`${subject}${predicate} Until then, it gets no records.`,
     fields: { group: groupId, topic, error: 'UNSUPPORTED_VERSION' },
     repeatKey: groupId,
   };
@@ -22,7 +25,7 @@ export function queueMisconfigured(groupId: string, topic: string, problem: Queu
   return {
     kind: 'dead-letter-failed',
     message: 'a dead-letter queue is misconfigured, so records will be archived without dead letters',
-    explanation: `Share group ${groupId} will archive records without writing to its dead-letter queue ${topic}. ${reason}`,
+    explanation: text`Share group ${groupName(groupId)} will archive records without writing to its dead-letter queue ${topicName(topic)}. ${namingTopics(reason, new Set([topic]))}`,
     fields: { group: groupId, topic, error, setting, reason },
     repeatKey: `${groupId} ${topic} ${setting}`,
   };
@@ -37,9 +40,7 @@ export function lettersLost(
   return {
     kind: 'dead-letter-failed',
     message: 'archived records without writing them to the dead-letter queue',
-    explanation:
-      `Share group ${source.groupId} archived ${counted(count, 'record')} of ${source.topic}-${source.partition} ` +
-      `from offset ${firstOffset} without writing to its dead-letter queue ${topic}. ${reason}`,
+    explanation: text`Share group ${groupName(source.groupId)} archived ${plain(counted(count, 'record'))} of ${partitionName(source.topic, source.partition)} from offset ${firstOffset} without writing to its dead-letter queue ${topicName(topic)}. ${unchecked(reason)}`,
     fields: { ...fieldsOf(source, topic), firstOffset, recordCount: count, error, setting, reason },
     // Each loss is an event of its own, so that its records can be found and replayed.
     repeatKey: `${firstOffset} ${source.partition} ${source.topic} ${source.groupId}`,
@@ -50,11 +51,14 @@ export function payloadTooLarge(source: DeadLetterRange, offset: Offset, queue: 
   return {
     kind: 'dead-letter-failed',
     message: 'wrote a dead letter without the key and value of its record, which are too large for the topic',
-    explanation:
-      `The dead letter of share group ${source.groupId} for offset ${offset} of ${source.topic}-${source.partition} ` +
-      `has no key and value, because they exceed the ${queue.batchSizeMax} bytes that ${queue.topic} accepts. ` +
-      'Raise max.message.bytes on that topic.',
-    fields: { ...fieldsOf(source, queue.topic), offset, error: 'MESSAGE_TOO_LARGE', setting: 'max.message.bytes' },
+    explanation: text`The dead letter of share group ${groupName(source.groupId)} for offset ${offset} of ${partitionName(source.topic, source.partition)} has no key and value, because with them its batch would exceed the ${queue.batchSizeMax} bytes that ${topicName(queue.topic)} accepts. Raise max.message.bytes on that topic.`,
+    fields: {
+      ...fieldsOf(source, queue.topic),
+      offset,
+      error: 'MESSAGE_TOO_LARGE',
+      setting: 'max.message.bytes',
+      limit: queue.batchSizeMax,
+    },
     repeatKey: `${source.groupId} ${source.topic} ${source.partition} payload`,
   };
 }

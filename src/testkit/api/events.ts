@@ -13,6 +13,8 @@ export type EventKind =
   | 'dead-letter-failed'
   | 'transaction-aborted'
   | 'producer-fenced'
+  | 'transactional-id-expired'
+  | 'offsets-expired'
   | 'leader-changed'
   | 'login-denied'
   | 'access-denied'

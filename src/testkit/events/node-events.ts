@@ -1,9 +1,10 @@
 /** The steps that read, watch and clear the recent events of one broker. */
+import type { RecordedEvent } from '../../base/event-log.ts';
 import type { EventFilter, KafkaEvent } from '../api/events.ts';
 import type { Caller, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Position } from './cursor.ts';
 import { matches, publicEvent } from './public-event.ts';
-import { isVisible } from './visibility.ts';
+import { EventView } from './visibility.ts';
 
 /** How long a watch lasts. A follower then also notices brokers that have started meanwhile. */
 export const WATCH_MS = 1000;
@@ -20,15 +21,17 @@ export const readEvents: NodeOperation<
 > = {
   name: 'events.read',
   run(node, { caller, filter, after, limit }) {
-    const permissions = node.permissionsOf(caller);
+    const view = new EventView(node.permissionsOf(caller));
     const { recent } = node.events;
     const { incarnation } = node.service(Incarnation);
     const kinds = typeof filter.kind === 'string' ? [filter.kind] : filter.kind;
     const { events: stored, dropped } = recent.after(after?.incarnation === incarnation ? after.sequence : 0, kinds);
     const events: KafkaEvent[] = [];
     for (let i = stored.length - 1; i >= 0 && events.length !== limit; i--) {
-      const event = publicEvent(stored[i]!, node.nodeId, incarnation);
-      if (matches(event, filter) && isVisible(event, permissions)) events.push(event);
+      const content = JSON.parse(stored[i]!.json) as RecordedEvent;
+      const event = publicEvent(stored[i]!, content, { nodeId: node.nodeId, incarnation });
+      const visible = matches(event, filter) ? view.of(event, content) : null;
+      if (visible !== null) events.push(visible);
     }
     return { events: events.reverse(), position: { incarnation, sequence: recent.sequence }, dropped };
   },

@@ -5,8 +5,11 @@ import type { StoredEvent } from '../../base/recent-events.ts';
 import type { EventFilter, KafkaEvent } from '../api/events.ts';
 import { positionText } from './cursor.ts';
 
-export function publicEvent(stored: StoredEvent, nodeId: number, incarnation: string): KafkaEvent {
-  const { explanation, fields } = JSON.parse(stored.json) as RecordedEvent;
+export function publicEvent(
+  stored: StoredEvent,
+  { explanation, fields }: RecordedEvent,
+  { nodeId, incarnation }: { readonly nodeId: number; readonly incarnation: string },
+): KafkaEvent {
   const { topic, group, transactionalId, clientId, error, setting, ...details } = fields;
   // The log lines of denials and of config changes name a resource, and those of Metadata requests list topics.
   const resource = (type: string): unknown =>

@@ -1,5 +1,7 @@
 /** The events that report the hits of faults. */
+
 import type { BrokerEvent } from '../../base/event-log.ts';
+import { plain, text } from '../../base/event-text.ts';
 import type { FaultRule } from '../api/faults.ts';
 import type { InstalledFault } from './installed-fault.ts';
 import { requestText, type SeenRequest } from './matching.ts';
@@ -12,7 +14,8 @@ export function requestHitEvent(fault: InstalledFault, request: SeenRequest, sub
   return {
     kind: 'fault-hit',
     message: 'a fault hit a request',
-    explanation: `Fault ${id} hit ${requestText(request, subject)}${moment}, and ${effectText(rule)}.`,
+    // The sentence names only the subject, all of which is in the fields.
+    explanation: text`Fault ${plain(id)} hit ${plain(requestText(request, subject))}${moment}, and ${plain(effectText(rule))}.`,
     fields: { fault: id, api, ...subject, ...(rule.error === undefined ? {} : { error: rule.error }), clientId },
     // An unlimited fault would otherwise push all other events out of the ring.
     ...(rule.times === 'always' ? { repeatKey: `${id} ${api} ${clientId}` } : {}),
@@ -24,7 +27,7 @@ export function diskHitEvent({ id, rule }: InstalledFault, nodeId: number): Brok
   return {
     kind: 'fault-hit',
     message: 'a fault hit a write to the disk',
-    explanation: `Fault ${id} made the disk of broker ${nodeId} ${rule.disk}, and ${effect}.`,
+    explanation: plain(`Fault ${id} made the disk of broker ${nodeId} ${rule.disk}, and ${effect}.`),
     fields: { fault: id, disk: rule.disk },
     repeatKey: id,
   };

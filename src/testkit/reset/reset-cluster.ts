@@ -6,6 +6,7 @@
  * Each step is one call to every broker. All steps are repeated if a broker dies or a leader changes between them.
  */
 
+import { plain } from '../../base/event-text.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import type { Input } from '../api/operations.ts';
@@ -99,7 +100,7 @@ function report({ events }: TestkitNode, { caller }: Session, id: string): void 
   events.report({
     kind: 'reset',
     message: 'reset the cluster',
-    explanation: `The cluster was reset to ${target}, and earlier events were removed.`,
+    explanation: plain(`The cluster was reset to ${target}, and earlier events were removed.`),
     fields: { snapshot: id, principal: caller === 'owner' ? undefined : caller.principal },
   });
 }

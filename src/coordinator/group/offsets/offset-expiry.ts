@@ -11,6 +11,7 @@
  */
 import type { DecisionBuilder } from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';
+import { offsetsExpired } from '../group-events.ts';
 import type { GroupLookup } from '../group-lookup.ts';
 import { newOffsetCommitTombstone } from '../group-records.ts';
 import type { CommittedOffset, OffsetStore } from './offset-store.ts';
@@ -71,8 +72,16 @@ export class OffsetExpiry {
     const retentionStart = group?.offsetRetentionStart() ?? null;
     let remaining = budget;
     let expiredCount = 0;
+    const expiredTopics: string[] = [];
+    const report = (): void => {
+      if (expiredTopics.length === 0) return;
+      decision.events.push(offsetsExpired(groupId, expiredTopics, this.#config.offsetsRetentionMs));
+    };
     while (group !== undefined && retentionStart !== null) {
-      if (remaining <= 0) return 0;
+      if (remaining <= 0) {
+        report();
+        return 0;
+      }
       const next = offsets.next();
       if (next.done === true) break;
       remaining--;
@@ -86,7 +95,10 @@ export class OffsetExpiry {
       decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
       remaining -= TOMBSTONE_COST;
       expiredCount++;
+      // An offset with its own expiry time got it from an old client, and not from the broker's setting.
+      if (expireTimestampMs === null) expiredTopics.push(topic);
     }
+    report();
     this.#cursor = null;
     const hasNoOffsets = this.#offsets.countOf(groupId) === expiredCount && !this.#offsets.hasOpenTransaction(groupId);
     if (hasNoOffsets && group?.canExpire() === true) decision.records.push(...group.tombstones());

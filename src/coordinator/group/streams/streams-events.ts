@@ -1,6 +1,9 @@
 /** The events that only streams groups report. They share the events about members and rebalances with other groups. */
+
 import type { BrokerEvent } from '../../../base/event-log.ts';
+import { groupName, namingTopics, plain, text } from '../../../base/event-text.ts';
 import type { StreamsMember } from './streams-member.ts';
+import { namedTopicsOf, type Topology } from './topology/topology.ts';
 import { STREAMS_STATUS, type StreamsStatus } from './topology/topology-status.ts';
 
 export function eventMember({ memberId, clientId, instanceId }: StreamsMember) {
@@ -8,14 +11,18 @@ export function eventMember({ memberId, clientId, instanceId }: StreamsMember) {
 }
 
 /** Returns null for missing internal topics, which the broker creates by itself. */
-export function topologyBlocked(groupId: string, { statusCode, statusDetail }: StreamsStatus): BrokerEvent | null {
+export function topologyBlocked(
+  groupId: string,
+  topology: Topology,
+  { statusCode, statusDetail }: StreamsStatus,
+): BrokerEvent | null {
   if (statusCode === STREAMS_STATUS.MISSING_INTERNAL_TOPICS) return null;
   const cause =
     statusCode === STREAMS_STATUS.MISSING_SOURCE_TOPICS ? 'missing-source-topics' : 'incorrectly-partitioned';
   return {
     kind: 'streams-group-blocked',
     message: 'streams group gets no tasks: the topics do not fit its topology',
-    explanation: `streams group ${groupId} gets no tasks: ${statusDetail}`,
+    explanation: text`streams group ${groupName(groupId)} gets no tasks: ${namingTopics(statusDetail, namedTopicsOf(topology))}`,
     fields: { group: groupId, cause, reason: statusDetail },
     repeatKey: `${cause} ${groupId}`,
   };
@@ -25,7 +32,7 @@ export function shutdownRequested(groupId: string, memberId: string, clientId: s
   return {
     kind: 'streams-group-blocked',
     message: 'streams application is shutting down at the request of a member',
-    explanation: `member ${memberId} asked every member of streams group ${groupId} to shut down`,
+    explanation: text`member ${plain(memberId)} asked every member of streams group ${groupName(groupId)} to shut down`,
     fields: { group: groupId, cause: 'shutdown-requested', member: memberId, clientId },
   };
 }

@@ -198,7 +198,7 @@ function updateGroupEpoch(
   } else return stored.epoch;
   decision.records.push({ kind: 'streamsEpoch', groupId, value });
   decision.events.push(rebalanceStarted(groupId, trigger));
-  const blocked = status && topologyBlocked(groupId, status);
+  const blocked = status && topologyBlocked(groupId, step.topology, status);
   if (blocked !== null) decision.events.push(blocked);
   return value.epoch;
 }
