@@ -2,6 +2,19 @@
 // take longer than the rest of startup. The build copies this file next to the bundle and fills in the bundle's name.
 // A process that finds no usable cache writes one when it exits; the build runs such a process. Each Node version and
 // platform has its own cache. If the folder is read-only, every start compiles the source.
+
+// This check comes first, and uses old syntax, so that every release of Node.js can run it. It matches `engines` in
+// package.json: 21 and early releases of 22 lack `process.getBuiltinModule` and TLS's `allowPartialTrustChain`. Bun and
+// Deno report a version of Node.js that says little about them.
+const [major, minor] = process.versions.node.split('.').map(Number);
+const isSupported = major > 22 || (major === 22 && minor >= 9) || (major === 20 && minor >= 19);
+if (!isSupported && process.versions.bun === undefined && process.versions.deno === undefined) {
+  const message = `Node.js ${process.versions.node} is not supported. Use 20.19 or a later 20.x, or 22.9 or later.`;
+  if (require.main !== module) throw new Error(`Ottla: ${message}`);
+  console.error(`ottla: ${message}`);
+  process.exit(1);
+}
+
 const { readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
 const { constants, Script } = require('node:vm');

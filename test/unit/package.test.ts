@@ -1,8 +1,8 @@
-// The types in the package that `npm pack` makes, as the compilers of those who install it see them.
+// The package that `npm pack` makes, as those who install it see it: its types, its links and its Node.js versions.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { repositoryPath } from '../support/processes.ts';
 
@@ -54,4 +54,40 @@ test.each([
   const settings = ['--module', module, '--target', 'es2022', '--lib', 'es2022,dom', '--strict', '--noEmit'];
   const { stdout } = spawnSync(process.execPath, [compiler, ...settings, file], { cwd: folder, encoding: 'utf8' });
   expect(stdout).toBe('');
+});
+
+test('every relative link in its pages leads to a file of the package', () => {
+  const root = join(folder, 'node_modules', 'ottla');
+  const pages = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.md'));
+  const links = pages.flatMap((page) =>
+    [...readFileSync(join(root, page), 'utf8').matchAll(/\]\((?!\w+:)([^)#\s]+)[^)]*\)/g)].map(([, target]) =>
+      join(dirname(page), target!),
+    ),
+  );
+  expect(links.length).toBeGreaterThan(30);
+  expect([...new Set(links)].filter((path) => !existsSync(join(root, path)))).toEqual([]);
+});
+
+function runAs(version: string, args: string[]) {
+  const preload = join(folder, 'version.cjs');
+  writeFileSync(preload, `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
+  return spawnSync(process.execPath, ['--require', preload, ...args], { cwd: folder, encoding: 'utf8' });
+}
+
+const command = 'node_modules/ottla/dist/bundle/main.cjs';
+
+test.each(['20.18.3', '21.7.3', '22.8.0'])('Node.js %s is refused in one line', (version) => {
+  const { status, stdout, stderr } = runAs(version, [command, '--version']);
+  expect([status, stdout]).toEqual([1, '']);
+  expect(stderr).toMatch(new RegExp(`^ottla: Node.js ${version} is not supported. Use .*\n$`));
+});
+
+test('the library throws on an unsupported version of Node.js', () => {
+  const program = "try { require('ottla') } catch (error) { console.log(error.message) }";
+  expect(runAs('22.2.0', ['--eval', program]).stdout).toContain('Node.js 22.2.0 is not supported');
+});
+
+test('the oldest versions that `engines` names are accepted', () => {
+  const { engines } = JSON.parse(readFileSync(join(repositoryPath, 'package.json'), 'utf8'));
+  for (const version of engines.node.match(/[\d.]+/g)) expect(runAs(version, [command, '--version']).status).toBe(0);
 });
