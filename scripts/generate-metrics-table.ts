@@ -23,6 +23,9 @@ Port 0 selects a free port, which the startup log and \`broker.metricsPort\` rep
 bound to 127.0.0.1 unless \`ottla.metrics.host\` names another address. Each broker in a process has its own port and metrics,
 but they all report the same \`process_…\` and \`nodejs_…\` values.
 
+On loopback, the port refuses a foreign \`Host\` header with 403, so that a web page cannot read it through DNS rebinding. It accepts
+\`localhost\`, IP addresses, \`host.docker.internal\`, \`host.containers.internal\`, the listeners' names, and the names in \`ottla.http.allowed.hosts\`.
+
 | path | response |
 | --- | --- |
 | \`/metrics\` | the metrics in the Prometheus text format |

@@ -105,6 +105,8 @@ export class NodeConfig extends BrokerSettings {
   readonly metadataLogDir: string;
   /** The address of the metrics and health endpoints, or null if they are disabled. */
   readonly metricsEndpoint: Endpoint | null;
+  /** The configured names under which HTTP clients may reach this node, in lower case. */
+  readonly httpHostNames: readonly string[];
   /** The names of the listeners that also serve the HTTP API. */
   readonly httpListenerNames: ReadonlySet<string>;
   /** `ottla.reset.enable` */
@@ -190,6 +192,7 @@ export class NodeConfig extends BrokerSettings {
     this.logDirs = this.listOrNull('log.dirs') ?? this.list('log.dir');
     this.metadataLogDir = this.textOrNull('metadata.log.dir') ?? this.logDirs[0]!;
     this.metricsEndpoint = this.#metricsEndpoint();
+    this.httpHostNames = this.#httpHostNames();
     this.httpListenerNames = this.#httpListenerNames();
     this.isResetEnabled = resolve(ottlaConfigs, 'ottla.reset.enable', this.settings).value === true;
     this.isGcTuningEnabled = resolve(ottlaConfigs, 'ottla.gc.tuning.enable', this.settings).value === true;
@@ -263,6 +266,18 @@ export class NodeConfig extends BrokerSettings {
     const isDefault = ({ bindAddresses }: BoundListener): boolean =>
       this.profile === 'developer' && bindAddresses.length > 0 && bindAddresses.every(isLoopback);
     return new Set(this.brokerListeners.filter((listener) => isEnabled ?? isDefault(listener)).map(({ name }) => name));
+  }
+
+  #httpHostNames(): string[] {
+    const { value } = resolve(ottlaConfigs, 'ottla.http.allowed.hosts', this.settings);
+    // A name is often copied from a URL together with its port.
+    const allowed = (Array.isArray(value) ? value : []).map((name) => name.replace(/:\d+$/, ''));
+    const listeners = [
+      ...this.brokerListeners,
+      ...this.advertisedBrokerListeners,
+      ...this.advertisedControllerListeners,
+    ];
+    return [...allowed, ...listeners.map(({ host }) => host)].map((name) => name.toLowerCase());
   }
 
   #metricsEndpoint(): Endpoint | null {

@@ -14,6 +14,10 @@ export const ottlaConfigs = {
     acts: true,
     doc: "Lets the CLI adjust V8's heap growth, which saves CPU time with large batches and uses more memory. An embedded broker never changes V8's flags.",
   }),
+  'ottla.http.allowed.hosts': key('LIST', '', 'LOW', 'read-only', {
+    acts: true,
+    doc: "Further host names that the HTTP API, and a metrics port on loopback, accept in the Host header. They always accept localhost, IP addresses and the listeners' names.",
+  }),
   'ottla.http.enable': key('BOOLEAN', null, 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'Serves the HTTP API on the broker listeners. By default, only loopback listeners in the developer profile serve it. --http also sets it.',

@@ -4,6 +4,7 @@
  *     GET /metrics   200 with the Prometheus text format; concurrent scrapes share one collection
  *     GET /healthz   200 while the process is alive and its event loop is responsive
  *     GET /readyz    200 while the broker is serving, otherwise 503 with the reason
+ *     a foreign Host 403 with the reason
  *     anything else  404, or 405 for another method; invalid HTTP closes the connection
  *
  * An HTTP client cannot disturb the broker. Connections, header sizes and waiting times are limited, request bodies are
@@ -21,6 +22,8 @@ export interface MonitoringServerOptions {
   readonly exposition: Exposition;
   /** Returns the reason why the broker is not ready, or null if it is serving. */
   readonly notReadyBecause: () => string | null;
+  /** Returns the reason why a Host header is refused, or null if it is accepted. */
+  readonly hostProblem: (header: string) => string | null;
   readonly logger: Logger;
 }
 
@@ -102,6 +105,11 @@ class Endpoints {
     this.#options = options;
   }
 
+  /** A browser always sends the header, and some health checkers send none. */
+  hostProblem({ headers: { host } }: IncomingMessage): string | null {
+    return host ? this.#options.hostProblem(host) : null;
+  }
+
   async handle(path: Path): Promise<HttpResult> {
     switch (path) {
       case '/metrics':
@@ -143,7 +151,9 @@ async function respond(endpoints: Endpoints, request: IncomingMessage, response:
     response.setHeader('Connection', 'close');
   }
   let result: HttpResult;
-  if (!isPath(path)) result = text(404, `not found; the paths are ${PATHS.join(', ')}`);
+  const hostProblem = endpoints.hostProblem(request);
+  if (hostProblem !== null) result = text(403, hostProblem);
+  else if (!isPath(path)) result = text(404, `not found; the paths are ${PATHS.join(', ')}`);
   else if (isRead) result = await endpoints.handle(path);
   else {
     response.setHeader('Allow', 'GET, HEAD');

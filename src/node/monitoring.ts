@@ -8,12 +8,13 @@ import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
-import type { Endpoint } from '../config/listeners.ts';
+import { type Endpoint, isLoopback } from '../config/listeners.ts';
 import { connectionMetrics, logMetrics } from '../http/broker-metrics.ts';
 import { clusterMetrics } from '../http/cluster-metrics.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
 import { RequestMetricsTable } from '../metrics/request-metrics.ts';
+import { ALLOWED_HOSTS_SETTING, hostNameOf, isOwnHost } from '../net/host-header.ts';
 import type { SocketServer } from '../net/socket-server.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts';
@@ -31,6 +32,18 @@ const REASONS: Readonly<Record<NodeState, string | null>> = {
   SHUTTING_DOWN: 'the broker is stopping',
 };
 
+/** A scraper in a container reaches the loopback ports of its machine under these names. Nobody can register them. */
+const CONTAINER_HOST_NAMES = ['host.docker.internal', 'host.containers.internal'];
+
+function hostGuard(hostNames: readonly string[]): (header: string) => string | null {
+  const ownNames = new Set([...CONTAINER_HOST_NAMES, ...hostNames]);
+  return (header) =>
+    isOwnHost(hostNameOf(header) ?? header, ownNames)
+      ? null
+      : 'the name in the Host header is not accepted, to guard against DNS rebinding; use localhost or an IP address, ' +
+        `or add the name to ${ALLOWED_HOSTS_SETTING}`;
+}
+
 /** The monitoring port could not be bound. The message is written for the user. */
 export class MonitoringPortError extends Error {
   override name = 'MonitoringPortError';
@@ -39,6 +52,8 @@ export class MonitoringPortError extends Error {
 export interface MonitoringOptions {
   /** If null, monitoring is disabled. */
   readonly endpoint: Endpoint | null;
+  /** The names, in lower case, that a port on loopback accepts in the Host header besides the built-in ones. */
+  readonly hostNames?: readonly string[];
   readonly nodeId: number;
   readonly clusterId: () => string;
   /** `telemetry.max.bytes` */
@@ -132,6 +147,7 @@ export class Monitoring {
       this.#server = await MonitoringServer.start({
         ...endpoint,
         exposition,
+        hostProblem: isLoopback(endpoint.host) ? hostGuard(this.#options.hostNames ?? []) : () => null,
         notReadyBecause: () => this.#notReadyBecause(),
         logger,
       });

@@ -109,6 +109,7 @@ export class NodeContext {
     });
     this.monitoring = new Monitoring({
       endpoint: config.metricsEndpoint,
+      hostNames: config.httpHostNames,
       nodeId: config.nodeId,
       clusterId: () => this.clusterId,
       telemetryMaxBytes: config.number('telemetry.max.bytes'),

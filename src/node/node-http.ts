@@ -16,7 +16,7 @@ export function httpService(context: NodeContext, testkit: () => TestkitNode): H
       server ??= new HttpServer({
         node: testkit(),
         clusterId: context.clusterId,
-        hostNames: [...addresses.advertised, ...config.brokerListeners].map(({ host }) => host),
+        hostNames: [...addresses.advertised.map(({ host }) => host), ...config.httpHostNames],
         sasl: (name) => sasl.listener(name),
       });
       return server.serve(stream, peer);

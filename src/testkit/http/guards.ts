@@ -3,7 +3,7 @@
  * user's client certificate or remembered login to its requests.
  */
 import type { IncomingMessage } from 'node:http';
-import { literalAddress } from '../../net/host-lookup.ts';
+import { ALLOWED_HOSTS_SETTING, hostNameOf, isOwnHost } from '../../net/host-header.ts';
 import { quoted } from '../checked-input.ts';
 import { HttpError } from './responses.ts';
 
@@ -16,15 +16,15 @@ export interface Site {
 /** Throws an HttpError unless the request comes from a program, or from a page that this broker served. */
 export function assertSameSite({ headers, method }: IncomingMessage, { scheme, hostNames }: Site): void {
   const host = headers.host?.toLowerCase() ?? '';
-  const name = /^(\[[^\]]+\]|[^:]+)(:\d{1,5})?$/.exec(host)?.[1];
-  if (name === undefined) {
+  const name = hostNameOf(host);
+  if (name === null) {
     throw new HttpError(400, 'OTTLA_INVALID_ARGUMENT', 'The request needs a Host header, such as "localhost:9092".');
   }
-  // With DNS rebinding, a page reaches this port under its own name, and the browser treats it as the same origin.
-  if (name !== 'localhost' && !hostNames.has(name) && literalAddress(name) === null) {
+  if (!isOwnHost(name, hostNames)) {
     throw forbidden(
       `The host name ${quoted(name)} is not accepted, to guard against DNS rebinding. Use localhost or an IP address ` +
-        'in the URL or the Host header, or advertise the name with --advertise or advertised.listeners.',
+        `in the URL or the Host header, add the name to ${ALLOWED_HOSTS_SETTING}, or advertise it with --advertise ` +
+        'or advertised.listeners.',
     );
   }
   if (headers.origin !== undefined && headers.origin.toLowerCase() !== `${scheme}://${host}`) {

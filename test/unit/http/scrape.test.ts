@@ -15,9 +15,9 @@ interface Answer {
   readonly body: string;
 }
 
-function ask(port: number, path: string, method = 'GET'): Promise<Answer> {
+function ask(port: number, path: string, method = 'GET', headers = {}): Promise<Answer> {
   return new Promise((resolve, reject) => {
-    const asked = request({ host: '127.0.0.1', port, path, method, agent: false }, (response) => {
+    const asked = request({ host: '127.0.0.1', port, path, method, headers, agent: false }, (response) => {
       const chunks: Buffer[] = [];
       response.on('data', (chunk: Buffer) => chunks.push(chunk));
       response.on('end', () =>
@@ -190,6 +190,23 @@ describe('the monitoring port', () => {
     });
     expect(answer).toMatch(/^HTTP\/1\.1 400 /);
     expect((await ask(port, '/healthz')).status).toBe(200);
+  });
+
+  test('refuses a foreign Host header on loopback, and names the setting that allows it', async () => {
+    const config = { 'ottla.http.allowed.hosts': 'Scraper.Test:9464, other.test' };
+    await using other = await Broker.start({ port: 0, ephemeral: true, metricsPort: 0, config });
+    for (const host of ['localhost:1', '[::1]:1', 'HOST.docker.internal:9464']) {
+      expect((await ask(port, '/metrics', 'GET', { host })).body).toContain('orders');
+    }
+    for (const host of ['scraper.test:9464', 'localhost.site.test', 'localhost:1@site.test']) {
+      const refused = await ask(port, '/metrics', 'GET', { host });
+      expect(refused).toMatchObject({ status: 403, body: expect.stringContaining('ottla.http.allowed.hosts') });
+    }
+    for (const allowing of [other.metricsPort!, Number(other.bootstrapServers.split(':').at(-1))]) {
+      const path = allowing === other.metricsPort ? '/metrics' : '/api/v1';
+      expect((await ask(allowing, path, 'GET', { host: 'scraper.test:9464' })).status).toBe(200);
+      expect((await ask(allowing, path, 'GET', { host: 'site.test' })).status).toBe(403);
+    }
   });
 
   test('each broker of a process has its own metrics and port', async () => {
