@@ -68,7 +68,9 @@ async function create({ kafka, output }: Context, name: string, flags: CreateFla
   if (created === null) {
     return output.done(await kafka('describeTopic', { topic: name }), `Topic ${quoted(name)} exists already.`);
   }
-  await output.done(created, `Created topic ${quoted(name)} with ${counted(created.partitionCount, 'partition')}.`);
+  // A user who may not describe the topic is not told the default number of partitions.
+  const size = created.partitionCount < 0 ? '' : ` with ${counted(created.partitionCount, 'partition')}`;
+  await output.done(created, `Created topic ${quoted(name)}${size}.`);
 }
 
 async function remove({ kafka, output }: Context, topic: string, ifExists: boolean): Promise<void> {

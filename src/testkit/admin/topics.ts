@@ -62,7 +62,10 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
     replicationFactor: replicas,
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value: String(value) })),
   };
-  const [before] = (await client.retrying(() => client.metadata([name]))).topics;
+  const { topics: known } = await client.retrying(() =>
+    client.metadata(client.isDenied('DESCRIBE', 'TOPIC', name) ? [] : [name]),
+  );
+  const [before] = known;
   const response = await changeTopic(client, {
     action: `create topic ${quoted(name)}`,
     exchange: { request: createTopicsRequest, response: createTopicsResponse },
@@ -72,6 +75,15 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
   }).catch((error: unknown) => {
     throw withNearestSetting(error, Object.keys(configs));
   });
+  // As in Kafka, Create does not imply Describe. The topic exists now, so the call must not fail for lack of it.
+  if (before === undefined || errorName(before.errorCode) === 'TOPIC_AUTHORIZATION_FAILED') {
+    const { topicId: id, numPartitions, replicationFactor } = response.topics[0]!;
+    const sizes = {
+      partitionCount: Math.max(numPartitions, partitions),
+      replicas: Math.max(replicationFactor, replicas),
+    };
+    return { name, internal: false, ...sizes, id, partitions: [], configs: {} };
+  }
   await pollUntil(session, {
     goal: `the leaders of the new topic ${quoted(name)}`,
     timeoutMs: PROPAGATION_TIMEOUT_MS,

@@ -9,6 +9,7 @@ import type { Exchange, SendOptions } from '../../wire/node-client.ts';
 import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
 import { TestkitError } from '../api/errors.ts';
 import { quoted } from '../checked-input.ts';
+import { assertTopicName } from '../client/topic-names.ts';
 import type { Session } from '../session.ts';
 
 export interface ConfigTarget {
@@ -20,8 +21,9 @@ export interface ConfigTarget {
 }
 
 export async function topicTarget({ client }: Session, topic: string): Promise<ConfigTarget> {
-  // This lookup names the nearest topic if there is no such topic.
-  await client.retrying(() => client.topic(topic));
+  assertTopicName(topic);
+  // This lookup names the nearest topic if there is no such topic. The settings themselves do not need Describe.
+  if (!client.isDenied('DESCRIBE', 'TOPIC', topic)) await client.retrying(() => client.topic(topic));
   const resource = { resourceType: configResourceType.TOPIC, resourceName: topic };
   return { resource, title: `topic ${quoted(topic)}`, nodeId: null };
 }

@@ -76,8 +76,10 @@ export function assertAccess(permissions: Permissions, { name, fields }: RouteMa
     const resource = resourceOf(need);
     return phraseOf(need, (type) => (resource === undefined ? `a ${type}` : `${type} ${quoted(resource)}`));
   });
-  const message = `This call needs ${phrases.join(' or ')}. Add an ACL that allows it, or log in as another user.`;
-  throw new TestkitError('OTTLA_NOT_AUTHORIZED', message, { kafkaError: AUTHORIZATION_ERRORS[needs[0]![1]] });
+  const type = needs[0]![1];
+  const kafkaError = AUTHORIZATION_ERRORS[type];
+  const advice = type === 'CLUSTER' ? '' : `: ${kafkaError}. Add an ACL that allows it, or log in as another user`;
+  throw new TestkitError('OTTLA_NOT_AUTHORIZED', `This call needs ${phrases.join(' or ')}${advice}.`, { kafkaError });
 }
 
 /** Returns a sentence for the OpenAPI description, or undefined if the route needs no permission. */
