@@ -1,26 +1,209 @@
-/** The rows of the cost table for the HTTP API. A row's entry is the name of its operation in `ROUTES`. */
-import { API_ROOT } from '../../src/testkit/http/routes.ts';
-import { RECORDS_MAX } from '../../src/testkit/records/encoded-record.ts';
-import { type BrokerSetup, type CostBroker, type CostRow, type Outcome, SERVED } from './row.ts';
+/**
+ * The rows of the cost table for the HTTP API. A row's entry is the name of its operation in `ROUTES`. Every route gets
+ * the same awkward URLs, headers and bodies, and then the rows for its own fields and results.
+ */
+import type { OperationName } from '../../src/testkit/api/operations.ts';
+import { inputSchema } from '../../src/testkit/checked-input.ts';
+import { OTHER_BODY_BYTES_MAX } from '../../src/testkit/http/request-handler.ts';
+import { BODY_LIMITS, QUERY_PARAMETERS_MAX } from '../../src/testkit/http/request-input.ts';
+import { pathFields, ROUTES, type Route } from '../../src/testkit/http/routes.ts';
+import { OPERATIONS } from '../../src/testkit/operations.ts';
+import { type HttpCall, items, send, worstOf } from './http-calls.ts';
+import { recordRows } from './http-record-rows.ts';
+import { resultRows } from './http-result-rows.ts';
+import type { BrokerSetup, CostRow } from './row.ts';
 
 const broker: BrokerSetup = { args: ['--topic', 'orders'] };
+const HEAD_LIMIT = { pastLimit: 64 * 1024, limit: /65536 bytes|at most \d+/ };
+const VALUES_LIMIT = { pastLimit: BODY_LIMITS.valuesMax, limit: /5000 values|at most \d+/ };
 
-async function post({ host, port }: CostBroker, path: string, body: string): Promise<Outcome> {
-  const headers = { 'content-type': 'application/json' };
-  const response = await fetch(`http://${host}:${port}${API_ROOT}${path}`, { method: 'POST', headers, body });
-  const message = await response.text();
-  return response.ok ? SERVED : { kind: response.status === 500 ? 'failed' : 'refused', message };
+type Shape = Omit<CostRow, 'entry' | 'run'> & { readonly calls: (size: number) => readonly HttpCall[] };
+
+/**
+ * The routes that have joined the table. Before you add one, give it rows in `http-result-rows.ts` if its cost grows with
+ * what the broker holds. The coverage test fails for a route that is not listed.
+ */
+const COVERED: readonly OperationName[] = [
+  'listTopics',
+  'createTopic',
+  'describeTopic',
+  'deleteTopic',
+  'records',
+  'produce',
+  'browseRecords',
+  'tailRecords',
+  'exportRecords',
+  'readRecord',
+  'topicStatistics',
+  'listGroups',
+  'groupOverviews',
+  'describeGroup',
+  'deleteGroup',
+  'seekGroup',
+  'expireMember',
+  'wait',
+  'describeCluster',
+  'listPartitions',
+  'topicConfigs',
+  'setTopicConfigs',
+  'brokerConfigs',
+  'setBrokerConfigs',
+  'faultChoices',
+  'listFaults',
+  'addFault',
+  'verifyFaults',
+  'describeFault',
+  'removeFault',
+  'waitForFault',
+  'releaseFault',
+  'advance',
+  'snapshot',
+  'listSnapshots',
+  'exportSnapshot',
+  'deleteSnapshot',
+  'reset',
+  'listClients',
+  'events',
+];
+
+/** Values that pass the checks of a required field, so that the field under test reaches its operation. */
+const REQUIRED: { readonly [Name in OperationName]?: Readonly<Record<string, string | number | object>> } = {
+  createTopic: { name: 'orders' },
+  tailRecords: { position: Buffer.from('["",[null,null]]').toString('base64url') },
+  readRecord: { partition: 0, offset: 0 },
+  seekGroup: { to: 'earliest' },
+  wait: { timeoutMs: 0 },
+};
+
+function fieldsOf(name: OperationName, route: Route): string[] {
+  const { entries = {} } = inputSchema(OPERATIONS[name]) as { entries?: object };
+  return Object.keys(entries).filter((field) => !pathFields(route).includes(field));
 }
 
-export const httpRows: readonly CostRow[] = [
-  {
-    entry: 'produce',
-    shape: 'many small records',
-    broker,
-    usual: 1000,
-    pastLimit: RECORDS_MAX + 1,
-    limit: new RegExp(String(RECORDS_MAX)),
-    run: ({ broker }, size) =>
-      post(broker, '/topics/orders/records', JSON.stringify(new Array(size).fill({ value: 'v' }))),
-  },
-];
+function urlShapes(name: OperationName, route: Route): Shape[] {
+  // The unknown field ends the call before it changes anything.
+  const query = 'unknown';
+  const shapes: Shape[] = [
+    {
+      shape: 'distinct and repeated query parameters',
+      usual: QUERY_PARAMETERS_MAX / 10,
+      pastLimit: QUERY_PARAMETERS_MAX + 1,
+      limit: /100 parameters/,
+      calls: (size) => [
+        { query: items(size, (index) => `p${index}`, '&') },
+        { query: items(size, () => 'kind=a', '&') },
+      ],
+    },
+    {
+      shape: 'long and many headers',
+      usual: 6000,
+      ...HEAD_LIMIT,
+      calls: (size) => [
+        ...['host', 'origin', 'accept', 'content-type', 'content-encoding', 'authorization'].map((header) => ({
+          query,
+          headers: { [header]: `${'[ '.repeat(size / 2)}:` },
+        })),
+        { query, headers: Object.fromEntries(Array.from({ length: size / 8 }, (_, index) => [`h${index}`, 'v'])) },
+      ],
+    },
+  ];
+  const inPath = pathFields(route);
+  if (inPath.length > 0) {
+    const body = route.method === 'POST' ? REQUIRED[name] : undefined;
+    shapes.push({
+      shape: 'long path segments',
+      usual: 3000,
+      ...HEAD_LIMIT,
+      calls: (size) =>
+        inPath.flatMap((field) =>
+          ['1'.repeat(size), '%01'.repeat(size / 3), '/'.repeat(size)].map((text) => ({
+            fields: { [field]: text },
+            body,
+          })),
+        ),
+    });
+  }
+  const fields = fieldsOf(name, route);
+  if (route.method === 'GET' && fields.length > 0) {
+    const queryWith = (field: string, text: string): string =>
+      Object.entries({ ...REQUIRED[name], [field]: text })
+        .map((pair) => pair.join('='))
+        .join('&');
+    shapes.push({
+      shape: 'a long text in each query parameter',
+      usual: 6000,
+      ...HEAD_LIMIT,
+      calls: (size) =>
+        fields.flatMap((field) =>
+          ['1'.repeat(size), '%01'.repeat(size / 3)].map((text) => ({ query: queryWith(field, text) })),
+        ),
+    });
+  }
+  return shapes;
+}
+
+function bodyShapes(name: OperationName, route: Route): Shape[] {
+  if (route.method === 'GET' || name === 'produce') return [];
+  const inEachField = (...sources: string[]): HttpCall[] =>
+    [...fieldsOf(name, route), 'unknown'].flatMap((field) =>
+      sources.map((source) => ({ body: JSON.stringify({ ...REQUIRED[name], [field]: '?' }).replace('"?"', source) })),
+    );
+  return [
+    {
+      shape: 'deep nesting in each field',
+      usual: 3,
+      pastLimit: BODY_LIMITS.depthMax,
+      limit: /32 levels/,
+      calls: (size) =>
+        inEachField(`${'['.repeat(size)}${']'.repeat(size)}`, `${'{"a":'.repeat(size)}1${'}'.repeat(size)}`),
+    },
+    {
+      shape: 'a wide array or object in each field',
+      usual: BODY_LIMITS.valuesMax / 10 - 1,
+      ...VALUES_LIMIT,
+      calls: (size) =>
+        inEachField(
+          `[${items(size, () => '{}')}]`,
+          `{${items(size, (index) => `"retention.ms${index}":1`)}}`,
+          `{${items(size, (index) => `"${index}":[]`)}}`,
+        ),
+    },
+    {
+      shape: 'a long text in each field',
+      usual: 100_000,
+      pastLimit: OTHER_BODY_BYTES_MAX,
+      limit: /1 MiB|at most \d+/,
+      calls: (size) =>
+        inEachField(
+          `"${'1'.repeat(size)}"`,
+          `"${'1s'.repeat(size / 2)}"`,
+          `{"${'a'.repeat(size)}":1}`,
+          // This is a deeply nested cursor.
+          `"${Buffer.from('['.repeat((size * 3) / 4)).toString('base64url')}"`,
+        ),
+    },
+  ];
+}
+
+/** All routes share the code that refuses these shapes, so `npm test` checks the limits on a few of them. */
+const SAMPLE: readonly OperationName[] = ['events', 'deleteGroup', 'setTopicConfigs'];
+
+const routeRows = COVERED.flatMap((entry) =>
+  [...urlShapes(entry, ROUTES[entry]), ...bodyShapes(entry, ROUTES[entry])].map(
+    ({ calls, ...shape }): CostRow => ({
+      entry,
+      broker,
+      quick: SAMPLE.includes(entry) ? ['tenfold', 'pastLimit'] : shape.shape.includes('headers') ? [] : ['usual'],
+      ...shape,
+      async run(context, size) {
+        const outcomes = [];
+        for (const call of calls(size)) outcomes.push(await send(context.broker, entry, call));
+        const isPastLimit = size === shape.pastLimit;
+        const served = outcomes.find(({ kind }) => kind === 'served');
+        return isPastLimit && served !== undefined ? served : worstOf(outcomes);
+      },
+    }),
+  ),
+);
+
+export const httpRows: readonly CostRow[] = [...routeRows, ...recordRows, ...resultRows];

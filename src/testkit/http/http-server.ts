@@ -47,7 +47,8 @@ export class HttpServer {
 }
 
 function parseFailure({ code, message }: NodeJS.ErrnoException): HttpError {
+  const advice = code === 'HPE_INVALID_URL' ? ' Percent-encode the characters of the URL that are not ASCII.' : '';
   return code === 'HPE_HEADER_OVERFLOW'
     ? new HttpError(431, 'OTTLA_LIMIT_EXCEEDED', `The URL and headers are longer than ${HEADER_BYTES_MAX} bytes.`)
-    : new HttpError(400, 'OTTLA_INVALID_ARGUMENT', `The request is not valid HTTP/1.1 (${message}).`);
+    : new HttpError(400, 'OTTLA_INVALID_ARGUMENT', `The request is not valid HTTP/1.1 (${message}).${advice}`);
 }

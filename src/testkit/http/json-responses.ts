@@ -1,14 +1,12 @@
 /** Sends JSON of any size in pieces, so that neither a large result nor a slow client blocks or fills the broker. */
 import type { ServerResponse } from 'node:http';
-import type { Clock } from '../../base/clock.ts';
 import type { Steps } from '../../base/steps.ts';
-import { timeSlices } from '../client/time-slices.ts';
+import { type Slices, timeSlices } from '../client/time-slices.ts';
 import type { Waits } from '../client/waiting.ts';
 import { BYTES_PER_STEP } from '../json/json-literals.ts';
 import { type JsonOutput, writeJson } from '../json/json-writer.ts';
 import { JSON_TYPE, startResponse, writePiece } from './responses.ts';
 
-type Slices = Waits & { readonly clock: Clock };
 export type JsonWriter = (output: JsonOutput) => Steps<void>;
 
 /** Converts the next piece only when the client has read the previous one. The caller accounts for the source. */

@@ -9,11 +9,6 @@ export function encodeSegment(value: string): string {
   return BRACKETED.includes(value) ? `[${value}]` : encodeURIComponent(value);
 }
 
-/** Node reads a URL as Latin-1, and programs such as curl send the UTF-8 of other characters without encoding it. */
-export function withEncodedBytes(url: string): string {
-  return url.replace(/[\x80-\xff]+/g, (bytes) => Buffer.from(bytes, 'latin1').toString('hex').replace(/../g, '%$&'));
-}
-
 /** Throws a URIError if the segment is not valid percent-encoded UTF-8. */
 export function decodeSegment(segment: string): string {
   return BRACKETED.find((value) => segment === `[${value}]`) ?? decodeURIComponent(segment);

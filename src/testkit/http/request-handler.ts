@@ -11,13 +11,14 @@ import type { SaslListener } from '../../security/sasl/sasl-session.ts';
 import { KafkaError } from '../../wire/errors.ts';
 import { TestkitError } from '../api/errors.ts';
 import { checkedInput } from '../checked-input.ts';
-import { timeSlices } from '../client/time-slices.ts';
+import { type Slices, timeSlices } from '../client/time-slices.ts';
 import { unlessAborted } from '../client/waiting.ts';
 import { exportedWithBytes } from '../copy/exported-snapshot.ts';
 import { exportableSnapshot } from '../copy/operations.ts';
 import { writeJson } from '../json/json-writer.ts';
 import type { Caller, TestkitNode } from '../link/cluster-links.ts';
 import { OPERATIONS, runOperation } from '../operations.ts';
+import { produceRecords } from '../records/producer.ts';
 import { sizeOf } from '../reset/stored-snapshot.ts';
 import { inSession, type Session } from '../session.ts';
 import { BasicLogin } from './basic-login.ts';
@@ -27,7 +28,6 @@ import { streamEvents, wantsEventStream } from './event-stream.ts';
 import { assertJsonType, assertSameSite } from './guards.ts';
 import type { Exchange } from './http-session.ts';
 import { jsonPieces, sendPieces, streamJson } from './json-responses.ts';
-import { withEncodedBytes } from './path-segments.ts';
 import { recordsOfBody, writeRecords } from './record-bodies.ts';
 import { MIB, readBody, utf8Of } from './request-body.ts';
 import { assertNoQuery, inputOfBody, inputOfQuery, queryOf } from './request-input.ts';
@@ -110,7 +110,7 @@ export class RequestHandler {
     const scheme = usesTls(peer.securityProtocol) ? 'https' : 'http';
     assertSameSite(request, { scheme, hostNames: this.#hostNames });
     const caller = await this.#callerOf(exchange);
-    const [, typedPath = '', search = ''] = /^([^?]*)(.*)$/s.exec(withEncodedBytes(request.url ?? '')) ?? [];
+    const [, typedPath = '', search = ''] = /^([^?]*)(.*)$/s.exec(request.url ?? '') ?? [];
     const path = typedPath.startsWith('/api/') ? typedPath.replace(/\/$/, '') : typedPath;
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? '');
     const document = this.#documents.get(path);
@@ -161,7 +161,7 @@ export class RequestHandler {
 
   async #call(call: Call): Promise<void> {
     const { match, query, response, disconnected } = call;
-    const slices = { clock: this.#node.clock, timer: this.#node.timer, signal: disconnected };
+    const slices = this.#slices(disconnected);
     if (match.name === 'records') {
       const input = inputOfQuery(match, query);
       const records = await this.#inSession(call, (session) => runOperation(session, 'records', input));
@@ -191,19 +191,19 @@ export class RequestHandler {
   async #outputOf(call: Call, { add: reserve }: Share): Promise<unknown> {
     const { request, response, interrupted, match, query, signal } = call;
     const { name, route, fields } = match;
-    const { clock, timer } = this.#node;
+    const { timer } = this.#node;
     if (route.method === 'POST') assertNoQuery(query);
     const ofQuery = inputOfQuery(match, query);
     if (route.method === 'GET') return this.#inSession(call, (session) => runOperation(session, name, ofQuery));
     // A DELETE also waits for its body, so that a client knows that nothing has changed before "100 Continue".
     const bytesMax = name === 'produce' ? RECORDS_BODY_BYTES_MAX : OTHER_BODY_BYTES_MAX;
     const bytes = await readBody({ request, response, bytesMax, reserve, timer, signal: interrupted });
-    const budget = timeSlices({ clock, timer, signal });
+    const budget = timeSlices(this.#slices(signal));
     const body = await runTimeSliced(utf8Of(bytes, reserve), budget);
     if (name === 'produce') {
       // The parser has checked the records. The operation's schema would check all of them again without a pause.
       const records = await runTimeSliced(recordsOfBody(body, reserve), budget);
-      return this.#inSession(call, (session) => OPERATIONS.produce.run(session, { topic: fields['topic']!, records }));
+      return this.#inSession(call, (session) => produceRecords(session, fields['topic']!, records));
     }
     const input = { ...ofQuery, ...(await runTimeSliced(inputOfBody(match, body), budget)) };
     return this.#inSession(call, (session) => runOperation(session, name, input));
@@ -225,8 +225,17 @@ export class RequestHandler {
     action: (session: Session) => Promise<T>,
   ): Promise<T> {
     signal.throwIfAborted();
-    const { cluster } = this.#node;
-    return unlessAborted(inSession({ cluster, caller, signal, onResultBytes: result?.resize }, action), signal);
+    const { cluster, timeBudget } = this.#node;
+    const options = { cluster, caller, signal, onResultBytes: result?.resize };
+    return unlessAborted(
+      inSession(options, (session) => action(Object.assign(session, { timeBudget }))),
+      signal,
+    );
+  }
+
+  #slices(signal: AbortSignal): Slices {
+    const { clock, timer, timeBudget } = this.#node;
+    return { clock, timer, timeBudget, signal };
   }
 
   #errorOf(error: unknown): TestkitError {

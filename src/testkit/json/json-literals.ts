@@ -39,7 +39,16 @@ export function* bytesOfLiteral(literal: Buffer): Steps<Buffer> {
 }
 
 export function* textOfLiteral(literal: Buffer): Steps<string> {
-  return (yield* bytesOfLiteral(literal)).toString();
+  if (literal.length <= BYTES_PER_STEP) return JSON.parse(literal.toString());
+  const bytes = yield* bytesOfLiteral(literal);
+  let text = '';
+  for (let start = 0; start < bytes.length; ) {
+    yield;
+    const end = characterStart(bytes, start + BYTES_PER_STEP);
+    text += bytes.toString('utf8', start, end);
+    start = end;
+  }
+  return text;
 }
 
 /** A step ends neither inside an escape, nor between the escapes of a surrogate pair. */

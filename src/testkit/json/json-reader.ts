@@ -3,7 +3,7 @@
  * limited, builds an object for every part, rounds large integers and reorders numeric names.
  */
 import type { Steps } from '../../base/steps.ts';
-import { BACKSLASH, BYTES_PER_STEP, isWhitespace, QUOTE, textOfLiteral } from './json-literals.ts';
+import { BACKSLASH, BYTES_PER_STEP, isWhitespace, QUOTE } from './json-literals.ts';
 
 export const OPEN_ARRAY = 0x5b;
 export const OPEN_OBJECT = 0x7b;
@@ -63,14 +63,14 @@ export class JsonReader {
     return false;
   }
 
-  /** Consumes the name of a member and its colon. */
-  *name(): Steps<string> {
+  /** Consumes the name of a member and its colon, and returns the source of the name. */
+  *name(): Steps<Buffer> {
     if (this.peek() !== QUOTE) throw this.#unexpected();
     const start = this.#position++;
     while (!this.#skipString()) yield;
     const literal = this.#bytes.subarray(start, this.#position);
     this.#expect(COLON);
-    return yield* textOfLiteral(literal);
+    return literal;
   }
 
   /** Consumes a value, and returns its source, which shares its memory with the text. */
@@ -94,7 +94,7 @@ export class JsonReader {
           continue;
         }
       } else if (this.#accept(QUOTE)) while (!this.#skipString()) yield;
-      else if (first === 0x2d || isDigit(first)) this.#skipNumber();
+      else if (first === 0x2d || isDigit(first)) yield* this.#skipNumber();
       else this.#skipWord();
       while (open.length > 0 && !this.hasNext(open.at(-1)!)) open.pop();
     } while (open.length > 0);
@@ -144,21 +144,24 @@ export class JsonReader {
     for (let digit = 0; digit < 4; digit++) if (!this.#acceptAnyOf('0123456789abcdefABCDEF')) throw this.#unexpected();
   }
 
-  #skipNumber(): void {
+  *#skipNumber(): Steps<void> {
     this.#acceptAnyOf('-');
-    if (!this.#acceptAnyOf('0')) this.#skipDigits();
-    if (this.#acceptAnyOf('.')) this.#skipDigits();
+    if (!this.#acceptAnyOf('0')) while (!this.#skipDigits()) yield;
+    if (this.#acceptAnyOf('.')) while (!this.#skipDigits()) yield;
     if (!this.#acceptAnyOf('eE')) return;
     this.#acceptAnyOf('+-');
-    this.#skipDigits();
+    while (!this.#skipDigits()) yield;
   }
 
-  #skipDigits(): void {
+  /** Requires a digit. Returns false if a step's worth of digits is followed by another one. */
+  #skipDigits(): boolean {
     const bytes = this.#bytes;
+    const end = Math.min(this.#position + BYTES_PER_STEP, bytes.length);
     let position = this.#position;
-    while (position < bytes.length && isDigit(bytes[position]!)) position++;
+    while (position < end && isDigit(bytes[position]!)) position++;
     if (position === this.#position) throw this.#unexpected();
     this.#position = position;
+    return position === bytes.length || !isDigit(bytes[position]!);
   }
 
   #skipWord(): void {

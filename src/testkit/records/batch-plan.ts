@@ -12,9 +12,12 @@ export interface PlannedBatch {
   readonly indexes: number[];
   /** An upper bound of the batch's size. */
   bytes: number;
+  headerCount: number;
 }
 
 const BATCH_BYTES = 1024 * 1024;
+/** A batch is built without a pause, and tiny headers cost far more time than their bytes suggest. */
+const BATCH_HEADERS = 50_000;
 /** The size of a batch if the topic's limit is unknown. It equals the Java client's default `batch.size`. */
 const CAUTIOUS_BATCH_BYTES = 16 * 1024;
 /** The attributes, the timestamp delta and the offset delta take 3 bytes in a batch's first record, and at most 16. */
@@ -37,14 +40,16 @@ export function* planBatches(
     const bytes = withLength(PREFIX_BYTES.max + contentBytes);
     const batches = plan.get(partition) ?? [];
     if (batches.length === 0) plan.set(partition, batches);
+    const headerCount = record.headers.length;
     let batch = batches.at(-1);
-    if (batch === undefined || batch.bytes + bytes > batchBytes) {
-      batch = { indexes: [], bytes: RECORD_BATCH_OVERHEAD };
+    if (batch === undefined || batch.bytes + bytes > batchBytes || batch.headerCount + headerCount > BATCH_HEADERS) {
+      batch = { indexes: [], bytes: RECORD_BATCH_OVERHEAD, headerCount: 0 };
       batches.push(batch);
     }
     batch.indexes.push(index);
     batch.bytes += bytes;
-    if ((index + 1) % CHEAP_ITEMS_PER_STEP === 0) yield;
+    batch.headerCount += headerCount;
+    if ((index + 1) % CHEAP_ITEMS_PER_STEP === 0 || headerCount > CHEAP_ITEMS_PER_STEP) yield;
   }
   return plan;
 }

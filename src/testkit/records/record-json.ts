@@ -179,7 +179,7 @@ class RecordParser {
         this.#assertKnown(fields);
         throw this.#excess(`a record has more than ${FIELDS_MAX} fields, which is the limit. Give each field once.`);
       }
-      const name = yield* reader.name();
+      const name = yield* textOfLiteral(yield* reader.name());
       if (name !== 'headers') fields.set(name, yield* reader.value());
       else if (headers.length === 0) headers = yield* this.#headers();
       else throw this.#invalid('"headers" is given more than once.');
@@ -202,7 +202,7 @@ class RecordParser {
       }
       const header: Header | null =
         opening === OPEN_OBJECT
-          ? [yield* reader.name(), yield* bytesOf(yield* reader.value())]
+          ? [yield* textOfLiteral(yield* reader.name()), yield* bytesOf(yield* reader.value())]
           : yield* reader.peek() === OPEN_ARRAY ? this.#headerPair() : this.#headerObject();
       if (header === null) {
         const forms = '{"name":"source","value":"test"} or ["source","test"]';
@@ -225,9 +225,9 @@ class RecordParser {
   *#headerObject(): Steps<Header | null> {
     const reader = this.#reader;
     if (reader.peek() !== OPEN_OBJECT || !reader.enter(OPEN_OBJECT)) return null;
-    const fields: Fields = new Map([[yield* reader.name(), yield* reader.value()]]);
+    const fields: Fields = new Map([[yield* textOfLiteral(yield* reader.name()), yield* reader.value()]]);
     if (!reader.hasNext(OPEN_OBJECT)) return null;
-    fields.set(yield* reader.name(), yield* reader.value());
+    fields.set(yield* textOfLiteral(yield* reader.name()), yield* reader.value());
     const name = fields.get('name');
     if (reader.hasNext(OPEN_OBJECT) || name?.[0] !== QUOTE || !hasValue(fields)) return null;
     return [yield* textOfLiteral(name), yield* this.#content(fields, 'value')];

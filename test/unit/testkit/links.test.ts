@@ -4,7 +4,7 @@ import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { nodeClients } from '../../../src/net/node-clients.ts';
 import { systemPlatform } from '../../../src/node/platform.ts';
 import { Node } from '../../../src/node.ts';
-import { Capacity } from '../../../src/testkit/http/capacity.ts';
+import { Capacity, type Share } from '../../../src/testkit/http/capacity.ts';
 import { LinkedCluster } from '../../../src/testkit/link/linked-cluster.ts';
 import { PeerLinks } from '../../../src/testkit/link/peer-links.ts';
 import { runOperation } from '../../../src/testkit/operations.ts';
@@ -126,7 +126,7 @@ describe('a session of the control API', () => {
       runOperation(session, 'produce', { topic: 'orders', records }),
     );
     const memory = new Capacity(10_000, '10 kB');
-    const read = (onResultBytes: (bytes: number) => void) =>
+    const read = ({ resize: onResultBytes }: Share) =>
       inSession({ cluster, caller: 'owner', onResultBytes }, (session) =>
         runOperation(session, 'records', { topic: 'orders' }),
       );
