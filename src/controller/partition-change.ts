@@ -170,8 +170,6 @@ function elect(situation: PartitionSituation, draft: Draft, election: Election):
   const lastKnown = partition.lastKnownElr[0];
   const nobodyLeft = draft.isr.length === 0 && draft.elr.length === 0;
   if (eligibleLeaderReplicasEnabled && nobodyLeft && lastKnown !== undefined && partition.lastKnownElr.length === 1) {
-    // Apache Kafka elects the last known leader even while that broker is fenced. Ottla waits until the broker is
-    // unfenced, because a fenced leader cannot serve clients.
     if (situation.isAcceptableLeader(lastKnown)) return { leader: lastKnown, unclean: true };
   }
   if (election === 'unclean') {

@@ -63,8 +63,16 @@ export async function startupSnapshot(cluster: HeldCluster): Promise<StoredSnaps
   };
 }
 
-function topicOf({ config }: TestkitNode, { name, partitions, replicationFactor, configs }: TopicShape): StoredTopic {
-  const length = partitions === -1 ? config.number('num.partitions') : partitions;
+/** A broker that does not set `num.partitions` leaves the default to a separate controller, whose value it cannot read. */
+function defaultPartitionCount(home: TestkitNode, name: string): number {
+  const { config } = home;
+  if (config.isController || config.isSet('num.partitions')) return config.number('num.partitions');
+  const created = home.startup().metadata.topicsByName.get(name) ?? home.image().topicsByName.get(name);
+  return created?.partitions.size ?? config.number('num.partitions');
+}
+
+function topicOf(home: TestkitNode, { name, partitions, replicationFactor, configs }: TopicShape): StoredTopic {
+  const length = partitions === -1 ? defaultPartitionCount(home, name) : partitions;
   return {
     name,
     replicationFactor,

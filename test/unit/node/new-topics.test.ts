@@ -3,7 +3,7 @@ import { setImmediate as nextIteration } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
-import { Broker } from '../../../src/index.ts';
+import { Broker, connect } from '../../../src/index.ts';
 import type { BrokerParts } from '../../../src/node/broker.ts';
 import type { NodeOptions } from '../../../src/node/node-options.ts';
 import { Node } from '../../../src/node.ts';
@@ -107,6 +107,17 @@ describe('with a separate controller', () => {
       expect(await shape('requested')).toEqual(requested);
     },
   );
+
+  test("a reset restores a startup topic with the controller's default partition count", async () => {
+    const [, node] = await startSeparateRoles({ controller: 'num.partitions=3', brokers: 'ottla.http.enable=true' }, [
+      'at-startup',
+    ]);
+    const broker = await connect(node.bootstrapServers);
+    await broker.deleteTopic('at-startup');
+    await broker.reset();
+    const topic = await metadataOf(await open(node.bootstrapServers), 'at-startup', { creates: false });
+    expect(shapeOf(topic)).toEqual([3, 1]);
+  });
 });
 
 test('the event about too few brokers names default.replication.factor', async () => {
