@@ -72,8 +72,8 @@ export const recordRows: readonly CostRow[] = [
     entry: 'produce',
     shape: 'concurrent bodies of small records',
     broker,
-    usual: 4,
-    limit: /256 MiB of request bodies/,
+    usual: 2,
+    limit: /\d+ MiB of request bodies/,
     quick: [],
     async run({ broker }, size) {
       const body = Buffer.from(records(RECORDS_MAX, '{"value":1}'));

@@ -7,7 +7,7 @@ import type { BrokerSetup, CostBroker, CostRow, Outcome } from './row.ts';
 
 const broker: BrokerSetup = { args: ['--override', 'message.max.bytes=40000000'] };
 const RESULT_LIMIT = /more than \d+ (records|headers|MiB)/;
-const MEMORY_LIMIT = /512 MiB of records and responses/;
+const MEMORY_LIMIT = /\d+ MiB of records and responses/;
 
 /** The topics that each broker has been given. */
 const filledTopics = new WeakMap<CostBroker, Set<string>>();
@@ -77,16 +77,31 @@ const readRows = CONTENTS.flatMap(({ shape, usual, pastLimit, bodies }, index) =
   ),
 );
 
-/** Starts the calls one by one without reading their responses, and then reads only the last one. */
+/** Starts all calls without reading their responses, and then reads only one, which is a failure if there is any. */
 async function downloadSlowly(count: number, start: () => Promise<IncomingMessage>): Promise<Outcome> {
-  const responses: IncomingMessage[] = [];
+  const responses = await Promise.all(Array.from({ length: count }, start));
   try {
-    while (responses.length < count) responses.push(await start());
-    return await outcomeOf(responses.at(-1)!);
+    return await outcomeOf(responses.toSorted((a, b) => b.statusCode! - a.statusCode!)[0]!);
   } finally {
     for (const response of responses) response.destroy();
   }
 }
+
+const concurrentReadRows = CONTENTS.slice(0, 2).flatMap(({ shape, usual, bodies }, index) =>
+  READS.slice(0, 3).map(([entry, call]): CostRow => {
+    const topic = `content-${index}-${10 * usual}`;
+    return {
+      entry,
+      shape: `concurrent reads of a topic with ${shape}`,
+      broker,
+      usual: 10,
+      limit: MEMORY_LIMIT,
+      quick: [],
+      prepare: ({ broker }) => fill(broker, topic, () => bodies(10 * usual)),
+      run: ({ broker }, size) => downloadSlowly(size, () => open(broker, entry, { ...call, fields: { topic } })),
+    };
+  }),
+);
 
 const largeRecords = (megabytes: number): string[] =>
   new Array(megabytes / 15).fill(oneValue('v'.repeat(15_000_000))[0]);
@@ -145,6 +160,16 @@ const LISTS: readonly OperationName[] = [
   'snapshot',
 ];
 
+const listsBroker: BrokerSetup = {
+  args: ['--topic', 'orders:2000'],
+  async fill(started) {
+    const body = { topic: 'orders', partition: 0, to: 'latest' };
+    for (let index = 0; index < 200; index++) {
+      await succeed(started, 'seekGroup', { fields: { group: String(index).padEnd(30_000, 'g') }, body });
+    }
+  },
+};
+
 const wideRow: CostRow = {
   entry: 'listPartitions',
   shape: 'all lists, of a topic with many partitions and of many groups',
@@ -166,4 +191,23 @@ const wideRow: CostRow = {
   },
 };
 
-export const resultRows: readonly CostRow[] = [...readRows, ...slowRows, wideRow];
+const concurrentRows = (['listPartitions', 'listGroups', 'groupOverviews'] as const).map(
+  (entry): CostRow => ({
+    entry,
+    shape: 'concurrent lists of many partitions and of long group IDs',
+    broker: listsBroker,
+    usual: 10,
+    limit: MEMORY_LIMIT,
+    quick: [],
+    run: async ({ broker }, size) =>
+      worstOf(await Promise.all(Array.from({ length: size }, () => send(broker, entry)))),
+  }),
+);
+
+export const resultRows: readonly CostRow[] = [
+  ...readRows,
+  ...concurrentReadRows,
+  ...slowRows,
+  wideRow,
+  ...concurrentRows,
+];

@@ -267,5 +267,7 @@ export function fieldText(text: string): string {
 }
 
 function truncated(text: string, lengthMax: number): string {
-  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
+  if (text.length <= lengthMax) return text;
+  // Half of a surrogate pair is not valid text, and strict JSON parsers refuse it.
+  return `${text.slice(0, text.codePointAt(lengthMax - 1)! > 0xffff ? lengthMax - 1 : lengthMax)}…`;
 }

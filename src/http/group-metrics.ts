@@ -29,6 +29,8 @@ export interface GroupMetricsLimits {
  * versions return a group in the Dead state.
  */
 const DESCRIBE_VERSION = 6;
+/** Every sample repeats its group's ID, so an offset counts once more towards the limit for this many characters. */
+const ID_LENGTH_PER_OFFSET = 256;
 
 export function groupMetrics(
   groups: GroupsView,
@@ -74,12 +76,14 @@ export function groupMetrics(
       if (isShare) share.addMembers(groupId);
       // Stop fetching offsets once the limit is exceeded, so that the limit bounds the work as well as the output.
       let added: number | null = null;
+      const weight = 1 + Math.floor(groupId.length / ID_LENGTH_PER_OFFSET);
       if (remaining >= 0) {
+        const allowed = Math.floor(remaining / weight);
         added = await (isShare
-          ? share.addOffsets(groupId, remaining)
-          : addOffsets(samples, groups, partitions, groupId, remaining));
+          ? share.addOffsets(groupId, allowed)
+          : addOffsets(samples, groups, partitions, groupId, allowed));
       }
-      remaining -= added ?? 0;
+      remaining -= (added ?? 0) * weight;
       if (added === null || remaining < 0) incompleteGroups++;
     }
     share?.end();

@@ -40,7 +40,7 @@ type Path = (typeof PATHS)[number];
 interface HttpResult {
   readonly status: number;
   readonly contentType: string;
-  readonly body: string;
+  readonly body: Buffer;
 }
 
 export class MonitoringServer {
@@ -99,7 +99,8 @@ export class MonitoringServer {
 
 class Endpoints {
   readonly #options: MonitoringServerOptions;
-  #scrape: Promise<string> | null = null;
+  /** Concurrent scrapes share the bytes, so that slow readers do not hold a copy each. */
+  #scrape: Promise<Buffer> | null = null;
 
   constructor(options: MonitoringServerOptions) {
     this.#options = options;
@@ -126,9 +127,12 @@ class Endpoints {
   async #metrics(): Promise<HttpResult> {
     const { exposition, logger } = this.#options;
     try {
-      this.#scrape ??= exposition.render().finally(() => {
-        this.#scrape = null;
-      });
+      this.#scrape ??= exposition
+        .render()
+        .then((page) => Buffer.from(page))
+        .finally(() => {
+          this.#scrape = null;
+        });
       const body = await this.#scrape;
       return { status: 200, contentType: exposition.contentType, body };
     } catch (error) {
@@ -159,7 +163,7 @@ async function respond(endpoints: Endpoints, request: IncomingMessage, response:
     response.setHeader('Allow', 'GET, HEAD');
     result = text(405, 'method not allowed; use GET or HEAD');
   }
-  const body = Buffer.from(result.body);
+  const { body } = result;
   response.writeHead(result.status, { 'Content-Type': result.contentType, 'Content-Length': body.length });
   response.end(method === 'HEAD' ? undefined : body);
 }
@@ -169,5 +173,5 @@ function isPath(path: string): path is Path {
 }
 
 function text(status: number, line: string): HttpResult {
-  return { status, contentType: TEXT, body: `${line}\n` };
+  return { status, contentType: TEXT, body: Buffer.from(`${line}\n`) };
 }

@@ -17,7 +17,7 @@ export const copyOperations: OperationTable<'exportSnapshot'> = {
 };
 
 /** A snapshot from another broker is in memory as a frame, as text, as parsed base64 and as bytes. */
-const TRANSFER_BYTES = 5 * SNAPSHOT_BYTES_MAX;
+const TRANSFER_BYTES = 4 * SNAPSHOT_BYTES_MAX;
 
 /** Rejects unless the snapshot exists and the caller may read all of it. */
 export async function exportableSnapshot(session: Session, id: string): Promise<StoredSnapshot> {

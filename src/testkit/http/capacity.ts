@@ -41,6 +41,10 @@ export class Capacity {
     let isEnded = false;
     const resize = (amount: number, mayExceed = false): void => {
       if (isEnded) return;
+      if (!mayExceed && amount > this.#max) {
+        const message = `This call alone exceeds the limit of ${this.#what}. Split it, or raise the broker's --max-old-space-size.`;
+        throw new HttpError(413, 'OTTLA_LIMIT_EXCEEDED', message);
+      }
       if (mayExceed) this.#used += amount - held;
       else this.take(amount - held);
       held = amount;

@@ -16,16 +16,37 @@ export async function streamJson(response: ServerResponse, write: JsonWriter, sl
   response.end();
 }
 
-/** Converts a value to the pieces of a body. `onBytes` receives their size so far, and may throw. */
+/** A response that takes less memory than this is always possible, so that slow downloads do not block other calls. */
+const UNCOUNTED_BYTES = 256 * 1024;
+const OBJECT_BYTES = 32;
+const SLOT_BYTES = 8;
+
+/**
+ * Converts a value to the pieces of a body. `onBytes` receives the memory in use, and may throw. The value counts until
+ * it is converted, because the values of concurrent calls are all in memory meanwhile.
+ */
 export async function jsonPieces(value: unknown, onBytes: (bytes: number) => void, slices: Slices): Promise<Buffer[]> {
+  const count = (bytes: number): void => onBytes(bytes < UNCOUNTED_BYTES ? 0 : bytes);
+  const valueBytes = memoryOf(value);
   const pieces: Buffer[] = [];
   let bytes = 0;
+  count(valueBytes);
   for await (const piece of piecesOf((output) => writeJson(value, output), slices)) {
+    pieces.push(piece);
     bytes += piece.length;
-    // A response of one piece is always possible, so that slow downloads do not block the other calls.
-    if (pieces.push(piece) > 1) onBytes(bytes);
+    count(valueBytes + bytes);
   }
+  count(bytes);
   return pieces;
+}
+
+/** Estimates the memory of plain data. */
+function memoryOf(value: unknown): number {
+  if (typeof value === 'string') return value.length;
+  if (typeof value !== 'object' || value === null) return 0;
+  let bytes = OBJECT_BYTES;
+  for (const item of Array.isArray(value) ? value : Object.values(value)) bytes += SLOT_BYTES + memoryOf(item);
+  return bytes;
 }
 
 export async function sendPieces(

@@ -60,8 +60,13 @@ export const WAITS_MAX = 256;
 export const EVENT_STREAMS_MAX = 32;
 export const RECORDS_BODY_BYTES_MAX = 32 * MIB;
 export const OTHER_BODY_BYTES_MAX = MIB;
-const ALL_BODIES_BYTES_MAX = 256 * MIB;
-const ALL_RESULTS_BYTES_MAX = 512 * MIB;
+
+/** Parsed records are on the heap, so a broker with a heap below 1 GiB gets a part of that as its limit. */
+function memoryCapacity({ mibMax, heapShare }: { mibMax: number; heapShare: number }, what: string): Capacity {
+  const heapBytes = process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit;
+  const mib = Math.min(mibMax, Math.floor((heapBytes * heapShare) / MIB));
+  return new Capacity(mib * MIB, `${mib} MiB of ${what}`);
+}
 
 export class RequestHandler {
   readonly #options: RequestHandlerOptions;
@@ -74,11 +79,8 @@ export class RequestHandler {
   readonly #calls = new Capacity(CALLS_MAX, `${CALLS_MAX} concurrent HTTP calls`);
   readonly #waits = new Capacity(WAITS_MAX, `${WAITS_MAX} concurrent reads and waits over HTTP`);
   readonly #streams = new Capacity(EVENT_STREAMS_MAX, `${EVENT_STREAMS_MAX} event streams`);
-  readonly #bodies = new Capacity(ALL_BODIES_BYTES_MAX, `${ALL_BODIES_BYTES_MAX / MIB} MiB of request bodies`);
-  readonly #results = new Capacity(
-    ALL_RESULTS_BYTES_MAX,
-    `${ALL_RESULTS_BYTES_MAX / MIB} MiB of records and responses in HTTP calls`,
-  );
+  readonly #bodies = memoryCapacity({ mibMax: 256, heapShare: 1 / 4 }, 'request bodies');
+  readonly #results = memoryCapacity({ mibMax: 512, heapShare: 1 / 2 }, 'records and responses in HTTP calls');
 
   constructor(options: RequestHandlerOptions) {
     this.#options = options;

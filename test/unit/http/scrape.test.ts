@@ -247,3 +247,17 @@ test('settings limit the groups and offsets of a scrape', async () => {
   expect(body).toContain('ottla_metrics_omitted_groups{limit="groups"} 1\n');
   expect(body).toContain('ottla_metrics_omitted_groups{limit="offsets"} 1\n');
 });
+
+test('the offsets of a group with a very long ID count more towards the limit of a scrape', async () => {
+  await using broker = await Broker.start({
+    port: 0,
+    ephemeral: true,
+    metricsPort: 0,
+    topics: [{ name: 'orders', partitions: 4 }],
+    config: { 'ottla.metrics.max.group.offsets': 250 },
+  });
+  await broker.seek('g'.repeat(30_000), { topic: 'orders', to: 'earliest' });
+  const { body } = await ask(broker.metricsPort!, '/metrics');
+  expect(body.match(/^kafka_consumergroup_current_offset\{/gm)).toHaveLength(2);
+  expect(body.match(/^ottla_metrics_omitted_groups\{limit="offsets"\} 1$/gm)).toHaveLength(1);
+});

@@ -42,6 +42,7 @@ it('a capacity counts a common resource once, until its last holder has finished
     await expect(capacity.withCommon({}, 6, async () => undefined)).rejects.toThrow('limit of 10 bytes');
     await capacity.withShare(async (share) => share.overdraw(20));
   });
+  await expect(capacity.withShare(async (share) => share.add(11))).rejects.toThrow('This call alone exceeds');
   capacity.take(10);
   expect(() => capacity.take(1)).toThrow('limit of 10 bytes');
 });

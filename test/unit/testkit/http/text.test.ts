@@ -128,6 +128,16 @@ describe.each(TEXTS.map((text, index) => ({ text, topic: `text-${index}`, shown:
   },
 );
 
+it('an event shortens a long ID at the end of a character', async () => {
+  const clientId = `a${'😀'.repeat(400)}`;
+  const client = await RawConnection.open(addressOf(broker.bootstrapServers));
+  onTestFinished(() => client.close());
+  await broker.fault({ api: 'ApiVersions', clientId });
+  await client.send({ api: 'ApiVersions', version: 0, clientId });
+  const { events } = await use('events', {}, undefined, { clientId });
+  expect(events.map((event) => event.clientId)).toEqual([`a${'😀'.repeat(249)}…`]);
+});
+
 describe('text in a URL', () => {
   it('is refused if it is not UTF-8, instead of being altered', async () => {
     expect((await call(broker.bootstrapServers, 'GET /api/v1/events?group=%FF')).json.message).toContain('"%FF"');
