@@ -30,7 +30,7 @@ export class EventText {
 type Value = EventText | number | string;
 
 /** Excludes `string` and template literal types, which can hold any name. */
-type Known<T> = T extends string ? (object extends Record<T, 1> ? never : T) : T;
+type Known<T> = T extends string ? (Record<never, never> extends Record<T, 1> ? never : T) : T;
 
 export function text<const Values extends readonly Value[]>(
   literals: TemplateStringsArray,

@@ -247,7 +247,9 @@ export class BrokerParts {
     for (const { name } of changes.deletedTopics) this.#topicSettings.forget(name);
     this.#coordinators.topicsChanged(changes, image);
     const { events, config, brokerEpoch } = this.#options;
-    reportLeaderChanges(events, { brokerId: config.nodeId, brokerEpoch: brokerEpoch() }, changes, image);
+    const allowsUncleanElection = (topic: string) => this.#topicSettings.of(topic).uncleanLeaderElectionEnable;
+    const reporter = { brokerId: config.nodeId, brokerEpoch: brokerEpoch(), allowsUncleanElection };
+    reportLeaderChanges(events, reporter, changes, image);
   }
 
   /** Ends the waits of fetches and of intercepted requests, so that the connections can close without delay. */

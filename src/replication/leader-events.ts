@@ -27,11 +27,17 @@ interface Change {
   readonly partitions: number[];
 }
 
+interface ReportingBroker {
+  readonly brokerId: number;
+  readonly brokerEpoch: number;
+  readonly allowsUncleanElection: (topic: string) => boolean;
+}
+
 const LISTED_PARTITIONS_MAX = 20;
 
 export function reportLeaderChanges(
   events: EventSink,
-  { brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: number },
+  { brokerId, brokerEpoch, allowsUncleanElection }: ReportingBroker,
   { changedPartitions }: MetadataChanges,
   image: MetadataImage,
 ): void {
@@ -55,7 +61,7 @@ export function reportLeaderChanges(
     changes.set(key, change);
     change.partitions.push(partition);
   }
-  for (const change of changes.values()) events.report(eventOf(change));
+  for (const change of changes.values()) events.report(eventOf(change, allowsUncleanElection));
 }
 
 function lowestActiveBroker({ brokers }: MetadataImage): number {
@@ -77,7 +83,7 @@ function causeOf(previous: PartitionImage, current: PartitionImage, image: Metad
   return broker.fenced ? 'broker-fenced' : 'replica-offline';
 }
 
-function eventOf(change: Change): BrokerEvent {
+function eventOf(change: Change, allowsUncleanElection: ReportingBroker['allowsUncleanElection']): BrokerEvent {
   const { topic, previousLeader, leader, cause, partitions } = change;
   const what =
     partitions.length === 1
@@ -99,7 +105,8 @@ function eventOf(change: Change): BrokerEvent {
       previousLeader,
       leader,
       cause,
-      setting: cause === 'unclean-election' ? 'unclean.leader.election.enable' : null,
+      // An administrator can also force an unclean election.
+      setting: cause === 'unclean-election' && allowsUncleanElection(topic) ? 'unclean.leader.election.enable' : null,
     },
   };
 }

@@ -20,7 +20,7 @@ import { explainStale, type StaleExplanation } from './stale-producer.ts';
 
 export interface ProducerEventServices {
   readonly events: EventSink;
-  readonly transactions: Pick<TransactionCoordinatorService, 'describeTransaction' | 'explainStaleProducer'>;
+  readonly transactions: Pick<TransactionCoordinatorService, 'explainStaleProducer'>;
   /** `transaction.max.timeout.ms` */
   readonly maxTimeoutMs: number;
 }
@@ -94,14 +94,13 @@ export function explainIfStale(
 
 export function reportIfFenced(
   services: ProducerEventServices,
-  producer: Omit<ProducerOfTransaction, 'producerId'>,
+  producer: ProducerOfTransaction,
   error: ErrorName,
   client: Client,
 ): void {
   if (!isFencing(error)) return;
   const { transactionalId, producerEpoch } = producer;
-  const { producerId } = services.transactions.describeTransaction(transactionalId);
-  const { why, details } = explainIfStale(services, { producerId, ...producer }, error)!;
+  const { why, details } = explainIfStale(services, producer, error)!;
   services.events.report({
     kind: 'producer-fenced',
     message: 'producer fenced',

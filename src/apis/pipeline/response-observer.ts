@@ -41,14 +41,10 @@ export function failureClause(error: ErrorName, reason: string | null | undefine
   return reason ? text`: ${unchecked(firstSentence(reason))}` : text` because of ${error}`;
 }
 
-export function because(error: ErrorName, reason: string | null | undefined): string {
-  return String(failureClause(error, reason));
-}
-
 export interface Rejection {
   readonly message: string;
   /** The event's explanation without its subject, which is the client: "could not join group g because …". */
-  readonly predicate: EventText | string;
+  readonly predicate: EventText;
   readonly error: ErrorName;
   /** The log field that names the topic, group or transactional id. */
   readonly subject: Readonly<Record<string, unknown>>;
@@ -64,7 +60,7 @@ export function rejectionEvent(
   return {
     kind,
     message,
-    explanation: text`${clientName(client)} ${typeof predicate === 'string' ? unchecked(predicate) : predicate}`,
+    explanation: text`${clientName(client)} ${predicate}`,
     fields: { ...subject, error, ...details, ...clientFields(client) },
     repeatKey: `${message} ${Object.values(subject).join()} ${client.clientId}`,
   };

@@ -2,14 +2,16 @@
  * Logs an event for a batch that Produce rejected. The event names the relevant topic config. This code does not run
  * for accepted batches.
  */
+import { type EventText, partitionName, plain, text, transactionName } from '../../base/event-text.ts';
 import { counted } from '../../base/phrases.ts';
+import type { ProducerOfTransaction } from '../../coordinator/transaction/transaction-coordinator.ts';
 import type { EntryResult } from '../../replication/append-records.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionLookup } from '../../replication/partition-lookup.ts';
 import type { ErrorName } from '../../wire/errors.ts';
-import { producerEpoch, RECORD_BATCH_OVERHEAD } from '../../wire/records/record-batch.ts';
-import { type ProducerEventServices, reportIfFenced } from '../pipeline/producer-events.ts';
-import { because, type Client, rejectionEvent } from '../pipeline/response-observer.ts';
+import { producerEpoch, producerId, RECORD_BATCH_OVERHEAD } from '../../wire/records/record-batch.ts';
+import { explainIfStale, type ProducerEventServices, reportIfFenced } from '../pipeline/producer-events.ts';
+import { type Client, failureClause, rejectionEvent } from '../pipeline/response-observer.ts';
 
 export interface RejectedBatch {
   readonly topic: string;
@@ -38,13 +40,18 @@ export function reportRejectedBatch(
   const { error } = result;
   // NOT_ENOUGH_REPLICAS with a message means that the transaction coordinator is not ready yet, which is routine.
   if (unreportedErrors.has(error) || (error === 'NOT_ENOUGH_REPLICAS' && result.message !== null)) return;
-  if (transactionalId !== null && records !== null && records.length >= RECORD_BATCH_OVERHEAD) {
-    reportIfFenced(services, { transactionalId, producerEpoch: producerEpoch(records, 0) }, error, client);
-  }
+  const producer =
+    transactionalId === null || records === null || records.length < RECORD_BATCH_OVERHEAD
+      ? null
+      : { transactionalId, producerId: producerId(records, 0), producerEpoch: producerEpoch(records, 0) };
+  if (producer !== null) reportIfFenced(services, producer, error, client);
   const found = services.partitions.find(topic, partition);
-  const { message, why, details } = explain(batch, typeof found === 'string' ? null : found);
+  const { message, why, details } =
+    producer !== null && error === 'INVALID_PRODUCER_ID_MAPPING'
+      ? explainUnknownProducer(services, producer)
+      : explain(batch, typeof found === 'string' ? null : found);
   const outcome = error === 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' ? 'got no acknowledgement from' : 'could not write to';
-  const predicate = `${outcome} ${topic}-${partition}${why}`;
+  const predicate = text`${outcome} ${partitionName(topic, partition)}${why}`;
   const rejection = { message, predicate, error, subject: { topic }, details: { partition, ...details } };
   services.events.report(rejectionEvent(rejection, client, 'record-rejected'));
 }
@@ -52,8 +59,18 @@ export function reportRejectedBatch(
 interface Explanation {
   readonly message: string;
   /** The end of the event's sentence. */
-  readonly why: string;
+  readonly why: EventText;
   readonly details?: object;
+}
+
+function explainUnknownProducer(services: ProducerEventServices, producer: ProducerOfTransaction): Explanation {
+  const { transactionalId } = producer;
+  const { why, details } = explainIfStale(services, producer, 'INVALID_PRODUCER_ID_MAPPING')!;
+  return {
+    message: 'records rejected: the coordinator does not know the producer id',
+    why: text` with the transactional id ${transactionName(transactionalId)} because ${why}`,
+    details: { transactionalId, ...details },
+  };
 }
 
 function explain({ result, records }: RejectedBatch, partition: Partition | null): Explanation {
@@ -61,7 +78,7 @@ function explain({ result, records }: RejectedBatch, partition: Partition | null
   const config = partition?.log.config;
   const oversized = (message: string, setting: string, limit: number | undefined): Explanation => ({
     message,
-    why: ` because its batch of ${records?.length} bytes exceeds ${setting} (${limit})`,
+    why: plain(` because its batch of ${records?.length} bytes exceeds ${setting} (${limit})`),
     details: { bytes: records?.length, setting, limit },
   });
   // A batch can have both keyless records and invalid timestamps. The error code then refers to the timestamps.
@@ -79,11 +96,11 @@ function explain({ result, records }: RejectedBatch, partition: Partition | null
     return oversized('records rejected: the batch is larger than a segment', 'segment.bytes', config?.segmentBytes);
   }
   if (error === 'INVALID_TIMESTAMP') {
-    const why = `${because(error, reason)}${setting === undefined ? '' : ` (see ${setting})`}`;
+    const why = text`${logsReason(error, reason)}${setting === undefined ? '' : text` (see ${plain(setting)})`}`;
     return { message: 'records rejected: a timestamp is invalid', why, details: { setting, reason } };
   }
   if (setting === 'cleanup.policy') {
-    const why = ` because a record has no key, and the topic's ${setting} includes compact`;
+    const why = text` because a record has no key, and the topic's ${setting} includes compact`;
     return { message: 'records rejected: a compacted topic requires a key', why, details: { setting } };
   }
   if (error === 'NOT_ENOUGH_REPLICAS' || error === 'NOT_ENOUGH_REPLICAS_AFTER_APPEND') {
@@ -93,21 +110,28 @@ function explain({ result, records }: RejectedBatch, partition: Partition | null
       message: `records ${error === 'NOT_ENOUGH_REPLICAS' ? 'rejected' : 'not acknowledged'}: too few replicas are in sync`,
       why:
         isr === undefined
-          ? because(error, reason)
-          : ` because the partition has ${counted(isr.length, 'in-sync replica')}, and min.insync.replicas is ${limit}`,
+          ? failureClause(error, reason)
+          : plain(
+              ` because the partition has ${counted(isr.length, 'in-sync replica')}, and min.insync.replicas is ${limit}`,
+            ),
       details: { isr, setting: 'min.insync.replicas', limit },
     };
   }
   if (error === 'UNKNOWN_TOPIC_OR_PARTITION') {
     const what = 'the topic or partition does not exist';
-    return { message: `records rejected: ${what}`, why: ` because ${what}` };
+    return { message: `records rejected: ${what}`, why: text` because ${what}` };
   }
   const known = reason === null ? meaningOf(error) : null;
   return {
     message: 'records rejected',
-    why: known === null ? because(error, reason) : ` because ${known}`,
+    why: known === null ? logsReason(error, reason) : text` because ${plain(known)}`,
     details: { reason },
   };
+}
+
+/** A log knows no topic but its own, which the event names. */
+function logsReason(error: ErrorName, reason: string | null): EventText {
+  return plain(String(failureClause(error, reason)));
 }
 
 /** Explains the errors that are returned without a message. */

@@ -34,8 +34,8 @@ const TOPIC_SETTINGS = [
   'unclean.leader.election.enable',
 ];
 
-/** The configs of share groups and streams groups. The broker's defaults for them start with `group.`. */
-const GROUP_SETTING = /^(share\.(?!version$|coordinator\.)|streams\.(?!version$))/;
+/** The configs of consumer, share and streams groups. The broker's defaults for them start with `group.`. */
+const GROUP_SETTING = /^(consumer\.|share\.(?!version$|coordinator\.)|streams\.(?!version$))/;
 
 /** For these kinds, the application is a more likely cause than the setting. */
 const ADVICE_WITH_SETTING: Partial<Record<KafkaEvent['kind'], string>> = {

@@ -29,6 +29,7 @@ export interface RebalanceTrigger {
   readonly member?: Member | undefined;
   /** The length of the timeout that the member missed. */
   readonly timeoutMs?: number | undefined;
+  readonly hasOwnSessionTimeout?: boolean | undefined;
   /** The reason that the client sent (KIP-800). */
   readonly reason?: string | null | undefined;
 }
@@ -37,6 +38,8 @@ export interface Departure {
   readonly cause: LeaveCause;
   /** The length of the timeout that expired for the member. */
   readonly timeoutMs?: number;
+  /** Whether the session timeout comes from the group's config, and not from the broker's. */
+  readonly hasOwnSessionTimeout?: boolean | undefined;
   /** The reason that the client sent (KIP-800). */
   readonly reason?: string | null;
 }
@@ -50,6 +53,7 @@ interface Member {
   readonly classic?: object | null;
   /** A classic member whose first JoinGroup is waiting has the coordinator's fixed timeout instead of its own. */
   readonly isNew?: boolean;
+  readonly rebalanceTimeoutMs?: number;
   /** The members of classic and KIP-848 groups omit this field. */
   readonly protocol?: 'share' | 'streams';
 }
@@ -66,7 +70,8 @@ export function memberJoined(groupId: string, member: Member, replaces: string |
   };
 }
 
-export function memberLeft(groupId: string, member: Member, { cause, timeoutMs, reason }: Departure): BrokerEvent {
+export function memberLeft(groupId: string, member: Member, departure: Departure): BrokerEvent {
+  const { cause, timeoutMs, reason, hasOwnSessionTimeout } = departure;
   const fields = { ...memberFields(groupId, member), cause, reason };
   if (cause === 'left') {
     const explanation = text`member ${plain(member.memberId)} left group ${groupName(groupId)}${givenReason(reason)}`;
@@ -76,7 +81,7 @@ export function memberLeft(groupId: string, member: Member, { cause, timeoutMs, 
     kind: 'member-timed-out',
     message: `member removed: it missed its ${cause === 'session-timeout' ? 'session' : 'rebalance'} timeout`,
     explanation: text`member ${plain(member.memberId)} ${plain(missed(cause, member, timeoutMs))}, and was removed from group ${groupName(groupId)}`,
-    fields: { ...fields, setting: timeoutSetting(cause, member), limit: timeoutMs },
+    fields: { ...fields, setting: timeoutSetting(cause, member, hasOwnSessionTimeout), limit: timeoutMs },
   };
 }
 
@@ -150,25 +155,31 @@ function causeOf({ cause, member, timeoutMs }: RebalanceTrigger): string {
   }
 }
 
-function settingOf({ cause, member }: RebalanceTrigger): string | null {
+function settingOf({ cause, member, hasOwnSessionTimeout }: RebalanceTrigger): string | null {
   if (cause === 'group-too-large') return 'group.max.size';
   if (cause === 'protocol-downgraded') return 'group.protocol';
   if (member === undefined) return null;
   if (cause === 'assignor-changed')
     return speaksClassic(member) ? 'partition.assignment.strategy' : 'group.remote.assignor';
-  return cause === 'session-timeout' || cause === 'rebalance-timeout' ? timeoutSetting(cause, member) : null;
+  return cause === 'session-timeout' || cause === 'rebalance-timeout'
+    ? timeoutSetting(cause, member, hasOwnSessionTimeout)
+    : null;
 }
 
 function missed(cause: Exclude<LeaveCause, 'left'>, member: Member | undefined, timeoutMs: number | undefined): string {
   if (cause === 'session-timeout' && member?.isNew) return `was still waiting to join at the limit of ${timeoutMs} ms`;
   const length = timeoutMs === undefined ? '' : ` of ${timeoutMs} ms`;
-  return `missed its ${cause === 'session-timeout' ? 'session' : 'rebalance'} timeout${length}`;
+  // A classic group waits for the longest rebalance timeout of its members.
+  const isOfOthers = cause === 'rebalance-timeout' && (member?.rebalanceTimeoutMs ?? timeoutMs) !== timeoutMs;
+  return `missed ${isOfOthers ? "the group's" : 'its'} ${cause === 'session-timeout' ? 'session' : 'rebalance'} timeout${length}`;
 }
 
-function timeoutSetting(cause: Exclude<LeaveCause, 'left'>, member: Member): string | null {
+function timeoutSetting(cause: Exclude<LeaveCause, 'left'>, member: Member, isOfGroup = false): string | null {
   if (cause === 'rebalance-timeout') return 'max.poll.interval.ms';
   if (member.isNew) return null;
-  return speaksClassic(member) ? 'session.timeout.ms' : `group.${protocolOf(member)}.session.timeout.ms`;
+  return speaksClassic(member)
+    ? 'session.timeout.ms'
+    : `${isOfGroup ? '' : 'group.'}${protocolOf(member)}.session.timeout.ms`;
 }
 
 function givenReason(reason: string | null | undefined): EventText {

@@ -34,6 +34,7 @@ function timesOf(
   const number = (name: GroupConfigName) => withinBounds(settings, name, Number(effective.get(name)?.value));
   return {
     sessionTimeoutMs: number(`${type}.session.timeout.ms`),
+    hasOwnSessionTimeout: overrides.has(`${type}.session.timeout.ms`),
     heartbeatIntervalMs: number(`${type}.heartbeat.interval.ms`),
     assignmentIntervalMs: number(`${type}.assignment.interval.ms`),
   };

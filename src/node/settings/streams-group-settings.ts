@@ -43,6 +43,7 @@ function settingsOf(
   const number = (name: GroupConfigName) => withinBounds(broker, name, Number(effective.get(name)?.value));
   return {
     sessionTimeoutMs: number('streams.session.timeout.ms'),
+    hasOwnSessionTimeout: overrides.has('streams.session.timeout.ms'),
     heartbeatIntervalMs: number('streams.heartbeat.interval.ms'),
     assignmentIntervalMs: number('streams.assignment.interval.ms'),
     initialRebalanceDelayMs: number('streams.initial.rebalance.delay.ms'),

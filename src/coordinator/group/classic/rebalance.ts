@@ -23,10 +23,13 @@ const syncKey = (groupId: string) => `sync ${groupId}`;
 
 const NO_BYTES = Buffer.alloc(0);
 
-function reportRebalanceTimeout(group: ClassicGroup, member: ClassicMember, decision: DecisionBuilder): void {
-  decision.events.push(
-    memberLeft(group.groupId, member, { cause: 'rebalance-timeout', timeoutMs: member.rebalanceTimeoutMs }),
-  );
+function reportRebalanceTimeout(
+  group: ClassicGroup,
+  member: ClassicMember,
+  timeoutMs: number,
+  decision: DecisionBuilder,
+): void {
+  decision.events.push(memberLeft(group.groupId, member, { cause: 'rebalance-timeout', timeoutMs }));
 }
 
 export class Rebalance {
@@ -109,10 +112,11 @@ export class Rebalance {
   completeJoin(group: ClassicGroup, decision: DecisionBuilder): void {
     if (group.state !== 'PreparingRebalance') return;
     decision.cancel(joinKey(group.groupId));
+    const timeoutMs = group.rebalanceTimeoutMs;
     for (const member of [...group.members.values()]) {
       // KIP-345: a static member that has not rejoined stays in the group until its session times out.
       if (member.awaitingJoin !== null || member.groupInstanceId !== null) continue;
-      reportRebalanceTimeout(group, member, decision);
+      reportRebalanceTimeout(group, member, timeoutMs, decision);
       group.remove(member.memberId);
       this.cancelSession(group, member.memberId, decision);
     }
@@ -147,13 +151,14 @@ export class Rebalance {
     if (group.pendingSyncMembers.size === 0) return;
     const late = [...group.pendingSyncMembers];
     const first = group.members.get(late[0]!);
+    const timeoutMs = group.rebalanceTimeoutMs;
     for (const memberId of late) {
       const member = group.members.get(memberId);
-      if (member !== undefined) reportRebalanceTimeout(group, member, decision);
+      if (member !== undefined) reportRebalanceTimeout(group, member, timeoutMs, decision);
       group.remove(memberId);
       this.cancelSession(group, memberId, decision);
     }
-    this.prepare(group, { cause: 'rebalance-timeout', member: first, timeoutMs: first?.rebalanceTimeoutMs }, decision);
+    this.prepare(group, { cause: 'rebalance-timeout', member: first, timeoutMs }, decision);
   }
 
   syncReceived(group: ClassicGroup, memberId: string, decision: DecisionBuilder): void {

@@ -7,6 +7,8 @@ export type MigrationPolicy = 'disabled' | 'downgrade' | 'upgrade' | 'bidirectio
 /** The timing settings of one group. The group's dynamic configuration overrides the broker's settings. */
 export interface ConsumerGroupTimes {
   readonly sessionTimeoutMs: number;
+  /** Whether the session timeout comes from the group's config, and not from the broker's. */
+  readonly hasOwnSessionTimeout?: boolean | undefined;
   readonly heartbeatIntervalMs: number;
   /** The minimum time between two target assignments. */
   readonly assignmentIntervalMs: number;

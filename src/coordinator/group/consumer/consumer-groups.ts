@@ -479,9 +479,10 @@ export class ConsumerGroups {
     const group = this.get(groupId);
     const member = group?.member(memberId);
     if (group === undefined || member === undefined) return;
-    const sessionTimeoutMs = member.classic?.sessionTimeoutMs ?? this.#config.timesOf(groupId).sessionTimeoutMs;
+    const { hasOwnSessionTimeout, ...times } = this.#config.timesOf(groupId);
+    const sessionTimeoutMs = member.classic?.sessionTimeoutMs ?? times.sessionTimeoutMs;
     const timeoutMs = cause === 'session-timeout' ? sessionTimeoutMs : member.rebalanceTimeoutMs;
-    this.removeMembers(group, [member], { cause, timeoutMs }, decision);
+    this.removeMembers(group, [member], { cause, timeoutMs, hasOwnSessionTimeout }, decision);
   }
 
   /** Removes a member that did not revoke its partitions within its rebalance timeout. */

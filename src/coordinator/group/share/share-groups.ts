@@ -273,8 +273,8 @@ export class ShareGroups {
     if (group.kind === 'failed') return { kind: 'unknownGroup' };
     const member = group.member(memberId);
     if (member === undefined) return { kind: 'unknownMember', memberIds: group.members().map((each) => each.memberId) };
-    const timeoutMs = this.#config.timesOf(groupId).sessionTimeoutMs;
-    this.#remove(group, member, { cause: 'session-timeout', timeoutMs }, decision);
+    const { sessionTimeoutMs: timeoutMs, hasOwnSessionTimeout } = this.#config.timesOf(groupId);
+    this.#remove(group, member, { cause: 'session-timeout', timeoutMs, hasOwnSessionTimeout }, decision);
     return { kind: 'expired' };
   }
 

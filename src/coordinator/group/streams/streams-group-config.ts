@@ -4,6 +4,8 @@ import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 /** The settings of one group. The group's dynamic configuration overrides the broker's settings. */
 export interface StreamsGroupSettings {
   readonly sessionTimeoutMs: number;
+  /** Whether the session timeout comes from the group's config, and not from the broker's. */
+  readonly hasOwnSessionTimeout?: boolean | undefined;
   readonly heartbeatIntervalMs: number;
   /** The minimum time between two target assignments. */
   readonly assignmentIntervalMs: number;

@@ -111,8 +111,8 @@ export class StreamsGroups {
     group?.forgetSoftStateOf(memberId);
     const member = group?.member(memberId);
     if (group === undefined || member === undefined) return;
-    const timeoutMs = this.#config.settingsOf(groupId).sessionTimeoutMs;
-    this.#remove(group, member, { cause: 'session-timeout', timeoutMs }, decision);
+    const { sessionTimeoutMs: timeoutMs, hasOwnSessionTimeout } = this.#config.settingsOf(groupId);
+    this.#remove(group, member, { cause: 'session-timeout', timeoutMs, hasOwnSessionTimeout }, decision);
   }
 
   loaded(decision: DecisionBuilder): void {

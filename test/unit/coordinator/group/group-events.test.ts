@@ -68,6 +68,17 @@ describe('a classic group', () => {
     ]);
   });
 
+  test("gives the group's rebalance timeout, which is the longest of its members'", () => {
+    const group = joined();
+    group.join({
+      memberId: 'c-id2',
+      rebalanceTimeoutMs: 90_000,
+      protocols: [{ name: 'range', metadata: subscription('u') }],
+    });
+    group.fire('join g');
+    expect(group.events()).toContain('member-timed-out c-id1 rebalance-timeout max.poll.interval.ms 90000');
+  });
+
   test('reports a member that never sends SyncGroup', () => {
     const group = joined({ syncs: false });
     group.sync({ memberId: 'c-id1' });

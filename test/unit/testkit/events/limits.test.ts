@@ -1,6 +1,7 @@
 /** The sizes, limits and settings in an event are those that the broker compared. */
 import { expect, it, onTestFinished } from 'vitest';
 import { memberLeft } from '../../../../src/coordinator/group/group-events.ts';
+import { reportLeaderChanges } from '../../../../src/replication/leader-events.ts';
 import { ShareClient } from '../../../support/share-client.ts';
 import { alterShareOffsets, ShareMember } from '../../../support/share-member.ts';
 import { startTestkit, type TestkitOptions } from '../../../support/testkit.ts';
@@ -56,4 +57,31 @@ it('does not blame session.timeout.ms for the fixed limit on a first JoinGroup',
   const member = { memberId: 'm', clientId: 'c', isNew: true };
   const { fields, explanation } = memberLeft('g', member, { cause: 'session-timeout', timeoutMs: 300_000 });
   expect([fields['setting'], String(explanation)]).toEqual([null, expect.stringContaining('still waiting to join')]);
+});
+
+it("names the group's own session timeout if it has one", async () => {
+  const { kafka, client } = await start();
+  await client.setConfigs('group', 'g', { 'consumer.session.timeout.ms': '50000' });
+  for (const memberId of ['a', 'b']) await joinConsumerGroup(client, 'g', memberId);
+  await kafka.expireMember('g', 'b');
+  const expected = { setting: 'consumer.session.timeout.ms', details: { limit: 50_000 } };
+  expect(await kafka.events({ group: 'g', limit: 2 })).toMatchObject([expected, expected]);
+});
+
+it('does not blame unclean.leader.election.enable for an election that an administrator forced', () => {
+  const partition = { replicas: [1, 2], isr: [1], lastKnownElr: [], leader: -1, leaderRecoveryState: 'RECOVERED' };
+  const current = { ...partition, isr: [2], leader: 2, leaderRecoveryState: 'RECOVERING' };
+  const changes = { changedPartitions: [{ topic: { name: 't' }, partition: 0, previous: partition, current }] };
+  const image = { brokers: new Map([1, 2].map((brokerId) => [brokerId, { brokerId, brokerEpoch: 0 }])) };
+  const settings: unknown[] = [];
+  for (const isAllowed of [true, false]) {
+    const broker = { brokerId: 2, brokerEpoch: 0, allowsUncleanElection: () => isAllowed };
+    reportLeaderChanges(
+      { report: ({ fields }) => settings.push(fields['setting']) },
+      broker,
+      changes as never,
+      image as never,
+    );
+  }
+  expect(settings).toEqual(['unclean.leader.election.enable', null]);
 });

@@ -103,6 +103,7 @@ describe('a transactional id that the coordinator does not have', () => {
     expect(await events()).toMatchObject([
       { ...expiry, kind: 'transactional-id-expired' },
       { ...expiry, kind: 'request-rejected', error },
+      { ...expiry, kind: 'record-rejected', error },
     ]);
   });
 
