@@ -166,6 +166,7 @@ export class Node {
 
     this.#refuseSeedsInCluster(quorum);
     await context.tls.follow(quorum);
+    await context.sasl.applyLoggedConfigs(quorum);
     controllerGate.open(newControllerDispatch(context, quorum), (peer) => quorum.brokerConnections.closed(peer));
     controllerServer.open();
     started.push({

@@ -97,8 +97,9 @@ export class NodeSockets {
   update(image: MetadataImage): void {
     const { config, tls, sasl } = this.#options;
     this.#settings.update(image);
-    tls.update(image.configs.broker(config.nodeId));
-    sasl.update();
+    const stored = image.configs.broker(config.nodeId);
+    tls.update(stored);
+    sasl.update(stored);
   }
 
   responseSizeLimit(bytesMin: number, bytesMax: number): number {

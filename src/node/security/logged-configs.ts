@@ -1,4 +1,4 @@
-import type { DynamicConfigs } from '../../config/dynamic-broker-config.ts';
+import type { DynamicBrokerConfig, DynamicConfigs } from '../../config/dynamic-broker-config.ts';
 import { configResourceType } from '../../metadata/metadata-image.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 
@@ -21,4 +21,9 @@ export async function loggedConfigs(quorum: MetadataQuorum, nodeId: number): Pro
     else scopes.get(resourceName)?.set(name, value);
   }
   return { broker, clusterDefault };
+}
+
+/** Returns those of a node's stored configs that `config` lacks, for example because a config provider failed. */
+export function ignoredNamesOf(config: DynamicBrokerConfig, stored: ReadonlyMap<string, string>): string[] {
+  return [...stored.keys()].filter((name) => config.dynamic.broker.get(name) !== stored.get(name));
 }

@@ -1,13 +1,16 @@
 /**
  * The server side of SASL on a node's listeners. The mechanisms are built at startup, and again when the dynamic
  * configuration changes `sasl.enabled.mechanisms` or a `sasl.jaas.config`. Open sessions are not affected by that.
+ *
+ * A dynamic config can remove a user, and a restart must not undo that. A listener therefore opens only after its dynamic
+ * configs have been applied. If they cannot be applied at startup, the listener refuses all logins.
  */
 
 import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
-import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
+import { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { usesSasl } from '../../config/listener-protocols.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import { readFailure } from '../../config/read-failure.ts';
@@ -21,6 +24,7 @@ import { decodeMetadataRecord } from '../../wire/record-framing.ts';
 import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
 import type { Platform } from '../platform.ts';
 import { JwksEndpoints } from './jwks-endpoints.ts';
+import { ignoredNamesOf, loggedConfigs } from './logged-configs.ts';
 import { readSettingFile } from './setting-files.ts';
 import { newDelegationTokens } from './tokens.ts';
 
@@ -31,9 +35,11 @@ export interface NodeSaslOptions {
 }
 
 type Mechanisms = ReadonlyMap<string, ServerMechanism>;
-type Metadata = Pick<MetadataQuorum, 'image' | 'bootstrapRecords'>;
+type Metadata = Pick<MetadataQuorum, 'image' | 'bootstrapRecords' | 'hasCaughtUp'>;
 
 const JAAS_FILE = 'ottla.sasl.jaas.file';
+/** Matches the dynamic settings that decide who can log in. */
+const LOGIN_SETTING = /sasl\.(jaas\.config|enabled\.mechanisms)$/;
 
 export class NodeSasl {
   readonly #options: NodeSaslOptions;
@@ -41,8 +47,10 @@ export class NodeSasl {
   readonly #listeners = new Map<string, SaslListener>();
   readonly #mechanisms = new Map<string, Mechanisms>();
   readonly #jwks: JwksEndpoints;
-  /** The settings that were applied last. */
-  #settings: BrokerSettings;
+  /** The SASL settings that each listener's mechanisms were last built from, as `saslText` returns them. */
+  readonly #applied = new Map<string, string>();
+  /** Whether the dynamic configs from the committed metadata have been applied since the node started. */
+  #isUpToDate = false;
   #jaasFile: JaasFile | null | undefined;
   #metadata: Metadata | null = null;
   #bootstrapCredentials: readonly UserScramCredentialRecord[] | null = null;
@@ -50,7 +58,6 @@ export class NodeSasl {
   constructor(options: NodeSaslOptions) {
     const { brokerConfig, platform, logger } = options;
     this.#options = options;
-    this.#settings = brokerConfig.current;
     this.#jwks = new JwksEndpoints(platform, logger);
     this.#listenerNames = brokerConfig.node.listeners
       .filter(({ securityProtocol }) => usesSasl(securityProtocol))
@@ -66,11 +73,12 @@ export class NodeSasl {
   /** Checks the static configuration and loads the JWKS. Rejects with ConfigError. */
   async start(): Promise<void> {
     const { brokerConfig, platform, logger } = this.#options;
-    const settings = this.#settings;
+    const settings = brokerConfig.current;
     for (const name of this.#listenerNames) {
       const mechanisms = this.#build(settings, name, (message) => logger.warn(message));
       const own = new ListenerSettings(settings, name);
       this.#mechanisms.set(name, mechanisms);
+      this.#applied.set(name, saslText(settings, name));
       this.#listeners.set(name, {
         mechanisms: () => this.#mechanisms.get(name)!,
         frameSizeMax: own.number('sasl.server.max.receive.size'),
@@ -96,6 +104,20 @@ export class NodeSasl {
     this.#metadata = metadata;
   }
 
+  /**
+   * Applies the dynamic configs in the node's own metadata log to its controller listeners. Call it before those
+   * listeners open. They cannot wait for the metadata to catch up, because the quorum needs them to elect a leader.
+   */
+  async applyLoggedConfigs(quorum: MetadataQuorum): Promise<void> {
+    const { node } = this.#options.brokerConfig;
+    const listeners = this.#listenerNames.filter((name) => node.controllerListenerNames.includes(name));
+    if (listeners.length === 0) return;
+    const configs = await loggedConfigs(quorum, node.nodeId);
+    const logged = new DynamicBrokerConfig(node);
+    logged.update(configs);
+    for (const listener of listeners) this.#apply(listener, logged, configs.broker);
+  }
+
   /** Returns undefined if the listener does not use SASL. */
   listener(name: string): SaslListener | undefined {
     return this.#listeners.get(name);
@@ -103,27 +125,45 @@ export class NodeSasl {
 
   /** Throws ConfigError unless every listener can use `settings`. */
   #check(settings: BrokerSettings): void {
-    const current = this.#settings.settings;
-    const added = unprefixedJaasNames(settings).find((name) => settings.settings.get(name) !== current.get(name));
+    const { current } = this.#options.brokerConfig;
+    const added = unprefixedJaasNames(settings).find(
+      (name) => settings.settings.get(name) !== current.settings.get(name),
+    );
     if (added !== undefined) throw new ConfigError(`${unprefixedProblem(added)}.`);
-    for (const name of this.#changedListeners(settings)) this.#build(settings, name, () => {});
+    for (const name of this.#listenerNames) {
+      if (saslText(settings, name) !== saslText(current, name)) this.#build(settings, name, () => {});
+    }
   }
 
-  /** Applies the current settings. */
-  update(): void {
-    const { brokerConfig, logger } = this.#options;
-    const settings = brokerConfig.current;
-    for (const listener of this.#changedListeners(settings)) {
-      try {
-        const mechanisms = this.#build(settings, listener, (message) => logger.warn(message));
-        this.#mechanisms.set(listener, mechanisms);
-        logger.info('applied the dynamic SASL settings', { listener, mechanisms: [...mechanisms.keys()] });
-      } catch (error) {
-        const problem = `cannot apply the dynamic SASL settings, so the previous ones stay in use: ${errorMessage(error)}`;
-        logger.error(problem, { listener });
-      }
+  /** Applies the current settings. `stored` holds this node's dynamic configs. */
+  update(stored: ReadonlyMap<string, string>): void {
+    // Until the node has caught up, its image may be older than the configs that `applyLoggedConfigs` has applied.
+    if (this.#metadata?.hasCaughtUp === false) return;
+    for (const listener of this.#listenerNames) this.#apply(listener, this.#options.brokerConfig, stored);
+    this.#isUpToDate = true;
+  }
+
+  #apply(listener: string, config: DynamicBrokerConfig, stored: ReadonlyMap<string, string>): void {
+    const { logger } = this.#options;
+    const settings = config.current;
+    const ignored = ignoredNamesOf(config, stored).find((name) => affects(listener, name) && LOGIN_SETTING.test(name));
+    const text = saslText(settings, listener) + (ignored ?? '');
+    if (text === this.#applied.get(listener)) return;
+    this.#applied.set(listener, text);
+    try {
+      if (ignored !== undefined) throw new ConfigError(`The stored value of ${ignored} cannot be used.`);
+      const mechanisms = this.#build(settings, listener, (message) => logger.warn(message));
+      this.#mechanisms.set(listener, mechanisms);
+      logger.info('applied the dynamic SASL settings', { listener, mechanisms: [...mechanisms.keys()] });
+    } catch (error) {
+      if (!this.#isUpToDate) this.#mechanisms.set(listener, new Map());
+      const consequence =
+        this.#mechanisms.get(listener)?.size === 0
+          ? 'the listener refuses all logins until they are corrected'
+          : 'the previous ones stay in use';
+      const cause = settings.provided.conceal(errorMessage(error));
+      logger.error(`cannot apply the dynamic SASL settings, so ${consequence}: ${cause}`, { listener });
     }
-    this.#settings = settings;
   }
 
   readonly collect: MetricSource = (samples) => {
@@ -151,10 +191,6 @@ export class NodeSasl {
       });
     }
   };
-
-  #changedListeners(next: BrokerSettings): string[] {
-    return this.#listenerNames.filter((name) => saslText(next, name) !== saslText(this.#settings, name));
-  }
 
   #build(settings: BrokerSettings, listenerName: string, warn: (message: string) => void): Mechanisms {
     const { clock, random } = this.#options.platform;
@@ -210,10 +246,12 @@ export class NodeSasl {
 
 /** The SASL settings that can affect a listener, in a form that can be compared. */
 function saslText({ settings }: BrokerSettings, listenerName: string): string {
+  return JSON.stringify([...settings].filter(([name]) => affects(listenerName, name)).sort());
+}
+
+function affects(listenerName: string, name: string): boolean {
   const prefix = `listener.name.${listenerName.toLowerCase()}.`;
-  const affects = (name: string): boolean =>
-    name.startsWith('sasl.') || (name.startsWith(prefix) && name.includes('.sasl.'));
-  return JSON.stringify([...settings].filter(([name]) => affects(name)).sort());
+  return name.startsWith('sasl.') || (name.startsWith(prefix) && name.includes('.sasl.'));
 }
 
 function unprefixedJaasNames({ settings }: BrokerSettings): string[] {

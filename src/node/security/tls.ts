@@ -24,7 +24,7 @@ import {
   loadListenerTls,
   type TlsListener,
 } from './listener-tls.ts';
-import { loggedConfigs } from './logged-configs.ts';
+import { ignoredNamesOf, loggedConfigs } from './logged-configs.ts';
 
 export interface NodeTlsOptions {
   readonly brokerConfig: DynamicBrokerConfig;
@@ -216,9 +216,12 @@ export class NodeTls {
 }
 
 function updateOf(config: DynamicBrokerConfig, stored: ReadonlyMap<string, string>, isChange: boolean): Update {
-  const names = [...stored.keys()];
-  const ignoredNames = names.filter((name) => config.dynamic.broker.get(name) !== stored.get(name));
-  return { settings: config.current, names, ignoredNames, isChange };
+  return {
+    settings: config.current,
+    names: [...stored.keys()],
+    ignoredNames: ignoredNamesOf(config, stored),
+    isChange,
+  };
 }
 
 /** Returns those of `names` that decide which clients the listener accepts. */
