@@ -54,6 +54,10 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'Path of a JAAS file with a KafkaServer section. -Djava.security.auth.login.config in KAFKA_OPTS also sets it.',
   }),
+  'ottla.ssl.allow.weak.certificates': key('BOOLEAN', 'false', 'LOW', 'read-only', {
+    acts: true,
+    doc: "Accepts certificates with SHA-1 or MD5 signatures or small keys, by selecting OpenSSL's security level 0. Such certificates can be forged, so use it only for tests.",
+  }),
 } satisfies ConfigTable;
 
 export type OttlaConfigName = keyof typeof ottlaConfigs;

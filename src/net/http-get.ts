@@ -1,5 +1,6 @@
 /** Downloads a small document, such as an identity provider's keys. */
-import type { KeyMaterial } from '../security/tls/key-material.ts';
+import { type ClientTls, tlsErrorText, verificationOptions } from './tls-context.ts';
+import { explainRefusal } from './tls-refusals.ts';
 
 const BODY_BYTES_MAX = 1024 * 1024;
 /** The limit for a whole download, including its redirects. */
@@ -9,7 +10,8 @@ const REDIRECTS_MAX = 20;
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 
 interface Download {
-  readonly stores: KeyMaterial;
+  /** It is called only for an HTTPS URL. */
+  readonly tls: () => ClientTls;
   readonly stop: AbortSignal;
   readonly timeout: AbortSignal;
 }
@@ -18,8 +20,8 @@ interface Download {
  * Follows redirects, but never from HTTPS to HTTP. Rejects unless the last status is 200. No error contains the path or
  * the credentials of a URL.
  */
-export async function httpGet(firstUrl: URL, stores: KeyMaterial, stop: AbortSignal): Promise<Buffer> {
-  const download = { stores, stop, timeout: AbortSignal.timeout(TIMEOUT_MS) };
+export async function httpGet(firstUrl: URL, tls: () => ClientTls, stop: AbortSignal): Promise<Buffer> {
+  const download = { tls, stop, timeout: AbortSignal.timeout(TIMEOUT_MS) };
   let url = firstUrl;
   for (let count = 0; count <= REDIRECTS_MAX; count++) {
     const response = await getOnce(url, download);
@@ -42,17 +44,14 @@ function redirectTarget(from: URL, location: string): URL {
   return to;
 }
 
-function getOnce(url: URL, { stores, stop, timeout }: Download): Promise<{ body: Buffer } | { location: string }> {
-  const { get } = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
-  const { keyPem, chainPem, trustedPem } = stores;
+function getOnce(url: URL, { tls: tlsOf, stop, timeout }: Download): Promise<{ body: Buffer } | { location: string }> {
+  const tls = url.protocol === 'https:' ? tlsOf() : null;
+  const { get } = process.getBuiltinModule(tls === null ? 'node:http' : 'node:https');
   const options = {
     agent: false,
     signal: stop,
     headers: { accept: 'application/json' },
-    // This is explicit so that NODE_TLS_REJECT_UNAUTHORIZED has no effect.
-    rejectUnauthorized: true,
-    ...(trustedPem === null ? {} : { ca: [...trustedPem], allowPartialTrustChain: true }),
-    ...(keyPem === null ? {} : { key: keyPem, cert: chainPem.join('') }),
+    ...(tls && verificationOptions(tls)),
   };
   return new Promise((resolve, reject) => {
     const fail = (cause: string): void => {
@@ -76,8 +75,9 @@ function getOnce(url: URL, { stores, stop, timeout }: Download): Promise<{ body:
       response.on('end', () => resolve({ body: Buffer.concat(chunks) }));
       response.on('error', () => fail(`${url.host} closed the connection during its response`));
     });
+    if (tls !== null) request.on('socket', (socket) => explainRefusal(socket, tls.context));
     // If the host has several addresses, the error has a code but no message.
-    request.on('error', (error: NodeJS.ErrnoException) => fail(`${url.host}: ${error.message || error.code}`));
+    request.on('error', (error: NodeJS.ErrnoException) => fail(`${url.host}: ${tlsErrorText(error) || error.code}`));
     timeout.onabort = () => fail(`${url.host} did not respond within ${TIMEOUT_MS} ms`);
   });
 }

@@ -1,31 +1,30 @@
 /** Sends requests to an OAuth token endpoint. Redirects are not followed, because they could leak the client secret. */
 import type { PostTokenRequest } from '../security/sasl/client/token-endpoint.ts';
 import type { KeyMaterial } from '../security/tls/key-material.ts';
+import { type ClientTls, httpsClientTls, verificationOptions } from './tls-context.ts';
+import { explainRefusal } from './tls-refusals.ts';
 
 export interface HttpPosterOptions {
   readonly url: URL;
   readonly stores: KeyMaterial;
+  readonly allowsWeakCertificates: boolean;
   /** The timeout for a whole request, including its response. */
   readonly timeoutMs: number;
 }
 
 const RESPONSE_BYTES_MAX = 256 * 1024;
 
-export function httpPoster({ url, stores, timeoutMs }: HttpPosterOptions): PostTokenRequest {
-  const { keyPem, chainPem, trustedPem } = stores;
-  const tls = {
-    rejectUnauthorized: true,
-    ...(keyPem === null ? {} : { key: keyPem, cert: chainPem.join('\n') }),
-    ...(trustedPem === null ? {} : { ca: [...trustedPem], allowPartialTrustChain: true }),
-  };
+export function httpPoster({ url, stores, allowsWeakCertificates, timeoutMs }: HttpPosterOptions): PostTokenRequest {
+  let tls: ClientTls | undefined;
   return ({ headers, body }) =>
     new Promise((resolve, reject) => {
-      const client =
-        url.protocol === 'https:' ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
+      if (url.protocol === 'https:') tls ??= httpsClientTls(stores, allowsWeakCertificates);
+      const client = tls === undefined ? process.getBuiltinModule('node:http') : process.getBuiltinModule('node:https');
       const signal = AbortSignal.timeout(timeoutMs);
       const fail = (error: Error): void =>
         reject(signal.aborted ? new Error(`no response within ${timeoutMs} ms`) : error);
-      const request = client.request(url, { method: 'POST', headers, agent: false, signal, ...tls }, (response) => {
+      const options = { method: 'POST', headers, agent: false, signal, ...(tls && verificationOptions(tls)) };
+      const request = client.request(url, options, (response) => {
         const chunks: Buffer[] = [];
         let size = 0;
         response.on('data', (chunk: Buffer) => {
@@ -38,6 +37,7 @@ export function httpPoster({ url, stores, timeoutMs }: HttpPosterOptions): PostT
       });
       // The socket is unreferenced, so that a pending request does not keep the process alive after the node stops.
       request.on('socket', (socket) => socket.unref());
+      request.on('socket', (socket) => tls && explainRefusal(socket, tls.context));
       request.on('error', fail);
       request.end(body);
     });

@@ -1,6 +1,7 @@
 /** An abstraction of an outgoing socket, so that a simulation can substitute its own network. */
 import { connect, isIP, type Socket } from 'node:net';
 import { type ClientTls, tlsErrorText, verificationOptions } from './tls-context.ts';
+import { explainRefusal } from './tls-refusals.ts';
 
 export interface SocketEvents {
   /**
@@ -38,6 +39,7 @@ export type NodeSocketFactory = (address: SocketAddress, events: SocketEvents) =
 export const openNodeSocket: NodeSocketFactory = ({ host, port, tls }, events) => {
   const socket =
     tls === undefined ? connect({ host, port, noDelay: true, keepAlive: true }) : connectTls({ host, port }, tls);
+  if (tls !== undefined) explainRefusal(socket, tls.context);
   let failure: Error | null = null;
   let over = false;
   socket.on(tls === undefined ? 'connect' : 'secureConnect', () => events.connected());

@@ -4,6 +4,7 @@ import type { SaslLogin } from '../security/sasl/client/sasl-login.ts';
 import type { NodeSocketFactory, SocketAddress } from './node-socket.ts';
 import { saslSockets } from './sasl-sockets.ts';
 import type { ClientTls } from './tls-context.ts';
+import { describeServerAlert } from './tls-refusals.ts';
 
 export interface ClientSecurity {
   /** Returns the TLS settings. It is called for each connection, because the key store and trust store can change. */
@@ -51,9 +52,10 @@ function tlsSockets(tls: () => ClientTls, { openSocket, onFailure }: SecuredSock
   return ({ host, port }, events) => {
     const key = `${host}:${port}`;
     const fail = (reason: string): void => onFailure({ layer: 'tls', address: { host, port }, reason });
+    const settings = tls();
     let isConnected = false;
     return openSocket(
-      { host, port, tls: tls() },
+      { host, port, tls: settings },
       {
         connected: () => {
           isConnected = true;
@@ -67,7 +69,8 @@ function tlsSockets(tls: () => ClientTls, { openSocket, onFailure }: SecuredSock
           else resetCounts.set(key, resetCount);
           if (resetCount >= RESETS_OF_A_PLAINTEXT_LISTENER) fail('it closes every TLS handshake, and may not use TLS');
           // In TLS 1.3, a server's rejection of the client certificate arrives only after the handshake has completed.
-          else if (error !== undefined && isTlsError(error)) fail(`TLS failed: ${reason}`);
+          else if (error !== undefined && isTlsError(error))
+            fail(`TLS failed: ${describeServerAlert(reason, settings.context)}`);
           events.closed(reason, isRefused, error);
         },
       },

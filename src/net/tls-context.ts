@@ -3,32 +3,71 @@
  * use.
  */
 import type { ConnectionOptions, SecureContext } from 'node:tls';
+import { errorMessage } from '../base/error-text.ts';
+import { quotedSubject, weakness } from '../security/tls/certificate-faults.ts';
 import type { KeyMaterial } from '../security/tls/key-material.ts';
 import type { PrincipalMapper } from '../security/tls/principal-rules.ts';
+import { StoreCertificates } from '../security/tls/store-certificates.ts';
 import type { ClientAuth, TlsOffer } from '../security/tls/tls-settings.ts';
 
+/** OpenSSL's context, together with what is needed to explain a refusal. */
+export interface TlsContext extends SecureContext {
+  readonly certificates: StoreCertificates;
+  /** Whether the user can still allow weak certificates with a setting. */
+  readonly suggestsSetting: boolean;
+}
+
+export interface TlsPolicy extends TlsOffer {
+  /** Omitted by a caller that has no such setting. */
+  readonly allowsWeakCertificates?: boolean;
+}
+
+/** OpenSSL refuses a key or a signature in the key store. The message names the certificate. */
+export class WeakCertificateError extends Error {
+  override name = 'WeakCertificateError';
+}
+
 export interface ServerTls {
-  readonly context: SecureContext;
+  readonly context: TlsContext;
   readonly clientAuth: ClientAuth;
   /** Maps a client certificate to a principal. It is null if the principal does not come from the certificate. */
   readonly mapPrincipal: PrincipalMapper | null;
 }
 
 export interface ClientTls {
-  readonly context: SecureContext;
+  readonly context: TlsContext;
   /** Whether the server's host name is verified. Its certificate chain is always verified. */
   readonly verifiesHostName: boolean;
 }
 
-/** Throws OpenSSL's error if OpenSSL rejects the key, or the protocol versions or cipher suites in `offer`. */
-export function newTlsContext({ keyPem, chainPem, trustedPem }: KeyMaterial, offer: TlsOffer): SecureContext {
+/** Throws WeakCertificateError, or OpenSSL's error if it rejects the key, the protocol versions or the cipher suites. */
+export function newTlsContext(material: KeyMaterial, policy: TlsPolicy): TlsContext {
+  const certificates = new StoreCertificates(material);
+  const suggestsSetting = policy.allowsWeakCertificates === false;
+  try {
+    return Object.assign(newSecureContext(material, policy), { certificates, suggestsSetting });
+  } catch (error) {
+    const fault = weakness(errorMessage(error), certificates.own, suggestsSetting);
+    if (fault === null) throw error;
+    throw new WeakCertificateError(`the certificate ${quotedSubject(certificates.own[0]!)} cannot be used: ${fault}`);
+  }
+}
+
+/** Returns the TLS settings for an identity provider, whose host name is always verified, as in Kafka. */
+export function httpsClientTls(stores: KeyMaterial, allowsWeakCertificates: boolean): ClientTls {
+  const policy = { minVersion: 'TLSv1.2', maxVersion: 'TLSv1.3', ciphers: null, allowsWeakCertificates } as const;
+  return { context: newTlsContext(stores, policy), verifiesHostName: true };
+}
+
+function newSecureContext({ keyPem, chainPem, trustedPem }: KeyMaterial, policy: TlsPolicy): SecureContext {
+  const ciphers = cipherListOf(policy);
   return process.getBuiltinModule('node:tls').createSecureContext({
     ...(keyPem === null ? {} : { key: keyPem, cert: chainPem.join('\n') }),
     // Java trusts every certificate in a trust store, whether or not it is a self-signed root.
     ...(trustedPem === null ? {} : { ca: [...trustedPem], allowPartialTrustChain: true }),
-    ...(offer.ciphers === null ? {} : { ciphers: offer.ciphers.join(':') }),
-    minVersion: offer.minVersion,
-    maxVersion: offer.maxVersion,
+    ...(ciphers === undefined ? {} : { ciphers }),
+    minVersion: policy.minVersion,
+    maxVersion: policy.maxVersion,
     honorCipherOrder: true,
     dhparam: 'auto',
     // Renegotiation is disabled, as in Kafka, because it would let a client change its certificate after verification.
@@ -36,6 +75,15 @@ export function newTlsContext({ keyPem, chainPem, trustedPem }: KeyMaterial, off
     // Without a session id context, OpenSSL fails any handshake that resumes a session with a client certificate.
     sessionIdContext: 'ottla',
   });
+}
+
+/** OpenSSL takes its security level, which limits the keys and signatures of certificates, as part of the cipher list. */
+function cipherListOf({ ciphers, minVersion, allowsWeakCertificates }: TlsPolicy): string | undefined {
+  if (allowsWeakCertificates !== true) return ciphers?.join(':');
+  const { DEFAULT_CIPHERS } = process.getBuiltinModule('node:tls');
+  // The level is valid only next to a suite of TLS 1.2, even if that version is not offered.
+  const unused = minVersion === 'TLSv1.3' ? ['ECDHE-RSA-AES256-GCM-SHA384'] : [];
+  return [...(ciphers ?? [DEFAULT_CIPHERS]), ...unused, '@SECLEVEL=0'].join(':');
 }
 
 /** Returns the options of `tls.connect` that decide whether the server is trusted. */

@@ -10,9 +10,11 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { Alert, alertFor, encryptedAlert, plainAlert } from '../security/tls/alerts.ts';
+import { firstExpiry, quotedName, quotedSubject, type VerifyError } from '../security/tls/certificate-faults.ts';
 import { DerError } from '../security/tls/der.ts';
 import { subjectOf } from '../security/tls/distinguished-name.ts';
 import { type ServerTls, tlsErrorText } from './tls-context.ts';
+import { describeUntrusted, isCertificateAlert, verifyErrorOf } from './tls-refusals.ts';
 
 /** Exactly one of `secured` and `failed` is called, and never synchronously. */
 export interface HandshakeEvents {
@@ -25,7 +27,6 @@ export interface HandshakeEvents {
 }
 
 type Verdict = { readonly user: string | null } | { readonly alert: number; readonly cause: string };
-type VerifyError = Error & { readonly code?: string };
 
 const PLAIN_HTTP = 'it looks like an HTTP request';
 const SERVER_SECRET_LABEL = 'SERVER_TRAFFIC_SECRET_0 ';
@@ -60,10 +61,10 @@ export function acceptTls(transport: Duplex, tls: ServerTls, events: HandshakeEv
     if (text.startsWith(SERVER_SECRET_LABEL)) trafficSecret = Buffer.from(text.trim().split(' ')[2]!, 'hex');
   };
   if (tls.clientAuth !== 'none') socket.on('keylog', onKeyLog);
-  socket.on('error', (error) => fail(causeOf(error)));
+  socket.on('error', (error) => fail(causeOf(error, tls)));
   // After the handshake, a corrupt record or a fatal alert is reported only through this event.
   socket.on('_tlsError', (error: Error) => {
-    fail(causeOf(error));
+    fail(causeOf(error, tls));
     socket.destroy(error);
   });
   socket.on('close', () => fail(null));
@@ -90,7 +91,7 @@ export function acceptTls(transport: Duplex, tls: ServerTls, events: HandshakeEv
   });
 }
 
-function judge(socket: TLSSocket, { clientAuth, mapPrincipal }: ServerTls): Verdict {
+function judge(socket: TLSSocket, { context, clientAuth, mapPrincipal }: ServerTls): Verdict {
   if (clientAuth === 'none') return { user: null };
   const certificate: Buffer | undefined = socket.getPeerCertificate()?.raw;
   if (certificate === undefined) {
@@ -108,32 +109,29 @@ function judge(socket: TLSSocket, { clientAuth, mapPrincipal }: ServerTls): Verd
     if (!(error instanceof DerError)) throw error;
     return { alert: Alert.BAD_CERTIFICATE, cause: `the client's certificate is malformed: ${error.message}` };
   }
-  const problem = (socket as { ssl?: { verifyError?(): VerifyError | null } }).ssl?.verifyError?.();
+  const problem = verifyErrorOf(socket);
   if (problem !== null) {
-    return {
-      alert: alertFor(problem?.code ?? ''),
-      cause: `the client's certificate ${quoted(subject)} is not trusted: ${problem?.message ?? 'it cannot be verified'}`,
-    };
+    const error: VerifyError = problem ?? new Error('it cannot be verified');
+    return { alert: alertFor(error.code ?? ''), cause: describeUntrusted(socket, context, { peer: 'client', error }) };
   }
   if (mapPrincipal === null) return { user: null };
   const user = mapPrincipal(subject);
   if (user !== null) return { user };
-  return { alert: Alert.ACCESS_DENIED, cause: `no rule in ssl.principal.mapping.rules matches ${quoted(subject)}` };
+  return { alert: Alert.ACCESS_DENIED, cause: `no rule in ssl.principal.mapping.rules matches ${quotedName(subject)}` };
 }
 
-/** Anyone can choose the subject of an untrusted certificate, so it is truncated and escaped for the log. */
-function quoted(subject: string): string {
-  return JSON.stringify(subject.slice(0, 256));
-}
-
-function causeOf(error: NodeJS.ErrnoException): string | null {
+function causeOf(error: NodeJS.ErrnoException, { context }: ServerTls): string | null {
   if (error.code === 'ECONNRESET' || error.code === 'EPIPE') return null;
   const text = tlsErrorText(error);
   if (/^https? (proxy )?request/.test(text)) return PLAIN_HTTP;
   if (/wrong version number|packet length too long|unknown protocol/.test(text)) {
     return 'the client does not use TLS (set its security.protocol to SSL or SASL_SSL, as on this listener)';
   }
-  if (/alert.*(certificate|unknown ca)/.test(text)) return `the client rejected this listener's certificate (${text})`;
+  if (isCertificateAlert(text)) {
+    const { own } = context.certificates;
+    const cause = `the client rejected this listener's certificate ${quotedSubject(own[0]!)} (${text})`;
+    return text.endsWith('expired') ? `${cause}; ${firstExpiry(own)}` : cause;
+  }
   if (/unsupported protocol/.test(text)) return 'the client offers no TLS version in ssl.enabled.protocols';
   if (/no shared cipher/.test(text)) return 'the client offers no cipher suite that this listener can use';
   return text;

@@ -1,11 +1,16 @@
 /** Runs a TLS handshake in memory, to find out whether settings and stores work before a connection depends on them. */
 import { Duplex } from 'node:stream';
-import type { ConnectionOptions } from 'node:tls';
-import { type ServerTls, tlsErrorText } from './tls-context.ts';
+import { type ClientTls, type ServerTls, tlsErrorText, verificationOptions } from './tls-context.ts';
 import { acceptTls } from './tls-handshake.ts';
+import { explainRefusal } from './tls-refusals.ts';
 
-/** Resolves with the cause of the failure, or with null if both sides completed the handshake. */
-export async function trialHandshake(server: ServerTls, client: ConnectionOptions): Promise<string | null> {
+/**
+ * Resolves with the cause of the failure, or with null if both sides completed the handshake. Without `client`, the
+ * client has the server's own settings and trusts any certificate.
+ */
+export async function trialHandshake(server: ServerTls, client?: ClientTls): Promise<string | null> {
+  const options =
+    client === undefined ? { secureContext: server.context, rejectUnauthorized: false } : verificationOptions(client);
   const serverEnd: Duplex = pipeTo(() => clientEnd);
   const clientEnd: Duplex = pipeTo(() => serverEnd);
   try {
@@ -15,10 +20,11 @@ export async function trialHandshake(server: ServerTls, client: ConnectionOption
         if (--sidesLeft === 0) resolve(null);
       };
       acceptTls(serverEnd, server, { secured: completed, failed: (cause) => resolve(cause ?? 'it was aborted') });
-      process
+      const socket = process
         .getBuiltinModule('node:tls')
-        .connect({ ...client, socket: clientEnd }, completed)
+        .connect({ ...options, socket: clientEnd }, completed)
         .on('error', (error) => resolve(tlsErrorText(error)));
+      if (client !== undefined) explainRefusal(socket, client.context);
     });
   } finally {
     serverEnd.destroy();

@@ -15,7 +15,7 @@ import { configuredLogin } from '../../security/sasl/client/configured-login.ts'
 import type { SaslLogin } from '../../security/sasl/client/sasl-login.ts';
 import { isSaslMechanism, type LoginModule, parseJaas, SASL_MECHANISMS } from '../../security/sasl/jaas.ts';
 import { type KeyMaterial, loadKeyMaterial } from '../../security/tls/key-material.ts';
-import { tlsSettingsOf } from '../../security/tls/tls-settings.ts';
+import { allowsWeakCertificates, tlsSettingsOf, WEAK_CERTIFICATES } from '../../security/tls/tls-settings.ts';
 import { TestkitError } from '../../testkit/api/errors.ts';
 import { suggestion } from '../../testkit/checked-input.ts';
 
@@ -77,7 +77,7 @@ function protocolOf(values: ReadonlyMap<string, string>): string {
 
 /** A client's `ssl.*` and `sasl.*` settings have the same names and defaults as those of a broker's listener. */
 function securitySettings(values: ReadonlyMap<string, string>): ListenerSettings {
-  const security = [...values].filter(([name]) => /^(ssl|sasl)\./.test(name));
+  const security = [...values].filter(([name]) => /^(ssl|sasl)\./.test(name) || name === WEAK_CERTIFICATES);
   const required = Object.entries({ 'process.roles': 'broker', 'node.id': '0', 'controller.listener.names': 'NONE' });
   return new ListenerSettings(new BrokerSettings(new Map([...required, ...security])), '');
 }
@@ -85,8 +85,9 @@ function securitySettings(values: ReadonlyMap<string, string>): ListenerSettings
 async function loadTls(settings: ListenerSettings): Promise<ClientProperties['tls']> {
   const { outgoing, verifiesHostName } = tlsSettingsOf(settings, 'SASL_SSL');
   const stores = await loadKeyMaterial(settings, readSettingFile);
+  const policy = { ...outgoing, allowsWeakCertificates: allowsWeakCertificates(settings.settings) };
   try {
-    return { context: newTlsContext(stores, outgoing), verifiesHostName, stores };
+    return { context: newTlsContext(stores, policy), verifiesHostName, stores };
   } catch (error) {
     throw new ConfigError(`OpenSSL rejects the ssl.* settings: ${tlsErrorText(error as Error)}.`);
   }
@@ -103,7 +104,12 @@ async function loadSasl(settings: ListenerSettings): Promise<ClientProperties['s
   // As in Kafka, the connection to a token endpoint uses the `ssl.*` options of the login module.
   const postTo = async (url: URL) => {
     const stores = await loadKeyMaterial(securitySettings(module.options), readSettingFile);
-    return httpPoster({ url, stores, timeoutMs: TOKEN_TIMEOUT_MS });
+    return httpPoster({
+      url,
+      stores,
+      allowsWeakCertificates: allowsWeakCertificates(settings.settings),
+      timeoutMs: TOKEN_TIMEOUT_MS,
+    });
   };
   const login = await configuredLogin({
     mechanism,

@@ -69,7 +69,7 @@ export async function bootstrapProblem(
     );
   }
   if (security === null) return noResponse;
-  const isClientRejected = /alert/i.test(security.reason);
+  const isClientRejected = /(^TLS failed: |\()(ssl|tls)\S* alert /.test(security.reason);
   return new TestkitError(
     isClientRejected ? 'OTTLA_NOT_AUTHENTICATED' : 'OTTLA_UNREACHABLE',
     `Cannot connect to ${formatEndpoint(address)}. ${reasonOf(failure)}. ` +

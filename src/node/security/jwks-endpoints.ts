@@ -5,6 +5,7 @@ import { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import { httpGet } from '../../net/http-get.ts';
+import { httpsClientTls } from '../../net/tls-context.ts';
 import type { LoginModule } from '../../security/sasl/jaas.ts';
 import { JsonWebKeyFile } from '../../security/sasl/json-web-key-file.ts';
 import { JsonWebKeys, type KeySet } from '../../security/sasl/json-web-keys.ts';
@@ -17,12 +18,14 @@ const URL_SETTING = 'sasl.oauthbearer.jwks.endpoint.url';
 export class JwksEndpoints {
   readonly #platform: Platform;
   readonly #logger: Logger;
+  readonly #allowsWeakCertificates: boolean;
   readonly #keySets = new Map<string, KeySet>();
   #downloads: AbortController | null = null;
 
-  constructor(platform: Platform, logger: Logger) {
+  constructor(platform: Platform, logger: Logger, allowsWeakCertificates: boolean) {
     this.#platform = platform;
     this.#logger = logger;
+    this.#allowsWeakCertificates = allowsWeakCertificates;
   }
 
   /** Returns the listener's key set without loading it. Throws ConfigError if the URL is invalid. */
@@ -73,7 +76,7 @@ export class JwksEndpoints {
       listener.listenerName,
     );
     const material = await loadKeyMaterial(settings, readSettingFile);
-    return await httpGet(url, material, this.#downloads.signal);
+    return await httpGet(url, () => httpsClientTls(material, this.#allowsWeakCertificates), this.#downloads.signal);
   }
 }
 

@@ -7,12 +7,14 @@ import {
   newTlsContext,
   type ServerTls,
   tlsErrorText,
-  verificationOptions,
+  WeakCertificateError,
 } from '../../net/tls-context.ts';
 import { trialHandshake } from '../../net/trial-handshake.ts';
+import { describeKey, quotedSubject } from '../../security/tls/certificate-faults.ts';
 import { type KeyMaterial, loadKeyMaterial } from '../../security/tls/key-material.ts';
+import { StoreCertificates } from '../../security/tls/store-certificates.ts';
 import { assertReplaceable } from '../../security/tls/store-changes.ts';
-import { type ClientAuth, type TlsOffer, tlsSettingsOf } from '../../security/tls/tls-settings.ts';
+import { type ClientAuth, type TlsOffer, tlsSettingsOf, WEAK_CERTIFICATES } from '../../security/tls/tls-settings.ts';
 
 export interface TlsListener {
   readonly name: string;
@@ -20,6 +22,7 @@ export interface TlsListener {
   /** Whether this node listens on the listener. If false, the node uses it only to connect to other nodes. */
   readonly isBound: boolean;
   readonly isInterBroker: boolean;
+  readonly allowsWeakCertificates: boolean;
 }
 
 export interface ListenerTls {
@@ -50,20 +53,27 @@ export async function loadListenerTls(
   }
   const contextFor = (offer: TlsOffer) => {
     try {
-      return newTlsContext(material, offer);
+      return newTlsContext(material, { ...offer, allowsWeakCertificates: listener.allowsWeakCertificates });
     } catch (error) {
-      throw unusable(settings, tlsErrorText(error as Error)); // node:tls throws nothing but errors
+      if (error instanceof WeakCertificateError) {
+        throw new ConfigError(`Listener ${listener.name} cannot use its key store, because ${error.message}.`);
+      }
+      throw unusable(settings, material, tlsErrorText(error as Error)); // node:tls throws nothing but errors
     }
   };
   const server = { context: contextFor(incoming), clientAuth, mapPrincipal };
   const client = { context: contextFor(outgoing), verifiesHostName };
   if (listener.isBound) {
     // A trial handshake detects cipher suites that do not fit the type of the key.
-    const anyServer = { secureContext: server.context, rejectUnauthorized: false };
-    const cause = await trialHandshake({ ...server, clientAuth: 'none' }, anyServer);
-    if (cause !== null) throw unusable(settings, `a trial handshake failed because ${cause}`);
+    const cause = await trialHandshake({ ...server, clientAuth: 'none' });
+    if (cause !== null) throw unusable(settings, material, `a trial handshake failed because ${cause}`);
   }
   const warnings = listener.isBound ? clientAuthWarnings(settings, clientAuth, material) : [];
+  if (listener.allowsWeakCertificates) {
+    warnings.push(
+      `${WEAK_CERTIFICATES} is true, so certificates that can be forged are accepted; use it only for tests`,
+    );
+  }
   return { settings, material, server, client, warnings };
 }
 
@@ -94,16 +104,15 @@ export async function assertCanReplace(
 }
 
 function connectionProblem(from: ListenerTls, to: ListenerTls): Promise<string | null> {
-  return trialHandshake(
-    { ...to.server, mapPrincipal: null },
-    verificationOptions({ ...from.client, verifiesHostName: false }),
-  );
+  return trialHandshake({ ...to.server, mapPrincipal: null }, { ...from.client, verifiesHostName: false });
 }
 
-function unusable(settings: ListenerSettings, cause: string): ConfigError {
+function unusable(settings: ListenerSettings, material: KeyMaterial, cause: string): ConfigError {
+  const [own] = new StoreCertificates(material).own;
+  const key = own === undefined ? '' : ` Its certificate ${quotedSubject(own)} has ${describeKey(own)}.`;
   const others = `${settings.nameAsSet('ssl.cipher.suites')} and ${settings.nameAsSet('ssl.enabled.protocols')}`;
   return new ConfigError(
-    `Listener ${settings.listenerName} cannot use its TLS settings: ${cause}. Check that the key is an RSA key of at ` +
+    `Listener ${settings.listenerName} cannot use its TLS settings: ${cause}.${key} Check that the key is an RSA key of at ` +
       `least 2048 bits or an EC key, and that ${others} fit it.`,
   );
 }

@@ -26,6 +26,7 @@ import {
   SASL_MECHANISMS,
 } from '../../security/sasl/jaas.ts';
 import { loadKeyMaterial } from '../../security/tls/key-material.ts';
+import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
 import type { Platform } from '../platform.ts';
 
 export type PeerListener = 'controller' | 'interBroker';
@@ -147,6 +148,7 @@ export class NodePeers {
     return httpPoster({
       url,
       stores: await loadKeyMaterial(storeSettings, readFile),
+      allowsWeakCertificates: allowsWeakCertificates(config.settings),
       timeoutMs: timeoutOf('sasl.login.connect.timeout.ms') + timeoutOf('sasl.login.read.timeout.ms'),
     });
   }

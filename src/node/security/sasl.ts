@@ -20,6 +20,7 @@ import { type JaasFile, jaasSettingName, kerberosModules, parseJaasFile } from '
 import { listenerMechanisms } from '../../security/sasl/listener-mechanisms.ts';
 import type { ServerMechanism } from '../../security/sasl/mechanism.ts';
 import { SaslCounters, type SaslListener } from '../../security/sasl/sasl-session.ts';
+import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
 import { decodeMetadataRecord } from '../../wire/record-framing.ts';
 import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
 import type { Platform } from '../platform.ts';
@@ -58,7 +59,7 @@ export class NodeSasl {
   constructor(options: NodeSaslOptions) {
     const { brokerConfig, platform, logger } = options;
     this.#options = options;
-    this.#jwks = new JwksEndpoints(platform, logger);
+    this.#jwks = new JwksEndpoints(platform, logger, allowsWeakCertificates(brokerConfig.node.settings));
     this.#listenerNames = brokerConfig.node.listeners
       .filter(({ securityProtocol }) => usesSasl(securityProtocol))
       .map(({ name }) => name);

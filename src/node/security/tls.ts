@@ -17,6 +17,7 @@ import { usesTls } from '../../config/listener-protocols.ts';
 import type { ClientTls, ServerTls } from '../../net/tls-context.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 import { validityProblem } from '../../security/tls/store-changes.ts';
+import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
 import {
   assertCanReplace,
   hasSameSettings,
@@ -71,7 +72,10 @@ export class NodeTls {
       const securityProtocol = securityProtocols.get(name);
       if (securityProtocol !== 'SSL' && securityProtocol !== 'SASL_SSL') return [];
       const isInterBroker = isBroker && name === interBrokerListenerName;
-      return [{ name, securityProtocol, isBound: bound.includes(name), isInterBroker }];
+      const isLenient = allowsWeakCertificates(options.brokerConfig.node.settings);
+      return [
+        { name, securityProtocol, isBound: bound.includes(name), isInterBroker, allowsWeakCertificates: isLenient },
+      ];
     });
   }
 
@@ -205,7 +209,7 @@ export class NodeTls {
     this.#loaded.set(name, loaded);
     const problem = validityProblem(loaded.material, clock.nowMs());
     if (problem === null) return;
-    logger.warn(`the certificate ${problem}, so peers will reject it; replace the key store`, { listener: name });
+    logger.warn(`the certificate ${problem}, so peers may reject it; replace the key store`, { listener: name });
   }
 
   #current(listenerName: string): ListenerTls {

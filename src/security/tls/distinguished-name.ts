@@ -24,9 +24,19 @@ const keywords: Readonly<Record<string, string>> = {
 
 /** Takes a certificate in DER. Throws DerError. */
 export function subjectOf(certificate: Buffer): string {
+  return formatName(namesOf(certificate).subject);
+}
+
+/** Takes a certificate in DER. Throws DerError. */
+export function issuerOf(certificate: Buffer): string {
+  return formatName(namesOf(certificate).issuer);
+}
+
+function namesOf(certificate: Buffer): Record<'issuer' | 'subject', DerElement | undefined> {
   const fields = childrenOf(childrenOf(readElement(certificate))[0]);
-  // The version is optional. The serial number, signature algorithm, issuer and validity precede the subject.
-  return formatName(fields[fields[0]?.tag === Tag.CONTEXT_CONSTRUCTED ? 5 : 4]);
+  const hasVersion = fields[0]?.tag === Tag.CONTEXT_CONSTRUCTED;
+  const [_serialNumber, _algorithm, issuer, _validity, subject] = fields.slice(hasVersion ? 1 : 0);
+  return { issuer, subject };
 }
 
 /** Throws DerError. */

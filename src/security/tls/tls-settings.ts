@@ -1,6 +1,8 @@
 /** Translates a listener's `ssl.*` settings, apart from its stores. A setting that cannot be enforced is a ConfigError. */
 import { ConfigError } from '../../config/config-key.ts';
+import { resolve } from '../../config/config-value.ts';
 import type { ListenerSettings } from '../../config/listener-settings.ts';
+import { ottlaConfigs } from '../../config/ottla-configs.ts';
 import { type CipherSuite, cipherSuitesOf } from './cipher-suites.ts';
 import { type PrincipalMapper, parsePrincipalRules } from './principal-rules.ts';
 
@@ -23,6 +25,8 @@ export interface TlsSettings {
   readonly mapPrincipal: PrincipalMapper | null;
   readonly verifiesHostName: boolean;
 }
+
+export const WEAK_CERTIFICATES = 'ottla.ssl.allow.weak.certificates';
 
 const VERSIONS: readonly TlsVersion[] = ['TLSv1.2', 'TLSv1.3'];
 /** Java accepts these names but never negotiates them, and many old configurations still list them. */
@@ -59,6 +63,11 @@ export function tlsSettingsOf(settings: ListenerSettings, securityProtocol: 'SSL
     mapPrincipal: hasSasl ? null : parsePrincipalRules(settings.nameAsSet(rules), settings.text(rules)),
     verifiesHostName: (settings.textOrNull('ssl.endpoint.identification.algorithm') ?? '') !== '',
   };
+}
+
+/** Pass a node's static settings, because this setting cannot change at run time. Throws ConfigError. */
+export function allowsWeakCertificates(settings: ReadonlyMap<string, string>): boolean {
+  return resolve(ottlaConfigs, WEAK_CERTIFICATES, settings).value === true;
 }
 
 function assertAccepted(settings: ListenerSettings): void {

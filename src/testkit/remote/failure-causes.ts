@@ -2,6 +2,7 @@
 import { formatEndpoint } from '../../config/listeners.ts';
 import { openNodeSocket } from '../../net/node-socket.ts';
 import { tlsErrorText } from '../../net/tls-context.ts';
+import { isCertificateAlert } from '../../net/tls-refusals.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { HttpFailure, HttpTarget } from './http-request.ts';
 
@@ -28,13 +29,14 @@ export async function explainFailure(
   const text = tlsErrorText(error) || code;
   if (code === 'ECONNREFUSED') return unreachable(`Nothing is listening on ${where}. Is the broker running?`);
   if (phase === 'connecting' || code === 'ETIMEDOUT') return unreachable(`Cannot reach ${where}: ${text}.`);
-  if (/alert/.test(text) && /certificate|unknown ca|access denied|handshake failure/.test(text)) {
+  if (isCertificateAlert(text) || /^\S+ alert handshake failure/.test(text)) {
     const message = `${where} refused the client's TLS certificate (${text}). Pass ${hints.certificate}.`;
     return new TestkitError('OTTLA_NOT_AUTHENTICATED', message, { cause: error });
   }
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return unreachable(`Cannot verify ${where}: ${text}.`);
-  if (/CERT|SIGNATURE/.test(code)) {
-    return unreachable(`The TLS certificate of ${where} is not trusted (${text}). Pass ${hints.ca}.`);
+  if (text.startsWith("the server's certificate")) {
+    const advice = /SELF_SIGNED|^UNABLE_TO|SIGNATURE/.test(code) ? ` Pass ${hints.ca}.` : '';
+    return unreachable(`Cannot verify ${where}: ${text}.${advice}`);
   }
   if (phase === 'handshake') return unreachable(`The TLS handshake with ${where} failed (${text}). Does it use TLS?`);
   if (await answersKafka(target)) {

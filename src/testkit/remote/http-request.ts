@@ -6,6 +6,7 @@ import type { Timer } from '../../base/clock.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { literalAddress } from '../../net/host-lookup.ts';
 import { type ClientTls, verificationOptions } from '../../net/tls-context.ts';
+import { explainRefusal } from '../../net/tls-refusals.ts';
 
 export interface HttpTarget {
   readonly address: Endpoint;
@@ -79,6 +80,7 @@ export function sendHttp(target: HttpTarget, call: HttpCall): Promise<HttpRespon
     signal?.addEventListener('abort', abort);
     request.on('error', fail);
     request.on('socket', (socket) => {
+      if (tls !== undefined) explainRefusal(socket, tls.context);
       socket.once('connect', () => {
         phase = 'handshake';
       });
