@@ -38,6 +38,7 @@ import type { LogDirectories } from '../log/directory/log-directories.ts';
 import { reachableRack } from '../metadata/broker-states.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
 import { type MetadataImage, NO_LEADER } from '../metadata/metadata-image.ts';
+import { partitionCountOf } from '../metadata/partition-count.ts';
 import type { Dispatch } from '../net/connection.ts';
 import { addressOf } from '../net/host-lookup.ts';
 import type { BrokerPeers } from '../peers/broker-peers.ts';
@@ -237,6 +238,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const shared = {
     authorizer: options.authorizer,
     table,
+    partitionCount: () => partitionCountOf(image()),
     observers: new Map([
       ...topicObservers({ events, image }),
       metadataObserver(events, () => brokerConfig.current.boolean('auto.create.topics.enable')),

@@ -8,6 +8,7 @@ import type { ResponseObserver } from '../apis/pipeline/response-observer.ts';
 import { topicObservers } from '../apis/pipeline/topic-events.ts';
 import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
+import { partitionCountOf } from '../metadata/partition-count.ts';
 import type { Dispatch } from '../net/connection.ts';
 import { addressOf } from '../net/host-lookup.ts';
 import { CONTROLLER_CHANNEL } from '../peers/controller-channel.ts';
@@ -25,6 +26,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
   const { timeBudget } = node.sockets;
   const { clusterId, controller } = quorum;
   const dispatchOptions = {
+    partitionCount: () => partitionCountOf(quorum.image),
     authorizer: node.authorizer,
     clock,
     timeBudget,

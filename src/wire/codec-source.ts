@@ -16,6 +16,10 @@ import { includesVersion } from './versions.ts';
 import { WireError } from './wire-error.ts';
 import { Writer } from './writer.ts';
 
+/** How many values of an int8 array count as one element towards the limit of a request. */
+const INT8S_PER_ELEMENT = 8;
+const MESSAGE_LENGTH_MAX = 4000;
+
 type StructType = Type & { kind: 'struct' };
 
 /** Collects the functions of one codec and the objects that they refer to. */
@@ -87,6 +91,11 @@ const runtime = {
   isDefault,
   fail(text: string): never {
     throw new WireError(text);
+  },
+  /** An error message may quote a client's text. Its beginning and its end are kept, so that it fits in a string. */
+  fitted(message: string | null): string | null {
+    if (message === null || message.length <= MESSAGE_LENGTH_MAX) return message;
+    return `${message.slice(0, MESSAGE_LENGTH_MAX / 2)}…${message.slice(1 - MESSAGE_LENGTH_MAX / 2)}`;
   },
   endTag(reader: Reader, end: number, name: string): void {
     if (reader.position !== end) throw new WireError(`tagged field ${name} does not match its declared size`);
@@ -229,7 +238,9 @@ function arrayDecoder(file: SourceFile, shape: FieldShape, local: string, versio
       ? file.call(structDecoder(file, element.name, element.fields, version, flexible), 'r')
       : // The cast is safe because no schema has an array of arrays.
         `r.${methodOf(element.kind as PrimitiveName, false, flexible)}()`;
-  const count = flexible ? 'r.compactArrayCount()' : 'r.arrayCount()';
+  // A share consumer may send an int8 for every record that it acknowledges.
+  const perElement = element.kind === 'int8' ? INT8S_PER_ELEMENT : '';
+  const count = flexible ? `r.compactArrayCount(${perElement})` : `r.arrayCount(${perElement})`;
   const whenNull = nullable ? `${local} = null;` : `runtime.fail('non-nullable array ${name} is null');`;
   return [
     `let ${local};`,
@@ -326,8 +337,10 @@ function writeSource(file: SourceFile, owner: string, shape: FieldShape, version
     }
     case 'string':
     case 'bytes':
-    case 'records':
-      return `${refuseNull} w.${sizedMethod(type.kind, nullable, flexible)}(v);`;
+    case 'records': {
+      const value = type.kind === 'string' && /rrorMessage$/.test(shape.name) ? 'runtime.fitted(v)' : 'v';
+      return `${refuseNull} w.${sizedMethod(type.kind, nullable, flexible)}(${value});`;
+    }
     default:
       return `w.${type.kind}(v);`;
   }

@@ -9,6 +9,15 @@ import { WireError } from './wire-error.ts';
  */
 export const MAX_COLLECTION_ELEMENTS = 1_000_000;
 export const MAX_TAGGED_FIELDS = 10_000;
+const MAX_STRING_BYTES = 0x7fff;
+
+/** The largest integer that V8 stores without allocating. No frame has this many elements. */
+const UNLIMITED = 2 ** 30 - 1;
+
+/** The message has more elements than `limitElements` allows. */
+export class ElementLimitError extends WireError {
+  override name = 'ElementLimitError';
+}
 
 /**
  * Caches the last UUID that was read, so that repeated UUIDs share one string. This saves memory when, for example, a
@@ -24,6 +33,8 @@ export class Reader {
   readonly buffer: Buffer;
   position: number;
   readonly end: number;
+  #elementsMax = UNLIMITED;
+  #elementCount = 0;
 
   constructor(buffer: Buffer, position = 0, end = buffer.length) {
     this.buffer = buffer;
@@ -33,6 +44,12 @@ export class Reader {
 
   get remaining(): number {
     return this.end - this.position;
+  }
+
+  /** Limits the array elements and tagged fields that this reader reads in total. */
+  limitElements(elementsMax: number): this {
+    this.#elementsMax = elementsMax;
+    return this;
   }
 
   /** Advances by `size` bytes and returns the previous position. */
@@ -106,8 +123,16 @@ export class Reader {
   }
 
   #text(length: number): string {
+    if (length > MAX_STRING_BYTES) {
+      throw new WireError(`string of ${length} bytes is too long: the limit is ${MAX_STRING_BYTES}`);
+    }
     const p = this.#take(length);
-    return this.buffer.toString('utf8', p, p + length);
+    const text = this.buffer.toString('utf8', p, p + length);
+    // Each invalid byte becomes a character of three bytes, so the text might not fit in a response or a record.
+    if (length > MAX_STRING_BYTES / 3 && Buffer.byteLength(text) > MAX_STRING_BYTES) {
+      throw new WireError(`a string that is not valid UTF-8 exceeds the limit of ${MAX_STRING_BYTES} bytes`);
+    }
+    return text;
   }
 
   string(): string {
@@ -124,14 +149,12 @@ export class Reader {
   compactString(): string {
     const lengthPlusOne = this.uvarint();
     if (lengthPlusOne === 0) throw new WireError('non-nullable string is null');
-    if (lengthPlusOne > 0x8000) throw new WireError(`string of ${lengthPlusOne - 1} bytes is too long`);
     return this.#text(lengthPlusOne - 1);
   }
 
   compactNullableString(): string | null {
     const lengthPlusOne = this.uvarint();
     if (lengthPlusOne === 0) return null;
-    if (lengthPlusOne > 0x8000) throw new WireError(`string of ${lengthPlusOne - 1} bytes is too long`);
     return this.#text(lengthPlusOne - 1);
   }
 
@@ -165,28 +188,41 @@ export class Reader {
 
   /**
    * Reads an array's element count; -1 means null. Each element takes at least one byte, so a count above the remaining
-   * bytes is rejected.
+   * bytes is rejected. `perElement` values count as one element towards the limit.
    */
-  arrayCount(): number {
+  arrayCount(perElement = 1): number {
     const count = this.int32();
-    return count < 0 ? -1 : this.#checkCount(count);
+    return count < 0 ? -1 : this.#checkCount(count, perElement);
   }
 
-  compactArrayCount(): number {
+  compactArrayCount(perElement = 1): number {
     const countPlusOne = this.uvarint();
-    return countPlusOne === 0 ? -1 : this.#checkCount(countPlusOne - 1);
+    return countPlusOne === 0 ? -1 : this.#checkCount(countPlusOne - 1, perElement);
   }
 
-  #checkCount(count: number): number {
+  #checkCount(count: number, perElement: number): number {
     if (count > this.end - this.position)
       throw new WireError(`${count} elements cannot fit in ${this.remaining} bytes`);
-    if (count > MAX_COLLECTION_ELEMENTS) throw new WireError(`${count} elements exceed the limit for an array`);
+    this.#countElements(perElement === 1 ? count : Math.ceil(count / perElement));
+    if (count > MAX_COLLECTION_ELEMENTS) {
+      throw new ElementLimitError(`${count} elements exceed the limit of ${MAX_COLLECTION_ELEMENTS} for an array`);
+    }
     return count;
+  }
+
+  #countElements(count: number): void {
+    this.#elementCount += count;
+    if (this.#elementCount <= this.#elementsMax) return;
+    throw new ElementLimitError(`the arrays exceed the limit of ${this.#elementsMax} elements in total`);
   }
 
   taggedFieldCount(): number {
     const count = this.uvarint();
-    if (count > MAX_TAGGED_FIELDS) throw new WireError(`${count} tagged fields exceed the limit for a struct`);
+    if (count === 0) return 0;
+    if (count > MAX_TAGGED_FIELDS) {
+      throw new ElementLimitError(`${count} tagged fields exceed the limit of ${MAX_TAGGED_FIELDS} for a struct`);
+    }
+    this.#countElements(count);
     return count;
   }
 }

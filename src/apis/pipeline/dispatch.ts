@@ -20,16 +20,17 @@ import type { Clock } from '../../base/clock.ts';
 import { errorMessage, errorStack } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
+import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts';
 import type { Authorizer } from '../../security/authorization/permissions.ts';
 import { decodeFrom, decodeInSteps, encodeInSteps, encodeInto } from '../../wire/codec.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
-import { type ErrorName, KafkaError } from '../../wire/errors.ts';
-import { Reader } from '../../wire/reader.ts';
+import { type ErrorName, errorCode, KafkaError } from '../../wire/errors.ts';
+import { ElementLimitError, Reader } from '../../wire/reader.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
 import { requestHeader } from '../../wire/schema/request-header.ts';
 import { responseHeader } from '../../wire/schema/response-header.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
-import { parseVersions, type VersionRange } from '../../wire/versions.ts';
+import { includesVersion, parseVersions, type VersionRange } from '../../wire/versions.ts';
 import { Writer } from '../../wire/writer.ts';
 import { unsupportedApiVersionsResponse } from '../api-versions.ts';
 import type { Handler, RequestContext } from '../handler.ts';
@@ -38,6 +39,7 @@ import type { TimeQuota } from './client-quotas.ts';
 import { Interception, ReplacedResponse } from './interception.ts';
 import { isLargeRequest, isLargeResponse, mayBeTimeSliced } from './large-messages.ts';
 import { loggableMessage } from './loggable-message.ts';
+import { elementLimitOf, REQUEST_ELEMENTS_MAX } from './request-limits.ts';
 import type { RequestMonitor } from './request-monitor.ts';
 import { RequestUsage } from './request-usage.ts';
 import { errorCodesOf } from './response-errors.ts';
@@ -96,6 +98,8 @@ export interface DispatchOptions {
   readonly observers?: ReadonlyMap<number, ResponseObserver> | undefined;
   /** The event-loop time budget for handling requests, which is used to time-slice very large messages. */
   readonly timeBudget?: SliceBudget;
+  /** Returns the number of partitions in the cluster, with which the limit on a request's elements grows. */
+  readonly partitionCount?: () => number;
   /** Lets the control API intercept the requests. */
   readonly interception?: Interception;
   /** Called when an assertion fails in a handler. The callback should stop the node. */
@@ -110,7 +114,7 @@ const LOGGED_REQUEST_LENGTH = 2000;
 export function createDispatch(
   options: DispatchOptions,
 ): (frame: Buffer, connection: ConnectionContext) => Reply | Promise<Reply> {
-  const { table, authorizer, clock } = options;
+  const { table, authorizer, clock, partitionCount = () => 0 } = options;
   const monitor = options.monitor ?? null;
   const dependencies: DispatchDependencies = {
     quotas: options.quotas,
@@ -177,6 +181,11 @@ export function createDispatch(
       };
     } catch (error) {
       return { close: `${api.name} request (version ${apiVersion}) with an unreadable header: ${errorMessage(error)}` };
+    }
+    // Every element takes at least one byte, so a smaller request cannot reach any limit.
+    if (frame.length > REQUEST_ELEMENTS_MAX) {
+      const isBroker = () => context.permissions.allowsSilently('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME);
+      reader.limitElements(elementLimitOf({ apiName: api.name, isBroker, partitionCount: partitionCount() }));
     }
     return api.serve(reader, context, dependencies);
   };
@@ -343,9 +352,25 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     );
   };
 
-  const undecodable = (error: unknown, { apiVersion }: RequestContext): Reply => ({
-    close: `${name} request (version ${apiVersion}) that cannot be decoded: ${errorMessage(error)}`,
-  });
+  const undecodable = (
+    error: unknown,
+    context: RequestContext,
+    dependencies: DispatchDependencies,
+  ): Reply | Promise<Reply> => {
+    const subject = `${name} request (version ${context.apiVersion})`;
+    if (!(error instanceof ElementLimitError))
+      return { close: `${subject} that cannot be decoded: ${errorMessage(error)}` };
+    // Without the request's items, only a response with an error and a message of its own can say what happened.
+    const canExplain = includesVersion(response.fields['errorMessage']?.versions ?? 'none', context.apiVersion);
+    if (!canExplain || context.connection.loginPhase !== undefined) {
+      return { close: `${subject} that is too large: ${error.message}` };
+    }
+    const refusal: Readonly<Record<string, unknown>> = {
+      errorCode: errorCode('INVALID_REQUEST'),
+      errorMessage: `The request is too large: ${error.message}. Split it into smaller ones.`,
+    };
+    return respond(refusal as InputOf<Res>, context, dependencies); // The response has both fields.
+  };
 
   return {
     apiKey,
@@ -366,7 +391,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
             ? runTimeSliced(usage.charged(decodeInSteps(request, apiVersion, reader)), timeBudget)
             : decodeFrom(request, apiVersion, reader);
       } catch (error) {
-        return undecodable(error, context);
+        return undecodable(error, context, dependencies);
       }
       if (!(body instanceof Promise)) return handle(body, context, dependencies);
       usage.pause();
@@ -375,7 +400,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
           usage.resume();
           return handle(decoded, context, dependencies);
         },
-        (error: unknown) => undecodable(error, context),
+        (error: unknown) => undecodable(error, context, dependencies),
       );
     },
   };

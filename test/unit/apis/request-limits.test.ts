@@ -1,0 +1,67 @@
+import { expect, test } from 'vitest';
+import type { Handler } from '../../../src/apis/handler.ts';
+import { apiOf, apiTableOf, createDispatch } from '../../../src/apis/pipeline/dispatch.ts';
+import {
+  ELEMENTS_PER_PARTITION,
+  elementLimitOf,
+  REQUEST_ELEMENTS_MAX,
+} from '../../../src/apis/pipeline/request-limits.ts';
+import { silentLogger } from '../../../src/base/logger.ts';
+import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
+import { errorName } from '../../../src/wire/errors.ts';
+import type { MessageSchema } from '../../../src/wire/schema.ts';
+import { type Body, decodeResponse, encodeRequest, schemaOf } from '../../support/raw-client.ts';
+import { connection, noQuotas } from './api-fakes.ts';
+
+/** Sends a request to a handler that returns `response`. Returns the response, or the reason for closing. */
+async function send(api: string, version: number, body: Body, { partitionCount = 0, response = {} } = {}) {
+  const handler: Handler<MessageSchema, MessageSchema> = {
+    request: schemaOf(`${api}Request`),
+    response: schemaOf(`${api}Response`),
+    access: [],
+    handle: () => response,
+    failed: () => null,
+  };
+  const dispatch = createDispatch({
+    table: apiTableOf([apiOf(handler)]),
+    authorizer: NO_AUTHORIZER,
+    clock: { nowMs: () => 0, monotonicMs: () => 0 },
+    quotas: noQuotas,
+    logger: silentLogger,
+    partitionCount: () => partitionCount,
+  });
+  const request = { api, version, body };
+  const reply = await dispatch(encodeRequest(request, 1).subarray(4), { ...connection });
+  return Array.isArray(reply) ? decodeResponse(request, Buffer.concat(reply).subarray(4)) : (reply as Body);
+}
+
+const producers = (count: number) => ({ topics: [{ name: 't', partitionIndexes: new Array(count - 1).fill(0) }] });
+
+test('the limit counts the elements of all arrays, and grows with the cluster', async () => {
+  expect(await send('DescribeProducers', 0, producers(REQUEST_ELEMENTS_MAX))).toHaveProperty('topics');
+  const large = producers(REQUEST_ELEMENTS_MAX + ELEMENTS_PER_PARTITION);
+  expect((await send('DescribeProducers', 0, large))['close']).toContain('limit of 50000 elements in total');
+  expect(await send('DescribeProducers', 0, large, { partitionCount: 1 })).toHaveProperty('topics');
+});
+
+test('a response with a message of its own names the limit, and acknowledgement types count less', async () => {
+  const acknowledging = (count: number) => {
+    const acknowledgementBatches = [{ acknowledgeTypes: new Array(count).fill(1) }];
+    return send('ShareAcknowledge', 2, { topics: [{ partitions: [{ acknowledgementBatches }] }] });
+  };
+  expect(await acknowledging(4 * REQUEST_ELEMENTS_MAX)).toMatchObject({ errorCode: 0 });
+  const { errorCode, errorMessage } = await acknowledging(8 * REQUEST_ELEMENTS_MAX);
+  expect([errorName(errorCode as number), errorMessage]).toEqual(['INVALID_REQUEST', expect.stringContaining('50000')]);
+});
+
+test('only a broker may send a large batch of transaction markers', () => {
+  const limit = (isBroker: boolean) =>
+    elementLimitOf({ apiName: 'WriteTxnMarkers', isBroker: () => isBroker, partitionCount: 0 });
+  expect([limit(false), limit(true)]).toEqual([REQUEST_ELEMENTS_MAX, 1_000_000]);
+});
+
+test('an error message that quotes a very long name keeps its beginning and its end', async () => {
+  const response = { errorCode: 42, errorMessage: `The group ${'ü'.repeat(30_000)} does not exist.` };
+  const { errorMessage } = await send('ShareAcknowledge', 2, {}, { response });
+  expect(errorMessage).toMatch(/^The group ü+…ü+ does not exist\.$/);
+});
