@@ -21,6 +21,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { SliceBudget } from '../base/steps.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
+import { partitionCountOf } from '../metadata/partition-count.ts';
 import {
   type FetchIsolation,
   type FetchResult,
@@ -228,6 +229,7 @@ function sessionRequest(
     usesTopicIds,
     partitions: withoutRepeats(partitions),
     forgotten,
+    partitionCount: () => partitionCountOf(metadata.image),
     nowMs,
   };
 }

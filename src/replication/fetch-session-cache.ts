@@ -6,6 +6,9 @@
  * consumers, and sessions with more partitions rank above those with fewer. An eviction by rank requires that the
  * evicted session is older than `evictionMs`, except when a follower evicts a consumer.
  *
+ * A session is not kept if it has many more partitions than the cluster, or a topic name that cannot be valid. A
+ * consumer's session is also not kept if it would take the cache past `partitionsMax`.
+ *
  * It is not an error if no session can be created. The client then continues with full fetch requests.
  */
 import type { Random } from '../base/random.ts';
@@ -21,12 +24,19 @@ import {
   type SessionResponse,
 } from './fetch-session.ts';
 
+const CACHED_PARTITIONS_MAX = 1_000_000;
+/** A client may still list the partitions of a deleted topic, or already those of a new one. */
+export const SURPLUS_PARTITIONS_MAX = 100;
+const TOPIC_NAME_LENGTH_MAX = 249;
+
 export interface FetchSessionCacheOptions {
   readonly random: Random;
   /** `max.incremental.fetch.session.cache.slots`; 0 turns sessions off. */
   readonly sessionsMax: number;
   /** `min.incremental.fetch.session.eviction.ms`, which Kafka fixes at two minutes. */
   readonly evictionMs: number;
+  /** The limit on the partitions of all sessions together. The default is a million. */
+  readonly partitionsMax?: number;
 }
 
 export interface SessionRequest {
@@ -38,6 +48,8 @@ export interface SessionRequest {
   readonly usesTopicIds: boolean;
   readonly partitions: readonly RequestedPartition[];
   readonly forgotten: readonly Pick<RequestedPartition, 'topic' | 'topicId' | 'partition'>[];
+  /** Returns the number of partitions in the cluster. */
+  readonly partitionCount: () => number;
   readonly nowMs: number;
 }
 
@@ -79,8 +91,14 @@ export class FetchSessionCache {
     if (session === undefined) return failedContext('FETCH_SESSION_ID_NOT_FOUND');
     if (session.sessionEpoch !== sessionEpoch) return failedContext('INVALID_FETCH_SESSION_EPOCH');
     if (session.usesTopicIds !== request.usesTopicIds) return failedContext('FETCH_SESSION_TOPIC_ID_ERROR');
+    const sizeBefore = session.size;
     for (const partition of request.partitions) session.addOrUpdate(partition);
+    const hasGrown = session.size > sizeBefore;
     for (const partition of request.forgotten) session.forget(partition);
+    if (hasGrown && !this.#mayKeep(request, session.size, 0)) {
+      this.#sessions.delete(sessionId);
+      return failedContext('FETCH_SESSION_ID_NOT_FOUND');
+    }
     if (session.size === 0) {
       this.#sessions.delete(sessionId);
       return withoutSession([]);
@@ -107,7 +125,7 @@ export class FetchSessionCache {
   }
 
   #maybeCreate(request: SessionRequest, size: number, nowMs: number): FetchSession | null {
-    if (this.#options.sessionsMax <= 0) return null;
+    if (this.#options.sessionsMax <= 0 || !this.#mayKeep(request, size, size)) return null;
     if (this.#sessions.size >= this.#options.sessionsMax && !this.#tryEvict(request.fromFollower, size, nowMs)) {
       return null;
     }
@@ -123,6 +141,23 @@ export class FetchSessionCache {
     });
     this.#sessions.set(sessionId, session);
     return session;
+  }
+
+  /** `addedCount` is the part of the session's `size` that is not in the cache yet. */
+  #mayKeep(request: SessionRequest, size: number, addedCount: number): boolean {
+    if (size > SURPLUS_PARTITIONS_MAX && size > SURPLUS_PARTITIONS_MAX + request.partitionCount()) return false;
+    if (request.partitions.some(({ topic }) => topic.length > TOPIC_NAME_LENGTH_MAX)) return false;
+    if (request.fromFollower) return true;
+    const { partitionsMax = CACHED_PARTITIONS_MAX, evictionMs } = this.#options;
+    let total = addedCount;
+    for (const session of this.#sessions.values()) total += session.size;
+    // Idle sessions make way, because the limit on slots may never be reached to evict them.
+    for (const session of this.#sessions.values()) {
+      if (total <= partitionsMax || request.nowMs - session.lastUsedMs <= evictionMs) break;
+      this.#sessions.delete(session.sessionId);
+      total -= session.size;
+    }
+    return total <= partitionsMax;
   }
 
   #tryEvict(privileged: boolean, size: number, nowMs: number): boolean {

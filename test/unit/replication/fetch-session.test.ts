@@ -3,7 +3,11 @@ import type { Random } from '../../../src/base/random.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { type FetchResult, failedFetch, noRecords } from '../../../src/replication/fetch-records.ts';
 import { nextSessionEpoch, type RequestedPartition } from '../../../src/replication/fetch-session.ts';
-import { FetchSessionCache, type SessionRequest } from '../../../src/replication/fetch-session-cache.ts';
+import {
+  FetchSessionCache,
+  type SessionRequest,
+  SURPLUS_PARTITIONS_MAX,
+} from '../../../src/replication/fetch-session-cache.ts';
 
 const evictionMs = 120_000;
 
@@ -42,6 +46,7 @@ function newRequest(changes: Partial<SessionRequest> = {}): SessionRequest {
     usesTopicIds: false,
     partitions: [],
     forgotten: [],
+    partitionCount: () => 1000,
     nowMs: 0,
     ...changes,
   };
@@ -254,5 +259,39 @@ describe('a full cache', () => {
 
   test('of no places opens no sessions', () => {
     expect(open(newCache(0), 3)).toBe(0);
+  });
+});
+
+describe('the size of sessions', () => {
+  const many = (count: number, from = 0) => Array.from({ length: count }, (_, index) => newRequested(from + index));
+  function open(cache: FetchSessionCache, changes: Partial<SessionRequest>): number {
+    const context = cache.begin(newRequest(changes));
+    return context.respond(
+      context.partitions.map((partition) => newResult(partition)),
+      changes.nowMs ?? 0,
+    ).sessionId;
+  }
+
+  test('a fetch of many more partitions than exist, or of an impossible name, gets no session', () => {
+    const cache = newCache();
+    expect(open(cache, { partitions: many(1001 + SURPLUS_PARTITIONS_MAX) })).toBe(0);
+    expect(open(cache, { partitions: [newRequested(0, 0, 'x'.repeat(250))] })).toBe(0);
+    expect(open(cache, { partitions: many(1000 + SURPLUS_PARTITIONS_MAX) })).not.toBe(0);
+  });
+
+  test('a session that grows beyond the partitions that exist is closed', () => {
+    const cache = newCache();
+    const sessionId = open(cache, { partitions: many(1000) });
+    const grown = cache.begin(newRequest({ sessionId, sessionEpoch: 1, partitions: many(1000, 1000) }));
+    expect([grown.error, cache.size]).toEqual(['FETCH_SESSION_ID_NOT_FOUND', 0]);
+  });
+
+  test('a full cache still admits followers, and drops idle sessions for consumers', () => {
+    const cache = new FetchSessionCache({ random: new Counter(), sessionsMax: 10, evictionMs, partitionsMax: 100 });
+    expect(open(cache, { partitions: many(100) })).not.toBe(0);
+    expect(open(cache, { partitions: many(1) })).toBe(0);
+    expect(open(cache, { partitions: many(1), fromFollower: true })).not.toBe(0);
+    expect(open(cache, { partitions: many(1), nowMs: evictionMs + 1 })).not.toBe(0);
+    expect(cache.size).toBe(2);
   });
 });
